@@ -9,7 +9,9 @@ import { describeReply, type Machine, type Machines } from './machines.js';
 
 /** Time from the decision to restart a node to the first instruction of its process. */
 const RESTART_US = 50_000;
-/** The pause between two questions to a restarted or resumed node, and how long one without a process is asked. */
+/**
+ * The interval at which a restarted or resumed node is polled, and how long to keep polling a node that has no process.
+ */
 const ASK_AGAIN_US = 10_000;
 const ASK_DEAD_US = 2_000_000;
 

@@ -6,10 +6,10 @@ import type { Machine, Machines } from './machines.js';
 
 const LOOK_AGAIN_US = 1000;
 
-/** If no thread is busy for so many looks, one that waits is held back. */
+/** If no thread is busy after this many polls, a waiting thread is stalled instead. */
 const LOOKS = 500;
 
-/** Holds back one thread of each node, in the middle of its work if it has any. */
+/** Stalls one thread of each node, preferably one that is in the middle of its work. */
 export function stallThreads(machines: Machines, ids: readonly NodeId[]): ActiveFault {
   const hold = async ({ node }: Machine): Promise<ProbeResult> => {
     for (const which of ['busy', 'any'] as const) {

@@ -6,7 +6,7 @@ import { checkOptions } from '../../upgrades.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 import { killNodes } from './process-faults.js';
 
-/** How often a running node is asked for its options. */
+/** How many times a probe asks a running node for its options. */
 const ATTEMPTS = 3;
 
 /** Restarts nodes with other options. The undo restarts them with their former ones. */
@@ -39,7 +39,7 @@ async function probeOptions(
     if (reply.kind === 'answered' && reply.status === 200) return checkOptions(reply.body, wanted);
     if (node.isPaused || !node.alive || faults.spoilt > 0)
       return { confirmed: true, detail: 'is held by another fault; its next start counts' };
-    // The node was killed during the question and runs again.
+    // The node was killed during the request and has restarted.
     if (attempt === ATTEMPTS) return { confirmed: false, detail: describeReply(reply) };
   }
 }

@@ -3,11 +3,11 @@ import { bytesOf, type Write } from '../../../core/ports/disk.js';
 /** The content of a file. */
 export class Bytes {
   private length = 0;
-  /** The bytes from here on are zero, and the buffer need not have them: a log may begin as 64 MiB of nothing. */
+  /** All bytes from this offset on are zero and need not be in the buffer: a log may start as 64 MiB of zeros. */
   private filled = 0;
   /** Zero from {@link filled} on. */
   private buffer = new Uint8Array(0);
-  /** They follow the buffer, and are encoded only when someone needs bytes. */
+  /** Appended writes that follow the buffer. They are encoded lazily, when their bytes are needed. */
   private appended: Write[] = [];
 
   get size(): number {
@@ -15,19 +15,19 @@ export class Bytes {
     return this.length;
   }
 
-  /** The content without the zeros that only a larger size has added at its end. It is no copy. */
+  /** The content without the trailing zeros that come from merely extending the file. A view, not a copy. */
   get written(): Uint8Array {
     this.encode();
     return this.buffer.subarray(0, this.filled);
   }
 
-  /** The content, in which appended writes are still the objects that they were. */
+  /** The content as a list of writes, in which the appended ones are not yet encoded. */
   get writes(): readonly Write[] {
     this.reserve(this.length);
     return this.length === 0 ? this.appended : [this.buffer.subarray(0, this.length), ...this.appended];
   }
 
-  /** A copy, which is shorter at the end of the file. */
+  /** Returns a copy, which is shorter than `length` if the file ends first. */
   read(offset: number, length: number): Uint8Array {
     const { size } = this;
     const [from, to] = [Math.min(offset, size), Math.min(offset + length, size)];

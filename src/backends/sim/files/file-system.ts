@@ -8,9 +8,9 @@ import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
 import { Folder, type Inode, UnsyncedNames } from './names.js';
 
-/** What a power failure has taken. */
+/** What was lost in a power failure. */
 export interface Losses {
-  /** Number of all unsynced bytes, with those of files that have lost their names. */
+  /** Number of unsynced bytes, including those of files whose directory entries were lost. */
   readonly bytes: number;
   readonly each: readonly DiskLoss[];
 }
@@ -36,7 +36,7 @@ export class FileSystem {
   }
 
   /**
-   * The folder in which the path's last name stands or would stand. The root has the name `''`.
+   * Splits a path into its parent folder and its last name, which need not exist. The root has the name `''`.
    *
    * @throws SystemError if there is no such folder
    */
@@ -47,7 +47,7 @@ export class FileSystem {
     return { folder, name: name ?? '', inode: name === undefined ? folder : folder.current.get(name) };
   }
 
-  /** Undefined if it has no name any more. All folders are searched only if it is not at the `likely` path. */
+  /** The path of an inode; undefined if it has been unlinked. Tries the `likely` path before searching all folders. */
   pathOf(wanted: Inode, likely: string): string | undefined {
     const found = partsOf(likely).reduce<Inode | undefined>(
       (inode, name) => (inode?.kind === 'folder' ? inode.current.get(name) : undefined),
@@ -80,7 +80,7 @@ export class FileSystem {
     return file;
   }
 
-  /** Gives a file this path, durably, in place of any other. */
+  /** Durably links a file at this path, replacing any file there. */
   link(path: string, file: File): File {
     return this.put(this.putFolder(posix.dirname(path), file.modifiedUs), posix.basename(path), file);
   }
@@ -96,7 +96,7 @@ export class FileSystem {
     for (const [, file] of this.files()) file.sync(this.lastNumber);
   }
 
-  /** Call it when the process has died. */
+  /** Simulates a power failure. Call it after the process has died. */
   losePower(damage: readonly PowerDamage[], random: Random, nowUs: Micros): Losses {
     const { names } = this;
     const before = this.files();

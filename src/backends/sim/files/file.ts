@@ -5,18 +5,20 @@ import type { LostBytes } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import { Bytes } from './bytes.js';
 
-/** What a disk writes whole or not at all. */
+/** The unit that a disk writes atomically. */
 const SECTOR = 512;
 
 /** A write of `bytes` at `offset`. Without bytes, the file's size becomes `offset`. */
 export interface FileChange {
-  /** Changes of one file system are numbered in their order. */
+  /** Sequence number among all changes to the file system. */
   readonly number: number;
   readonly offset: number;
   readonly bytes?: Uint8Array;
 }
 
-/** A write at the end of the file. Its offset is not computed, for that would encode all writes before it. */
+/**
+ * A write at the end of the file. It has no offset, because computing one would force all earlier writes to be encoded.
+ */
 interface Append {
   readonly number: number;
   readonly appended: Write;
@@ -26,18 +28,18 @@ interface Append {
 export interface FlippedBit {
   /** Which bit, for the report. */
   readonly detail: string;
-  /** Restores the bit, as a copy of the disk would. */
+  /** Restores the bit, as restoring a backup would. */
   restore(): void;
 }
 
-/** A file as processes see it, and as the disk has it. */
+/** A file in two versions: what processes see, and what is durable on the disk. */
 export class File {
   readonly kind = 'file';
   current = new Bytes();
   readonly durable = new Bytes();
   /** Its type and permissions, if a Linux program has made it. A symbolic link is a file that holds its target. */
   mode: number | undefined;
-  /** The number of the last rename by which it has replaced another file. */
+  /** The sequence number of the last rename with which this file replaced another. */
   replacedAt = 0;
   private unsynced: (FileChange | Append)[] = [];
 
@@ -46,7 +48,7 @@ export class File {
     public modifiedUs: Micros,
   ) {}
 
-  /** @returns what takes the change back, as long as it is the latest and not synced */
+  /** @returns a function that undoes the change, valid while it is the latest change and unsynced */
   change(change: FileChange): () => void {
     const { current } = this;
     const { size } = current;
@@ -80,7 +82,7 @@ export class File {
 
   /** Flips one of the durable bits. Undefined if there is none. */
   flipBit(path: string, random: Random): FlippedBit | undefined {
-    // Linux programs preallocate their logs, and would never read a bit out there.
+    // Linux programs preallocate their logs, and would never read a bit flipped in the unwritten part.
     const size = this.mode === undefined ? this.durable.size : this.durable.written.length;
     if (size === 0) return undefined;
     const [at, bit] = [random.int(0, size - 1), random.int(0, 7)];
@@ -98,8 +100,9 @@ export class File {
   }
 
   /**
-   * Keeps the first few of the unsynced changes, and the beginning of the next. With `reorder`, it keeps any of them. With
-   * `sectors`, a write that it does not keep still gives the file its length, and any of its sectors.
+   * Simulates a power failure: keeps a random prefix of the unsynced changes, and the start of the next change. With
+   * `reorder`, it keeps a random subset instead. With `sectors`, a lost write still extends the file, and a random
+   * subset of its sectors survives.
    */
   losePower(damage: readonly PowerDamage[], random: Random): LostBytes {
     const { durable, unsynced } = this;
@@ -124,7 +127,7 @@ export class File {
         this.tear(offset, bytes, random, lose);
         lost.hasGap ||= lost.bytes > 0;
       } else if (bytes) {
-        // Only a write at the end can be cut anywhere, because the length of the file is stored apart.
+        // Only an append can be torn at any byte, because the file's length is stored separately from its data.
         const length = isNext && offset >= durable.size ? random.int(0, Math.max(0, bytes.length - 1)) : 0;
         durable.write(offset, bytes.subarray(0, length));
         lose(offset + length, offset + bytes.length);

@@ -18,13 +18,13 @@ interface Opened {
   file: File;
   /** The contents of replacements in progress, in their order. */
   readonly replacements: Write[];
-  /** The error of a write that found the disk full. It is final for the process: every later sync reports it. */
+  /** The error of a write that found the disk full. It is sticky: every later sync of this process reports it. */
   failure?: DiskFull;
 }
 
 /**
- * A machine's file system as Assay's host uses it: files in one folder, which is synced whenever a name changes. So a
- * replacement in progress takes full effect or none.
+ * A machine's file system as hosted nodes use it: files in one folder, which is synced whenever a name changes. So
+ * replacing a file is atomic.
  */
 export class HostDisk implements Disk {
   private readonly opened = new Map<string, Opened>();
@@ -90,7 +90,10 @@ export class HostDisk implements Disk {
     return this.disk.damagedBy(this.synced(name)?.flipBit(name, this.disk.random));
   }
 
-  /** The process has died. Each replacement in progress may have taken effect; what it appended to one is lost. */
+  /**
+   * Call after the process has died. Each replacement in progress may or may not have taken effect, and data appended
+   * to a replacement is lost.
+   */
   close(): void {
     const { system, random } = this.disk;
     for (const [path] of system.files()) {

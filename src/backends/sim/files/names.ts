@@ -4,7 +4,7 @@ import type { File } from './file.js';
 
 export type Inode = File | Folder;
 
-/** A folder's names as processes see them, and as the disk has them. */
+/** A folder's entries in two versions: what processes see, and what is durable on the disk. */
 export class Folder {
   readonly kind = 'folder';
   current = new Map<string, Inode>();
@@ -18,14 +18,14 @@ export class Folder {
   ) {}
 }
 
-/** From now on, this name in this folder stands for `inode`, or for nothing. */
+/** A change to one directory entry: `name` in `folder` now refers to `inode`, or to nothing. */
 export interface Naming {
   readonly folder: Folder;
   readonly name: string;
   readonly inode: Inode | undefined;
 }
 
-/** The namings of one call. They reach the disk together, so a rename is atomic. */
+/** The directory entries that one call changes. They reach the disk together, so a rename is atomic. */
 interface NameChange {
   readonly number: number;
   readonly namings: readonly Naming[];
@@ -33,17 +33,17 @@ interface NameChange {
   readonly call?: { readonly step: NameStep; readonly path: string; readonly timeUs: Micros };
 }
 
-/** The changes of names that are not durable yet, in their order. */
+/** The changes to directory entries that are not yet durable, in order. */
 export class UnsyncedNames {
   private changes: NameChange[] = [];
-  /** The last change that a sync of any file or folder has followed. */
+  /** The sequence number of the last change that was followed by a sync of any file or folder. */
   private journaled = 0;
 
   get length(): number {
     return this.changes.length;
   }
 
-  /** @returns what takes the change back, as long as it is the latest and not synced */
+  /** @returns a function that undoes the change, valid while it is the latest change and unsynced */
   add(change: NameChange): () => void {
     const before = change.namings.map((naming) => ({ ...naming, inode: naming.folder.current.get(naming.name) }));
     apply(change.namings, 'current');
@@ -54,19 +54,22 @@ export class UnsyncedNames {
     };
   }
 
-  /** A journal stores its changes in their order, so a sync takes all earlier ones along. POSIX does not promise that. */
+  /** A journal stores changes in order, so any sync also commits all earlier changes. POSIX does not promise this. */
   commit(upTo: number): void {
     this.journaled = Math.max(this.journaled, upTo);
   }
 
-  /** How many of the first changes a file system with a journal has stored by now. */
+  /** How many of these changes, counted from the first, a journaling file system would have stored by now. */
   committed(nowUs: Micros): number {
     const isStored = ({ number, call }: NameChange) =>
       number <= this.journaled || (call !== undefined && nowUs - call.timeUs > COMMIT_US.others);
     return this.changes.findLastIndex(isStored) + 1;
   }
 
-  /** Makes a folder's changes up to this number durable. A rename between folders takes the other's earlier changes along. */
+  /**
+   * Makes a folder's changes up to this number durable. Syncing a rename between folders also syncs the other folder's
+   * earlier changes.
+   */
   sync(folder: Folder, upTo: number): void {
     const folders = new Set([folder]);
     const due = new Set<NameChange>();
@@ -79,7 +82,7 @@ export class UnsyncedNames {
     this.changes = this.changes.filter((change) => !due.has(change));
   }
 
-  /** Makes the first so many changes durable, and takes the others back. */
+  /** Makes the first `count` changes durable, and rolls back the rest. */
   keep(count: number, nowUs: Micros): DiskLoss[] {
     const committed = this.committed(nowUs);
     const changes = this.changes.splice(0);

@@ -25,7 +25,10 @@ const MAX_FILE_BYTES = 256 * 2 ** 20;
 /** What a process did to its disk. */
 export type DiskStep = NameStep | 'write' | 'truncate' | 'sync';
 
-/** A file that leads out of the machine: it stays empty, and no fault reaches what is written to it. */
+/**
+ * A file whose writes are passed out of the simulated machine. It stays empty, and no fault affects what is written to
+ * it.
+ */
 export interface Outlet {
   readonly file: File;
   readonly onWrite: (bytes: Buffer) => void;
@@ -40,7 +43,10 @@ interface Context {
   readonly outlet?: Outlet | undefined;
 }
 
-/** A machine's file system for one process. It sees its own changes at once; if it dies before their time, they are undone. */
+/**
+ * One process's view of its machine's file system. The process sees its own changes at once, but it runs ahead of the
+ * simulator: if it dies before the simulator reaches the time of a change, that change is undone.
+ */
 export class ProcessFiles implements Files {
   constructor(private readonly context: Context) {}
 
@@ -76,7 +82,7 @@ export class ProcessFiles implements Files {
     this.name('create', path, [{ ...place, inode: new Folder(disk.system.nextNumber(), wallUs()) }]);
   }
 
-  /** Gives a file one more name. */
+  /** Creates a hard link to a file. */
   link({ inode }: Opened, path: string): void {
     this.name('create', path, [{ ...this.context.disk.system.locate(path), inode }]);
   }
@@ -177,7 +183,10 @@ export class Opened implements OpenFile {
     return length;
   }
 
-  /** Takes what the process has stored through a mapping. That has happened, and stays even if it is killed at once. */
+  /**
+   * Records what the process has written through a memory mapping. The write has already happened, so it stays even if
+   * the process is killed at once.
+   */
   absorb(offset: number, bytes: Uint8Array): void {
     const { disk, time, onStep } = this.context;
     const file = this.file(offset);
@@ -205,7 +214,7 @@ export class Opened implements OpenFile {
     });
   }
 
-  /** What makes the changes until now durable. */
+  /** Returns a function that makes all changes up to now durable. */
   private commit(): () => void {
     const { context, inode, path } = this;
     const upTo = context.disk.system.nextNumber();

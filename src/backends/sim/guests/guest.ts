@@ -5,7 +5,7 @@ import type { Streams } from '../../../core/ports/streams.js';
 import type { ProcessFiles } from '../files/process-files.js';
 import type { ProcessStreams } from '../streams/process-streams.js';
 
-/** A user's program, ready to run in the simulator. One serves all nodes and runs of a thread. */
+/** A user's program, ready to run in the simulator. One instance serves all nodes and runs on a thread. */
 export interface GuestProgram {
   /** SHA-256 of the code, in hexadecimal digits. */
   readonly hash: string;
@@ -15,7 +15,7 @@ export interface GuestProgram {
   readonly sources?: readonly string[];
   /** What else a replay depends on, for the run's facts. */
   readonly facts?: Readonly<Record<string, string>>;
-  /** Present if it surely cannot reach {@link Machine.streams}, and so cannot be a server. */
+  /** Present if the program definitely cannot use {@link Machine.streams}, and so cannot be a server. */
   readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
   /** A new process. None of its code runs before its first turn. */
   start(machine: Machine): Guest;
@@ -24,16 +24,19 @@ export interface GuestProgram {
 /** One process. What it does depends only on its code and on its {@link Machine}. */
 export interface Guest {
   /**
-   * Runs it until it waits or ends. It gets a turn at the time that it asked for, and whenever its input, a stream or a
-   * sync has changed. A turn may find nothing to do. Whatever the process does, this returns within seconds and does not throw.
+   * Runs the process until it blocks or ends. It gets a turn at the time that it asked for, and whenever its input, a
+   * stream or a sync has changed. A turn may find nothing to do. Whatever the process does, this returns within seconds
+   * and does not throw.
    */
   turn(): Halt;
   /**
-   * Present if it has threads. Holds back the one that passes so many points of preemption from now; 0: any, at once.
-   * Undefined lets it go on. Takes effect in the next turn.
+   * Present if the process has threads. Stalls whichever thread reaches the `points`-th preemption point from now; with
+   * 0, any thread at once. Undefined releases the thread. Takes effect in the next turn.
    */
   stall?(points: number | undefined): void;
-  /** Present if it is a Linux program. Starts a further one in its next turn, with its files, variables and network. */
+  /**
+   * Present for a Linux program. In the next turn, starts another program with the same files, environment and network.
+   */
   spawn?(spawned: Spawned): void;
   /** The id of the thread that is held back. */
   readonly heldThread?: number | undefined;
@@ -41,13 +44,15 @@ export interface Guest {
   dispose(): void;
 }
 
-/** A program beside a process. It pauses and dies with that. */
+/** An extra program that runs alongside a process, and pauses and dies with it. */
 export interface Spawned {
-  /** The first names the program. */
+  /** The first argument is the program. */
   readonly args: readonly string[];
-  /** Gets stdout and stderr, and does not keep the bytes. */
+  /** Receives stdout and stderr. It must not keep a reference to `bytes`. */
   onOutput(bytes: Uint8Array): void;
-  /** As in a shell: 127 if the program does not exist, and 128 more than a signal that killed it. */
+  /**
+   * The code is as in a shell: 127 if the program does not exist, and 128 plus the signal number if a signal killed it.
+   */
   onEnd(exitCode: number): void;
 }
 
@@ -55,17 +60,17 @@ export interface Spawned {
 export type Halt =
   | {
       readonly kind: 'waits';
-      /** By {@link Machine.nowUs}. Undefined: it has no timer. */
+      /** When to wake it, on the clock {@link Machine.nowUs}. Undefined if it has no timer. */
       readonly untilUs?: Micros | undefined;
       /** Whether it also needs a turn when the wall clock jumps. */
       readonly followsWall?: boolean;
     }
   | { readonly kind: 'exited'; readonly code: number }
-  /** It trapped, threw or outgrew its memory. `reason` continues "n1 …": "trapped: unreachable". */
+  /** It trapped, threw or ran out of memory. `reason` completes the sentence "n1 …", as in "trapped: unreachable". */
   | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] }
   /** It has used up the limits of a turn (`limits.ts`). On a real machine it may be correct, so the run ends as unknown. */
   | { readonly kind: 'spun'; readonly stack: readonly string[] }
-  /** It asked for something that the simulator lacks, which is no bug of its own. The run ends with this message. */
+  /** It needed something that the simulator lacks, which is not the program's bug. The run ends with this message. */
   | {
       readonly kind: 'unsupported';
       readonly what: string;
@@ -73,7 +78,7 @@ export type Halt =
       readonly stack?: readonly string[];
     };
 
-/** All that a process gets from the simulator. It may use it only during its turns. */
+/** Everything that a process gets from the simulator. The process may use it only during its turns. */
 export interface Machine {
   /** The node's host name: its id, unless the adapter gives another. */
   readonly name: string;
@@ -89,28 +94,28 @@ export interface Machine {
   readonly random: Random;
   /** Whether {@link readInput} has bytes. */
   readonly hasInput: boolean;
-  /** How many. */
+  /** The number of bytes waiting on stdin. */
   readonly inputBytes: number;
-  /** From stdin, which never ends. Undefined if nothing has arrived. */
+  /** Reads from stdin, which never closes. Undefined if nothing has arrived. */
   readInput(most: number): Uint8Array | undefined;
-  /** Does not keep the bytes. */
+  /** Keeps no reference to `bytes`. */
   writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
   readonly files: Files;
   readonly streams: Streams;
-  /** Only on the simulator's own thread. */
+  /** Present only for guests that run on the simulator's own thread. */
   readonly kernel?: Kernel;
 }
 
-/** What a Linux program needs besides. */
+/** What a Linux program needs in addition to its {@link Machine}. */
 export interface Kernel {
-  /** With links, permissions and mappings. */
+  /** The file system, including links, permissions and memory mappings. */
   readonly files: ProcessFiles;
-  /** With UDP. */
+  /** The network, including UDP. */
   readonly streams: ProcessStreams;
-  /** The process has counted time itself, and has reached this one by {@link Machine.nowUs}. */
+  /** Reports that the process, which keeps time itself, has reached `timeUs` on the clock {@link Machine.nowUs}. */
   passUntil(timeUs: Micros): void;
-  /** Tells the number and the hash of its system calls so far. */
+  /** Reports the count and the hash of the process's system calls so far. */
   countCalls(count: number, hash: number): void;
-  /** Tells one call. Absent if nobody compares them. */
+  /** Reports one system call. Undefined unless the calls are being compared. */
   readonly showCall: ((text: string) => void) | undefined;
 }

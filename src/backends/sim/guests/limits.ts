@@ -1,4 +1,7 @@
-/** What a guest may use, whichever way it comes in. A guest that uses up one of the first three in one turn spins. */
+/**
+ * Resource limits for every kind of guest. A guest that exhausts `cpuMs`, `calls` or `fuel` in one turn counts as
+ * spinning.
+ */
 export interface Limits {
   readonly cpuMs: number;
   /** Calls that reach the machine. Each KiB that they move counts as one more. */

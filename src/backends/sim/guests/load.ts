@@ -4,13 +4,13 @@ import type { Program } from '../../../core/contracts/program.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { GuestProgram } from './guest.js';
 
-/** A way into the simulator. Its code is loaded when a program needs it. */
+/** One way of running programs in the simulator, such as WebAssembly. Its code is loaded on demand. */
 interface Way {
   takes(program: Program): boolean;
   load(program: Program): Promise<GuestProgram>;
 }
 
-/** The first that takes a program executes it. What none takes is a program for Linux. */
+/** The first way that accepts a program runs it. If none does, it is run as a Linux program. */
 const WAYS: readonly Way[] = [
   {
     takes: ({ lockStep }) => lockStep === true,
@@ -34,7 +34,7 @@ const WAYS: readonly Way[] = [
   },
 ];
 
-/** By program. A campaign loads each once on each thread, and again if one of its files has changed. */
+/** A cache by program. A campaign loads each program once per thread, and again if one of its files has changed. */
 const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest: GuestProgram }>>();
 
 /** @throws AssayError `bad-file` or `unsupported` if the simulator cannot run the program */

@@ -2,7 +2,7 @@ import { deserialize, serialize } from 'node:v8';
 import { AssayError, type ErrorCode, messageOf } from '../../../../core/kernel/errors.js';
 import type { Micros } from '../../../../core/kernel/units.js';
 
-/** An error on its way to the other side. */
+/** An error, serialized for the other process. */
 interface Thrown {
   readonly message: string;
   readonly stack: string | undefined;
@@ -21,12 +21,12 @@ type Functions = Readonly<Record<string, (...args: never[]) => unknown>>;
 interface Side {
   readonly functions: Functions;
   nowUs(): Micros;
-  /** Gets the other side's time before each of its messages takes effect. */
+  /** Called with the other side's time before each of its messages is handled. */
   onTime?(timeUs: Micros): void;
   send(line: string): void;
 }
 
-/** Calls in both directions between the simulator and the clients' process, each as one line. */
+/** Remote calls in both directions between the simulator and the clients' process, one line per message. */
 export class Calls<Theirs extends Functions> {
   private readonly open = new Map<number, { resolve(value: never): void; reject(error: Error): void }>();
   private lastId = 0;

@@ -14,7 +14,10 @@ const MILLISECOND = 1000;
 const SECOND = 1_000_000;
 /** How long the machine has been up when its process starts. */
 const UPTIME_US = 60 * SECOND;
-/** A process that has not waited for so long polls, and the world must go on. One that starts gets longer. */
+/**
+ * A process that runs this long without blocking is taken to be polling, and the simulation moves on. The limit is
+ * longer during start-up.
+ */
 const MOST_BUSY_US = { running: 200 * MILLISECOND, starting: 120 * SECOND } as const;
 
 interface Context {
@@ -25,14 +28,14 @@ interface Context {
   readonly env: Readonly<Record<string, string>>;
   start(machine: Machine): Guest;
   onOutput(to: 'stdout' | 'stderr', bytes: Buffer): void;
-  /** Until then, the world waits for the process. */
+  /** Until this returns true, the simulation waits for the process. */
   hasStarted(): boolean;
   onEnd(halt: Exclude<Halt, { kind: 'waits' }>): void;
 }
 
 /**
- * The machine of the run's clients. No fault reaches it, and its process takes none of the world's time. So the events of a run
- * do not depend on how many calls Node makes, which changes with its version and with the place of every file.
+ * The machine that runs the clients. No fault affects it, and its process consumes no simulated time. So a run's events
+ * do not depend on how many system calls Node makes, which varies with Node's version and with file locations.
  */
 export class ClientsMachine implements Machine {
   readonly name = CLIENTS;
@@ -49,7 +52,7 @@ export class ClientsMachine implements Machine {
   private guest: Guest | undefined;
   /** How far its clock is ahead of the world's. It grows only while the process starts. */
   private aheadUs: Micros = UPTIME_US;
-  /** By its own clock. */
+  /** The time that the process has reached, by its own clock. */
   private reachedUs: Micros = 0;
   private alarmUs: Micros | undefined;
 
@@ -119,7 +122,7 @@ export class ClientsMachine implements Machine {
     else context.onEnd(halt);
   }
 
-  /** Its timers ring at whole milliseconds of the run. */
+  /** Schedules the process's wake-up, rounded up to a whole millisecond of the run. */
   private sleep(untilUs: Micros | undefined): void {
     const { world } = this.context;
     const alarmUs =

@@ -28,16 +28,19 @@ const MOST_LINE_BYTES = 2 ** 28;
 const LINES_SHOWN = 16;
 const WHO = 'the process of the clients';
 
-/** What starts the process. */
+/** What is needed to start the clients' process. */
 export interface Adapter {
   readonly file: AdapterFile;
   readonly supervisor: Build;
 }
 
-/** By the `address` of each cluster. Every function of an adapter that may open a connection gets that. */
+/** Keyed by each cluster's `address` function, which is passed to every adapter function that may open a connection. */
 const processes = new WeakMap<AddressOf, ClientsProcess>();
 
-/** Node under the supervisor, in which an adapter's functions run with their libraries. It starts at the first call. */
+/**
+ * A Node process under the supervisor that runs an adapter's functions with their libraries. It starts on the first
+ * call.
+ */
 export class ClientsProcess {
   private readonly log = new GuestLog();
   private readonly vias: Requests[] = [];
@@ -70,7 +73,7 @@ export class ClientsProcess {
     return found;
   }
 
-  /** The number by which the process names these requests. */
+  /** The id by which the clients' process refers to this `Requests` object. */
   via(requests: Requests): number {
     if (!this.vias.includes(requests)) this.vias.push(requests);
     return this.vias.indexOf(requests);
@@ -128,9 +131,9 @@ export class ClientsProcess {
     };
     const { NODE_OPTIONS: _, ...env } = process.env as Record<string, string>;
     const loader = runsFromSource() ? ['--import', fileURLToPath(import.meta.resolve('tsx'))] : [];
-    // Otherwise `Math.random` depends on how many objects Node has hashed before, and so on the place of every file.
+    // Without a fixed seed, `Math.random` depends on how many objects Node has hashed before, and so on file locations.
     const seed = `--random-seed=${options.random.fork('Math.random').int(1, 2 ** 31 - 1)}`;
-    // The last argument only shows the adapter's folder to the process.
+    // The last argument is there only to make the adapter's folder visible to the process.
     const args = ['--single-threaded', seed, ...loader, `${packageFolder()}/${MAIN}`, file.path];
     const command = { name: 'node', file: process.execPath, binary: process.execPath, args };
     this.machine = new ClientsMachine({
@@ -179,7 +182,10 @@ export class ClientsProcess {
   }
 }
 
-/** What the process needs of /tmp and /run, where it has folders of its own: the current folder, and packages behind links. */
+/**
+ * The folders under /tmp and /run that the process needs but would not see, because it has its own /tmp and /run: the
+ * current folder, and package folders, including those behind symbolic links.
+ */
 function hiddenFolders({ path }: AdapterFile): string[] {
   const folders = [dirname(path), packageFolder()].flatMap(
     (folder) => createRequire(`${folder}/`).resolve.paths('any') ?? [],

@@ -29,7 +29,7 @@ export type OfClients = {
   changeMembership(via: number, leader: NodeId, change: MembershipChange): Promise<MembershipReply>;
 };
 
-/** What that process asks of the simulator. */
+/** What the clients' process asks of the simulator. */
 export type OfSimulator = {
   request(via: number, node: NodeId, request: RequestOptions): Promise<Reply>;
   execute(node: NodeId, command: readonly string[]): Promise<Executed>;

@@ -21,7 +21,10 @@ const clients = new Map<number, Client>();
 /** The run's time at the last message, and this process's time then. */
 let told = { timeUs: 0, ownMs: 0 };
 
-/** In whole milliseconds since the last message, so that it does not show how many calls this process has made. */
+/**
+ * Advances in whole milliseconds since the last message, so that the time does not depend on how many system calls this
+ * process has made.
+ */
 const clock: Clock = {
   nowUs: () => told.timeUs + 1000 * Math.floor(performance.now() - told.ownMs),
   wallMs: () => Date.now(),
@@ -46,7 +49,7 @@ const requestsOf = (via: number): Requests => ({
   request: (node, request) => calls.call('request', via, node, portable(request)),
 });
 
-/** A form cannot cross to another process. */
+/** Encodes a form body as text, because `URLSearchParams` cannot be sent to another process. */
 function portable(request: RequestOptions): RequestOptions {
   if (!(request.rawBody instanceof URLSearchParams)) return request;
   const hasType = Object.keys(request.headers ?? {}).some((name) => name.toLowerCase() === 'content-type');
@@ -93,7 +96,7 @@ const calls: Calls<OfSimulator> = new Calls({
   send: (line) => writeSync(1, line),
 });
 
-// Stdout carries the calls.
+// Redirect stdout to stderr, because the real stdout carries the remote calls.
 Object.defineProperty(process, 'stdout', { get: () => process.stderr });
 process.on('uncaughtException', (error) => void calls.call('stray', asError(error).stack ?? String(error)));
 const lines = new LineSplitter(Number.POSITIVE_INFINITY, (line) => calls.receive(line));

@@ -8,7 +8,7 @@ const PATIENCE_MS = 10_000;
 
 const STANDING: Clock = { nowUs: () => 0, wallMs: () => 0, setTimer: () => undefined, clearTimer: () => {} };
 
-/** By `client`, which a copy of a system shares with it. */
+/** Cached by the system's `client` function, which copies of a system share. */
 const known = new WeakMap<object, Promise<boolean>>();
 
 /** Whether the adapter's code opens connections of its own. If it only sends `requests`, it needs no process. */
@@ -21,7 +21,9 @@ export function opensConnections(system: System, container: ContainerNode, optio
   return known.get(client) as Promise<boolean>;
 }
 
-/** Begins an operation in a cluster that does not exist, and sees what the client reaches for first. */
+/**
+ * Starts an operation against a dummy cluster, to see whether the client first asks for an address or sends a request.
+ */
 function asksForAddress(system: System, options: unknown): Promise<boolean> {
   let timer: NodeJS.Timeout;
   return new Promise<boolean>((resolve) => {
@@ -32,7 +34,8 @@ function asksForAddress(system: System, options: unknown): Promise<boolean> {
       throw new Error('there is no cluster');
     };
     const context = { options: options as never, nodes: ['n1'], id: 'c0', timeoutMs: 1000 };
-    // A client that refuses the operation has shown nothing, and any client works in the process.
+    // If the client refuses the operation, we learn nothing. Assume that it opens connections: every client works in
+    // the clients' process.
     const undecided = () => resolve(true);
     Promise.resolve()
       .then(() => system.client({ ...context, requests, address, clock: STANDING, random: new Random(0) }))

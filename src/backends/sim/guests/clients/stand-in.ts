@@ -7,7 +7,8 @@ import { type Adapter, ClientsProcess } from './clients-process.js';
 import { opensConnections } from './opens-connections.js';
 
 /**
- * The system itself if its code can run on the simulator's thread. `setUp` may sleep in real time, so it cannot.
+ * Returns the system itself if its code can run on the simulator's thread, otherwise a proxy. A system with `setUp`
+ * always gets a proxy, because `setUp` may sleep in real time.
  *
  * @throws AssayError `unsupported` if it opens connections, but has no file
  */
@@ -27,7 +28,7 @@ export async function standInFor(
   );
 }
 
-/** The system, with functions that hand each call to the clients' process of its cluster. */
+/** A proxy for the system, whose functions forward each call to the cluster's clients' process. */
 function remote(system: System, adapter: Adapter): System {
   const processOf = (address: AddressOf) => ClientsProcess.of(address, adapter);
   const functions: Required<Pick<System, 'client' | 'status' | 'setUp' | 'transferLeadership' | 'changeMembership'>> = {

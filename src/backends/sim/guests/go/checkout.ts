@@ -8,13 +8,16 @@ export interface Staged {
   readonly folder: string;
   /** Flags of `go build`. */
   readonly flags: readonly string[];
-  /** Set if Go finds the checkout in a workspace. Otherwise the copy's `go.mod` names it, and Debian has the other libraries. */
+  /**
+   * Set if Go finds the checkout through a workspace. Otherwise the copy's `go.mod` names the checkout, and Debian's
+   * packages provide the other libraries.
+   */
   readonly workspace?: string;
 }
 
 /**
- * Copies the program, and the folders by which its `go.mod` replaces modules. The checkout is only read. Its own `go.mod` decides
- * the versions of its dependencies, unless it has none or modules are turned off.
+ * Copies the program, and the folders named by `replace` in its `go.mod`. The checkout is only read. The checkout's own
+ * `go.mod` decides the versions of its dependencies, unless it has none or modules are turned off.
  *
  * @param scratch an empty folder that exists until the build has ended
  * @throws AssayError `bad-file` if the checkout is not of the program's library

@@ -9,7 +9,7 @@ import { findLibraries } from './libraries.js';
 import { deriveOverlay, LIST_FILES, writeOverlay } from './overlay.js';
 import { Toolchain } from './toolchain.js';
 
-/** The module then depends neither on where its sources lie nor on their repository. */
+/** With these flags the module does not depend on the location or the repository of its sources. */
 const FLAGS = ['-trimpath', '-buildvcs=false'];
 
 const filesIn = (list: string) => `{{range .${list}}}{{$.ImportPath}}\t{{$.Dir}}\t{{.}}\n{{end}}`;
@@ -30,7 +30,8 @@ export interface CompileOptions {
  * toolchain. Several threads and processes may do so at once. A failure leaves the module's path as it was.
  *
  * @returns the path of the module
- * @throws AssayError `unsupported` without a fitting Go, `bad-file` if a library is missing or the program does not compile
+ * @throws AssayError `unsupported` without a suitable Go version, `bad-file` if a library is missing or the program
+ * does not compile
  */
 export async function compileGo(path: string, options: CompileOptions = {}): Promise<string> {
   const { out, checkout, signal } = options;

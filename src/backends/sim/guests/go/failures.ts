@@ -7,7 +7,7 @@ const LINES_SHOWN = 20;
 
 const BY_TAG = 'Put that code behind `//go:build !wasip1`, and a plain version behind `//go:build wasip1`.';
 
-/** The first that fits what Go said is the way out. */
+/** The first hint that matches Go's output is the advice shown. */
 const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
   {
     says: /go\.mod file not found|cannot find main module/,
@@ -33,7 +33,7 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
   },
 ];
 
-/** Why a command of Go failed, and what may help. */
+/** The error for a failed `go` command, with advice. */
 export function failureOf(folder: string, stderr: string, { missing }: Lookup, toolchain: Toolchain): AssayError {
   const said = stderr.trim().split('\n').slice(0, LINES_SHOWN).join('\n');
   if (/^# (net|syscall)$/m.test(stderr)) return misfit(toolchain, `its library does not compile with them:\n${said}`);

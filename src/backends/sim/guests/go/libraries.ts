@@ -7,9 +7,9 @@ const DEBIAN_GOPATH = '/usr/share/gocode';
 /** How to call `go`, so that it finds a program and its libraries. */
 export interface Lookup {
   readonly env: Readonly<Record<string, string>>;
-  /** Flags, and last the package. */
+  /** The flags, followed by the package. */
   readonly args: readonly string[];
-  /** Debian's packages that would have served, but are not installed: "golang-etcd-server-dev 3.4.23". */
+  /** Debian packages that would provide the libraries but are not installed: "golang-etcd-server-dev 3.4.23". */
   readonly missing: readonly string[];
 }
 
@@ -30,7 +30,8 @@ export async function findLibraries(folder: string, scratch: string): Promise<Lo
   if (wanted.length === 0 || (missing.length > 0 && existsSync(join(folder, 'go.sum'))))
     return { env: {}, args: ['.'], missing };
   if (missing.length > 0) {
-    // Go completes this copy, and writes the checksums beside it: the folder may be read-only.
+    // Go updates `go.mod` and writes checksums next to it. Give it a copy, because the program's folder may be
+    // read-only.
     writeFileSync(join(scratch, 'go.mod'), text);
     const args = ['-mod=mod', `-modfile=${join(scratch, 'go.mod')}`, '.'];
     return { env: { GO111MODULE: 'on', GOWORK: 'off' }, args, missing };

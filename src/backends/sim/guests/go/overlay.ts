@@ -3,18 +3,20 @@ import { join } from 'node:path';
 import { AssayError } from '../../../../core/kernel/errors.js';
 import type { Toolchain } from './toolchain.js';
 
-/** A function of Go's library. It gets the suffix `OfGo`, and one of ours takes its name. */
+/**
+ * A function of Go's standard library to replace. The original gets the suffix `OfGo`, and our version takes its name.
+ */
 interface Edit {
-  /** What stands between `func` and the parameters. */
+  /** The text between `func` and the parameters. */
   readonly name: string;
-  /** Parameters and body of ours. Absent: it is in the package's file in `overlay/`. */
+  /** Parameters and body of our version. If absent, our version is in the package's file in `overlay/`. */
   readonly by?: string;
   /** The minor versions of Go 1 that have it. Default: all. */
   readonly since?: number;
   readonly until?: number;
 }
 
-/** The simulator sends at once, and has buffers of one size. */
+/** These socket options are ignored: the simulator always sends at once, and its buffers have a fixed size. */
 const ignored = (type: string) => `(*netFD, ${type}) error { return nil }`;
 const SET_IDLE = '(fd *netFD, idle time.Duration) error { return assaySetIdle(fd, idle) }';
 
@@ -40,7 +42,7 @@ const EDITS: Readonly<Record<string, readonly Edit[]>> = {
 /** The arguments of `go list` that print the files for {@link deriveOverlay}. */
 export const LIST_FILES = ['-f', '{{range .GoFiles}}{{$.ImportPath}}/{{.}}\n{{end}}', ...Object.keys(EDITS)];
 
-/** Texts by their path below the toolchain's `src`. */
+/** File contents by path, relative to the toolchain's `src`. */
 export type Overlay = ReadonlyMap<string, string>;
 
 /**

@@ -16,7 +16,7 @@ interface Place {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The Go that the command `go` in `PATH` chooses in a folder, set to compile for WASI. */
+/** The Go toolchain that the `go` command on `PATH` selects in a folder, configured to compile for WASI. */
 export class Toolchain {
   /**
    * @param version "go1.26.3"
@@ -44,7 +44,8 @@ export class Toolchain {
     const minor = Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0);
     if (minor < LEAST_MINOR) throw refuse(`${version || 'a Go before 1.16'} cannot compile for WASI`);
     if (!root.startsWith(modules + sep)) return new Toolchain(version, minor, root, false);
-    // Go keeps the toolchains that it downloads among the modules, where it allows no overlay.
+    // Go stores downloaded toolchains in its module cache, where it allows no overlay. So use a link from outside the
+    // cache.
     const link = join(scratch, 'goroot');
     symlinkSync(root, link, 'junction');
     return new Toolchain(version, minor, link, true);

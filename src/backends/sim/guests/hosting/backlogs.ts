@@ -3,13 +3,13 @@ import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Random } from '../../../../core/kernel/random.js';
 import type { NetworkLink } from '../../../network/network.js';
 
-/** So many of the latest messages of each link may come late. */
+/** How many of each link's latest messages are kept for late delivery. */
 const LENGTH = 32;
 
 /**
- * The damage `backlog` of a power failure: the node's next process first gets the messages that its predecessors have missed,
- * as from peers that reconnect and empty their queues. A node that has forgotten a promise breaks it only if an old request
- * reaches it before the news do.
+ * Implements the power-failure damage `backlog`: after its restart, the node first receives the messages that it
+ * missed, as if its peers reconnected and flushed their queues. This matters because a node that has forgotten a
+ * promise breaks it only if an old request arrives before newer messages do.
  */
 export class Backlogs {
   private readonly latest = new Map<NetworkLink, Parcel[]>();
@@ -22,7 +22,7 @@ export class Backlogs {
     this.latest.set(link, parcels);
   }
 
-  /** One peer's messages after the other's, each in their order. Nothing passes a cut. */
+  /** Delivers the messages peer by peer, each peer's in order. Cut links deliver nothing. */
   deliverTo(node: NodeId): void {
     const open = [...this.latest].filter(([{ link, isSilent }]) => link.to === node && !isSilent);
     for (const [, parcels] of this.random.shuffle(open)) for (const parcel of parcels.splice(0)) parcel.arriveLate?.();

@@ -9,7 +9,7 @@ const LINES_SHOWN = 16;
  * What a crash event says of a guest that ended by itself.
  *
  * @param log the last lines of that process
- * @param hasServed whether any process of the node has been of use. If not, it was most likely started wrongly.
+ * @param hasServed whether any process of the node has ever served; if not, its command is most likely wrong
  */
 export function crashOf(
   ending: Exclude<Ending, { kind: 'unsupported' | 'spun' }>,

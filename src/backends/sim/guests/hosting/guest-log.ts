@@ -1,7 +1,7 @@
 import type { Micros } from '../../../../core/kernel/units.js';
 import { plainText } from '../../../crashes/log-line.js';
 
-/** A longer log loses its first half, and a longer line its end. */
+/** A log over these limits loses its first half, and a longer line is truncated. */
 const MOST = { lines: 100_000, characters: 16 * 2 ** 20, lineLength: 16_000 } as const;
 
 /** What one node has logged, over all its processes. */
@@ -19,7 +19,7 @@ export class GuestLog {
     for (const dropped of this.lines.splice(0, this.lines.length / 2)) this.characters -= dropped.text.length;
   }
 
-  /** The last lines from this time on, fit for a terminal. */
+  /** The last `count` lines logged since `fromUs`, safe to print on a terminal. */
   tail(count: number, fromUs: Micros = 0): string[] {
     const own = this.lines.slice(-count).filter(({ timeUs }) => timeUs >= fromUs);
     return own.map(({ text }) => plainText({ text, wallMs: 0 })).filter((text) => text.trim() !== '');

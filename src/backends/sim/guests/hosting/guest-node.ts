@@ -24,10 +24,10 @@ export const START_US: Micros = 30_000_000;
 
 const MOST_LINE_BYTES = 32 * 2 ** 20;
 
-/** A panic with the stacks of all goroutines fits into so many lines. */
+/** Enough lines for a panic with the stacks of all goroutines. */
 const LAST_WORDS = 2000;
 
-/** A stall hits one of so many next points of preemption. A request passes some dozens. */
+/** A stall hits a random one of the next this many preemption points. Handling a request passes a few dozen. */
 const STALL_POINTS = 100;
 
 /** What a node's next process is started with. */
@@ -37,11 +37,11 @@ export interface Launch {
   readonly env: Readonly<Record<string, string>>;
   /** Default: the node's id. */
   readonly hostName?: string | undefined;
-  /** Texts by absolute path, for an empty disk. */
+  /** The files to put on an empty disk: contents by absolute path. */
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** How the rest of the cluster deals with a guest: by lines, or as with a server. */
+/** How the rest of the cluster talks to a guest: through lines on stdin and stdout, or as to a server. */
 export interface Role {
   launch(node: NodeId, options: OptionValues): Launch;
   started?(node: NodeId): void;
@@ -52,7 +52,7 @@ export interface Role {
   read?(node: NodeId, line: string): void;
   /** Whether the running process is ready for clients. */
   isReady(node: GuestNode): boolean;
-  /** The limit of the simulator that has ended a process, if its last lines tell of one. */
+  /** The simulator limit that ended a process, if its last log lines point to one. */
   limitIn?(lastWords: readonly string[]): { readonly what: string; readonly wayOut: string } | undefined;
   readonly checksummedFiles?: string | undefined;
 }
@@ -69,7 +69,7 @@ export interface GuestWorld {
 export class GuestNode extends SimNode {
   readonly log = new GuestLog();
   readonly host: Host;
-  /** The number and the hash of the system calls of each process that counts them. */
+  /** The count and the hash of the system calls of each process that reports them. */
   readonly calls = new Map<number, readonly [count: number, hash: number]>();
   override readonly servesWithinUs = START_US;
   private isDiskNew = true;
@@ -150,7 +150,7 @@ export class GuestNode extends SimNode {
     if (incarnation === this.incarnation) this.process?.feed(bytes);
   }
 
-  /** Answers the probes of faults. Clients reach a guest in its own way. */
+  /** Answers the faults' probes only. Clients reach a guest through its own protocol. */
   handleRequest({ path }: HostRequest, respond: Respond): void {
     if (path === '/options') respond(200, this.options);
     else if (this.role.isReady(this)) respond(200, {});
@@ -229,7 +229,7 @@ export class GuestNode extends SimNode {
     const limit = this.role.limitIn?.(lastWords);
     if (limit) throw limitMetBy(id, { kind: 'unsupported', ...limit });
     const crash = crashOf(ending, lastWords, this.hasServed);
-    // A node is right to stop if its disk fails, or once it is no member.
+    // A node may rightly stop if its disk fails, or once it has been removed from the cluster.
     const excuse = disk.faults.full > 0 || disk.isDamaged ? 'on a bad disk' : this.mayLeave ? 'after its removal' : '';
     if (excuse) options.onNote(`${id} stopped ${excuse}${crash.reason === undefined ? '' : `: ${crash.reason}`}`);
     else options.onCrash?.({ kind: 'crash', timeUs: world.nowUs, node: id, ...crash });

@@ -14,19 +14,22 @@ export const DATA_FOLDER = '/assay/data';
 /** How long the machine has been up when a run begins. Some runtimes refuse a monotonic clock that shows 0. */
 const UPTIME_US = 60_000_000;
 
-/** How long things take. A process that never sleeps takes ever longer turns, so that virtual time passes. */
+/**
+ * The virtual time that operations take. The turns of a process that never sleeps cost more and more, so that virtual
+ * time passes.
+ */
 const COST_US = { reading: 1, output: 2, turn: 20, restlessTurn: 1000 } as const;
 
-/** What a process may do in one turn, and leave unread. Beyond that, it floods. */
+/** The most that a process may do in one turn, or leave unread. Anything more counts as a flood. */
 const MOST = { effects: 500_000, bytes: 64 * 2 ** 20 } as const;
 
 /**
- * How long the run goes on when a process spins, so that its last lines reach the log. The calls of its loop may add up to
- * seconds, in which it would look unavailable.
+ * How long the run continues after a process is found spinning, so that its last lines reach the log. It is short,
+ * because the loop's calls may add up to seconds, during which the node would look unavailable.
  */
 const SPIN_US = 10_000;
 
-/** The end of a process that no fault had ended. */
+/** How a process ended when no fault had stopped it. */
 export type Ending = Exclude<Halt, { kind: 'waits' }>;
 
 export interface ProcessContext {
@@ -106,7 +109,8 @@ export class GuestProcess implements Machine {
 
   nowUs(): Micros {
     this.time.spend(COST_US.reading);
-    // A slow clock may show less at the next turn than the process, which ran ahead, has seen.
+    // Never go backwards: the process runs ahead during a turn, so at the next turn a slow clock may be behind what it
+    // has already seen.
     this.shownUs = Math.max(this.shownUs + COST_US.reading, this.localUs());
     return this.shownUs;
   }

@@ -12,12 +12,12 @@ export interface RoleContext extends Surroundings, GuestWorld {
 
 export interface GuestRole extends Role {
   readonly requests: Requests;
-  /** Whether the first processes of all nodes are ready. Asked until they are. */
+  /** Whether the first processes of all nodes are ready. Polled until they are. */
   haveStarted(): Promise<boolean>;
-  /** Absent: the adapter is asked, without a time limit. */
+  /** If absent, the adapter is asked, without a timeout. */
   status?(node: NodeId): Promise<NodeStatus>;
   checks?(): CheckResult[];
-  /** Those that the adapter reads. */
+  /** The data files that the adapter reads. */
   dataFiles?(node: NodeId): DataFile[];
   /** Called when the cluster stops. */
   stop?(): void;

@@ -27,7 +27,7 @@ export class Guests implements Population {
     roleIn: (context: RoleContext) => GuestRole,
   ) {
     const { world, network, options } = surroundings;
-    // Most protocols begin a message with its type.
+    // The first byte stands in for the message type, because most protocols put the type first.
     const tcp = new Tcp(world, network, options.nodes, options.random.fork('tcp'), (link, bytes) =>
       options.onSend?.(world.nowUs, link, { type: `bytes from ${bytes[0]}`, bytes }),
     );

@@ -16,7 +16,10 @@ import type { GuestNode, GuestWorld, Launch } from './guest-node.js';
 import type { GuestRole } from './guest-role.js';
 import type { Programs } from './programs.js';
 
-/** How long a line takes to a node's stdin. Without it, a node could ask a service for ever in no time. */
+/**
+ * The time that a line takes to reach a node's stdin. Without this delay, a node could query a service forever while no
+ * time passes.
+ */
 const INPUT_US = 250;
 
 const LINES_SHOWN = 16;
@@ -101,11 +104,11 @@ export class LineGuests implements GuestRole {
   read(id: NodeId, line: string): void {
     this.wasCarried = false;
     this.exchange.read(id, line);
-    // The line may have answered a client.
+    // The line may have answered a client, so let the harness's promises run before the next event.
     if (!this.wasCarried) this.context.world.linger();
   }
 
-  /** A pause may outlast the protocol's patience, so a node on which it has given up counts too. */
+  /** A node whose start timed out also counts as ready, because a pause may outlast the protocol's timeout. */
   isReady({ id }: GuestNode): boolean {
     return this.starts.get(id) !== 'starting';
   }

@@ -9,9 +9,9 @@ interface Effect {
 }
 
 /**
- * The time of a guest's process. The simulator cannot stop a guest in the middle of a turn, so the guest runs ahead of the
- * world, and what it does takes effect when the world has caught up. A process that is killed in between has never done the
- * rest. So a crash can fall between any two writes, or into a sync.
+ * The time of a guest's process. The simulator cannot stop a guest in the middle of a turn, so the guest runs ahead of
+ * the world, and its actions take effect when the world catches up. If the process is killed before then, the remaining
+ * actions never happened. So a crash can fall between any two writes, or during a sync.
  */
 export class ProcessTime {
   /** The world's time that the process has reached. */
@@ -19,7 +19,7 @@ export class ProcessTime {
   private effects: Effect[] = [];
   private next = 0;
   private wantsTurn = false;
-  /** Whether an event of the world will come to this process, or it is handling one. */
+  /** Whether a world event is scheduled for this process, or the process is handling one. */
   private isBusy = false;
   private isOver = false;
 
@@ -36,12 +36,12 @@ export class ProcessTime {
     return this.reachedUs - this.world.nowUs;
   }
 
-  /** The number of effects that wait for their time. */
+  /** The number of deferred effects that the world has not reached yet. */
   get deferred(): number {
     return this.effects.length - this.next;
   }
 
-  /** The process is busy for so long. */
+  /** Advances the process's time by `us`. */
   spend(us: Micros): void {
     this.reachedUs += us;
   }
@@ -57,7 +57,7 @@ export class ProcessTime {
     this.schedule();
   }
 
-  /** Calls `happen` so long after the process's present time, unless it has died, and gives it a turn. */
+  /** Calls `happen` and gives the process a turn, `us` after its current time, unless it has died by then. */
   after(us: Micros, happen: () => void): void {
     const { world } = this;
     const arrive = () => {
@@ -74,18 +74,18 @@ export class ProcessTime {
     this.schedule();
   }
 
-  /** The process has died. */
+  /** Call when the process has died. Undoes its deferred effects. */
   end(): void {
     this.isOver = true;
     for (const { undo } of this.effects.splice(this.next).reverse()) undo?.();
   }
 
-  /** As an event of the world. */
+  /** Called by the world when this process's event is due. */
   happen(): void {
     if (!this.isOver) this.node.deliver(this);
   }
 
-  /** As a delivery to a process that is not paused. */
+  /** Called when the event is delivered, which waits until the process is not paused. */
   handle(): void {
     const { nowUs } = this.world;
     for (let due = this.effects[this.next]; due && due.atUs <= nowUs; due = this.effects[this.next]) {

@@ -42,7 +42,7 @@ export class Programs {
     return found;
   }
 
-  /** For the report, and to tell a replay whether the program has changed. */
+  /** Facts for the report, which also let a replay detect that the program has changed. */
   facts(): Record<string, string> {
     const all = [...new Map([...this.loaded.values()].map((each) => [each.program, each])).values()];
     return {
@@ -53,13 +53,13 @@ export class Programs {
   }
 }
 
-/** Whether the nodes are Linux programs, or the options do not tell. */
+/** True if the nodes are Linux programs, or if the options do not show what they are. */
 export function mayHaveThreads(system: System, options: unknown): boolean {
   const { program, guest } = nodeTraitsOf(system);
   try {
     return isForLinux(program?.program(options) ?? programOfServer(guest as GuestServer, options));
   } catch {
-    // Whoever starts the nodes names the mistake in the options.
+    // The options are invalid. The error is reported when the nodes start.
     return true;
   }
 }
@@ -69,7 +69,7 @@ export function programOfServer({ program, native }: GuestServer, options: unkno
   return { file: file instanceof URL ? fileURLToPath(file) : file, args: [], native };
 }
 
-/** A program may be an interpreter, whose arguments name the code. */
+/** The key includes the arguments, because the program may be an interpreter whose arguments name the code. */
 function keyOf({ file, args }: Program): string {
   return JSON.stringify([file, args]);
 }

@@ -29,7 +29,10 @@ const SETTINGS = 'settings.json';
 /** An empty file in an image's folder, for each process that has used it. */
 const USER = /^used-by-(\d+)$/;
 
-/** Has a folder for each image, named by its digest, and a file with the digest for each description of an image. */
+/**
+ * The cache folder. It has one subfolder per image, named by its digest, and one file per image description, which
+ * holds the digest.
+ */
 function imagesFolder(): string {
   return join(cacheFolder(), 'images');
 }
@@ -41,7 +44,7 @@ export function cachedImage(digest: string): CachedImage | undefined {
   return { ...settings, root: join(folder, 'root') };
 }
 
-/** Keeps `assay clean` from removing the image. False if it has done so. */
+/** Keeps `assay clean` from removing the image. False if the image has already been removed. */
 export function markUsed({ digest }: CachedImage): boolean {
   const folder = join(imagesFolder(), digest);
   if (!existsSync(folder)) return false;
@@ -51,7 +54,7 @@ export function markUsed({ digest }: CachedImage): boolean {
 
 /** @param fill writes the image's files into a new folder */
 export async function cacheImage(digest: string, fill: (root: string) => Promise<ImageSettings>): Promise<CachedImage> {
-  // Filled aside and moved, because other runs may do the same at this moment.
+  // Fill a temporary folder and rename it, because other runs may be doing the same concurrently.
   const draft = join(imagesFolder(), `${digest}.${randomUUID()}`);
   mkdirSync(draft, { recursive: true });
   writeFileSync(join(draft, `used-by-${process.pid}`), '');
@@ -66,7 +69,7 @@ export async function cacheImage(digest: string, fill: (root: string) => Promise
   return cachedImage(digest) as CachedImage;
 }
 
-/** Notes which image the engine has made of a description, for runs without an engine. */
+/** Records which image the engine built from a description, for later runs without an engine. */
 export function remember(description: string, { digest }: CachedImage): void {
   const draft = join(imagesFolder(), randomUUID());
   writeFileSync(draft, digest);
@@ -78,9 +81,12 @@ export function rememberedImage(description: string): CachedImage | undefined {
   return existsSync(file) ? cachedImage(readFileSync(file, 'utf8')) : undefined;
 }
 
-/** The unpacked images, and what killed runs have left of others. `user` is a living process that has used it. */
+/**
+ * The unpacked images, and partly unpacked ones that killed runs left behind. `user` is a live process that has used
+ * the image.
+ */
 export function listImages(): { readonly name: string; readonly user: number | undefined; remove(): void }[] {
-  // Only Linux has such images.
+  // Images are unpacked only on Linux.
   if (process.platform !== 'linux') return [];
   const folder = imagesFolder();
   const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [];
@@ -90,7 +96,7 @@ export function listImages(): { readonly name: string; readonly user: number | u
       name: cachedImage(name)?.name ?? name,
       user: userOf(join(folder, name)),
       remove() {
-        // No run must find half of it.
+        // Rename before deleting, so that no run finds a half-deleted image.
         const aside = join(folder, randomUUID());
         renameSync(join(folder, name), aside);
         rmSync(aside, { recursive: true, force: true });

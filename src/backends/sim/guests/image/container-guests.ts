@@ -31,7 +31,7 @@ const LAST_WORDS = 16;
 /** Longer than any process runs ahead of the world. */
 const SETTLE_US = 2000;
 
-/** The nodes of an adapter of containers. Each runs its image under the supervisor. */
+/** The nodes of a container adapter in the simulator. Each runs its image under the supervisor. */
 export class ContainerGuests implements GuestRole {
   readonly requests: Requests;
   readonly checksummedFiles: string | undefined;
@@ -65,7 +65,7 @@ export class ContainerGuests implements GuestRole {
     const { disk, clock } = this.node(id);
     const workingFolder = ('name' in image && image.workingFolder) || root.workingFolder;
     if (!this.furnished.has(disk.system)) {
-      // It refuses paths that are not absolute.
+      // Called only for its check: it throws if a path is not absolute.
       firstFiles(files, false);
       furnish(disk.system, root, { dataFolder, workingFolder, files }, Math.round(1000 * clock.wallMs()));
       this.furnished.add(disk.system);
@@ -102,7 +102,8 @@ export class ContainerGuests implements GuestRole {
     const line = lastWords.slice(-LAST_WORDS).findLast((each) => READ_ONLY.pattern.test(each));
     if (line !== undefined) return { ...READ_ONLY, what: `${READ_ONLY.what}:\n${line}` };
     if (this.isUp) return undefined;
-    // Whatever it says, it may have met a difference between the simulator and a container.
+    // An exit before the cluster is up may be due to a difference between the simulator and a container, whatever the
+    // log says.
     const panic = findPanics(lastWords).at(-1);
     const lines = panic ? lastWords.slice(panic.line, panic.line + LAST_WORDS) : lastWords.slice(-LAST_WORDS);
     return { what: ['ended before the cluster was up', ...lines].join('\n'), wayOut: TRY_DOCKER };
@@ -130,7 +131,8 @@ export class ContainerGuests implements GuestRole {
       execute: (id, command) => this.execute(id, command),
     };
     await startUp({ options, clock, nodes, setUpContext, status: (id) => this.status(id) });
-    // Scripts that install a server rarely sync its configuration. A real machine has written it long before its power fails.
+    // Install scripts rarely fsync a server's configuration, but a real machine would have flushed it long before a
+    // power loss.
     for (const { disk } of nodes.values()) disk.system.syncAll(clock.nowUs());
     await sleep(clock, SETTLE_US);
     this.isUp = true;

@@ -6,12 +6,15 @@ import { tagOf } from '../../../docker/containers/image-build.js';
 import { localPath, recipeBuild } from '../../../docker/containers/image-recipe.js';
 import type { TarFile } from '../../../docker/containers/tar.js';
 
-/** A name for all that the adapter says about an image, with the files that it is built from. It needs no engine. */
+/**
+ * A key that covers the adapter's description of an image and the files that the image is built from. Computing it
+ * needs no engine.
+ */
 export function descriptionOf(system: string, image: ServerImage): string {
   return tagOf({ name: 'image', basis: [JSON.stringify(image)], files: sourcesOf(system, image) }).replace(':', '-');
 }
 
-/** The same without reading any file. It misses a change inside a folder. */
+/** A cheaper key than {@link descriptionOf} that reads no file contents. It misses changes inside a folder. */
 export function stampOf(image: ServerImage): string {
   const places = [dockerfileOf(image) ?? [], 'copy' in image ? Object.values(image.copy ?? {}) : []].flat();
   const versions = places.map((place) => statSync(localPath(place), { throwIfNoEntry: false })?.mtimeMs);
@@ -22,7 +25,7 @@ function sourcesOf(system: string, image: ServerImage): readonly TarFile[] {
   const dockerfile = dockerfileOf(image);
   if (dockerfile === undefined)
     return 'name' in image || 'target' in image ? [] : recipeBuild(system, image as object).files;
-  // The build names a Dockerfile that is missing.
+  // A missing Dockerfile is reported later, by the build.
   if (!statSync(dockerfile, { throwIfNoEntry: false })) return [];
   return contextOf(dockerfile, 'name' in image && image.build ? localPath(image.build.context) : undefined);
 }

@@ -1,7 +1,7 @@
 const WORD = /(?:[^\s'"]|'[^']*'|"[^"]*")+/g;
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 
-/** The variables that a file sets in a shell's notation. Undefined if only a shell can tell. */
+/** Parses the variables that a file sets in shell syntax. Undefined if it takes a real shell to evaluate the file. */
 export function plainVariables(text: string): Record<string, string> | undefined {
   const lines = text.replace(/^\s*(#.*|export\s)/gm, '');
   if (/[$`\\;&|<>()~]/.test(lines.replace(/'[^']*'/g, ''))) return undefined;

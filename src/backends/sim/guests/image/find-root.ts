@@ -26,12 +26,12 @@ interface Found {
   readonly image?: CachedImage;
 }
 
-/** A campaign looks for each once on each thread. */
+/** A cache, so that a campaign looks up each root only once per thread. */
 const found = new Map<string, Promise<Found>>();
 
 /**
- * The files for a node: the image that the engine has or makes; without an engine, the one that was unpacked last for this
- * description; without that, this machine's own.
+ * Finds the root file system for a node. It prefers the image that the engine has or builds. Without an engine it falls
+ * back to the image last unpacked for this description, and then to this machine's own files.
  *
  * @throws AssayError `no-engine` if none of them is there, `unsupported` if the supervisor cannot run it, and what building an image throws
  */

@@ -16,8 +16,8 @@ import { type Root, realPath } from './root.js';
 const USUAL_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /**
- * This machine's files in place of an image that Assay would build. A recipe's `files` and `copy` are added to them; its
- * commands do not run.
+ * Uses this machine's files as a substitute for an image that Assay would build. A recipe's `files` and `copy` are
+ * added to them; its commands do not run.
  *
  * @param name the first word of the server's command line
  * @returns what the machine lacks, if it cannot stand in

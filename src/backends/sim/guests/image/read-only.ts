@@ -1,4 +1,7 @@
-/** A container may change its image's files, and a node in the simulator may not. This is how its log tells of that. */
+/**
+ * A container may change its image's files, but a node in the simulator may not. The pattern finds such an attempt in
+ * the node's log.
+ */
 export const READ_ONLY = {
   pattern: /read-only file system|\bEROFS\b/i,
   what: 'wants to change a file of its image, which is read-only in the simulator',

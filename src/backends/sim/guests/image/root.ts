@@ -8,13 +8,13 @@ import type { ImageSettings } from './cache.js';
 
 /** The files of a container in the simulator: those of its image or, without one, those of this machine. */
 export interface Root extends Omit<ImageSettings, 'name' | 'digest'> {
-  /** It takes all of its arguments for its command line. */
+  /** A program that runs its arguments as the command line. */
   readonly program: GuestProgram;
   /** For the report. */
   readonly name: string;
-  /** Undefined for the machine's own. */
+  /** Undefined if this machine's own files are used. */
   readonly folder: string | undefined;
-  /** Texts that it lacks, by path. They go onto the disk. */
+  /** Files that the root lacks, as contents by path. They are written to the simulated disk. */
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -22,12 +22,12 @@ const FILE = 0o100000;
 const LINK = 0o120777;
 const MOST_LINKS = 40;
 
-/** Where an image's own users keep what changes. Elsewhere, they own programs. */
+/** Where an image's non-root users keep variable data. What they own elsewhere is programs. */
 const VARIABLE = /^\/(var|run|home|tmp|data|assay)(\/|$)/;
-/** Where entry points write that run as root. */
+/** Folders to which entry points write when they run as root. */
 const OF_ROOT = ['/etc', '/root', '/run', '/var/lib', '/var/log'];
 
-/** The command line with the image's entry point and, if it is empty, the image's own command. */
+/** The full command line: the image's entry point, then `command`, or the image's own command if `command` is empty. */
 export function commandLineOf(root: Root, image: ServerImage, command: readonly string[]): string[] {
   const { entrypoint, command: own } = root;
   const [program, ...words] = command;
@@ -50,7 +50,7 @@ export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowU
   const { dataFolder, workingFolder, files } = furniture;
   const isRoot = root.folder !== undefined && /^(root|0|)(:|$)/.test(root.user);
   const open = root.openFolders.filter((path) => VARIABLE.test(path) || isEmpty(root, path));
-  // A member that returns has got some of its files already.
+  // A member that rejoins already has some of its files.
   const there = new Set(disk.files().map(([path]) => path));
   const put = (path: string, content: Uint8Array, mode: number) => {
     if (!there.has(path)) disk.putFile(path, content, nowUs).mode = mode;
@@ -73,7 +73,10 @@ export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowU
   }
 }
 
-/** A path without the links that the root has in it, such as /var/run. A folder of the disk would hide such a link. */
+/**
+ * Resolves the root's symbolic links in a path, such as /var/run. Otherwise a folder on the simulated disk would hide
+ * the link.
+ */
 export function realPath({ folder = '/' }: Pick<Root, 'folder'>, path: string): string {
   let real = '/';
   const left = path.split('/');

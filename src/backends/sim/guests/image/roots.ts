@@ -28,13 +28,13 @@ export async function rootsOf(options: ClusterOptions, container: ContainerNode)
       return findRoot({ system: system.name, image, program, onProgress });
     };
     roots.set(id, { image, root: await find(options.systemOptions) });
-    // Without an image, the machine may lack the program of another version.
+    // Check every version now: without an image, this machine may lack the program of one of them.
     for (const version of versions) await find(version);
   }
   return roots;
 }
 
-/** Says at once what {@link rootsOf} would lack, without building anything. */
+/** Fails early if {@link rootsOf} would lack something, without building anything. */
 export async function requireRoot(system: System, container: ContainerNode, options: unknown): Promise<void> {
   const nodes = nodeIds(system.defaultNodes);
   const id = nodes[0] as NodeId;
@@ -44,7 +44,7 @@ export async function requireRoot(system: System, container: ContainerNode, opti
   await requireFindable({ system: system.name, image, program, onProgress: () => {} });
 }
 
-/** For the report, and to tell a replay whether an image has changed. */
+/** Facts for the report, which also let a replay detect that an image has changed. */
 export function factsOf(roots: Roots): Record<string, string> {
   const all = [...new Map([...roots.values()].map(({ root }) => [root.program.hash, root])).values()];
   return {

@@ -26,7 +26,8 @@ interface Parts {
 }
 
 /**
- * Takes containers through their start as Docker's are: all nodes answer, the adapter sets them up, and they agree on a leader.
+ * Starts the cluster in the same stages as the Docker backend: all nodes answer, the adapter sets them up, and they
+ * agree on a leader.
  *
  * @throws AssayError `not-ready`
  */
@@ -39,7 +40,7 @@ export async function startUp(parts: Parts): Promise<void> {
   await untilReady(parts, (statuses) => system.leaderless === true || agreedLeader(statuses) !== undefined);
 }
 
-/** The result of `work`, or of `late` once so much virtual time has passed. */
+/** The result of `work`, or of `late` if `limitUs` of virtual time passes first. */
 export async function within<T>(clock: Clock, limitUs: Micros, work: Promise<T>, late: () => T): Promise<T> {
   let timer: unknown;
   const limit = new Promise<void>((resolve) => {

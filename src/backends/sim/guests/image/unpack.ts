@@ -8,8 +8,8 @@ import { extract, type Headers } from 'tar-stream';
 const NOT_OF_THE_IMAGE = /^\/(\.dockerenv$|(dev|proc|sys)\/)/;
 
 /**
- * Writes the files of an image into a new folder. All belong to the user who runs Assay, and none keeps a right to change
- * its user. Nothing is written through a link, so nothing lands outside the folder.
+ * Writes the files of an image into a new folder. All belong to the user who runs Assay, and setuid bits are dropped.
+ * Nothing is written through a link, so nothing lands outside the folder.
  *
  * @returns the folders in which the image lets an ordinary user write
  */
@@ -35,7 +35,7 @@ export async function unpack(archive: Readable, root: string): Promise<string[]>
       const file = openSync(target, 'wx', (mode & 0o777) | 0o600);
       try {
         for await (const piece of entry) writeFileSync(file, piece);
-        // Python compares it with the time in a compiled file.
+        // Keep the modification time: Python compares it with the one stored in a compiled file.
         futimesSync(file, mtime, mtime);
       } finally {
         closeSync(file);

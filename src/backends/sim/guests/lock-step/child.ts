@@ -11,11 +11,11 @@ import { Watch } from './watch.js';
  */
 const SHELL = `ulimit -c 0; (trap '' ABRT; read -r _ <&3; kill -9 0) <&- >&- 2>&- & "$@" 3<&-; printf '\\n{"exited":%d}\\n' $?`;
 
-/** The pause between two looks at the pipes grows from the first to the last. */
+/** The interval for polling the pipes backs off from `first` to `last`. */
 const PAUSE_MS = { first: 0.02, last: 20 } as const;
 const SLEEPER = new Int32Array(new SharedArrayBuffer(4));
 
-/** How long a child that is aborted has to write its stack, and how much of it is shown. */
+/** How long an aborted child gets to write its stack, and how many lines of it are shown. */
 const ABORT = { waitMs: 5000, lines: 30 } as const;
 
 /** A line with which a child ends its step. */
@@ -41,7 +41,7 @@ export class Child {
       stdio: [...this.pipes.childs, 'pipe'],
       detached: true,
     });
-    // The next step finds the pipes closed, and says so.
+    // Ignored here: the next step finds the pipes closed and reports that.
     this.shell.on('error', () => {});
     for (const descriptor of this.pipes.childs) closeSync(descriptor);
   }
@@ -80,7 +80,10 @@ export class Child {
     }
   }
 
-  /** Python and Go write their stack when they get SIGABRT. For the others, the input says where they are. */
+  /**
+   * Sends SIGABRT, on which Python and Go print their stack. For other runtimes, the last input shows where the child
+   * is stuck.
+   */
   private abort(input: string): string[] {
     const [, stdout, stderr] = this.pipes.ours;
     const written: Buffer[] = [];

@@ -10,13 +10,15 @@ import { Child } from './child.js';
 import { Records } from './records.js';
 import { isFile, sourcesOf } from './sources.js';
 
-/** Python would otherwise order its sets differently in each process, and tell no stack when it is aborted. */
+/**
+ * Without these variables, Python would order its sets differently in each process, and print no stack when aborted.
+ */
 const ENV = { ASSAY_LOCK_STEP: '1', PYTHONHASHSEED: '0', PYTHONFAULTHANDLER: '1' } as const;
 
-/** A line that is meant for the simulator. Its first field says so. */
+/** Matches a control line for the simulator, which is recognised by its first field. */
 const CONTROL = /^\s*\{\s*"(idle|wake_us|store|sync|exited)"\s*:/;
 
-/** A plain node for Maelstrom fails on the first line, which is no message. */
+/** A plain Maelstrom node fails on the first line of input, which is not a message. */
 const NEVER_IDLE =
   '\n(Assay: it ended in its first step. With --lock-step, it must read the lines of `assay docs lock-step`.)\n';
 
@@ -89,7 +91,7 @@ class LockStep implements Guest {
     const head = `"now_us":${machine.nowUs()},"wall_us":${machine.wallUs()},"seed":${machine.random.uint32()}`;
     const { stdout, stderr, halt } = this.started?.child.step(`{${head},${input}}`) ?? { stdout: '' };
     if (stderr?.length) machine.writeOutput('stderr', stderr.subarray(-(2 ** 20)));
-    // How much it wrote until then depends on the machine's speed.
+    // Drop the stdout of an unfinished step: how much of it was written depends on the machine's speed.
     if (halt) return halt;
     for (const line of stdout.split('\n')) {
       const kind = CONTROL.exec(line)?.[1]?.replace('wake_us', 'idle');

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const { O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 
-/** Pipes are made for so many children at once, because that takes a process. */
+/** Pipes are created for this many children at once, because creating them requires starting a process. */
 const BATCH = 8;
 
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
@@ -14,8 +14,8 @@ const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 type Ends = readonly [number, number, number];
 
 /**
- * The pipes of one child. Ours never wait, and work without Node's event loop, which stands still during a turn. The child's
- * wait as usual.
+ * The pipes of one child. Our ends are non-blocking and work without Node's event loop, which is stopped during a turn.
+ * The child's ends block as usual.
  */
 export interface Pipes {
   readonly ours: Ends;
@@ -35,7 +35,7 @@ function makePipes(): Pipes[] {
     const paths = Array.from({ length: BATCH }, (_, at) => [0, 1, 2].map((end) => join(folder, `${at}-${end}`)));
     execFileSync('mkfifo', paths.flat());
     return paths.map(([input = '', ...outputs]) => {
-      // Opening for both directions never waits, and lets the two real ends open without waiting.
+      // Opening a FIFO for reading and writing never blocks, and lets the two real ends open without blocking.
       const opener = openSync(input, 'r+');
       const [ours, childs] = [[openSync(input, O_WRONLY | O_NONBLOCK)], [openSync(input, O_RDONLY)]];
       closeSync(opener);
@@ -50,7 +50,7 @@ function makePipes(): Pipes[] {
   }
 }
 
-/** What the pipe holds. Empty if nobody can write to it any more. Undefined if nothing has come yet. */
+/** Reads what is in the pipe. Empty if all writers have closed it; undefined if there is no data yet. */
 export function readNow(descriptor: number): Buffer | undefined {
   try {
     return Buffer.from(scratch.subarray(0, readSync(descriptor, scratch)));

@@ -6,8 +6,8 @@ export function isFile(word: string): boolean {
 }
 
 /**
- * The files that a command names, and what they likely import: the files beside them with the same ending whose names they
- * mention, such as `log.py` for `import log`.
+ * The files that a command names, plus their likely imports: files in the same folder with the same extension whose
+ * names they mention, such as `log.py` for `import log`.
  */
 export function sourcesOf(words: readonly string[]): string[] {
   const sources = new Set(words.filter(isFile).map((word) => resolve(word)));

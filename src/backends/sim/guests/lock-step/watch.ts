@@ -3,8 +3,9 @@ import type { Halt } from '../guest.js';
 import { TURN_LIMITS } from '../limits.js';
 
 /**
- * The limits of one step, beside its CPU time. A busy machine can delay any process, so only CPU time proves a loop, and only threads that all sleep
- * prove that no answer will come. `waitMs` is for systems that tell neither.
+ * The limits of one step, apart from its CPU time. A busy machine can delay any process, so elapsed time proves
+ * nothing: only CPU time shows a loop, and only all threads sleeping shows that no answer will come. `waitMs` is the
+ * fallback on systems that report neither.
  */
 const MOST = {
   sleepMs: 10_000,
@@ -15,10 +16,10 @@ const MOST = {
 
 const LOOK_MS = 100;
 
-/** Only the process itself can tell its stack. */
+/** The stack is empty here, because only the process itself can print it. */
 const SPUN: Halt = { kind: 'spun', stack: [] };
 
-/** Holds one step to its limits. It looks at the process only if the step is long. */
+/** Enforces the limits of one step. It inspects the process only if the step takes long. */
 export class Watch {
   private nextLookMs = performance.now() + LOOK_MS;
   private firstCpuMs: number | undefined;
@@ -37,7 +38,7 @@ export class Watch {
     if (cpuMs - this.firstCpuMs > TURN_LIMITS.cpuMs) return SPUN;
     if (memoryBytes > MOST.memoryBytes)
       return { kind: 'crashed', reason: `outgrew its ${MOST.memoryBytes / 2 ** 30} GiB of memory`, stack: [] };
-    // Runtimes have threads that wake now and then, so the sleep is summed up.
+    // Add up the time asleep instead of requiring one long sleep, because runtimes have threads that wake periodically.
     if (asleep === threads) this.sleptMs += LOOK_MS;
     const mostMs = threads > 0 ? MOST.sleepMs : MOST.waitMs;
     if (this.sleptMs < mostMs) return undefined;
@@ -51,7 +52,7 @@ export class Watch {
   }
 }
 
-/** What the descendants of a process use. Only Linux tells; elsewhere it is nothing. */
+/** The resource usage of a process's descendants. Only Linux reports it; elsewhere it is zero. */
 function usageBelow(pid: number | string | undefined, usage = { cpuMs: 0, memoryBytes: 0, threads: 0, asleep: 0 }) {
   try {
     for (const child of readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)) {

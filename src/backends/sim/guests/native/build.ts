@@ -21,10 +21,10 @@ const VDSO_FLAGS = [
 ];
 
 /**
- * Compiles the supervisor when it is first wanted, and keeps it for later runs. `ASSAY_SUPERVISOR_FLAGS` adds flags of the
+ * Compiles the supervisor on first use, and caches it for later runs. `ASSAY_SUPERVISOR_FLAGS` adds flags of the
  * compiler, such as those of a sanitizer.
  *
- * @throws AssayError `unsupported` without a compiler that can
+ * @throws AssayError `unsupported` if there is no suitable compiler
  */
 export async function buildSupervisor(): Promise<Build> {
   const flags = ['-std=gnu11', '-O1', ...(process.env.ASSAY_SUPERVISOR_FLAGS?.split(' ').filter(Boolean) ?? [])];
@@ -35,7 +35,7 @@ export async function buildSupervisor(): Promise<Build> {
   const build = buildIn(folder);
   if (isComplete(build)) return build;
 
-  // Built aside and moved, because other runs may do the same at this moment.
+  // Build in a temporary folder and rename it, because other runs may be doing the same concurrently.
   const drafts = `${folder}.${randomUUID()}`;
   const draft = buildIn(drafts);
   try {

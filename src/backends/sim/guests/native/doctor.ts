@@ -4,9 +4,9 @@ import type { Requirement } from '../../../requirement.js';
 import { workingSupervisor } from './supervisor.js';
 
 /**
- * Builds the supervisor, and tries it.
+ * Builds the supervisor, and tests it.
  *
- * @param inContainer tries a container if one may help, and says how it works there
+ * @param inContainer called if a container may help; tests the supervisor in one and describes the result
  */
 export async function examineSupervisor(inContainer?: (lack: NeedsContainer) => Promise<string>): Promise<Requirement> {
   const name = 'Linux programs in the simulator';

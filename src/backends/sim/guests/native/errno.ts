@@ -31,7 +31,7 @@ export const ERROR = {
   EINPROGRESS: -115,
 } as const satisfies Record<Errno, number> & Record<string, number>;
 
-/** The result of a call that has thrown this. Other errors are thrown again. */
+/** Converts a `SystemError` to a system call's result. Other errors are rethrown. */
 export function resultOf(error: unknown): number {
   if (error instanceof SystemError) return ERROR[error.code];
   throw error;

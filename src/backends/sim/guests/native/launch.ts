@@ -10,19 +10,22 @@ export interface Launch {
   /** With its own name first. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Files and folders of the machine that it may read, although they lie where the node has folders of its own. */
+  /**
+   * Host files and folders that the program may read, although they lie under folders that the node has its own version
+   * of, such as /tmp.
+   */
   readonly shared: readonly string[];
-  /** Further ones, each by the path at which it finds them. */
+  /** More host files and folders, keyed by the path at which the program sees them. */
   readonly mounted?: Readonly<Record<string, string>>;
-  /** The folder with an image, whose files it has in place of the machine's. */
+  /** The folder of an unpacked image, whose files the program sees instead of the host's. */
   readonly image?: string | undefined;
-  /** Where it starts. Default: the machine's `folder`. */
+  /** The working directory. Default: the machine's `folder`. */
   readonly folder?: string;
 }
 
 const USUAL_PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
 
-/** The files that a script of a shell names by absolute paths, such as the program that it starts. */
+/** The files that a shell script names by absolute path, such as the program that it starts. */
 export function filesNamedBy({ file, binary }: Command): string[] {
   if (file === binary || !isShell(binary)) return [];
   const paths = readFileSync(file, 'utf8').match(/(?<=[\s"'=])\/[\w.+@/-]+/g) ?? [];
@@ -39,11 +42,12 @@ export function launchOf(command: Command, machine: Machine): Launch {
   ]);
   const files = words.filter((word) => word.startsWith('/') && isFile(word));
   const shared = files.flatMap((path) => [path, realpathSync(path)]).flatMap(surroundingsOf);
-  // An interpreter finds its library from its own path. Any other name may choose what the program does.
+  // argv[0]: a plain file name becomes the full path, from which an interpreter finds its library. Any other name is
+  // kept, since it may select the program's behaviour.
   return { file, args: [name === basename(file) ? file : name, ...args], env, shared: [...new Set(shared)].sort() };
 }
 
-/** The user's own `PATH` differs from shell to shell, and a seed's events with it. So only scripts of a shell get it. */
+/** The user's `PATH` varies between shells, which would change a seed's events. So only shell scripts inherit it. */
 function pathFor(binary: string): string {
   const own = isShell(binary) ? (process.env.PATH ?? '').split(':') : [dirname(binary)];
   const folders = own.filter((folder) => folder.startsWith('/') && !folder.includes('node_modules'));
@@ -54,7 +58,10 @@ function isShell(binary: string): boolean {
   return /^(ba|da|z)?sh$/.test(basename(binary));
 }
 
-/** The top folder of a file below /tmp, or a file in /tmp itself with the others of its kind. */
+/**
+ * What to share for a file under /tmp or /run: its top folder there or, if it lies directly in /tmp or /run, all files
+ * there with its extension.
+ */
 function surroundingsOf(path: string): string[] {
   const top = /^\/(tmp|run)\/[^/]+/.exec(path)?.[0];
   if (top === undefined) return [];

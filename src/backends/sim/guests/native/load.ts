@@ -16,7 +16,7 @@ const X64 = 62;
 
 /** @throws AssayError `bad-file` if the program cannot start, `unsupported` if this machine cannot supervise it */
 export async function loadNative(program: Program): Promise<GuestProgram> {
-  // First, because a container would have other programs than this machine.
+  // Check this first: if Assay must relaunch in a container, that has different programs than this machine.
   const build = await workingSupervisor();
   const isJavaScript = program.native && /\.[cm]?js$/.test(program.file);
   const script = isJavaScript ? [program.file] : [];
@@ -57,7 +57,7 @@ function requireX64({ name, binary }: Command): void {
   );
 }
 
-/** Those that it is linked to. A static program or a script has none. */
+/** The shared libraries that a binary is linked to. A static program or a script has none. */
 async function librariesOf(binary: string): Promise<string[]> {
   const { stdout = '' } = await execa('ldd', [binary], { reject: false, cleanup: false });
   return [...stdout.matchAll(/(\/.+) \(0x/g)].map(([, path]) => path as string);
@@ -69,7 +69,7 @@ function hashOf(paths: readonly string[]): string {
   return hash.digest('hex');
 }
 
-/** Programs choose their code by the processor's features. */
+/** Describes the CPU, because programs choose code paths by its features. */
 export function describeProcessor(): string {
   const text = readFileSync('/proc/cpuinfo', 'utf8');
   const [model, flags] = ['model name', 'flags'].map(

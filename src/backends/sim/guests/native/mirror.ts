@@ -7,11 +7,11 @@ import { joined, type Message, textsOf, type Wire } from './wire.js';
 
 const MODE = { type: 0o170000, folder: 0o040000, file: 0o100000, link: 0o120000 } as const;
 
-/** Keeps the simulator's disk and the supervisor's real files the same. */
+/** Keeps the simulator's disk and the supervisor's real files in sync. */
 export class Mirror {
-  /** Whether the program has wanted a larger file than the simulator keeps. */
+  /** Whether the program tried to make a file larger than the simulator allows. */
   hasOutgrown = false;
-  /** By the numbers of the real inodes. */
+  /** Keyed by the real inode number. */
   private readonly opened = new Map<number, Opened>();
 
   constructor(
@@ -25,7 +25,7 @@ export class Mirror {
     const earlier = paths.get(inode.inode);
     paths.set(inode.inode, path);
     if (inode.kind === 'folder') {
-      // After a power failure, a folder that was moved may have both its names.
+      // After a power failure, a moved folder may exist under both its old and its new name.
       if (earlier !== undefined) return;
       this.wire.send('PUT_FOLDER', { a: inode.mode ?? 0o755, b: inode.modifiedUs, bytes: joined(path, '') });
       for (const name of this.files.list(path)) this.restore(posix.join(path, name), paths);
@@ -35,7 +35,7 @@ export class Mirror {
     } else this.wire.send('PUT_LINK', { bytes: joined(path, earlier) });
   }
 
-  /** Takes a message about a file, and answers it if it is a question. */
+  /** Handles a message about a file, and replies if it is a request. */
   handle(message: Message): void {
     const { files } = this;
     const { kind, a, b, bytes } = message;

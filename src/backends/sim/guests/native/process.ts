@@ -9,10 +9,10 @@ import { Supervisor } from './supervisor.js';
 import { systemFiles } from './system-files.js';
 import { joined, type Message, textsOf } from './wire.js';
 
-/** So much of stdin goes to the supervisor at once. */
+/** The most bytes of stdin sent to the supervisor at once. */
 const INPUT_BYTES = 2 ** 20;
 
-/** The outputs of further programs have the numbers after stderr's. */
+/** The outputs of spawned programs are numbered from here, after stderr. */
 const FIRST_SPAWNED = 3;
 
 const OUTGROWN: Halt = {
@@ -21,7 +21,10 @@ const OUTGROWN: Halt = {
   wayOut: 'Let it use smaller segments or preallocate less.',
 };
 
-/** A Linux program with its threads and children. Its supervisor has the mechanism, and asks here for each decision. */
+/**
+ * A Linux program with its threads and children. The supervisor provides the mechanism, and asks this class for each
+ * decision.
+ */
 export class NativeProcess implements Guest {
   heldThread: number | undefined;
   private readonly kernel: Kernel;
@@ -89,7 +92,7 @@ export class NativeProcess implements Guest {
     if (points === undefined) this.heldThread = undefined;
   }
 
-  /** A killed process keeps what it has stored in its mappings. */
+  /** What a killed process wrote to its memory mappings is kept. */
   dispose(): void {
     try {
       if (!this.isSupervised) return;

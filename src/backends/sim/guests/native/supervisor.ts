@@ -20,15 +20,16 @@ export class Supervisor {
 
   constructor({ supervisor, vdso }: Build) {
     const { ours, childs } = takePipes();
-    // Opened anew, a pipe waits.
+    // Reopening the pipes puts them in blocking mode.
     this.wire = new Wire(openSync(`/proc/self/fd/${ours[0]}`, 'w'), openSync(`/proc/self/fd/${ours[1]}`, 'r'));
     this.stderr = ours[2];
-    // It ends with its stdin, however Assay ends. Without a process, the first message finds the pipes closed.
+    // The supervisor exits when its stdin closes, however Assay ends. A spawn error is ignored here: the first message
+    // will find the pipes closed.
     spawn(supervisor, [vdso], { stdio: [...childs], env: {}, detached: true }).on('error', () => {});
     for (const descriptor of [...childs, ours[0], ours[1]]) closeSync(descriptor);
   }
 
-  /** The next message. If the supervisor has died, that is `FAILED` with its last words. */
+  /** The next message. If the supervisor has died, returns `FAILED` with its last output. */
   receive(): Message {
     const message = this.wire.receive();
     if (message) return message;
@@ -66,7 +67,7 @@ export async function workingSupervisor(): Promise<Build> {
   throw new NeedsContainer(message, `${ALLOW_NAMESPACES} ${OTHER_WAYS}`);
 }
 
-/** Why it fails, if it does. */
+/** Tests the supervisor, and returns the reason if it fails. */
 function tryOut(build: Build): string | undefined {
   const supervisor = new Supervisor(build);
   const { wire } = supervisor;

@@ -63,7 +63,7 @@ export const READINESS = { readable: 1, writable: 2, peerHasEnded: 4, broken: 8 
 
 export interface Message {
   readonly kind: Kind;
-  /** By the node's monotonic clock. */
+  /** On the node's monotonic clock. */
   readonly timeUs: Micros;
   readonly a: number;
   readonly b: number;
@@ -79,7 +79,7 @@ const HEAD_BYTES = 48;
 const NOTHING = new Uint8Array(0);
 const HIGH = 2 ** 32;
 
-/** Texts and bytes, with a zero between them. */
+/** Joins strings and bytes, separated by NUL bytes. */
 export function joined(...parts: readonly (string | Uint8Array)[]): Buffer {
   return Buffer.concat(parts.flatMap((part) => [Buffer.of(0), Buffer.from(part)]).slice(1));
 }
@@ -89,7 +89,7 @@ export function textsOf({ bytes }: Message): [first: string, second: string] {
   return [first, second];
 }
 
-/** The two pipes to a supervisor. Both wait, because the simulator has nothing else to do during a turn. */
+/** The two pipes to a supervisor. Both are blocking, because the simulator has nothing else to do during a turn. */
 export class Wire {
   private outgoing = Buffer.allocUnsafeSlow(2 ** 16);
   private unsent = 0;
@@ -102,7 +102,7 @@ export class Wire {
     private readonly input: number,
   ) {}
 
-  /** It leaves with the next {@link receive}. */
+  /** Buffers a message, which is flushed by the next {@link receive}. */
   send(kind: Kind, { timeUs = 0, a = 0, b = 0, c = 0, bytes = NOTHING }: Fields = {}): void {
     const at = this.unsent;
     this.unsent += HEAD_BYTES + bytes.length;
@@ -135,7 +135,7 @@ export class Wire {
     };
   }
 
-  /** The supervisor then ends. */
+  /** Closes the pipes, which makes the supervisor exit. */
   close(): void {
     closeSync(this.output);
     closeSync(this.input);
@@ -169,7 +169,7 @@ export class Wire {
     try {
       for (let sent = 0; sent < this.unsent; ) sent += writeSync(this.output, this.outgoing, sent, this.unsent - sent);
     } catch (error) {
-      // Its last message says why it has ended.
+      // Ignore a broken pipe: the supervisor's last message will say why it exited.
       if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;
     }
     this.unsent = 0;

@@ -14,7 +14,7 @@ export interface Connection {
 export type Event = { readonly id: number } & (
   | { readonly kind: 'accepted'; readonly connection: Connection }
   | { readonly kind: 'writable' | 'synced' }
-  /** No bytes: the other side has ended. */
+  /** Empty `bytes` mean that the other side has closed the stream. */
   | { readonly kind: 'read'; readonly bytes: Uint8Array }
   | { readonly kind: 'failed'; readonly errno: Errno }
 );
@@ -24,16 +24,16 @@ export const STDIN = 0;
 /** The most that one read of stdin or a stream gives, as in Node. */
 const CHUNK_BYTES = 64 * 1024;
 
-/** So many streams are read at once, which fits into one answer. */
+/** The most streams read at once, so that their events fit into one reply. */
 const MOST_EVENTS = 32;
 
-/** The calls of a guest's worker, made on its machine. Files, listeners and streams have numbers. */
+/** Executes the calls of a guest's worker on its machine. Files, listeners and streams are identified by number. */
 export class Calls {
   private nextId = 20;
   private readonly files = new Map<number, OpenFile>();
   private readonly listeners = new Map<number, Listener>();
   private readonly streams = new Map<number, Stream>();
-  /** What the guest waits for. It hears of each once. */
+  /** The events that the guest is waiting for. It is notified once for each. */
   private readonly wanted = { read: new Set<number>(), write: new Set<number>() };
   private readonly syncs: Event[] = [];
 

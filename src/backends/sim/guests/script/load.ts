@@ -6,7 +6,7 @@ import { ScriptProcess } from './process.js';
 import { readCode } from './read-code.js';
 import { packagesImportedBy } from './specifiers.js';
 
-/** The memory is for the heap, and again for buffers. */
+/** The memory limit applies to the heap and to buffers separately. */
 const LIMITS: Limits = { ...TURN_LIMITS, memoryMiB: 256 };
 
 /**

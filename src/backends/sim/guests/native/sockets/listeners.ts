@@ -9,7 +9,10 @@ export interface Backlog {
   onArrival(): void;
 }
 
-/** Lets several sockets listen on one port, at different addresses. The simulator has one listener for a port. */
+/**
+ * Lets several sockets listen on one port at different addresses, although the simulator has only one listener per
+ * port.
+ */
 export class Listeners {
   private readonly ports = new Map<number, { readonly listener: Listener; readonly backlogs: Set<Backlog> }>();
 

@@ -20,29 +20,32 @@ export const OPTION = {
 const AF_INET = 2;
 const BUFFER_BYTES = 212_992;
 
-/** A number is a call's result, or the negative number of its error. */
+/** A plain number is the call's result, or a negated errno. */
 export type Reply =
   | number
   | { readonly result: number; readonly address?: Address | undefined; readonly bytes?: Uint8Array };
 
-/** A socket of a Linux program. No call waits: the supervisor does that. Each may throw a `SystemError`. */
+/**
+ * A socket of a Linux program. Its methods never block; the supervisor does the blocking. Each may throw a
+ * `SystemError`.
+ */
 export abstract class LinuxSocket {
-  /** Whether something has arrived since the supervisor was told. That is an edge for epoll. */
+  /** Whether something has arrived since the supervisor was last notified. For epoll, this is an edge. */
   hasNews = false;
-  /** The readiness that the supervisor knows. */
+  /** The readiness last reported to the supervisor. */
   told = 0;
   local: Address | undefined;
   private readonly options = new Map<string, number>();
 
-  /** A sum of `READINESS`. */
+  /** A bit mask of `READINESS` flags. */
   abstract readiness(): number;
   abstract get remote(): Address | undefined;
-  /** The bytes that the next reading could get. */
+  /** The number of bytes that the next read could return. */
   abstract get unread(): number;
   abstract bind(address: Address): number;
-  /** @param waits whether the call waits for its outcome */
+  /** @param waits whether the call is blocking */
   abstract connect(address: Address, waits: boolean): number;
-  /** @param to its port is 0 if the call names none */
+  /** @param to the destination; its port is 0 if the call gives no address */
   abstract send(bytes: Uint8Array, to: Address): number;
   abstract receive(most: number, peeks: boolean): Reply;
   abstract shutdown(how: number): number;

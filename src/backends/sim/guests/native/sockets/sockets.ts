@@ -10,7 +10,7 @@ import { UdpSocket } from './udp-socket.js';
 /** The sockets of one supervisor, by their numbers. */
 export class Sockets {
   private readonly all = new Map<number, LinuxSocket>();
-  /** Those that can still change. */
+  /** The sockets whose readiness can still change. */
   private readonly alive = new Map<number, LinuxSocket>();
   private readonly listeners: Listeners;
 
@@ -28,7 +28,7 @@ export class Sockets {
     for (const [number, socket] of this.alive) this.tell(number, socket);
   }
 
-  /** Takes a message about a socket, and answers it if it is a question. */
+  /** Handles a message about a socket, and replies if it is a request. */
   handle(message: Message): void {
     const { kind, a: number, b, c, d } = message;
     if (kind === 'SOCKET_OPEN') {

@@ -8,21 +8,24 @@ import { ANY, LEVEL, LinuxSocket, OPTION, type Reply } from './socket.js';
 
 const { readable, writable, peerHasEnded, broken } = READINESS;
 
-/** So much is taken from the stream before the program reads it. The rest fills the sender's window. */
+/**
+ * The receive buffer: this much is taken from the stream before the program reads. Anything more fills the sender's
+ * window.
+ */
 const BUFFER_BYTES = 2 ** 16;
 
 const TCP = { keepIdle: 4, info: 11 } as const;
 const USUAL_KEEP_IDLE_S = 7200;
 const SHUT = { reading: 0, writing: 1, both: 2 } as const;
 
-/** A socket of TCP: new, listening or connected. */
+/** A TCP socket: new, listening or connected. */
 export class TcpSocket extends LinuxSocket {
   private stream: Stream | undefined;
   private backlog: Backlog | undefined;
   private buffer: Uint8Array = new Uint8Array(0);
   private hasInputEnded = false;
   private wasConnected = false;
-  /** Until a call of `connect` has returned its outcome. */
+  /** Set until a call of `connect` has returned its outcome. */
   private connecting: { readonly waits: boolean } | undefined;
   /** Linux reports an error once. */
   private hasReportedError = false;
@@ -47,7 +50,8 @@ export class TcpSocket extends LinuxSocket {
     if (backlog) return backlog.waiting.length > 0 ? readable : 0;
     if (!stream) return readable | writable;
     this.pull(stream);
-    // After a failure of its own, a waiting call may try again with the same socket.
+    // A failed blocking `connect` does not mark the socket as broken, because the program may retry with the same
+    // socket.
     if (stream.error) return readable | writable | (this.connecting?.waits ? 0 : broken);
     const input = this.hasInputEnded ? readable | peerHasEnded : this.buffer.length > 0 ? readable : 0;
     return input | (stream.isWritable ? writable : 0);
@@ -73,7 +77,7 @@ export class TcpSocket extends LinuxSocket {
     return 0;
   }
 
-  /** Only while it is readable. */
+  /** Call only while the socket is readable. */
   accept(into: TcpSocket): Reply {
     const stream = this.backlog?.waiting.shift() as Stream;
     into.attach(stream);

@@ -10,7 +10,7 @@ const MOST_BYTES = 65_507;
 const MOST_WAITING = 256;
 const UDP = 17;
 
-/** A socket of UDP. A datagram for a port on which nobody listens is lost without an error. */
+/** A UDP socket. A datagram sent to a port without a listener is dropped silently. */
 export class UdpSocket extends LinuxSocket {
   remote: Address | undefined;
   private readonly waiting: { readonly from: Address; readonly bytes: Uint8Array }[] = [];
@@ -45,7 +45,7 @@ export class UdpSocket extends LinuxSocket {
     return 0;
   }
 
-  /** A program may connect to any address only to learn its own. */
+  /** Accepts any address, because programs may connect a UDP socket just to learn their own address. */
   connect({ host, port }: Address): number {
     const remote = { host: this.streams.addressOf(host) ?? host, port };
     this.remote = host === ANY && port === 0 ? undefined : remote;

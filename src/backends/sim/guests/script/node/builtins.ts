@@ -14,10 +14,10 @@ import { anyRefusal, partOf, withRefusals } from './refusals.js';
 import type { System } from './system.js';
 import { createTimers } from './timers.js';
 
-/** They only compute, so guests get Node's own. */
+/** Modules that do no I/O, so guests get Node's own versions. */
 const PURE =
   /^(assert|buffer|constants|events|path|punycode|querystring|readline|stream|string_decoder|url|util|_stream_\w+)(\/|$)/;
-/** To load one of these would change the worker, or fail. */
+/** Modules that must not be loaded: loading them would change the worker, or fail. */
 const UNTOUCHED = /^(domain|repl|test|trace_events|wasi|inspector|sqlite|sea|quic|sys|_)/;
 
 interface Context {
@@ -99,7 +99,10 @@ export class Builtins {
     }
   }
 
-  /** Node would keep each storage, and slow down the promises of all later processes. */
+  /**
+   * Tracks each `AsyncLocalStorage` for cleanup. Otherwise Node would keep it alive, slowing the promises of all later
+   * processes.
+   */
   private storageClass(): unknown {
     const { storages } = this;
     return class extends AsyncLocalStorage<unknown> {

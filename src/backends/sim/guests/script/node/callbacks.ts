@@ -5,7 +5,7 @@ import type { Loop } from './loop.js';
 export type AnyFunction = (...args: any[]) => unknown;
 
 /**
- * The form with a callback of a synchronous function. The work is done at once, and the callback comes later.
+ * Wraps a synchronous function in Node's callback style. The work is done at once, and the callback comes later.
  *
  * @param results what the callback gets after the error
  */
@@ -21,14 +21,14 @@ export function withCallback(
       const value = work(...args);
       loop.complete(() => callback(null, ...results(value, args)));
     } catch (error) {
-      // Node throws for a wrong argument, and calls back for a failure.
+      // Like Node, throw for an invalid argument, and pass other failures to the callback.
       if (error instanceof TypeError || !(error instanceof Error)) throw error;
       loop.complete(() => callback(error));
     }
   };
 }
 
-/** The form with a promise. */
+/** Like {@link withCallback}, but the wrapped function returns a promise. */
 export function withPromise(loop: Loop, work: AnyFunction): (...args: unknown[]) => Promise<unknown> {
   return (...args) =>
     new Promise((resolve, reject) =>

@@ -3,7 +3,7 @@ import type { System } from './system.js';
 const RealDate = Date;
 const PARTS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds'];
 
-/** `Date`, by the machine's wall clock. */
+/** A `Date` that reads the simulated wall clock. */
 export function createDate(system: System): DateConstructor {
   const now = () => Math.floor(system.wallUs() / 1000);
   function SimulatedDate(...args: [number?, number?]): unknown {
@@ -18,7 +18,7 @@ export function createDate(system: System): DateConstructor {
   return SimulatedDate as unknown as DateConstructor;
 }
 
-/** The time zone of the real machine must not show. */
+/** Makes dates use UTC, so that the host's time zone does not leak in. */
 function showUtc(now: () => number): void {
   const date = RealDate.prototype as unknown as Record<string, (this: Date, ...args: unknown[]) => unknown>;
   for (const name of PARTS.flatMap((part) => [`get${part}`, `set${part}`]))

@@ -7,7 +7,7 @@ type Wrapper = (exports: unknown, require: unknown, module: unknown, filename: s
 
 /** A program's code, compiled once for all processes of a worker. */
 export class Compiled {
-  /** That of the present process. */
+  /** The importer of the current process. */
   importer: Importer | undefined;
   readonly byName: ReadonlyMap<string, CodeFile>;
   private readonly wrappers = new Map<CodeFile, Wrapper>();
@@ -50,7 +50,7 @@ export class Compiled {
   }
 }
 
-/** The stack of a syntax error has no frame in its file. */
+/** Adds the file name and line to a syntax error, whose stack has no frame in that file. */
 function naming<T>(file: CodeFile, compile: () => T): T {
   try {
     return compile();

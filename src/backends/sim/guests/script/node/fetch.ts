@@ -17,7 +17,7 @@ export function createFetch(system: System, http: () => typeof Http): typeof fet
     });
   return async (input, init) => {
     const request = new Request(input, init);
-    // The request's own signal follows the caller's only until the request is collected as garbage.
+    // Prefer the caller's signal: the request's own signal stops following it once the request is garbage-collected.
     const signal = init?.signal ?? request.signal;
     let { method } = request;
     let url = new URL(request.url);

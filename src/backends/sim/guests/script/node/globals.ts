@@ -7,7 +7,7 @@ import { stackFormatter } from './stacks.js';
 import type { System } from './system.js';
 import type { createTimers } from './timers.js';
 
-/** They use threads, or the real network. */
+/** Globals that are refused because they use threads or the real network. */
 const REFUSED = [
   'MessageChannel',
   'BroadcastChannel',
@@ -18,7 +18,7 @@ const REFUSED = [
   'PerformanceObserver',
 ];
 
-/** Our own frames count too, before they are left out. */
+/** Includes room for Assay's own frames, which are filtered out later. */
 const STACK_FRAMES = 24;
 
 interface Engine {
@@ -26,7 +26,7 @@ interface Engine {
   Instance: new (module: object, imports: unknown) => object;
 }
 
-/** Replaces all that is global and depends on the real machine. `Realm` undoes it. */
+/** Replaces every global that depends on the real machine. `Realm` restores them. */
 export function installGlobals(system: System, builtins: Builtins, modules: Modules): void {
   const { promises: _, ...timers } = builtins.get('timers') as ReturnType<typeof createTimers>;
   const member = (module: string, name: string) => (builtins.get(module) as Record<string, unknown>)[name];
@@ -71,7 +71,7 @@ function defineLazily(name: string, create: () => unknown): void {
   Object.defineProperty(globalThis, name, { get: () => set(create()), set, configurable: true });
 }
 
-/** V8 would compile on another thread, and be done at any time. */
+/** Compiles WebAssembly synchronously. V8 would use another thread and finish at an unpredictable time. */
 function compileAtOnce(engine: Engine): void {
   const { Module, Instance } = engine;
   Object.assign(engine, {
@@ -84,7 +84,7 @@ function compileAtOnce(engine: Engine): void {
   });
 }
 
-/** When garbage is collected must not show. */
+/** A `WeakRef` that never lets go, so that the timing of garbage collection is not observable. */
 class StrongRef {
   readonly #target: object;
 

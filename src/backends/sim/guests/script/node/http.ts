@@ -7,7 +7,10 @@ import { nodeModule } from './realm.js';
 export function createHttp(net: Net): object {
   const real = nodeModule<typeof Http>('http');
 
-  /** Node's server never listens, since that would start a real timer. It only lends its settings and its handler. */
+  /**
+   * Node's own server never listens here, since that would start a real timer. Only its settings and its handler are
+   * used.
+   */
   class Server extends net.Server {
     timeout = 0;
     /** For each connection, the number of requests that have no answer yet. */
@@ -63,7 +66,7 @@ export function createHttp(net: Net): object {
     }
   }
 
-  // All agents, also a library's, connect by this. `Realm` undoes it.
+  // All agents, including those of libraries, connect through this function. `Realm` restores the original.
   Object.assign(real.Agent.prototype, { createConnection: net.connect });
   real.globalAgent = new real.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
   const { Agent, ClientRequest, request, get, globalAgent } = real;

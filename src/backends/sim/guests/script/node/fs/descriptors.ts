@@ -120,7 +120,7 @@ export class Descriptors {
     if (!isStdio(fd)) this.system.call('sync', fd);
   }
 
-  /** Unlike the others, it gives Node's error. */
+  /** Unlike the other calls, this one reports a Node error instead of `Failed`. */
   syncInBackground(fd: number, done: (error: Error | null) => void): void {
     const { loop } = this;
     try {

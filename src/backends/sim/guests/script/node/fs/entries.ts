@@ -34,7 +34,7 @@ export class Dirent extends Entry {
   }
 }
 
-/** An open folder. It has the entries of the moment at which it was opened. */
+/** An open folder, with a snapshot of its entries from the time it was opened. */
 export class Dir {
   readonly #left: Dirent[];
   readonly #loop: Loop;

@@ -21,7 +21,7 @@ interface Context {
   readonly process: { readonly stdin: Readable };
 }
 
-/** `node:fs` in its three forms, and its streams. */
+/** `node:fs` with its synchronous, callback and promise APIs, and its streams. */
 export function createFs({ system, loop, modules, process }: Context): object {
   const real = nodeModule<typeof Fs>('fs');
   const descriptors = new Descriptors(system, loop);
@@ -36,7 +36,7 @@ export function createFs({ system, loop, modules, process }: Context): object {
     checkCallback(done);
     descriptors.syncInBackground(fd, done);
   };
-  // Node's streams take the calls that they make as an option.
+  // Node's file streams accept the `fs` implementation to use as an option.
   const streamOptions = (options?: FileOptions | BufferEncoding) => ({ fs, ...optionsOf(options) }) as object;
   function ReadStream(this: unknown, path: Path, options?: FileOptions & { fd?: number }): Readable {
     if (path === '/dev/stdin' || options?.fd === 0) return process.stdin;
@@ -97,7 +97,7 @@ export function createFs({ system, loop, modules, process }: Context): object {
   return partOf(system, 'fs', fs);
 }
 
-/** Node's streams of files are functions, which libraries extend by calling them on their own object. */
+/** Node's file streams are plain functions, and libraries subclass them by calling them on their own `this`. */
 function construct<T>(stream: abstract new () => T, self: unknown, args: unknown[]): T {
   return Reflect.apply(stream, self, args) ?? self;
 }

@@ -15,7 +15,7 @@ interface Parts {
   readonly createWriteStream: (path: Path, options: object) => Writable;
 }
 
-/** The arguments of an asynchronous `read`, which may leave out the buffer, as those of `readSync`. */
+/** Converts the arguments of an asynchronous `read`, which may omit the buffer, to those of `readSync`. */
 export function withBuffer([first, ...rest]: unknown[]): [ArrayBufferView, ...unknown[]] {
   if (ArrayBuffer.isView(first)) return [first, ...rest];
   return [(first as { buffer?: Buffer } | undefined)?.buffer ?? Buffer.alloc(READ_BYTES), first];
@@ -38,7 +38,7 @@ export function handleCalls({
   const writer = (usualFlag: string) => async (file: unknown, data: unknown, given?: FileOptions | BufferEncoding) => {
     const { encoding, flag = usualFlag, flush } = optionsOf(given);
     const isWhole = typeof data !== 'object' || data === null || ArrayBuffer.isView(data);
-    // As in Node, others see an empty file between these steps.
+    // As in Node, other readers see an empty file between these steps.
     const fd = (file instanceof FileHandle ? file.fd : await later(calls.open, file, flag)) as number;
     try {
       for await (const part of isWhole ? [data] : (data as AsyncIterable<unknown>))
