@@ -27,7 +27,7 @@ export type Decision =
 /** An algorithm that can be paused and continued. */
 interface Engine {
   readonly name: string;
-  /** Factor for its number of configurations in each round. */
+  /** Multiplier for the number of configurations that this engine may visit in each round. */
   readonly share: number;
   /** Configurations visited so far. */
   readonly visited: number;
@@ -37,8 +37,8 @@ interface Engine {
 }
 
 /**
- * The register sweep's {@link Engine.share} if no operation crashed: it then goes straight to the end, while the search
- * may get lost.
+ * The register sweep's {@link Engine.share} if no operation crashed. The sweep then needs only one pass, whereas the
+ * search may backtrack for a long time.
  */
 const SWEEP_SHARE = 4;
 /** Number of configurations between two checks of the time limit. */
@@ -53,17 +53,21 @@ export class PartitionDecider<State, Input, Output> {
   algorithm = 'none';
   /** Absent until the monitors have failed to decide. */
   private engines: readonly Engine[] | undefined;
-  /** The partition as the history of a register, if the monitors could not decide it. Absent until they have run. */
+  /**
+   * Set once the monitors have run without deciding. `register` is the partition as a register's history, if it is one.
+   */
   private undecidedRegister: { readonly register: RegisterHistory | undefined } | undefined;
   private readonly finishedEngines = new Set<Engine>();
   private decision: Decision | undefined;
   /** Configurations visited by engines that were released. */
   private visited = 0;
   private furthestReturn = -1;
-  /** Total number of configurations that each algorithm may visit, before its factor. */
+  /** Total number of configurations that each engine may visit, before multiplying by its {@link Engine.share}. */
   private allowed = 0;
 
-  /** The limit that was reached when {@link run} returns `undefined`. A search without memory cannot be continued. */
+  /**
+   * Which limit was reached when {@link run} returns `undefined`. A search that ran out of memory cannot be continued.
+   */
   exhausted: 'time' | 'memory' = 'time';
 
   constructor(
@@ -108,7 +112,7 @@ export class PartitionDecider<State, Input, Output> {
     if (this.decision || this.allowed === 0) return this.decision;
     if (this.engines === undefined && !this.withinBudget(() => this.prepare(deadline))) {
       this.memory.releaseAll();
-      // Other partitions may release their memory later, so this one can continue then.
+      // Give up only if no other partition holds memory. Otherwise this one can retry once that memory is released.
       if (this.exhausted === 'memory' && this.memory.unused) this.releaseEngines();
       return undefined;
     }
@@ -177,8 +181,8 @@ export class PartitionDecider<State, Input, Output> {
       const stale = findStaleRead(register, pulse);
       if (stale) {
         this.algorithm = 'stale-read monitor';
-        // If the value was never written, the operation alone is the core. Otherwise the proof that the value was gone
-        // needs all its writers, and such a core is too large to read.
+        // If the value was never written, the operation alone is the core. Otherwise, proving that the value was gone
+        // takes all its writers, which is too large a core to read.
         const suspect = history.returnRank[stale.op] as number;
         this.decision = { verdict: 'illegal', suspect, ...(stale.witness === undefined && { core: [stale.op] }) };
         return;
@@ -197,7 +201,7 @@ export class PartitionDecider<State, Input, Output> {
         share: 1,
       }),
     ];
-    // The sweep takes about equally long for every history. The search also runs, because it is faster if it is lucky.
+    // The sweep's running time is predictable. The search runs too, because with luck it is faster.
     if (register)
       engines.push(
         Object.assign(new RegisterSweep(register, { memory }), {

@@ -24,12 +24,12 @@ export function partitionHistory<State, Input, Output>(
   return ranked(timedHistory(model, operations, chosen, pulse), pulse);
 }
 
-/** An infinite `return` counts as none. */
+/** An infinite `return` counts as no return. */
 export function hasReturned({ return: returned }: Operation<unknown, unknown>): boolean {
   return returned !== undefined && returned !== Number.POSITIVE_INFINITY;
 }
 
-/** Without a result, an operation that changes nothing has no effect on the verdict. */
+/** Whether the operation is read-only and has no result, so that it cannot affect the verdict. */
 export function isIdle<State, Input, Output>(
   model: Model<State, Input, Output>,
   operation: Operation<Input, Output>,
@@ -115,7 +115,10 @@ function ranked<Input, Output>(
   return { size, sources, inputs, outputs, callRank, returnRank };
 }
 
-/** Sorts indices by their keys, and equal keys by index. Recorded times are already nearly sorted. */
+/**
+ * Sorts indices by their keys, and equal keys by index. Tries insertion sort first, because recorded times are nearly
+ * sorted.
+ */
 export function inOrderOf(keys: Float64Array, pulse: Pulse): Int32Array {
   const order = new Int32Array(keys.length);
   const patience = 64 * keys.length;

@@ -3,9 +3,9 @@ import { type Model, NEVER, type Operation, type RankedHistory } from './model.j
 import { hasReturned, isIdle } from './partition-history.js';
 
 /**
- * Confirms a linearization by replaying it: every operation that returned occurs once, no operation comes after one
- * that was called after its return, and the model returns the recorded results. Every `legal` verdict passes this test
- * or {@link isLinearizationOfRecorded}.
+ * Confirms a linearization by replaying it: every operation that returned occurs once, the order respects real time,
+ * and the model returns the recorded results. Every `legal` verdict passes this test or {@link
+ * isLinearizationOfRecorded}.
  */
 export function isLinearization<State, Input, Output>(
   model: Model<State, Input, Output>,

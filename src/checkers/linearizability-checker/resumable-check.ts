@@ -13,7 +13,10 @@ import { type PartitionHistory, partitionHistory } from './partition-history.js'
 /** The share of the remaining time that one explanation may use. */
 const EXPLAIN_SHARE = 0.5;
 
-/** Number of operations from which a guess saves time. Only for registers, whose steps and states are cheap. */
+/**
+ * From this many operations on, trying {@link greedyOrder} first saves time. It is tried only for registers, whose
+ * steps and states are cheap.
+ */
 const GUESS_FROM = 1000;
 
 interface Partition<State, Input, Output> {
@@ -51,7 +54,7 @@ export class ResumableCheck<State, Input, Output> {
   private readonly deadline: Deadline;
   private readonly partitions: readonly Partition<State, Input, Output>[];
   private undecidedPartitions: Partition<State, Input, Output>[];
-  /** Guessing ends when it has failed for more partitions than it has decided. */
+  /** Credit for {@link greedyOrder}: each success adds one, each failure takes one. Guessing stops when it runs out. */
   private guesses: number;
   private violated = false;
 
@@ -135,7 +138,7 @@ export class ResumableCheck<State, Input, Output> {
     partition: Partition<State, Input, Output>,
     run: (decider: PartitionDecider<State, Input, Output>) => Decision | undefined,
   ): void {
-    // There may be very many partitions that are too small to check the time limit themselves.
+    // Check the time here, because there may be very many partitions that are each too small to ever check it.
     if (this.deadline.passed()) return;
     partition.decider ??= this.deciderOf(partition);
     const { decider } = partition;

@@ -8,11 +8,11 @@ import { VisitedConfigurations } from './visited-configurations.js';
 
 export type SearchOutcome =
   | { readonly verdict: 'legal'; readonly order: readonly number[] }
-  /** `reached` is the rank of the first return for which not everything before it could be linearized. */
+  /** `reached` is the rank of the first return that the search could not get past. */
   | { readonly verdict: 'illegal'; readonly reached?: number };
 
 /**
- * The general search of Wing & Gong (1993) with Lowe's memory of configurations (2017), and these improvements:
+ * The general search of Wing & Gong (1993) with Lowe's cache of configurations (2017), and these improvements:
  *
  * - An operation that is possible now and changes nothing is linearized at once, without branching. Any linearization
  *   in which it comes later is still one if it is moved here.
@@ -25,7 +25,7 @@ export type SearchOutcome =
  *   called, the class is counted from then on, and the search starts again. Of two equal configurations with counted
  *   uses, the one that used fewer can replace the other.
  *
- * A configuration consists of the pending operations that returned later, the state, and the counted uses. The
+ * A configuration consists of the pending operations that do return, the state, and the counted uses. The
  * linearized operations are those called before the first return that is still to come, without the pending ones.
  * Configurations are compared exactly, never only by their hashes.
  *
@@ -138,8 +138,8 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * Enters the configuration after the last move. With `observe`, that move was a crashed operation, and the next move
-   * must depend on its effect. Otherwise the crashed operation need not have happened.
+   * Enters the configuration after the last move. `observe` is true if that move was a crashed operation. The next move
+   * must then depend on its effect, because otherwise the crashed operation might as well not have happened.
    */
   private enter(state: number, trailStart: number, observe: boolean): void {
     this.visited++;
@@ -167,8 +167,9 @@ export class Search<State, Input, Output> {
     }
     const firstReturn = history.returnRank[node >> 1] as number;
     if (firstReturn > this.furthestReturn) this.furthestReturn = firstReturn;
-    // With `observe`, blind moves are left out: they were tried from the same pending operations, before the crashed
-    // ones. An equal configuration without `observe` reaches at least as much, so the two need not be told apart.
+    // With `observe`, blind moves are skipped: they were already tried with the same pending operations, before the
+    // crashed ones. An equal configuration without `observe` can reach at least as much, so the cache need not tell the
+    // two apart.
     if (!this.seen.add(pending, state, this.crashed.counted())) {
       this.undo(trailStart);
       return;
@@ -199,7 +200,8 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * Every returned operation is linearized. Checks that no crashed operation was used more often than it was called.
+   * Called once every returned operation is linearized. Checks that no class of crashed operations was used more often
+   * than it was called.
    */
   private finish(): void {
     const order = this.crashed.resolve(this.trail, this.history);
@@ -250,7 +252,10 @@ interface Frame {
 /** Operations that never returned, by class. Each class is in the order of calls. */
 class CrashedClasses {
   private readonly members = new Map<number, number[]>();
-  /** Classes that a linearization once used too often, and how often the current path has used them. */
+  /**
+   * The classes whose uses are counted, because a linearization once overused them. `uses` says how often the current
+   * path has used each.
+   */
   private readonly countedClasses: number[] = [];
   private readonly uses = new Map<number, number>();
 

@@ -6,8 +6,9 @@ import { MemoryBudget } from './budget/memory-budget.js';
  */
 export class VisitedConfigurations {
   /**
-   * For each configuration: its hash, the place of its next use vector, the state, the number of pending operations,
-   * and these operations. Then come linked lists of use vectors.
+   * For each configuration: its hash, the offset of its first use vector, the state, the number of pending operations,
+   * and these operations. A use vector counts the uses of each crashed class; a configuration's vectors form a linked
+   * list.
    */
   private arena: Int32Array;
   private used = 1;
@@ -26,8 +27,8 @@ export class VisitedConfigurations {
   }
 
   /**
-   * Adds a configuration. Returns false if it is already known, or if an equal one is known that used no class more
-   * often: that one reaches at least as much.
+   * Adds a configuration. Returns false if it was already visited with no more uses of any crashed class, because that
+   * visit could reach at least as much.
    */
   add(pending: readonly number[], state: number, uses: readonly number[]): boolean {
     const hash = hashOf(pending, state);
@@ -61,7 +62,10 @@ export class VisitedConfigurations {
     return true;
   }
 
-  /** The use vectors of a configuration are a linked list: the next place, then the numbers. */
+  /**
+   * Adds a use vector unless a stored one dominates it. Each is stored as the offset of the next vector, then the
+   * counts.
+   */
   private addUses(entry: number, uses: readonly number[]): boolean {
     for (let vector = this.arena[entry + 1] as number; vector !== 0; vector = this.arena[vector] as number) {
       let dominates = true;

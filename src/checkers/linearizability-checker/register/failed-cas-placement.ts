@@ -17,14 +17,14 @@ export interface Updates<Value> {
 }
 
 /**
- * Inserts failed compare-and-sets (observers) into a linearization, each at a moment of its interval at which the state
- * is not the forbidden one. Returns `undefined` if it finds no such moments. Another order of the updates might have
- * some.
+ * Inserts failed compare-and-sets (observers) into a linearization. Each goes to a moment of its interval at which the
+ * register does not hold its expected (forbidden) value. Returns `undefined` if it finds no such moments, although
+ * another order of the updates might have them.
  *
- * The states follow each other in segments, and segment k begins at a time t(k) between the latest call before it and
- * the earliest return after it. An observer from c to r whose forbidden value is that of segment k needs t(k) ≥ c or
- * t(k + 1) ≤ r. So the algorithm starts with the earliest times. Wherever t(k + 1) > r, it postpones t(k) to c. These
- * are Horn clauses, so the forced times are exactly those that this order of the segments needs.
+ * The linearization splits into segments of constant state. Segment k begins at a time t(k) between the latest call
+ * before it and the earliest return after it. An observer that runs from c to r and forbids the value of segment k
+ * needs t(k) ≥ c or t(k + 1) ≤ r. So the algorithm starts with the earliest times, and wherever t(k + 1) > r, it
+ * postpones t(k) to c. These constraints are Horn clauses, so it postpones only what this order of the segments forces.
  *
  * If segment k cannot begin that late, another segment must begin after it and before r. So the algorithm looks for a
  * segment that can be moved there.
@@ -60,7 +60,7 @@ export function placeFailedCas<Value>(
   return merge(segments.order, observers, places, callRank, pulse);
 }
 
-/** Distance in segments within which a segment to move is looked for. */
+/** How many segments away to look for a segment that can be moved. */
 const TRADE_WITHIN = 64;
 
 class Segments<Value> {
@@ -92,7 +92,7 @@ class Segments<Value> {
     }
   }
 
-  /** The place in the order before which an observer can be inserted; −1 if there is none at these times. */
+  /** The index in the order before which the observer can be inserted; −1 if the current times allow none. */
   placeOf({ op, forbidden }: FailedCas<Value>): number {
     const place = firstAtLeast(this.times, this.history.callRank[op] as number);
     const segment = this.segmentBefore(place);
@@ -103,8 +103,7 @@ class Segments<Value> {
   }
 
   /**
-   * Postpones the beginning of a segment: the one that lasts at `time` then begins at `time`. Returns false if it must
-   * begin earlier.
+   * Delays the segment that is current at `time`, so that it begins at `time`. Returns false if it must begin earlier.
    */
   postpone(time: number): boolean {
     const begin = this.begins[this.segmentAt(time)] as number;
@@ -114,9 +113,9 @@ class Segments<Value> {
   }
 
   /**
-   * Moves another segment, with everything that is pinned to it, right after the segment that lasts at `from`. It must
-   * be able to begin before `to`. A later segment is preferred. Otherwise it is the nearest earlier one that times and
-   * pins allow, if possible one without observers.
+   * Moves another segment, with the segments pinned to it, to right after the segment that is current at `from`. The
+   * moved segment must be able to begin before `to`. A later segment is preferred. Otherwise the nearest earlier one
+   * that times and pins allow is moved, if possible one whose value no observer forbids.
    */
   trade(from: number, to: number, observed: ReadonlySet<Value>): boolean {
     const segment = this.segmentAt(from);

@@ -9,10 +9,7 @@ export const NOT = 3;
 /** An operation that changes nothing and has no known result. */
 export const NOTHING = 4;
 
-/**
- * The history of one register, as numbers. Values are numbered in the order of their first appearance. The initial
- * value is 0.
- */
+/** The history of one register. Values are numbered in the order of their first appearance. The initial value is 0. */
 export interface RegisterHistory {
   readonly size: number;
   readonly kinds: Uint8Array;
@@ -21,7 +18,7 @@ export interface RegisterHistory {
   readonly expected: Int32Array;
   readonly callRank: Int32Array;
   readonly returnRank: Int32Array;
-  /** 1 for an update that was refused. While it was running, this was not known. */
+  /** 1 for an update that was refused. Until it returned, it could still have been an update that takes effect. */
   readonly refused: Uint8Array;
   /** Number of different values. */
   readonly valueCount: number;
@@ -61,7 +58,7 @@ export function registerHistory<State, Input, Output>(
       case 'cas':
         kinds[op] = CAS;
         expected[op] = numberOf(action.expected);
-        // It does not change the value, so it is the same as a read.
+        // A compare-and-set that writes its expected value changes nothing, so it is the same as a read.
         if (expected[op] === values[op]) kinds[op] = READ;
     }
     const observes = kinds[op] === READ || kinds[op] === NOT;

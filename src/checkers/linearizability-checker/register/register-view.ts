@@ -13,7 +13,7 @@ export type RegisterAction =
   | { readonly kind: 'read' | 'write' | 'not'; readonly value: Scalar }
   | { readonly kind: 'cas'; readonly expected: Scalar; readonly value: Scalar };
 
-/** Tells how to view a model's objects as registers, so that the algorithms for registers can decide them. */
+/** Describes a model's objects as registers, so that the algorithms for registers can decide them. */
 export interface RegisterView<State, Input, Output> {
   /** The register's value in this state. */
   valueOf(state: State): Scalar;

@@ -2,7 +2,7 @@ import { LOOK, type Pulse, unhurried } from '../budget/deadline.js';
 import { NEVER } from '../model.js';
 import { CAS, eventsByRank, NOT, READ, type RegisterHistory, WRITE } from './register-history.js';
 
-/** An operation that found a value which was never written, or which was surely gone. */
+/** An operation that found a value which was never written, or had certainly been overwritten. */
 export interface StaleRead {
   readonly op: number;
   /**
@@ -13,16 +13,16 @@ export interface StaleRead {
 }
 
 /**
- * Finds an operation whose result contradicts a single other one, in linear time. This finds most violations in
- * practice, however many clients and however few values there are. `undefined` proves nothing.
+ * Finds an operation whose result contradicts a single other operation, in linear time. In practice this finds most
+ * violations, even with many clients and few distinct values. `undefined` proves nothing.
  */
 export function findStaleRead(history: RegisterHistory, pulse: Pulse = unhurried): StaleRead | undefined {
   const { kinds, values, expected, callRank, returnRank, valueCount } = history;
   const events = eventsByRank(history, pulse);
   const end = events.length;
 
-  // For each rank, among the operations called later: `first` is the one that returned first, and `second` the one that
-  // returned first among those with another value than `first`.
+  // For each rank, among the operations called from then on: `first` is the one that returned first, and `second` is
+  // the first to return with a value different from that of `first`.
   const first = new Int32Array(end + 1).fill(-1);
   const second = new Int32Array(end + 1).fill(-1);
   const returned = (op: number) => (op < 0 ? NEVER : (returnRank[op] as number));

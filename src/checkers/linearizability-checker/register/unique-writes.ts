@@ -60,8 +60,8 @@ export function uniqueWritesMonitor(history: RegisterHistory, pulse: Pulse): Mon
         verdict: 'illegal',
         algorithm: UNIQUE_WRITES,
         core: conflict.operations,
-        // Left out if an earlier return may already have made the history illegal: by a failed compare-and-set, which is
-        // checked only at the end, or by a running update that will be refused.
+        // `failedAt` is left out if the history may have become illegal at an earlier return: through a failed
+        // compare-and-set, which is checked only at the end, or through a running update that will be refused.
         ...(openRefused === 0 && observers.length === 0 && { failedAt: rank }),
       };
     }

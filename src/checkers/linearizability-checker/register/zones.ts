@@ -10,8 +10,8 @@ export interface ZoneOptions {
   /** Expected number of values. */
   readonly capacity: number;
   /**
-   * If given, stores for each read the previous read of the same value, and nothing is dropped. Needed to build a
-   * linearization.
+   * If given, the tracker stores in it, for each read, the previous read of the same value, and it never frees
+   * clusters. Needed to build a linearization.
    */
   readonly earlierRead?: Int32Array;
   /** Called for every value that can no longer be read. Its number may then be reused. */
@@ -28,13 +28,14 @@ type Column = Int32Array;
 /**
  * Decides, event by event, a register on which no value is written again while it can still be read. The method is that
  * of Gibbons & Korach, "Testing shared memories" (1997), online as in Golab, Li & Shah, "Analyzing consistency
- * properties for fun and profit" (2011), with chains of compare-and-sets, and with values that are dropped.
+ * properties for fun and profit" (2011). It is extended to handle chains of compare-and-sets and to drop old values.
  *
- * In a linearization, all operations of a value are adjacent. So value A comes before B as soon as some operation of A
- * returned before some operation of B was called. With l the earliest return and h the latest call of a value, this is
- * l(A) < h(B). A history is linearizable exactly if no two values come before each other, and no operation returns
- * before the value that it found was written. A successful compare-and-set puts its value right after the expected one.
- * Such values form one chain with one zone, in which no member may return before an earlier one is called.
+ * In a linearization, all operations of a value (its members) are adjacent. So value A comes before B as soon as some
+ * member of A returned before some member of B was called. With l the earliest return and h the latest call of a
+ * value's members, this is l(A) < h(B); the span between l and h is the value's zone. A history is linearizable exactly
+ * if no two values come before each other, and no operation returns before the value that it found was written. A
+ * successful compare-and-set puts its value right after the expected one. Such values form one chain with one zone, in
+ * which no member may return before an earlier one is called.
  *
  * Only the return of a member increases h, and l is fixed by the first return. So a violation is found at the very
  * return that makes the history illegal.
@@ -64,13 +65,16 @@ export class ZoneTracker {
   private latestCaller: Column;
   /** The last read that was added. {@link ZoneOptions.earlierRead} links to the earlier ones. */
   private lastRead: Column;
-  /** The chain. NONE until the value was surely held: until its write returned or an operation found it. */
+  /**
+   * The cluster's chain. NONE until the register has certainly held the value: until its write returned or an operation
+   * found it.
+   */
   private chainOf: Column;
   private previous: Column;
   private next: Column;
 
-  // A chain is a series of clusters that nothing can separate: each but the first was written by a compare-and-set of
-  // the previous one. Most chains have one cluster.
+  // A chain is a series of clusters that must be adjacent: each one after the first was written by a compare-and-set
+  // that expected the previous one. Most chains have one cluster.
   private chains = 0;
   private readonly freeChains: number[] = [];
   private first: Column;
@@ -83,10 +87,15 @@ export class ZoneTracker {
 
   /** Chains that a later operation may still contradict. */
   private active: number[] = [];
-  /** Number of values that can still be read, and the number at which to look for values to drop. */
+  /**
+   * `seen`: the number of values that can still be read. `collectAt`: the value of `seen` at which {@link collect} next
+   * looks for values to drop.
+   */
   private seen = 0;
   private collectAt = 0;
-  /** Clusters that are joining the chain of the previous cluster. */
+  /**
+   * The recursion stack of {@link appear}: clusters that are about to join the chain of the value that they replaced.
+   */
   private readonly appearing: number[] = [];
   private readonly forgets: boolean;
 
@@ -123,8 +132,8 @@ export class ZoneTracker {
   }
 
   /**
-   * Records the call of a write. Returns false if the value can already be read, because the operations of both could
-   * not be told apart.
+   * Records the call of a write. Returns false if an earlier write of the same value can still be read, because reads
+   * of the two writes could not be told apart.
    */
   callWrite(op: number, value: number, replaces: number, rank: number): boolean {
     if (this.has(value)) return false;
@@ -185,9 +194,9 @@ export class ZoneTracker {
   collect(m: number): void {
     const { active, from, to } = this;
     if (this.seen < this.collectAt) return;
-    // `latest` is the latest call among the chains with a return before m. The chain that has it is compared with
-    // `second`, the latest call among the chains after it: a chain with an earlier first return comes before it, so it
-    // cannot come after it too.
+    // `latest` is the latest call among the chains with a return before m. The chain that has this call is itself
+    // compared with `second`, the latest call among the chains after it. Chains with an earlier first return are
+    // ignored for `second`: they come before that chain, so they cannot also come after it.
     let latest = -1;
     let latestChain = NONE;
     let second = -1;
@@ -251,7 +260,7 @@ export class ZoneTracker {
       for (let read = this.lastRead[cluster] as number; read >= 0; read = earlierRead[read] as number) {
         order[filled++] = read;
       }
-      // The order of their returns respects their times.
+      // The reads are linked newest first. Reverse them: the order of their returns respects real time.
       for (let low = firstRead, high = filled - 1; low < high; low++, high--) {
         const read = order[low] as number;
         order[low] = order[high] as number;
@@ -261,7 +270,7 @@ export class ZoneTracker {
     return filled;
   }
 
-  /** Drops the members before one that was surely held before m. */
+  /** Finds the chain's last cluster that was certainly held before m, and drops the clusters before it. */
   private dropEarlyMembers(chain: number, m: number): void {
     let surely = this.last[chain] as number;
     while (surely !== NONE && (this.earliestReturn[surely] as number) >= m) surely = this.previous[surely] as number;

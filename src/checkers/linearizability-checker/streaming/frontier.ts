@@ -31,12 +31,12 @@ const SLOTS = 31;
 /**
  * Lowe's just-in-time linearization ("Testing for linearizability", 2017), event by event. It keeps all configurations
  * that the history so far allows. Each is a state, with the running operations that have already taken effect. An
- * operation takes effect only when a return requires it, except that observations take effect as soon as they can. Of
- * two configurations with the same state, one can replace the other if it satisfied more observers and used fewer
- * crashed operations.
+ * operation takes effect only when a return requires it, except that read-only operations (observers) take effect as
+ * soon as they can. Of two configurations with the same state, one dominates the other if it satisfied more observers
+ * and used fewer crashed operations.
  *
- * Memory grows with concurrency, not with the length of the history. The results of operations must be known when they
- * are called.
+ * Memory grows with concurrency, not with the length of the history. An operation's result must already be known when
+ * its call is passed in.
  */
 export class Frontier<State, Input, Output> implements OnlineDecider<State, Input, Output> {
   readonly name = 'frontier';
@@ -191,7 +191,7 @@ export class Frontier<State, Input, Output> implements OnlineDecider<State, Inpu
 /** Up to this number of configurations, a linear search is faster than a map. */
 const FEW = 16;
 
-/** Configurations of which none can replace another. */
+/** A set of configurations in which none dominates another. */
 class Antichain<State> {
   size = 0;
   /** All configurations, as long as there are only few. */
@@ -203,7 +203,7 @@ class Antichain<State> {
     private readonly observers: number,
   ) {}
 
-  /** Returns false if another configuration can replace this one. */
+  /** Returns false if another configuration dominates this one. */
   add(configuration: Configuration<State>): boolean {
     const alike = this.alike(configuration.hash);
     for (const other of alike) if (this.dominates(other, configuration)) return false;

@@ -30,9 +30,9 @@ export interface StreamedPartition<State, Input, Output, Tag> {
   readonly algorithm: string;
   /** If illegal: the last operations of this key, including those of the violation. */
   readonly recorded?: readonly StreamedOperation<Input, Output, Tag>[];
-  /** The object's state before them. Absent if it is unknown. */
+  /** The object's state before the `recorded` operations. Absent if it is unknown. */
   readonly before?: State;
-  /** Indices into `recorded`. */
+  /** The violation, with indices into `recorded`. */
   readonly violation?: Violation;
   /** If unknown: the reason. */
   readonly reason?: string;
@@ -45,7 +45,10 @@ export class KeyStream<State, Input, Output, Tag> {
   isIllegal = false;
   operations = 0;
   private readonly queue = new Queue<Entry<Input, Output, Tag>>();
-  /** Returns at the latest time. They wait, because calls at the same time come before them. */
+  /**
+   * Return events with the latest timestamp. They are buffered, because calls with the same timestamp must be processed
+   * first.
+   */
   private readonly latestReturns: Entry<Input, Output, Tag>[] = [];
   private latestReturnTime = Number.NEGATIVE_INFINITY;
   private decider: OnlineDecider<State, Input, Output> | undefined;
@@ -167,7 +170,10 @@ export class KeyStream<State, Input, Output, Tag> {
     this.latestReturns.length = 0;
   }
 
-  /** Drops the events before the last moment at which the state was certain, or else those that exceed the window. */
+  /**
+   * Trims the log: drops the events before the last moment at which the state was certain, or else those that exceed
+   * the window.
+   */
   private trim(): void {
     const window = 2 * (this.options.window ?? WINDOW);
     if (!this.isIllegal && (this.log.length & 63) === 0) {
@@ -182,7 +188,9 @@ export class KeyStream<State, Input, Output, Tag> {
     this.log = this.log.slice(window >> 1);
   }
 
-  /** Starts another algorithm at the last moment at which the state was certain. */
+  /**
+   * Falls back to another algorithm, and replays the log into it from the last moment at which the state was certain.
+   */
   private switchDecider(): void {
     this.gaveUp.push(this.decider as OnlineDecider<State, Input, Output>);
     this.decider = this.before === undefined ? undefined : this.chooseDecider(this.before);

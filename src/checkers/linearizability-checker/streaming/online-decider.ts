@@ -1,6 +1,8 @@
 import type { Operation } from '../model.js';
 
-/** An algorithm that decides one key, event by event. The results of operations are known when they are called. */
+/**
+ * An algorithm that decides one key, event by event. An operation's result is already known when its call is passed in.
+ */
 export interface OnlineDecider<State, Input, Output> {
   readonly name: string;
   readonly visited: number;

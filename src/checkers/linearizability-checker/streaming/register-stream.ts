@@ -36,7 +36,7 @@ export class RegisterStream<State, Input, Output> implements OnlineDecider<State
   private readonly numbers = new Map<Scalar, number>();
   private readonly valueOf: Scalar[] = [];
   private readonly free: number[] = [];
-  /** For each number: how many compare-and-sets still refer to its value. */
+  /** Reference counts: for each value's number, how many compare-and-sets still expect that value. */
   private readonly references: number[] = [];
   private readonly retired = new Set<number>();
   private readonly running: Running[] = [];

@@ -1,7 +1,7 @@
 import type { Model, Operation } from '../model.js';
 import type { SmallContradiction } from './small-contradiction.js';
 
-/** Most operations that a sentence lists. */
+/** Maximum number of operations that a sentence lists. */
 const MOST_NAMED = 8;
 /** Longer descriptions are shortened in the middle, because the beginning and the end of a list say most. */
 const LONGEST_DESCRIPTION = 100;
@@ -11,8 +11,9 @@ export function capitalized(text: string): string {
 }
 
 /**
- * The few operations of a contradiction that a reader needs. A long one mostly consists of the updates that lead from
- * one version to another, so only the answers stay. Of too many answers, the first and the last ones stay.
+ * Picks the few operations of a contradiction that a reader needs. A long contradiction mostly consists of the updates
+ * that lead from one version to another, so only its answers are kept. If even those are too many, the first and the
+ * last ones are kept.
  */
 export function coreOf({ operations, answers }: SmallContradiction): readonly number[] {
   if (operations.length <= MOST_NAMED) return operations;

@@ -7,15 +7,18 @@ import { byKey, isOrder, pick, type SessionHistory } from './sessions.js';
 import { type Decision, orderVersions } from './version-order.js';
 import { type Contradiction, type Versions, versionsOf } from './versions.js';
 
-/** Memory limit of one search, in numbers of four bytes. */
+/** Memory limit of one search, in 32-bit words. */
 const MEMORY = 1 << 25;
 /** Number of operations to read between two checks of the time limit. Each configuration may read all operations. */
 const SLICE = 100_000;
 
-/** Number of configurations for one search among the orders that respect the times of operations. */
+/**
+ * Configuration budget of one guided search, which tries only orders that respect real time outside its {@link
+ * Windows}.
+ */
 const GUIDED = 50_000;
 
-/** A first window extends this many typical durations to both sides. */
+/** A new window extends this many median operation durations to each side. */
 const FIRST_WINDOW = 4;
 
 /** Adds a window around a time, or doubles the window that is already there. */
@@ -85,10 +88,10 @@ export class GuaranteeDecider<State, Input, Output> {
   }
 
   /**
-   * Searches until the guarantee is decided, this many configurations were visited, or time is up. First it tries
-   * orders that respect the times of operations except at a few places, then all orders.
+   * Searches until the guarantee is decided, this many configurations were visited, or time is up. It first tries
+   * orders that respect real time except in a few windows, then all orders.
    *
-   * @param memory numbers that the search may store
+   * @param memory the search's memory limit, in 32-bit words
    * @throws OutOfBudget if time runs out while the result is confirmed
    */
   bySearch(configurations: number, deadline: Deadline, memory = MEMORY): Decision | undefined {
@@ -102,7 +105,7 @@ export class GuaranteeDecider<State, Input, Output> {
     return this.decision;
   }
 
-  /** Searches with windows. Where the search gets stuck, it adds a window or widens it. */
+  /** Runs the guided search. Where it gets stuck, this adds or widens a window in which real time may be violated. */
   private guide(configurations: number, deadline: Deadline): void {
     for (let end = configurations; end > 0 && !this.guidedEnough; ) {
       this.guided ??= new OrderSearch(this.model, this.history, this.guarantee, this.windows);

@@ -100,8 +100,8 @@ class Schedule {
   /** For each chain: number of its operations that the order contains so far. */
   private readonly progress: Int32Array;
   /**
-   * For each chain whose next operation must wait: the chain for which it waits, and the progress that this other chain
-   * must make first.
+   * For each chain whose next operation is blocked: the chain that blocks it, and the progress which that chain must
+   * reach first.
    */
   private readonly blockingChain: Int32Array;
   private readonly blockedUntil: Int32Array;

@@ -1,16 +1,20 @@
 import type { MemoryBudget } from '../../budget/memory-budget.js';
 
-/** Offsets in a configuration: the value, and the last change that led to it. */
+/** Offsets of the fields within a configuration: the register's value, and the trail link of its last change. */
 export const VALUE = 0;
 export const TRAIL = 1;
-/** Stands for no change. */
+/** The trail link of a configuration that has had no change yet. */
 export const NO_LINK = -1;
-/** Offset of the bits of satisfied operations. The bits of used ones follow, then the cost and the counts. */
+/**
+ * Offset of the bitset of satisfied operations. It is followed by the bitset of used operations, the cost, and the use
+ * counts of crashed kinds.
+ */
 export const SATISFIED = 2;
 
 /**
- * The configurations of a sweep, in one array. None of them can replace another. Of two with the same value, one can
- * replace the other if it satisfied at least the same operations, and used, spent and counted no more.
+ * The configurations of a sweep, packed into one array. None dominates another. A configuration dominates another with
+ * the same value if it has satisfied at least the same operations, has used no others, and has no higher cost or use
+ * counts.
  */
 export class Configurations {
   data: Int32Array;
@@ -73,12 +77,12 @@ export class Configurations {
     this.append(initial, 0);
   }
 
-  /** Appends a copy of one of these configurations. It counts only after {@link keepLast}. */
+  /** Appends a copy of a configuration of this set. It becomes a member only after {@link keepLast}. */
   copy(at: number): number {
     return this.append(this.data, at);
   }
 
-  /** Appends a copy of a configuration of another set. It counts only after {@link keepLast}. */
+  /** Appends a copy of a configuration of another set. It becomes a member only after {@link keepLast}. */
   add(from: Configurations, at: number): number {
     return this.append(from.data, at);
   }
@@ -88,8 +92,9 @@ export class Configurations {
   }
 
   /**
-   * Keeps the last configuration, unless another one can replace it, and removes those that it can replace. A
-   * configuration that replaces a result is itself a result.
+   * Keeps the last appended configuration unless another dominates it, and removes those that it dominates. `result`
+   * marks a configuration that satisfies the returning operation and may outlive its return. A configuration that
+   * dominates a result becomes a result.
    */
   keepLast(result: boolean): boolean {
     const place = (this.count - 1) * this.stride;
@@ -109,9 +114,9 @@ export class Configurations {
       const other = places[index] as number;
       const itsSatisfied = satisfied[index] as number;
       const itsUsed = used[index] as number;
-      // The first words nearly always decide.
+      // A quick pretest: the first word of each bitset nearly always decides.
       if (((mySatisfied & ~itsSatisfied) | (itsUsed & ~myUsed)) === 0 && this.dominates(other, place)) {
-        // The other configuration then replaces everything that this one would, so none was removed.
+        // `other` dominates everything that this configuration does, so this loop cannot have removed anything yet.
         this.count--;
         if (result) results[other / stride] = 1;
         return false;
@@ -175,7 +180,10 @@ export class Configurations {
   }
 }
 
-/** The places of the configurations with one value. Their first words are stored again, because they are read most. */
+/**
+ * The offsets of the live configurations with one value. The first word of each bitset is cached here, because it is
+ * read most often.
+ */
 class Living {
   count = 0;
   places = new Int32Array(64);

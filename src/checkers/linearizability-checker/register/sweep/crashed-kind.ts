@@ -2,8 +2,8 @@ import { NEVER } from '../../model.js';
 import { CAS, type RegisterHistory, WRITE } from '../register-history.js';
 
 /**
- * Equal updates that never returned. They can replace each other, so only the number called so far limits their uses.
- * If a sweep does not count uses, each use has a price instead.
+ * A group of identical updates that never returned. They are interchangeable, so their uses are limited only by how
+ * many have been called so far. If a sweep does not count the uses, each use has a price instead.
  */
 export class CrashedKind {
   private readonly calls: readonly number[];
@@ -37,9 +37,10 @@ export class CrashedKind {
   }
 
   /**
-   * Raises prices after a pass that used this kind too often: just before the returns with these ranks. At no time may
-   * there be more uses than calls so far. Finds the time with the largest excess, and raises the price of all uses up
-   * to then by this excess. This is a step of the subgradient method on the Lagrangian dual (Held & Karp 1971).
+   * Raises prices after a pass that used this kind too often. `ranks` are the returns just before which it was used. At
+   * no time may there be more uses than calls so far. This finds the time with the largest excess, and raises the price
+   * of all uses up to then by that excess: one step of the subgradient method on the Lagrangian dual (Held & Karp
+   * 1971).
    */
   raisePrices(ranks: readonly number[]): void {
     let excess = 0;

@@ -8,9 +8,10 @@ export interface Transition {
 }
 
 /**
- * Builds a linearization from the given changes, which must leave a place for every returned operation. A read comes
- * while its value is held. A write that is never read comes while its value is held or right before another write. A
- * failed compare-and-set comes while another value is held. Each comes as early as its interval allows.
+ * Builds a linearization from the given changes, which must leave room for every returned operation. A read is placed
+ * while the register holds its value. A write that is never read is placed while the register holds its value, or right
+ * before another write. A failed compare-and-set is placed while the register holds another value. Each is placed as
+ * early as its interval allows.
  */
 export function linearizationOf(history: RegisterHistory, changes: readonly Transition[]): number[] {
   const { size, kinds, values, callRank, returnRank } = history;

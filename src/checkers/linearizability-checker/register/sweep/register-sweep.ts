@@ -6,28 +6,31 @@ import { type PassOutcome, SweepPass } from './sweep-pass.js';
 
 /** The initial price of a use of a crashed update. Prices rise in smaller steps. */
 const USE_PRICE = 4;
-/** For each pass with prices: how many uses more than the cheapest configuration another one may cost. */
+/**
+ * For each pass with prices: how much more than the cheapest configuration a kept one may cost, in units of {@link
+ * USE_PRICE}.
+ */
 const SLACKS = [0, 0, 1, 1, 2, 2, 4, 4];
 
 /**
- * Decides any history of a register, and is best with few values. It goes over the returns and keeps every
+ * Decides any history of a register, and works best with few values. It sweeps over the returns and keeps every
  * configuration that may matter (Lowe's just-in-time linearization, 2017, for registers).
  *
- * A configuration is the current value and, for each running operation, whether it is *satisfied*: whether it can take
- * effect at a moment since its call. A read is satisfied if its value was held. A write is satisfied if its value was
- * held, or if another write took effect, because it can come right before that one without being read. A failed
- * compare-and-set is satisfied if another value was held. So all reads of a value behave alike, and only changes of the
- * register lead to branches: a compare-and-set, or a running write that takes effect visibly, which it can do once (it
- * is then *used*).
+ * A configuration is the current value and, for each running operation, whether it is *satisfied*: whether it could
+ * have taken effect at some moment since its call. A read is satisfied if the register held its value. A write is
+ * satisfied if the register held its value, or if another write took effect, because it can come right before that one
+ * without being read. A failed compare-and-set is satisfied if the register held another value. So all reads of a value
+ * behave alike, and only changes of the register cause branches. A change is a compare-and-set, or a running write that
+ * takes effect visibly, which it can do once (it is then *used*).
  *
- * The register changes only if a return needs it: just before the return of an operation that is not satisfied. Of two
- * configurations with the same value, the one that satisfied more and used less replaces the other.
+ * The register changes only when necessary: just before the return of an operation that is not satisfied. Of two
+ * configurations with the same value, the one that satisfied more and used less dominates the other, which is dropped.
  *
- * Operations that never returned change the register when needed. At first, each kind is available without limit, so
- * `illegal` is final. If a linearization uses a kind more often than it was called, such uses get a price. A few passes
- * that keep only cheap configurations usually find a linearization with few uses, and prices rise if there are still
- * too many. If this fails, overused kinds are counted, one after another. That is exact, but with many kinds it may
- * take very long.
+ * Operations that never returned change the register when needed. At first, each {@link CrashedKind} is available
+ * without limit, so `illegal` is final. If a linearization uses a kind more often than it was called, such uses get a
+ * price. A few passes that keep only cheap configurations usually find a linearization with few uses, and prices rise
+ * if there are still too many. If this fails, the uses of overused kinds are counted, one kind after another. That is
+ * exact, but with many kinds it may take very long.
  */
 export class RegisterSweep {
   /** Number of configurations created so far. */
@@ -110,8 +113,8 @@ export class RegisterSweep {
 export interface RegisterSweepOptions {
   readonly memory?: MemoryBudget;
   /**
-   * A rank at which the register may hold any value, instead of 0 at first. Operations called earlier may have taken
-   * effect earlier. A legal outcome then has no order.
+   * If set, the register may hold any value at this rank, instead of starting with 0. Operations called before it may
+   * have taken effect before it. A legal outcome then has no order.
    */
   readonly since?: number;
 }

@@ -15,15 +15,15 @@ export interface PassSettings {
   readonly crashed: readonly CrashedKind[];
   /** Kinds whose uses are counted. Uses of all other kinds cost their price. */
   readonly counted: readonly CrashedKind[];
-  /** The most that a configuration may cost in addition to the cost of the cheapest one. */
+  /** How much more than the cheapest configuration a kept configuration may cost. */
   readonly slack: number;
 }
 
 export type PassOutcome =
   | { readonly verdict: 'legal'; readonly order: readonly number[] }
   /**
-   * No configuration is left. This is final if none was left out because of its cost. `reached` is the rank of the
-   * return that no configuration can reach, if all uses were counted.
+   * No configuration is left. This is final unless some were pruned for their cost. `reached` is the rank of the return
+   * that no configuration gets past; it is set only if all uses were counted.
    */
   | { readonly verdict: 'illegal'; readonly reached?: number }
   /**
@@ -43,7 +43,7 @@ export class SweepPass {
   private readonly slotOf: Int32Array;
   private readonly freeSlots: number[] = [];
   private readonly words: number;
-  /** For each value: the slots that are satisfied while it is held. */
+  /** For each value: a bitset of the slots whose operations are satisfied while the register holds that value. */
   private readonly satisfiedBy: Int32Array;
   private readonly writeSlots: Int32Array;
   private readonly notSlots: Int32Array;
@@ -54,7 +54,7 @@ export class SweepPass {
   private spare: Configurations;
   private readonly trail: Trail;
   private readonly waiting = new CheapestFirst();
-  /** The highest cost of a configuration for the current return. */
+  /** The maximum cost of a configuration that is still explored for the current return. */
   private costLimit = Number.POSITIVE_INFINITY;
   private lastReturn = -1;
 
@@ -169,7 +169,8 @@ export class SweepPass {
     const bit = 1 << (slot & 31);
     const satisfied = ({ data }: Configurations, at: number) => ((data[at + SATISFIED + word] as number) & bit) !== 0;
 
-    // A satisfied update that was not used has its last chance now.
+    // An update that is satisfied but not yet used must still be explored: this is its last chance to take effect
+    // visibly.
     const isUpdate = this.history.kinds[op] === WRITE || this.history.kinds[op] === CAS;
     const doneAt = (isUpdate ? usedAt : SATISFIED) + word;
     const done = ({ data }: Configurations, at: number) => ((data[at + doneAt] as number) & bit) !== 0;
@@ -305,7 +306,7 @@ export class SweepPass {
     }
   }
 
-  /** Keeps the last configuration if no other can replace it. It then waits for its own turn to change. */
+  /** Keeps the last configuration unless another dominates it, and queues it for expansion. */
   private keep(closure: Configurations, place: number, result: boolean): boolean {
     const cost = closure.costOf(place);
     if (result) this.costLimit = Math.min(this.costLimit, cost + this.settings.slack);
@@ -358,7 +359,7 @@ interface Change extends Transition {
   readonly returning: number;
 }
 
-/** Places of configurations, the cheapest first. Equal costs are in the order of insertion. */
+/** A bucket queue of configuration offsets, cheapest first. Equal costs come out in the order of insertion. */
 class CheapestFirst {
   private readonly levels: number[][] = [];
   private cost = 0;
@@ -370,7 +371,7 @@ class CheapestFirst {
     this.taken = 0;
   }
 
-  /** @param cost at least that of the last one removed */
+  /** @param cost must be at least the cost of the last configuration taken */
   add(place: number, cost: number): void {
     for (let more = this.levels.length; more <= cost; more++) this.levels.push([]);
     this.levels[cost]?.push(place);

@@ -2,7 +2,7 @@ import type { MemoryBudget } from '../../budget/memory-budget.js';
 import { type Configurations, NO_LINK } from './configurations.js';
 import type { Transition } from './linearization.js';
 
-/** Number of changes after which unused ones are removed. */
+/** Number of stored changes at which the unreachable ones are garbage-collected. */
 const CROWD = 1 << 20;
 
 /** Length of a link in the array: it consists of the previous link, the move and the rank. */
