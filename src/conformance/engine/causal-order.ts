@@ -2,20 +2,20 @@ import type { Addressed } from '../../../spec/specification.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { Micros } from '../../core/kernel/units.js';
 
-/** An event, with what the engine has read of it. */
+/** An event, with the fields that the engine has parsed from it. */
 export interface ReadEvent<Message> {
   readonly event: TraceEvent;
   readonly name: string;
   readonly node: number;
   readonly timeUs: Micros;
-  /** Of a `Send` or `Receive` whose message can be read. */
+  /** Set for a `Send` or `Receive` whose message can be parsed. */
   readonly message: Message | undefined;
   readonly digest: number;
 }
 
-/** Limit on the events that wait. Beyond it, a receipt goes ahead without its send. */
+/** Maximum number of buffered events. Beyond it, a receipt is delivered without waiting for its send. */
 const HELD = 1 << 17;
-/** The latest sends of each link are remembered: at least so many, and at most twice as many. */
+/** Each link remembers at least this many of its latest sends, and at most twice as many. */
 const RECENT = 1 << 12;
 
 /**
@@ -23,14 +23,17 @@ const RECENT = 1 << 12;
  * the nodes' states are then a consistent cut.
  */
 export class CausalOrder<Message extends Addressed> {
-  /** For each node, the events from its first receipt whose send was not read yet. Those before `next` are done. */
+  /**
+   * For each node, its buffered events, starting at the first receipt whose send has not been read yet. Events before
+   * `next` are already delivered.
+   */
   private readonly queues: { events: ReadEvent<Message>[]; next: number }[];
   private readonly links: { newer: Set<number>; older: Set<number> }[] = [];
   private held = 0;
-  /** Nodes that may be able to go on. */
+  /** Nodes whose queues may have become unblocked. */
   private readonly woken: number[] = [];
 
-  /** @param isLimited whether memory is bounded, at the price that some receipts go ahead without their sends */
+  /** @param isLimited whether to bound the buffer, at the cost of delivering some receipts before their sends */
   constructor(
     private readonly size: number,
     private readonly deliver: (event: ReadEvent<Message>) => void,
@@ -46,7 +49,7 @@ export class CausalOrder<Message extends Addressed> {
     if (this.held > HELD && this.isLimited) this.releaseEarliest();
   }
 
-  /** Delivers all that still waits. */
+  /** Delivers all buffered events. */
   flush(): void {
     while (this.held > 0) this.releaseEarliest();
   }
@@ -60,7 +63,7 @@ export class CausalOrder<Message extends Addressed> {
     this.drain(heads.reduce((one, other) => (other.timeUs < one.timeUs ? other : one)).node, true);
   }
 
-  /** Delivers what this node can take, and what its sends let others take. */
+  /** Delivers this node's unblocked events, and then the events of other nodes that its sends unblock. */
   private drain(first: number, force: boolean): void {
     const { woken } = this;
     woken.push(first);
@@ -87,7 +90,7 @@ export class CausalOrder<Message extends Addressed> {
     return link !== undefined && (link.newer.has(digest | 0) || link.older.has(digest | 0));
   }
 
-  /** From now on, the message may be received. */
+  /** Records a send, which unblocks the receipts of that message. */
   noteSent({ from, to }: Message, digest: number): void {
     if (!this.woken.includes(to)) this.woken.push(to);
     const place = from * this.size + to;

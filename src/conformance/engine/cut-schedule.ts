@@ -1,20 +1,20 @@
 import type { Micros } from '../../core/kernel/units.js';
 
 /**
- * By default, a cut follows each step as long as the steps are fewer than this, or the JSON of the cluster is shorter. Then the
- * cuts thin out, so that time stays linear although the invariants read ever more.
+ * By default, every step is followed by a cut until both the number of steps and the length of the cluster's JSON
+ * exceed this. Then cuts become sparser, so that checking stays linear in time although the states keep growing.
  */
 const SMALL = 2048;
 
-/** Decides after which events the invariants judge the cluster. */
+/** Decides after which events to take a cut, that is, to check the state invariants on the whole cluster. */
 export class CutSchedule {
   steps = 0;
-  /** Steps after which the default took no cut, because the states were large. */
+  /** Number of steps after which the default schedule skipped the cut, because the states were large. */
   thinned = 0;
   private isDue = false;
   private nextAtStep: number;
   private size = { characters: 0, atStep: SMALL / 2 };
-  /** Times of the faults after which no cut was taken yet. */
+  /** Times of the faults that still await their cut. */
   private readonly faultsUs: Micros[] = [];
 
   /** @param cluster returns the nodes' states. Absent if the mapping names the steps that need a cut. */
@@ -38,7 +38,7 @@ export class CutSchedule {
     this.isDue = true;
   }
 
-  /** Whether a cut follows the event of this time. Called once for each event. */
+  /** Whether to take a cut after the event at this time. Called once for each event. */
   follows(timeUs: Micros): boolean {
     const { faultsUs } = this;
     let { isDue } = this;

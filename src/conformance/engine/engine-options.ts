@@ -9,17 +9,23 @@ import type { PlaceOf } from './refusals.js';
 export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly nodes: readonly NodeId[];
   readonly mapping: TraceMapping<Node, Message, Shared>;
-  /** Whether the events of all nodes come in the order in which they happened. Default: only those of each node do. */
+  /**
+   * Whether the events of all nodes arrive in the order in which they happened. Default: only each node's own events
+   * are in order.
+   */
   readonly inOrder?: boolean | undefined;
-  /** Whether one clock gives the times of all nodes; default: true. Without it, the check cannot find forged messages. */
+  /** Whether all nodes' times come from one clock. Default: true. Otherwise the check cannot detect forged messages. */
   readonly oneClock?: boolean | undefined;
-  /** Whether, besides {@link inOrder}, no event is missing. Then a receipt without a send is refused at once. */
+  /** Whether events are {@link inOrder} and none is missing. A receipt without a send is then refused immediately. */
   readonly isComplete?: boolean | undefined;
-  /** Whether the specification is a user's. An event that cannot be read may then be a step that went unnoticed. */
+  /** Whether a user wrote the specification. An unreadable event may then be a step that the engine missed. */
   readonly isOwn?: boolean | undefined;
   /** A reader that other checkers share. */
   readonly reader?: TraceReader | undefined;
-  /** Of a trace that was written down earlier. Its places are then shown instead of its times, which decide nothing. */
+  /**
+   * Set for a trace that is read from files. Reports then show file positions instead of times, and times do not affect
+   * the verdict.
+   */
   readonly written?: WrittenTrace | undefined;
   /** Called after each step of the specification. */
   onStep?(rule: string, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
@@ -27,7 +33,7 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly watcher?: Watcher<Node, Message> | undefined;
 }
 
-/** The node's `current` is the event. */
+/** Callbacks around each event. The event itself is the node's `current`. */
 export interface Watcher<Node, Message extends Addressed> {
   beforeEvent(node: Watched<Node, Message>): void;
   afterEvent(node: Watched<Node, Message>): void;
@@ -39,6 +45,6 @@ export type Watched<Node, Message extends Addressed> = Readonly<
 
 export interface WrittenTrace {
   readonly placeOf: PlaceOf;
-  /** Whether the sender's trace is known to go on beyond this event of the receiver. */
+  /** Whether the sender's trace is known to continue past this event of the receiver. */
   outlasts(sender: number, receiver: number, eventNumber: number): boolean;
 }

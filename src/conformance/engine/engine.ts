@@ -19,8 +19,8 @@ import { SentMessages } from './sent-messages.js';
 import { copierOf } from './straight-code.js';
 
 /**
- * Takes the steps of a trace in a specification. It knows no protocol. A behaviour of the whole cluster is one of the
- * specification exactly if each node's steps are, and each received message was sent. So nothing searches over
+ * Replays a trace as steps of a specification, for any protocol. The specification allows a behaviour of the whole
+ * cluster exactly if it allows each node's steps and each received message was sent. So there is no search over
  * interleavings, and time is linear in the trace's length.
  */
 export class Engine<Node, Message extends Addressed, Shared> implements Surroundings<Node, Message, Shared> {
@@ -34,10 +34,16 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   readonly same: (specified: Message, recorded: Message) => boolean;
   readonly copy: (node: Node) => Node;
   events = 0;
-  /** Events that the mapping does not know, or whose node is not in the cluster, and their first names. */
+  /**
+   * Number of events that the mapping does not know or whose node is not in the cluster, and the first few unknown
+   * event names.
+   */
   foreign = 0;
   readonly foreignNames = new Map<string, string>();
-  /** Nodes with such an event, or a received message without a type, before any refusal. Their states may lack a step. */
+  /**
+   * Nodes that had an unknown event, or received a message without a type, before any refusal. Their states may have
+   * missed a step.
+   */
   readonly misread = new Set<number>();
   /** Messages that the mapping cannot read. */
   unread = 0;
@@ -45,11 +51,16 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   /** Cuts that were due, but not known to be consistent. */
   skippedCuts = 0;
   hasSkippedLastCut = false;
-  /** Events that were not judged, because the specification could not go on from a refused step of their node. */
+  /**
+   * Number of events that were not judged because the specification could not continue after a refused step of their
+   * node.
+   */
   unjudged = 0;
   /** Events that were not judged, because their node had become a traitor. */
   ofTraitors = 0;
-  /** What the specification or the mapping threw although no step was refused. Nothing is judged after it. */
+  /**
+   * Describes an error that the specification or the mapping threw although no step was refused. Checking stops there.
+   */
   failure: string | undefined;
   private readonly mapping: TraceMapping<Node, Message, Shared>;
   private readonly reader: TraceReader;
@@ -118,7 +129,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   finish(): void {
     const { order } = this;
     this.guarded(() => {
-      // The last consistent cut may be before a receipt whose send a killed process did not record.
+      // A killed process may not have recorded a send. The last consistent cut is then here, before its receipt is
+      // flushed.
       if (order?.isEmpty === false) this.cut();
       order?.flush();
       this.refusals.violations.step = undefined;
@@ -243,7 +255,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     const { overhear } = this.mapping.specification;
     if (rule.note) this.shared = rule.note(this.shared, input, step);
     if (overhear) for (const message of step.sends) this.shared = overhear(this.shared, message);
-    // A trace need not record its sends. Mappings with digests of their own are for nodes that do.
+    // A trace need not record its sends, so register the step's messages here. A mapping has its own `digest` only if
+    // its nodes do record sends.
     if (this.mapping.digest === undefined) for (const message of step.sends) this.noteSent(message);
     this.invariants.judgeStep(step, timeUs);
     this.options.onStep?.(rule.name, input, step, timeUs);
@@ -256,7 +269,10 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     this.order?.noteSent(message, digest);
   }
 
-  /** Judges the nodes' states if they are a consistent cut: all have started, and no receipt lacks its send. */
+  /**
+   * Checks the invariants if the nodes' states form a consistent cut: all nodes have started, and every receipt has its
+   * send.
+   */
   private cut(): void {
     const haveStarted = !this.mapping.starts || this.nodes.every(({ starts, isTraitor }) => starts > 0 || isTraitor);
     this.hasSkippedLastCut = !haveStarted || !this.receipts.areExplained;
@@ -269,7 +285,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   }
 }
 
-/** Number of unknown names of events that a summary lists. */
+/** How many unknown event names a summary lists. */
 const NAMED = 3;
 
 const NO_MESSAGES: readonly never[] = [];

@@ -8,7 +8,7 @@ import { Outbox } from './outbox.js';
 import type { Refusal, Refusals } from './refusals.js';
 import type { CountedGuard, CountedRule, Rules } from './rules.js';
 
-/** What a node needs of the engine. */
+/** The part of the engine that a {@link FollowedNode} uses. */
 export interface Surroundings<Node, Message extends Addressed, Shared> {
   readonly rules: Rules<Node, Message, Shared>;
   readonly refusals: Refusals<Node, Message>;
@@ -24,7 +24,7 @@ export interface Surroundings<Node, Message extends Addressed, Shared> {
   taken(rule: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
 }
 
-/** Something that a step has done, and that the trace has yet to show. */
+/** An effect of a step that the trace has yet to show. */
 interface Due<Message> {
   readonly rule: string;
   /** The event that took the step. */
@@ -43,7 +43,7 @@ const NO_PARAMETERS = {};
 
 /** One node's state in the specification, which follows its trace. */
 export class FollowedNode<Node, Message extends Addressed, Shared> implements TracedNode<Node, Message> {
-  /** Number of its starts in the trace. */
+  /** How many times the node has started in the trace. */
   starts = 0;
   isTraitor = false;
   /** The current event, and its number in this node's trace, starting at 1. */
@@ -53,7 +53,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   private before: Node;
   /** The last rule that was taken. */
   private taken: string | undefined;
-  /** The last message, the state in which it arrived, and the one in which its last handler was tried. */
+  /** The last received message, the node's state when it arrived, and the state in which its last handler was tried. */
   received: Message | undefined;
   private arrivedIn: Node;
   private receivedIn: Node;
@@ -251,7 +251,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
 
   private refuseUnshown(): void {
     const { state } = this;
-    // The others usually follow from the first.
+    // Report only the first missing change: the others usually follow from it.
     const first = this.expected[0] as Expected<Node, Message>;
     this.reportMissing(first, () => this.engine.refusals.change(state, first.variable, first.former));
     this.state = this.asShown(state);

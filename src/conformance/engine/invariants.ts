@@ -6,8 +6,9 @@ import { type Refusals, ruleInWords } from './refusals.js';
 import { type MayViolate, mayViolateOf } from './straight-code.js';
 
 /**
- * Lets the invariants of a specification judge a trace: those of steps each step, and those of states the cuts that the
- * engine chooses. After a refused step they judge no more, because the nodes' states are then only claims.
+ * Checks a specification's invariants on a trace: step invariants at each step, and state invariants at the cuts that
+ * the engine chooses. Checking stops after a refused step, because the nodes' states are then only what the trace
+ * claims.
  */
 export class Invariants<Node, Message extends Addressed, Shared> {
   readonly violations = new Violations();

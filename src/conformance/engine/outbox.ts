@@ -4,17 +4,17 @@ import type { Addressed, Guard } from '../../../spec/specification.js';
 export interface Posted<Node, Message> {
   readonly message: Message;
   readonly rule: string;
-  /** The condition for whose failure the message is a refusal. */
+  /** If the message is a rejection: the condition that failed. */
   readonly unmet: Guard<Node, never> | undefined;
 }
 
-/** Messages that are kept for one peer. In practice fewer are outstanding; beyond that, the oldest is dropped. */
+/** Maximum number of messages kept per peer; beyond it, the oldest is dropped. In practice fewer are outstanding. */
 const KEPT = 256;
 
 /** The messages that a node has sent in the specification, but not yet in its trace. It may send each later, or never. */
 export class Outbox<Node, Message extends Addressed> {
   private byPeer: Posted<Node, Message>[][] = [];
-  /** Peers and types of which messages were dropped. */
+  /** The peers and message types for which a message was dropped. */
   private readonly dropped = new Set<string>();
 
   constructor(private readonly same: (specified: Message, recorded: Message) => boolean) {}
@@ -27,7 +27,9 @@ export class Outbox<Node, Message extends Addressed> {
     list.push(posted);
   }
 
-  /** Removes the message. Returns whether it was there. The newest is the most likely. */
+  /**
+   * Removes the message, and returns whether it was there. Searches from the newest, which is the most likely match.
+   */
   take(message: Message): boolean {
     const list = this.byPeer[message.to] ?? [];
     for (let place = list.length - 1; place >= 0; place--) {
@@ -45,7 +47,10 @@ export class Outbox<Node, Message extends Addressed> {
     return this.dropped.has(`${to} ${type}`);
   }
 
-  /** Removes the message of the same type with the most equal fields: the one that a wrong message stands for. */
+  /**
+   * Removes and returns the message of the same type with the most matching fields: probably the one that the node
+   * should have sent instead.
+   */
   takeSimilar(message: Message): Posted<Node, Message> | undefined {
     const list = this.byPeer[message.to] ?? [];
     const likeness = (other: Message): number =>

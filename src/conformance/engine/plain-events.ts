@@ -3,17 +3,23 @@ import type { Action, Addressed, Specification } from '../../../spec/specificati
 import type { NodeId } from '../../core/kernel/ids.js';
 import { OF_EVERY_EVENT } from './refusals.js';
 
-/** An event that is neither a step nor a refused one, because it lacks something. The message follows its place. */
+/**
+ * An event that can be neither accepted nor refused, because it lacks something. The error message is shown after the
+ * event's position.
+ */
 export class UnreadableEvent extends Error {}
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Number of an action's events at which its choices are consulted without need. They may be many in large states. */
+/**
+ * For this many of an action's first events, its `choices` are called to learn the parameter types. Later they are
+ * called only on a mismatch, because a large state can have many choices.
+ */
 const CONSULTED = 8;
 
 /** Reads the events that need no mapping, because they name the specification's own actions, messages and variables. */
 export class PlainEvents<Node, Message extends Addressed, Shared> {
-  /** By action: the types that each parameter has in the model's choices, and how often these were consulted. */
+  /** For each action: the types that each parameter has in the model's choices, and a counter for {@link CONSULTED}. */
   private readonly known = new Map<string, { readonly types: Map<string, Set<string>>; consulted: number }>();
 
   constructor(
@@ -29,8 +35,9 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
   }
 
   /**
-   * The parameters of an action. The event must have those that all the model's choices have. Numbers, booleans and
-   * lists must be such in the trace too; a text or an object of the model may stand for any value.
+   * Reads an action's parameters from an event. The event must have every parameter that all of the model's choices
+   * have. Numbers, booleans and lists must have the same type in the trace; a string or an object in the model may
+   * stand for any value.
    */
   parameters(
     action: Action<Node, Message, Shared>,
@@ -61,7 +68,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
     );
   }
 
-  /** Compares the variables that the event gives in `state`. */
+  /** Compares the variables in the event's `state` with the specification's. */
   compareState(node: TracedNode<Node, Message>, event: object): void {
     const { state } = event as { readonly state?: unknown };
     if (state === undefined || state === null) return;
@@ -84,7 +91,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
     return this.ids.includes(value as NodeId) ? `. If it is a node, list ${field} in nodeFields` : '';
   }
 
-  /** The value with the specification's numbers in place of the names of nodes. */
+  /** Replaces the node names in a value with the specification's node numbers. */
   private numbered(value: unknown, field = ''): unknown {
     const { nodeFields } = this.specification;
     if (nodeFields === undefined || value === undefined || value === null) return value;
@@ -114,7 +121,7 @@ function learn(types: Map<string, Set<string>>, choices: () => readonly Fields[]
   try {
     listed = choices() ?? [];
   } catch {
-    // The choices are written for the model's bounds, which a trace may leave.
+    // `choices` is written for the model's bounds, so it may throw in a trace that exceeds them.
   }
   for (const choice of listed) {
     if (typeOf(choice) !== 'an object') continue;

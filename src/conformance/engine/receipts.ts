@@ -17,9 +17,12 @@ export class Receipts<Node, Message extends Addressed, Shared> {
   total = 0;
   /** Receipts whose sends may be missing from the trace. */
   unobserved = 0;
-  /** The first of them, in a written trace. */
+  /** For a trace read from files: the position of the first such receipt. */
   firstUnsent: string | undefined;
-  /** Of a written trace: by link, the receiver's latest event that received a message which was sent. */
+  /**
+   * For a trace read from files: for each link, the number of the receiver's latest event that received a message with
+   * a known send.
+   */
   private readonly heard: number[] = [];
   /** Time of each node's latest start. */
   private readonly startsUs: Micros[] = [];
@@ -35,7 +38,7 @@ export class Receipts<Node, Message extends Addressed, Shared> {
     this.startsUs[node] = timeUs;
   }
 
-  /** The node's current event receives this message. */
+  /** Records that the node's current event receives this message. */
   add({ current, eventNumber, state }: FollowedNode<Node, Message, Shared>, message: Message): void {
     const { options, nodes, sent } = this;
     const { digest, timeUs, event } = current;
@@ -52,8 +55,8 @@ export class Receipts<Node, Message extends Addressed, Shared> {
   }
 
   /**
-   * Whether each received message was sent, or its sender has restarted since and so may have lost the end of its trace. Only
-   * one clock can show that.
+   * Whether every received message was sent, or its sender has restarted since and so may have lost the end of its
+   * trace. The order of restart and receipt is known only if all nodes share one clock.
    */
   get areExplained(): boolean {
     const { sent, startsUs, options } = this;
@@ -68,7 +71,7 @@ export class Receipts<Node, Message extends Addressed, Shared> {
    * Refuses each receipt without a send, unless the send may be missing from the sender's trace: the sender was restarted, or
    * it recorded nothing after the receipt, so it may have been killed.
    *
-   * @param misread nodes whose states may lack a step
+   * @param misread nodes whose states may have missed a step because of an unreadable event
    */
   finish(misread: ReadonlySet<number>): void {
     const { nodes, sent, options } = this;

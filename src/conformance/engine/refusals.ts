@@ -17,11 +17,11 @@ export interface Refusal<Node> {
   readonly before: Node;
   /** What the specification allows instead: "only to enter term 4". */
   allowed(): string;
-  /** What the node did: a clause without its subject, the node. */
+  /** What the node did, as a clause without a subject: "voted for n2". */
   did(): string;
 }
 
-/** Where an event is in its file: "a.ndjson, line 4". Its number counts the events of its node, from 1. */
+/** Gives an event's position in its file: "a.ndjson, line 4". `eventNumber` counts the node's own events, from 1. */
 export type PlaceOf = (node: number, eventNumber: number) => string;
 
 export const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
@@ -30,7 +30,7 @@ export const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'nam
 export class Refusals<Node, Message extends Addressed> {
   readonly violations = new Violations();
   total = 0;
-  /** The nodes of which a step was refused. */
+  /** The nodes that had a step refused. */
   readonly nodes = new Set<number>();
 
   constructor(
@@ -65,7 +65,7 @@ export class Refusals<Node, Message extends Addressed> {
     }));
   }
 
-  /** Gives the nodes in a text of the specification the names that they have in the trace. */
+  /** Replaces the specification's node names (n1, n2, …) in a text with the names from the trace. */
   named(text: string): string {
     return text.replace(/\bn(\d+)\b/g, (name, number: string) => this.ids[Number(number) - 1] ?? name);
   }
@@ -88,7 +88,7 @@ export class Refusals<Node, Message extends Addressed> {
     return this.named(this.mapping.describeChange?.(name, node, former) ?? `record ${this.variable(node, name)}`);
   }
 
-  /** What a node may do in place of sending the recorded message. */
+  /** Describes what the node may do instead of sending the recorded message. */
   send(specified: Message | undefined, recorded: Message): string {
     const to = nodeName(recorded.to);
     return (

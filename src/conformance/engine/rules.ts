@@ -40,7 +40,7 @@ export class Rules<Node, Message extends Addressed, Shared> {
     return this.byName.get(name);
   }
 
-  /** Throws if the specification has no such action or handler: the mapping is wrong then. */
+  /** Throws if the specification has no such action or handler, which means that the mapping is wrong. */
   named(name: string): CountedRule<Node, Message, Shared> {
     const found = this.byName.get(name);
     if (found === undefined) throw new Error(`${this.specification.name} has no action or handler ${name}`);
@@ -64,7 +64,7 @@ export class Rules<Node, Message extends Addressed, Shared> {
     return handlers;
   }
 
-  /** How often each guard of a handler turned a message down, and how often each step was taken. */
+  /** How often each handler's guards rejected a message, and how often each step was taken. */
   coverage(): Reached[] {
     const rules = [...this.byName.values()];
     return [
@@ -82,7 +82,10 @@ export class Rules<Node, Message extends Addressed, Shared> {
   }
 }
 
-/** A copy with all fields, in one order. V8 reads the fields of such objects several times faster than those of many shapes. */
+/**
+ * Copies a rule with all fields present and in a fixed order. V8 reads fields several times faster if the objects all
+ * have one shape.
+ */
 function inOneShape<Node, Message, Shared>(
   rule: CountedRule<Node, Message, Shared>['rule'],
 ): CountedRule<Node, Message, Shared>['rule'] {

@@ -6,7 +6,7 @@ import type { Micros } from '../../core/kernel/units.js';
 const WORDS = 1 << 18;
 const RECENT = 1 << 9;
 
-/** Limit on the receipts that wait for their sends. One node's trace may be read long before another's. */
+/** Maximum number of receipts that wait for their sends. One node's trace may be read long before another's. */
 const WAITING = 1 << 17;
 
 /** The receipt of a message whose send was not read yet. */
@@ -16,20 +16,20 @@ export interface Unsent<Message> {
   readonly eventNumber: number;
   readonly timeUs: Micros;
   readonly message: Message;
-  /** The node from which it came. It may have forwarded the message. */
+  /** The node that delivered the message, which may have forwarded it for its author. */
   readonly carrier: NodeId;
   /** The receiver's state. */
   readonly before: unknown;
 }
 
 /**
- * The messages that were sent: a Bloom filter of their digests, in constant memory. Such a filter recognizes every
- * message that was sent, so none is reported as forged. A forged message is missed with probability
- * {@link chanceUnnoticed}. The network may duplicate messages, so it does not matter how often each was sent or received.
+ * The set of sent messages, as a Bloom filter of their digests, in constant memory. The filter has no false negatives,
+ * so a sent message is never reported as forged. A forged message is missed with probability {@link chanceUnnoticed}.
+ * The network may duplicate messages, so sends and receipts are not counted.
  */
 export class SentMessages<Message extends Addressed> {
   private readonly words = new Int32Array(WORDS);
-  /** The filter is larger than the processor's cache. So it is written in batches, and asked only about old messages. */
+  /** The filter does not fit in the CPU cache. So writes are batched, and lookups try the recent digests first. */
   private readonly recent = new Int32Array(RECENT);
   private readonly batch = new Int32Array(RECENT);
   private batched = 0;
@@ -66,7 +66,7 @@ export class SentMessages<Message extends Addressed> {
     this.waiting.push(receipt);
   }
 
-  /** Forgets the receipts of messages in the name of this node. */
+  /** Drops the waiting receipts of messages that claim to be from this node. */
   excuse(sender: number): void {
     this.waiting = this.waiting.filter(({ message }) => message.from !== sender);
   }
@@ -86,7 +86,7 @@ export class SentMessages<Message extends Addressed> {
   }
 }
 
-/** The chance is estimated from one word in so many. */
+/** {@link SentMessages.chanceUnnoticed} is estimated from one word in this many. */
 const SAMPLED = 16;
 
 /** The two bits that a digest sets in its word. Other bits of the digest choose the word. */

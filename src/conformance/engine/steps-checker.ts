@@ -14,12 +14,15 @@ export interface StepsOptions<Node, Message extends Addressed, Shared> extends E
   readonly title: string;
   /** The result of an independent check of the same invariants: see {@link withSecondOpinion}. */
   secondOpinion?(budgetMs: number): CheckResult | Promise<CheckResult>;
-  /** The classes that the trace reached, given those of the specification's steps and guards. Default: these. */
+  /**
+   * The coverage points that the trace reached, given those of the specification's steps and guards. Default:
+   * `ofSpecification` unchanged.
+   */
   coverage?(ofSpecification: Reached[], engine: Engine<Node, Message, Shared>): Reached[];
   /**
-   * Why the trace proves little, although no step was refused.
+   * Reasons why the trace is weak evidence even though no step was refused.
    *
-   * @param consumed "120 events of 3 nodes"
+   * @param consumed describes what was checked: "120 events of 3 nodes"
    */
   doubts?(
     consumed: string,
@@ -49,7 +52,10 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
   };
 }
 
-/** A hand-written check of the invariants, and the check of the steps, which fails as a harness if the two disagree. */
+/**
+ * Pairs a hand-written check of the invariants with the check of the steps. If the two disagree, the latter reports a
+ * harness failure.
+ */
 export function withSecondOpinion(
   safety: Checker,
   steps: (secondOpinion: Checker['conclude']) => Checker,

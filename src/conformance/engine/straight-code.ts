@@ -1,17 +1,18 @@
 import type { Guard, StepInvariant, Transition } from '../../../spec/specification.js';
 import { failedGuard, partsOf } from '../../../spec/steps.js';
 
-// A loop over the guards of any rule calls hundreds of functions from one place, and V8 can then inline none. These functions
-// write such loops out, once for each rule. They decide nothing: the functions that they call are the specification's.
+// A loop shared by all rules would call hundreds of different guards from one call site, where V8 can inline none of
+// them. So these functions generate an unrolled loop for each rule. The generated code has no logic of its own: it only
+// calls the specification's functions.
 
-/** Compiled code by its text. Runs share it, and so what V8 has learned about it. */
+/** Cache of compiled code, by source text. Runs share it, and so also share V8's optimizations of it. */
 const compiled = new Map<string, (...values: readonly unknown[]) => unknown>();
 const MOST_COMPILED = 2000;
 
 /**
- * The value of an expression, in which `f0`, `f1` … are these functions.
+ * Compiles and evaluates an expression, in which `f0`, `f1` … refer to `functions`.
  *
- * @param of keeps the code apart from equal code for other functions
+ * @param of part of the cache key, so that identical source for different functions is compiled separately
  * @returns undefined if Node was started with --disallow-code-generation-from-strings
  */
 function evaluated<Value>(of: string, expression: string, functions: readonly unknown[] = []): Value | undefined {
@@ -31,16 +32,19 @@ function evaluated<Value>(of: string, expression: string, functions: readonly un
 
 export type FirstFailed<Node> = (node: Node, input: unknown, self: number) => Guard<Node, unknown> | undefined;
 
-/** `failedGuard` for these guards. */
+/** An unrolled `failedGuard` for these guards. */
 export function firstFailedOf<Node>(rule: string, guards: readonly Guard<Node, unknown>[]): FirstFailed<Node> {
   const looped: FirstFailed<Node> = (node, input, self) => failedGuard(guards, node, input, self);
   const tests = guards.map((_, place) => `if (!f${place + 1}.holds(node, input, self)) return f${place + 1};`);
-  // The loop throws the same again, and names the guard.
+  // If a guard throws, fall back to the plain loop (`f0`). It throws again, with an error that names the guard.
   const code = `(node, input, self) => { try { ${tests.join(' ')} } catch { return f0(node, input, self); } }`;
   return evaluated(`${rule}: ${guards.map(({ name }) => name)}`, code, [looped, ...guards]) ?? looped;
 }
 
-/** The same effect. If features have added to it, it calls their parts itself. */
+/**
+ * An equivalent effect. If features have extended the effect, the result calls each part directly instead of looping
+ * over them.
+ */
 export function straightEffect<Effect extends Transition<never, never, never>['effect']>(
   rule: string,
   effect: Effect,
@@ -54,7 +58,7 @@ export function straightEffect<Effect extends Transition<never, never, never>['e
 
 export type MayViolate<Node, Message> = (before: Node, after: Node, self: number, sent: readonly Message[]) => boolean;
 
-/** Tells whether a step may violate one of these invariants. */
+/** Builds a fast test of whether a step may violate one of these invariants. */
 export function mayViolateOf<Node, Message>(
   invariants: readonly StepInvariant<Node, Message>[],
 ): MayViolate<Node, Message> {
@@ -64,8 +68,9 @@ export function mayViolateOf<Node, Message>(
 }
 
 /**
- * Makes a function that copies an object with the same fields as this one, like `{ ...node }`. V8 gives each such copy of
- * a copy a new shape, which makes it and every guard that reads it several times slower. An object literal has one shape.
+ * Generates a function that copies objects with the same fields as `sample`, like `{ ...node }`. With the spread, V8
+ * gives each copy of a copy a new shape, which makes copying and every guard that reads the copy several times slower.
+ * An object literal always has the same shape.
  */
 export function copierOf<Node>(sample: Node): (node: Node) => Node {
   const names = Object.keys(sample ?? {});

@@ -17,13 +17,13 @@ export interface ParallelOptions extends Limits {
 }
 
 const FIRST_CAPACITY = 1 << 16;
-/** Factor by which the visited states may exceed the capacity of their memory until it can grow. */
+/** Factor by which the set of visited states may exceed its nominal capacity before there is a chance to grow it. */
 const OVERFULL = 1.5;
 /** Average number of open states per worker below which balancing is not worth its cost. */
 const MIN_OPEN_TO_BALANCE = 200;
-/** Number of open states of a busy worker above which it is interrupted to share them with an idle one. */
+/** A busy worker with more open states than this is interrupted, to share them with an idle worker. */
 const MIN_OPEN_TO_INTERRUPT = 4000;
-/** Difference between two workers, relative to the average number of open states, that is worth balancing. */
+/** The smallest difference in open states between two workers that is worth balancing, as a fraction of the average. */
 const MIN_IMBALANCE = 0.1;
 const TICK_MS = 100;
 
@@ -139,7 +139,7 @@ class ParallelExploration {
     if (this.limited(distinct)) Atomics.store(this.stop, 0, 1);
   }
 
-  /** A worker's current counter, also while the worker is busy. */
+  /** Reads a worker's counter. This works even while the worker is busy. */
   private readCounter(worker: WorkerHandle, counter: Counter): number {
     return this.counters[this.workers.indexOf(worker) * COUNTERS.count + COUNTERS[counter]] as number;
   }

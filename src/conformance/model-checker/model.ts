@@ -5,12 +5,12 @@ import { PROTOCOLS } from './protocols.js';
 
 /** Identifies a bounded model. Plain data, so that it can be sent to a worker thread. */
 export interface Model {
-  /** Name in `PROTOCOLS`, or of the protocol in `file`. */
+  /** The protocol's name: a key of `PROTOCOLS`, or the name of the protocol in `file`. */
   readonly protocol: string;
   /** Path of a user's specification. The thread must have loaded it with `loadProtocol`. */
   readonly file?: string;
   readonly bounds: Bounds;
-  /** Name of the protocol's defect that the specification has on purpose. */
+  /** Name of a defect of the protocol to switch on in the specification. */
   readonly defect?: string;
 }
 

@@ -16,13 +16,13 @@ export function namesFile(name: string): boolean {
   return /[./\\]/.test(name);
 }
 
-/** The way out for a name that is neither a file nor one of these protocols. */
+/** The hint for the error about a name that is neither a file nor one of the `known` protocols. */
 export function otherProtocols(name: string, known: Iterable<string>): string {
   const wayOut = didYouMean(name, known);
   return wayOut.endsWith('?') ? wayOut : `${wayOut} Your own is a file, such as ./paxos.ts.`;
 }
 
-/** @throws AssayError `bad-argument` if the file is one of TLA+ */
+/** @throws AssayError `bad-argument` if the file is a TLA+ file */
 export function refuseTla(file: string): void {
   if (!/\.(tla|cfg)$/i.test(file)) return;
   throw new AssayError(
@@ -74,7 +74,10 @@ export async function loadProtocol(file: string): Promise<AnyProtocol> {
   return exported as AnyProtocol;
 }
 
-/** Does work that calls a user's specification. Reports what that throws as an error in the file. */
+/**
+ * Runs `work`, which calls a user's specification. Errors that the specification throws are reported as errors in that
+ * file.
+ */
 export async function blamingFile<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();

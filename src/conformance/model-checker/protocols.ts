@@ -11,7 +11,7 @@ async function findProtocols(): Promise<Map<string, Protocol>> {
   const folders = readdirSync(SPECIFICATIONS, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   for (const { name } of folders.sort((a, b) => a.name.localeCompare(b.name))) {
     const folder = new URL(`${name}/`, SPECIFICATIONS);
-    // From sources it is TypeScript, in the built package JavaScript.
+    // The file is TypeScript in a checkout, and JavaScript in the built package.
     const file = readdirSync(folder).find((each) => each === 'protocol.ts' || each === 'protocol.js');
     if (file === undefined) continue;
     const module: { readonly default: Protocol } = await import(new URL(file, folder).href);

@@ -4,20 +4,20 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
 
 export interface OfGroups {
-  /** The name of one checker of each group, and of the one that puts their results together. */
+  /** The name of the per-group checker, which the checker that combines the groups' results also uses. */
   readonly name: string;
   /** What holds if every group is valid: "Raft's safety properties hold". */
   readonly ifValid: string;
 }
 
 /**
- * Checks the trace of each Raft group as that of a cluster of its own.
+ * Checks each Raft group's trace as if the group were a separate cluster.
  *
  * @param create makes the checkers of one group, in the order of `kinds`
  */
 export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Checker[]): Checker[] {
   const groups = new Map<GroupId, readonly Checker[]>();
-  /** All checkers get the same events, so each is unpacked once. */
+  /** All checkers get the same events, so cache the latest one to unpack it only once. */
   let latest: { readonly event: TraceEvent; readonly unpacked: TraceEvent } | undefined;
   return kinds.map(({ name, ifValid }, place) => ({
     name,
@@ -44,9 +44,9 @@ export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Che
 }
 
 /**
- * The verdict on all groups. Doubts about a group that serves keys do not count: it may have been made just before the end, so
- * that some nodes never started it. If a node's trace is missing, the group `map` shows that. A failure of the
- * harness counts in any group.
+ * Combines the verdicts of all groups. An unknown verdict of a group that serves keys is ignored: the group may have
+ * been created just before the end, so that some nodes never started it. A missing node trace still shows up in the
+ * group `map`. A harness failure counts in any group.
  */
 function together(
   checker: string,

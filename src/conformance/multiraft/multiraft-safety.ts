@@ -16,13 +16,13 @@ const RULES = {
 } as const;
 type Rule = keyof typeof RULES;
 
-/** What one replica of a group has taken and not released. */
+/** The key ranges that one replica of a group has taken and not yet released. */
 interface Replica {
   ranges: readonly SlotRange[];
   lastTaken: number;
 }
 
-/** A step that is legal only if a replica took an earlier step of the move. */
+/** A step that is legal only if some replica took an earlier step of the same range move. */
 interface Claim {
   readonly rule: Rule;
   readonly move: number;
@@ -32,9 +32,10 @@ interface Claim {
 }
 
 /**
- * Checks that at every moment one group may answer for a key. Two groups never do if each answers only for its own ranges, and
- * takes a range only after the former group has released it. Both are commands of the groups' logs, so the rules compare places
- * in logs, not times: the late answer of a replica that has not yet applied the release is correct.
+ * Checks that at most one group at a time may answer for a key. This holds if each group answers only for its own ranges,
+ * and takes a range only after the previous owner has released it. Takes and releases are commands in the groups' logs,
+ * so the rules compare log positions, not times: a late answer from a replica that has not yet applied the release is
+ * correct.
  *
  * @param inOrder whether the events of all nodes come in the order in which they happened. Otherwise, a release may be read
  *   after the take that depends on it, and the rules about two groups are checked at the end.
@@ -53,7 +54,7 @@ class MultiRaftSafety implements Checker {
   private readonly taken = new Set<number>();
   private readonly finished = new Set<number>();
   private readonly splits = new Set<number>();
-  /** Claims whose reason was not in the trace yet. */
+  /** Claims whose earlier step has not appeared in the trace yet. */
   private claims: Claim[] = [];
   private served = 0;
   private readonly violations = new Violations<Rule>();

@@ -7,16 +7,19 @@ import { parallelRaftSafety } from './safety/parallel-raft-safety.js';
 
 /** What the check of a trace must know about an implementation of ParallelRaft. */
 export interface ParallelRaftCheckSettings {
-  /** Preceding entries that an entry may overtake if it has no conflict with them. */
+  /** How many preceding entries an entry may overtake if it does not conflict with them. */
   readonly lookBehind: number;
-  /** Entries that a snapshot covers and the log keeps. Default: all. */
+  /** How many of the entries that a snapshot covers stay in the log. Default: all. */
   readonly trailingEntries?: number;
 }
 
-/** The check keeps at least so many entries of a snapshot, because a trace file comes without the options of its nodes. */
+/**
+ * The check keeps at least this many entries that a snapshot covers, because a trace file does not record its nodes'
+ * options.
+ */
 const KEPT = 4096;
 
-/** Handlers that each message is tried with. Only of these does a trace show which guard turned a message down. */
+/** The handlers that are tried on every message. Only for these does a trace show which guard rejected a message. */
 const TRIED = /^Handle(AnswerVote|ReportEntry):/;
 
 /** The checkers for a complete trace of ParallelRaft. */

@@ -22,7 +22,9 @@ import { digestOf, specifiedMessage } from './messages.js';
 type Traced = TracedNode<Node, Message>;
 type Events = { readonly [Event in TraceEvent as Event['name']]?: (node: Traced, event: Event) => void };
 
-/** What later events of a node refer to: the message that it handles, and the last vote and report that it relied on. */
+/**
+ * Context for a node's later events: the message that it is handling, and the last vote and report that it relied on.
+ */
 interface Context {
   message?: Message | undefined;
   vote: Restart['vote'];
@@ -30,10 +32,10 @@ interface Context {
 }
 
 /**
- * How the events of ParallelRaft are steps of its specification. A node may ignore a message or a part of it, so most
+ * Maps the events of ParallelRaft to steps of its specification. A node may ignore a message or a part of it, so most
  * handlers are taken only at the event that shows their effect.
  *
- * @param keptEntries entries that a snapshot covers and a node may still use
+ * @param keptEntries how many of the entries that a snapshot covers a node may still use
  */
 export function parallelRaftMapping(setting: Setting, keptEntries: number): TraceMapping<Node, Message, Shared> {
   const contexts = Array.from(
@@ -42,7 +44,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
   );
   const contextOf = ({ self }: Traced) => contexts[self] as Context;
 
-  /** The message that the node handles, if it has one of these types. Otherwise the step is refused. */
+  /** The message that the node is handling, if it has one of these types. Otherwise refuses the step. */
   function handling(node: Traced, handler: string, ...types: Message['type'][]): Message | undefined {
     const { message } = contextOf(node);
     if (message !== undefined && types.includes(message.type)) return message;
@@ -110,7 +112,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       const accepted: Entry[] = [];
       for (const entry of entries) {
         const sent = message.entries.find((each) => sameEntry(each, entry));
-        // A stored message lacks the keys and conflicts of its entries. Then only this event has them.
+        // A message in a stored trace lacks its entries' keys and conflicts, so take them from this event.
         if (sent !== undefined) accepted.push(sent.conflicts ? sent : entry);
       }
       if (accepted.length === entries.length)
@@ -153,7 +155,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       if (type === 'AnswerVote' || type === 'ReportEntries') {
         if (message.term <= node.state.currentTerm) node.receive(message);
       } else if (type === 'AskForVote') {
-        // A vote that is granted again has no event.
+        // A node records no event when it grants the same vote again.
         if (node.state.votedFor === from && node.allows('HandleAskForVote', message))
           node.take('HandleAskForVote', message);
       } else if (type !== 'Rejection') node.beforeNext((next) => report(node, message, next));
@@ -181,7 +183,10 @@ const SENDERS: Readonly<Record<Message['type'], string>> = {
   ...{ SendEntries: 'Replicate', SendLog: 'Replicate', Rejection: 'Reject' },
 };
 
-/** A follower also answers a message that adds nothing to its log. The trace has the answer later, when the disk is done. */
+/**
+ * A follower also answers a message that adds nothing to its log. The trace shows that answer later, after the disk has
+ * synced.
+ */
 function report(node: Traced, news: Message, { name }: TracedEvent): void {
   if (name === 'BecomeFollower') node.beforeNext((next) => report(node, news, next));
   else if (name === 'AdoptLog' || name === 'AcceptEntries' || news.term !== node.state.currentTerm) return;

@@ -6,7 +6,10 @@ import { mix32 } from '../../core/kernel/hash.js';
 
 const NO_INDEXES = upTo(0);
 
-/** The specification's message for a recorded one, without what serves only timing, reads and retransmission. */
+/**
+ * Converts a recorded message to the specification's form. Drops the fields that serve only timing, reads and
+ * retransmission.
+ */
 export function specifiedMessage(content: unknown, from: number, to: number): Message | undefined {
   const sent = content as ParallelRaftMessage | null | undefined;
   if (!sent) return undefined;

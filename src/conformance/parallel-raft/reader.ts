@@ -1,7 +1,7 @@
 import type { ParallelRaftMessage } from '../../consensus/parallel-raft/messages.js';
 import { TraceReader } from '../trace-reader.js';
 
-/** Reads what the checkers of ParallelRaft's traces need of an event. */
+/** Extracts from an event the fields that the ParallelRaft checkers need. */
 export class ParallelRaftReader extends TraceReader {
   /** Undefined if the message has no type. */
   message: ParallelRaftMessage | undefined;

@@ -8,13 +8,19 @@ import { pbftSafety } from './safety/pbft-safety.js';
 /** What the check of a trace must know about an implementation of PBFT. Rules that need an absent setting are not checked. */
 export interface PbftCheckSettings {
   readonly authentication: 'signatures' | 'macs';
-  /** The most sequence numbers in use above the stable checkpoint. */
+  /** How many sequence numbers above the stable checkpoint may be in use. */
   readonly logWindow?: number;
   /** Batches between checkpoints. */
   readonly checkpointInterval?: number;
-  /** Time between the status messages of Assay's reference. It also holds a simulated trace to the reference's own rules. */
+  /**
+   * Interval between the STATUS messages of Assay's reference PBFT. If it is set, a simulated trace must also follow
+   * the rules that are specific to the reference.
+   */
   readonly statusMs?: number;
-  /** The shortest timeout of view changes. With `statusMs`, the timers of a simulated trace are held to it. */
+  /**
+   * The shortest view-change timeout. If `statusMs` is also set, the timers of a simulated trace are checked against
+   * it.
+   */
   readonly viewChangeTimeoutMs?: number;
 }
 

@@ -12,9 +12,12 @@ const REMEMBERED = 512;
 export class CheckpointVotes {
   /** By sequence number, digest and author: whether the CHECKPOINT arrived as a message. */
   private readonly heard = new Map<number, Map<string, Map<number, boolean>>>();
-  /** Whether some were not kept. Then any CHECKPOINT may have been received. */
+  /** Whether some votes were dropped at the limit. If so, any CHECKPOINT may have been received. */
   private overflowed = false;
-  /** The latest checkpoint that the replica can prove, perhaps with its own CHECKPOINT: a quorum sent the same digest. */
+  /**
+   * The latest checkpoint for which the replica has matching digests from a quorum, possibly counting its own
+   * CHECKPOINT.
+   */
   proved = 0;
 
   constructor(private readonly quorum: number) {}
@@ -60,7 +63,10 @@ export class CheckpointVotes {
     return this.overflowed || this.heard.get(sequence)?.get(digest)?.has(author) === true;
   }
 
-  /** How the CHECKPOINT that did come from the author differs. Undefined if none came for this sequence number. */
+  /**
+   * How the CHECKPOINT that the author really sent differs from this one. Undefined if none arrived for this sequence
+   * number.
+   */
   mismatch(sequence: number, digest: string, author: number): Mismatch | undefined {
     const came = [...(this.heard.get(sequence) ?? [])].filter(([, authors]) => authors.has(author));
     return mismatchOf(

@@ -23,7 +23,7 @@ import { describeEvent, describeState } from './words.js';
 type Node = TracedNode<Replica, PbftMessage>;
 type Event<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
-/** What the mapping, the duties and the coverage share. */
+/** State shared by the mapping, the duty checks and the coverage counters. */
 export interface Cluster {
   readonly nodes: readonly NodeId[];
   readonly setting: Setting;
@@ -33,7 +33,7 @@ export interface Cluster {
   readonly signatures: Signatures | undefined;
 }
 
-/** The kinds of anomalies whose names are not those of their actions: by action, or by guard. */
+/** The anomaly kind for each action or guard whose kind is not simply the action's name. */
 const KINDS = {
   ...{ AcceptCarried: 'AcceptPrePrepare', Prepared: 'HandlePrepare', CommittedLocal: 'HandleCommit' },
   ...{ TakeCheckpoint: 'Execute', StabilizeCheckpoint: 'HandleCheckpoint', AnnounceView: 'NewView' },
@@ -44,8 +44,8 @@ const KINDS = {
 };
 
 /**
- * How PBFT's events are steps of `spec/pbft`. A `Receive` leaves its message in the replica's mailbox. The event that counts the
- * message takes its handler, and then the action that the event names.
+ * Maps PBFT's events to steps of `spec/pbft`. A `Receive` only puts its message in the replica's mailbox. A later event
+ * that counts the message runs its handler, and then the action that the event names.
  */
 export function pbftMapping(
   cluster: Cluster,
@@ -65,7 +65,7 @@ export function pbftMapping(
     node.refuse(rule, `only ${what} that it received; ${came}`);
   }
 
-  /** Delivers the votes that the event counts, each as it came. */
+  /** Delivers the votes that the event counts, each with the content that the replica actually received. */
   function count(node: Node, type: 'Prepare' | 'Commit', event: Event<'Prepared' | 'CommittedLocal'>): void {
     const { view, sequence, by, name } = event;
     const rule = type === 'Prepare' ? 'HandlePrepare' : 'HandleCommit';
@@ -90,7 +90,7 @@ export function pbftMapping(
     }
   }
 
-  /** Delivers of each other replica a VIEW-CHANGE for this view, or else for a later one. */
+  /** Delivers one VIEW-CHANGE from each other replica: for this view if there is one, otherwise for a later view. */
   function collectViewChanges(node: Node, view: number): void {
     mailboxOf(node).viewChanges.forEach((heard, from) => {
       const content = heard.since(view, from);
@@ -128,7 +128,7 @@ export function pbftMapping(
       } satisfies Recovery);
       mailbox.start(hasRestarted(node.state));
       mailbox.forgetUpTo(stable);
-      // What it finds on its disk, it may have told others.
+      // The replica may have sent any vote that it finds on its disk.
       for (const vote of accepted) mailbox.tellVote({ from: node.self, to: node.self, type: 'Prepare', ...vote });
       for (const vote of prepared) mailbox.tellVote({ from: node.self, to: node.self, type: 'Commit', ...vote });
     },
@@ -225,7 +225,7 @@ export function pbftMapping(
       const fitting = mailboxOf(node).newViews.filter(
         (message) => message.from === primary && beganWith(beginning, message),
       );
-      // The reference enters a view at once, so an earlier NEW-VIEW with the same content is one that it has rejected.
+      // The reference enters a view immediately, so it must have rejected any earlier NEW-VIEW with the same content.
       const valid =
         setting.bounds.trace === 'exact' ? undefined : fitting.find((message) => node.allows('HandleNewView', message));
       if (fitting.length > 0) return node.take('HandleNewView', valid ?? fitting.at(-1));
@@ -285,10 +285,10 @@ export function pbftMapping(
         );
       }
       if (node.trySend(message)) return;
-      // Many votes may wait for a slow disk, while later views replace what they were for.
+      // Many votes may queue behind a slow disk, while later views replace the assignments that they were for.
       if (node.mayHaveSent(message) && !node.allows('SendAgain', message)) return node.send(message);
       if (message.type !== 'NewView') return node.take('SendAgain', message);
-      // After a restart, the primary may not have sent its VIEW-CHANGE by itself.
+      // After a restart, the primary may never have sent its VIEW-CHANGE as a separate message.
       for (const change of message.viewChanges) if (change.replica === self) signatures?.add(self, change);
       if (message.view < state.view) node.take('SendAgain', message);
       else announce(node, message);

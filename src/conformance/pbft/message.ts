@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 /** The digest of the null request, which has no effect (§4.4). */
 export const NULL_DIGEST = 'null';
 
-/** An element of P in a VIEW-CHANGE: something that prepared. */
+/** An element of P in a VIEW-CHANGE: a batch that prepared. */
 export interface PreparedRef {
   readonly sequence: number;
   readonly view: number;
@@ -54,11 +54,14 @@ export interface RequestName {
 type Fields = { readonly [key: string]: unknown };
 
 /*
- * Messages have the form in which replicas send them, or the one in which trace files store them
- * (`core/history/pbft/compact-message.ts`). These functions read both, and return undefined if a field is missing.
+ * A message is either in the form that replicas send, or in the compact form of trace files
+ * (`core/history/pbft/compact-message.ts`). These functions parse both, and return undefined if a field is missing.
  */
 
-/** In the simulator, senders, receivers and NEW-VIEWs share one VIEW-CHANGE, which may have hundreds of certificates. */
+/**
+ * Cache. In the simulator, senders, receivers and NEW-VIEWs share one VIEW-CHANGE object, which may have hundreds of
+ * certificates.
+ */
 const readBefore = new WeakMap<Fields, ViewChangeRef | undefined>();
 
 export function readViewChange(message: unknown): ViewChangeRef | undefined {

@@ -1,10 +1,13 @@
-/** What a vote says about its sequence number. Messages without a view have the same number in all of them. */
+/**
+ * The view and digest that a vote gives for its sequence number. Messages without a view all use the same placeholder
+ * view.
+ */
 export interface Content {
   readonly view: number;
   readonly digest: string;
 }
 
-/** How the message that there was differs from the one that a replica counted. */
+/** How the actual message differs from the one that a replica counted. */
 export interface Mismatch {
   /** "with another digest" */
   readonly brief: string;
@@ -23,8 +26,8 @@ export function mismatchOf(counted: Content, real: readonly Content[]): Mismatch
 }
 
 /**
- * Says what came from the replicas whose votes were counted without a matching message: "it received none from n3, and
- * that of n4 came with digest 5f2a".
+ * Describes what actually arrived from the replicas whose votes were counted without a matching message: "it received
+ * none from n3, and that of n4 came with digest 5f2a".
  *
  * @param hasRestarted whether only the messages since a restart are known
  */

@@ -26,29 +26,36 @@ export interface PbftStepsContext {
   readonly checkpointInterval?: number | undefined;
   /** Time between two rounds of STATUS messages of a replica. Undefined if unknown. */
   readonly statusMs?: number | undefined;
-  /** The shortest timeout of view changes. Only if time is virtual and `afterFault` gets every fault. Default: not checked. */
+  /**
+   * The shortest view-change timeout. Set it only if time is virtual and `afterFault` is called for every fault.
+   * Default: not checked.
+   */
   readonly viewChangeTimeoutMs?: number | undefined;
   /** Whether events of different nodes are in the order in which they happened, and none is missing. Default: false. */
   readonly inOrder?: boolean | undefined;
   /** Whether all nodes' times come from one clock. Default: true. Otherwise, forged messages are not reported. */
   readonly oneClock?: boolean | undefined;
   /**
-   * Whether the replicas must do as the reference PBFT does where the papers leave a choice: they keep proposals that they
-   * cannot authenticate, need no acknowledgements of VIEW-CHANGEs, and use its STATUS messages to ask for what they lack. Default: false.
+   * Whether the replicas must behave like the reference PBFT where the papers leave a choice: they keep proposals that
+   * they cannot authenticate, need no acknowledgements of VIEW-CHANGEs, and ask for what they lack in STATUS messages.
+   * Default: false.
    */
   readonly isReference?: boolean | undefined;
   /** The result of `pbft-safety` for the same trace. */
   readonly secondOpinion?: Checker['conclude'];
-  /** An error that the specification has on purpose. */
+  /** A bug to switch on in the specification. */
   readonly defect?: Defect | undefined;
   /** Makes the specification. Default: `pbft`. */
   readonly specify?: (bounds: PbftBounds, defect?: Defect) => PbftSpecification;
 }
 
-/** L if it is unknown: larger than in any real configuration. */
+/** The log window L to assume if it is unknown: larger than in any real configuration. */
 const LARGE_WINDOW = 4096;
 
-/** The invariants that both checkers judge in full. The specification sees neither the requests in a batch nor a state. */
+/**
+ * The invariants that both checkers judge in full. The specification sees neither the requests in a batch nor the
+ * service's state.
+ */
 const JUDGED_BY_BOTH = [
   'Agreement',
   'AppliedContiguous',
@@ -57,7 +64,7 @@ const JUDGED_BY_BOTH = [
   'WatermarksHold',
 ];
 
-/** The specification for a trace, which supplies all parameters. */
+/** The specification's bounds for a trace, which supplies all step parameters. */
 export function tracedBounds(context: PbftStepsContext): PbftBounds {
   const { nodes, authentication, logWindow = LARGE_WINDOW, checkpointInterval = 1, isReference } = context;
   const unbounded = Number.POSITIVE_INFINITY;
@@ -76,8 +83,9 @@ export function tracedBounds(context: PbftStepsContext): PbftBounds {
 }
 
 /**
- * Takes each event of an honest replica as a step of `spec/pbft`, and checks the duties that the specification does not have.
- * A replica is a traitor from its first `Turn` with a behaviour. Time is linear in the length of the trace.
+ * Replays each event of an honest replica as a step of `spec/pbft`, and checks the duties that are not in the
+ * specification. A replica is a traitor from its first `Turn` with a behaviour. Time is linear in the length of the
+ * trace.
  */
 export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(context.nodes)): Checker {
   const {
@@ -101,7 +109,10 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
   const duties = new Duties(cluster, { interval, statusUs, viewChangeUs, inOrder, isReference });
   const coverage = new PbftCoverage(cluster);
 
-  /** Beyond f traitors, and after a violation that only `pbft-safety` can see, its findings contradict nothing. */
+  /**
+   * Drops the findings of `pbft-safety` if there are more than f traitors, or a violation that only it can see. They
+   * then do not contradict this check.
+   */
   const comparable = (second: CheckResult): CheckResult => {
     const isTolerated = mailboxes.filter(({ isTraitor }) => isTraitor).length <= setting.quorums.faulty;
     return isTolerated && second.anomalies.every(({ kind }) => JUDGED_BY_BOTH.includes(kind))
@@ -111,7 +122,7 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
 
   const steps = stepsChecker({
     ...{ name: 'pbft-steps', title: 'PBFT', nodes, reader, inOrder, oneClock, isComplete: inOrder },
-    // No replica of a trace is a traitor from the start, so none is null.
+    // In a trace, no replica is a traitor from the start, so no node is null.
     mapping: pbftMapping(cluster, specify(bounds, defect) as Specification<Replica, PbftMessage, Facts>),
     watcher: watcherOf(duties, coverage),
     ...(secondOpinion && { secondOpinion: (budgetMs: number) => then(secondOpinion(budgetMs), comparable) }),

@@ -10,9 +10,9 @@ interface CommonFields {
   readonly digest?: unknown;
 }
 
-/** Reads the fields that both checkers need, once for each event, because there are dozens of votes for each batch. */
+/** Parses the fields that both checkers need only once per event, because each batch causes dozens of votes. */
 export class PbftReader extends TraceReader {
-  /** Place of the replica that the message names as its author. Another replica may have forwarded it. */
+  /** Index of the replica that the message names as its author. Another replica may have forwarded it. */
   author = NONE;
   /** {@link NONE} if the message has no view. */
   view = NONE;

@@ -25,7 +25,7 @@ class PbftTraceSurvey implements TraceSurvey {
   /** Whether VIEW-CHANGEs contain certificates. They do only if messages are signed (thesis §3.2.4). */
   private hasProofs = false;
   private event = 0;
-  /** The first event that is not complete, in words. */
+  /** Describes the first incomplete event. */
   private lack: string | undefined;
 
   note(event: TraceEvent): void {
@@ -52,7 +52,9 @@ class PbftTraceSurvey implements TraceSurvey {
     return this.lack ?? (absent && `it has no event ${absent}`);
   }
 
-  /** A trace tells neither the log window nor how the nodes' clocks differ, so the checkers do not rely on them. */
+  /**
+   * A trace records neither the log window nor the skew between the nodes' clocks, so the checkers do not rely on them.
+   */
   checkers(nodes: readonly NodeId[]): Checker[] {
     const reader = new PbftReader(nodes);
     const authentication = this.hasProofs ? 'signatures' : 'macs';

@@ -53,7 +53,9 @@ export async function checkQuintTrace(
   return { file: names.join(', '), verdict: check.verdict, nodes, events, checks: [check], notes };
 }
 
-/** What could not be converted is not checked, so such a trace is not valid. */
+/**
+ * Checks a converted trace. Anything that could not be converted goes unchecked, so the verdict is then never valid.
+ */
 export function checkConverted(converted: Converted, options: QuintTraceOptions, notes: string[]): CheckResult {
   const { events, constants, read, used, end } = converted;
   let specification: QuintSpecification;

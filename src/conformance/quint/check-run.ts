@@ -15,13 +15,13 @@ export interface QuintRunOptions extends Omit<QuintTraceOptions, 'spec' | 'nodes
   readonly quint: string | URL;
 }
 
-/** Loading takes seconds, and the runs of a campaign need the same again. */
+/** Cache of the last specification. Loading takes seconds, and all runs of a campaign use the same one. */
 let loaded: { readonly key: string; readonly specification: QuintSpecification } | undefined;
 
 /**
  * Checks the trace of a run as `assay spec trace` checks files.
  *
- * @param inOrder whether the events of all nodes are in their true order. If not, an order is searched.
+ * @param inOrder whether the events of all nodes are in their true order. If not, the check searches for an order.
  * @throws AssayError if Quint is not installed, or if a file, a name or a value is wrong
  */
 export function checkQuintRun(trace: readonly TraceEvent[], given: QuintRunOptions, inOrder: boolean): CheckResult {
@@ -67,7 +67,7 @@ function load(options: QuintTraceOptions): QuintSpecification {
   return loaded.specification;
 }
 
-/** The actions that were taken, and which followed which on one node. */
+/** Coverage points: the actions that were taken, and the pairs of actions that were consecutive on one node. */
 function coverageOf(events: readonly QuintEvent[]): Reached[] {
   const reached = new Map<string, Reached>();
   const last = new Map<unknown, string>();

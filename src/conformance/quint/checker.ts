@@ -15,7 +15,10 @@ import { Values } from './values.js';
 export interface CheckerOptions {
   /** Action that gives the first state. Default: `init`. */
   readonly init?: string | undefined;
-  /** Action through which each event is taken. Default: none; `step` for events that cannot be taken alone. */
+  /**
+   * The action through which every event is taken. By default an event's own action is called directly, and `step` is
+   * used only where that is not possible.
+   */
   readonly step?: string | undefined;
   readonly invariants?: readonly string[] | undefined;
   /** Largest number of states that may fit the trace at one point. */
@@ -31,7 +34,7 @@ const DEAD_ENDS_PER_STATE = 10;
  * Checks the events of one trace against a specification.
  *
  * @param files the events of each file
- * @param notes gets what was excused
+ * @param notes collects notes about what the check tolerated
  * @throws AssayError if an option or an event does not fit the names and types of the specification
  */
 export function checkEvents(
@@ -122,7 +125,9 @@ export function checkEvents(
   return result('valid', `${allowed} ${compared} ${held}`);
 }
 
-/** The step of `init`. Each file may begin with one, to give the values that it knows. */
+/**
+ * Builds the initial step. Each file may begin with an `init` event that gives the values it knows; these are merged.
+ */
 function firstStep(steps: Steps, files: readonly (readonly QuintEvent[])[], implied: QuintEvent): Step {
   const given = files.flatMap(([event]) => (event?.action === implied.action ? [steps.of(event)] : []));
   const [first = steps.of(implied)] = given;
@@ -154,7 +159,7 @@ function actionOf(specification: QuintSpecification, flag: string, name: string)
   throw new AssayError('unknown-name', message, `Name one with ${flag}. ${nearest(name, actions)}`);
 }
 
-/** The action for all steps. A specification need not have one, unless it is named or the trace is ITF. */
+/** The top-level action that covers all steps. It is required only if `--step` names it or the trace is ITF. */
 function stepOf(
   specification: QuintSpecification,
   named: string | undefined,

@@ -9,10 +9,10 @@ export interface Call {
   readonly args: readonly Value[];
 }
 
-/** For the name of a `nondet`, its value in each definition of that name whose type fits, by the definition's id. */
+/** Values for `nondet` variables: by name, then by the id of each definition of that name whose type fits the value. */
 export type Picks = ReadonlyMap<string, ReadonlyMap<bigint, Value>>;
 
-/** What a trace says about the choices within a step. */
+/** What a trace says about the nondeterministic choices within a step. */
 export interface Guide {
   readonly picks?: Picks | undefined;
   /** A call that the step makes. */
@@ -39,8 +39,8 @@ interface Operand {
 }
 
 /**
- * Goes through all combinations of the choices of one action in one state, depth first. Each evaluation of the action
- * repeats the choices of the one before, up to the last that has another option.
+ * Enumerates all combinations of one action's choices in one state, depth first. Each evaluation of the action repeats
+ * the choices of the previous one, up to the last choice that still has an untried option.
  */
 export class Choices {
   /** Why the current evaluation is false. */
@@ -52,7 +52,7 @@ export class Choices {
   private readonly made: { readonly options: readonly unknown[]; chosen: number }[] = [];
   private depth = 0;
 
-  /** @param most size of the largest set whose elements are tried */
+  /** @param most maximum size of a set whose elements are enumerated */
   constructor(
     readonly guide: Guide,
     private readonly most: number,
@@ -110,7 +110,7 @@ export class Choices {
     this.madeCall ||= call.args.every((arg, place) => arg.equals(given[place]));
   }
 
-  /** @param passesOn whether a failure within the expression is the better reason */
+  /** @param passesOn whether to keep a failure from inside the expression, as the more specific reason */
   blame(id: bigint, passesOn: boolean, operands: readonly Operand[] = []): void {
     if (!passesOn || this.failure === undefined)
       this.failure = { kind: 'guard', id, operands, isGuided: this.madeCall };
@@ -122,7 +122,7 @@ export class Choices {
   }
 }
 
-/** Whether `short` is `full`, perhaps without some of the modules before it. */
+/** Whether `short` equals `full`, possibly without some leading module qualifiers: `step` matches `raft::step`. */
 export function isSameName(short: string, full: string): boolean {
   return full === short || full.endsWith(`::${short}`);
 }

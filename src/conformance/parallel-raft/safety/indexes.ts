@@ -1,9 +1,12 @@
-/** A set of log indexes. The implementation has its own: a bug in a shared one would blind the checker to that bug. */
+/**
+ * A set of log indexes. It is deliberately not shared with the implementation, because the checker could not see a bug
+ * in shared code.
+ */
 export class Indexes {
   /** The members after the first gap, in the order in which they were added. */
   readonly beyond = new Set<number>();
 
-  /** @param to the set has every index up to this one, and not the next */
+  /** @param to the set contains every index up to `to`, but not `to + 1` */
   constructor(public to = 0) {}
 
   has(index: number): boolean {

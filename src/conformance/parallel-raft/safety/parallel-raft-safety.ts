@@ -109,7 +109,7 @@ class ParallelRaftSafety implements Checker {
     const { snapshotIndex, mergeTerm, entries, stateHash } = event;
     const kept = new Set(entries.map(({ index }) => index));
     const { to, beyond } = node.acknowledged;
-    // If any of these entries is lost, one of the first is.
+    // Limit the scan: the node kept only `kept.size` entries, so if any is lost, one of the first `kept.size + 1` is.
     const last = Math.min(to, snapshotIndex + kept.size + 1);
     const lost =
       mergeTerm === node.acknowledgedTerm
@@ -204,7 +204,10 @@ class ParallelRaftSafety implements Checker {
     }));
   }
 
-  /** Compares merged logs with what was committed before. Only at the end are all commits of earlier terms known. */
+  /**
+   * Compares each merged log with the entries committed before it. Runs at the end, because only then are all commits
+   * of earlier terms known.
+   */
   private checkMerges(): void {
     for (const { node, term, from, entries, timeUs } of this.merges) {
       for (const [index, committed] of this.committedFirst) {

@@ -13,9 +13,9 @@ import { describeState } from '../words.js';
 
 export type Node = Watched<Replica, PbftMessage>;
 
-/** What the duties know besides the specification's states. */
+/** The settings that the duty checks need, besides the specification's states. */
 export interface DutySettings {
-  /** K; undefined if unknown. */
+  /** K, the checkpoint interval; undefined if unknown. */
   readonly interval: number | undefined;
   /** Time between two rounds of STATUS messages; undefined if unknown. */
   readonly statusUs: Micros | undefined;
@@ -25,23 +25,26 @@ export interface DutySettings {
   readonly isReference: boolean;
 }
 
-/** A duty that a replica has not done. */
+/** A duty that a replica failed to fulfil. */
 export interface Lapse {
   readonly rule: Rule;
   /** "only to enter view 3" */
   readonly due: string;
   /** What the replica did: a clause without its subject. */
   readonly did: string;
-  /** The event that made it necessary, if that is not the current one. */
+  /** The event that gave rise to the duty, if that is not the current event. */
   readonly since?: { readonly eventNumber: number; readonly timeUs: Micros };
-  /** It counts only if these replicas are honest. */
+  /** The lapse counts only if these replicas are honest. */
   readonly of?: readonly number[];
 }
 
-/** Maximum number of lapses that wait for the end of the trace. */
+/** Maximum number of lapses that are kept to be decided at the end of the trace. */
 const HELD = 1024;
 
-/** The duties of replicas that the specification does not have, because they are about time or about our implementation. */
+/**
+ * Checks the duties of a replica: obligations that are not in the specification, because they concern time or Assay's
+ * own implementation.
+ */
 export class Duties {
   readonly violations = new Violations();
   /** Number of lapses that could not be decided. */
@@ -64,7 +67,10 @@ export class Duties {
     return replicas.map((replica) => this.cluster.nodes[replica]).join(', ');
   }
 
-  /** Unless events are in order, a lapse that depends on others is decided at the end, when all traitors are known. */
+  /**
+   * Reports a lapse. If events are not in order, a lapse that depends on other replicas' honesty is decided at the end,
+   * when all traitors are known.
+   */
   report(node: Node, lapse: Lapse): void {
     const { rule, of = [] } = lapse;
     if (!of.every((replica) => this.isHonest(replica))) return;

@@ -3,20 +3,23 @@ import type { Micros } from '../../../core/kernel/units.js';
 /** A message that a replica must send again. */
 export interface Owed {
   readonly to: number;
-  /** The type and what it is about: "Commit 3 17". */
+  /** The message's type and identifying numbers: "Commit 3 17". */
   readonly key: string;
-  /** The same in words. */
+  /** The message, described for a report. */
   readonly what: string;
   readonly timeUs: Micros;
   readonly eventNumber: number;
 }
 
 /**
- * The messages that a replica must send again. They may wait for its disk for any time, but they leave in order. So one is
- * overdue once a message leaves that the replica decided on later.
+ * The messages that a replica must retransmit. They may wait for its disk indefinitely, but they are sent in order. So
+ * an owed message is overdue once the replica sends a message that it decided on later.
  */
 export class OwedMessages {
-  /** By receiver and key: those from before the decision on `witness`, and the later ones. */
+  /**
+   * Owed messages by receiver and key: `earlier` from before the replica decided on the message `witness`, `later` from
+   * after.
+   */
   private earlier = new Map<string, Owed>();
   private later = new Map<string, Owed>();
   private witness: string | undefined;
@@ -30,14 +33,14 @@ export class OwedMessages {
     if (!this.later.has(name)) this.later.set(name, owed);
   }
 
-  /** The replica has decided on a message that it has not sent before. */
+  /** Records that the replica has decided to send a message that it has not sent before. */
   decides(key: string): void {
     if (this.earlier.size > 0) return;
     [this.earlier, this.later] = [this.later, this.earlier];
     this.witness = key;
   }
 
-  /** The replica sends a message. Returns an owed one that should have left before it. */
+  /** Records a send. Returns an owed message that should have been sent before it, if any. */
   sends(to: number, key: string): Owed | undefined {
     this.earlier.delete(`${to} ${key}`);
     this.later.delete(`${to} ${key}`);

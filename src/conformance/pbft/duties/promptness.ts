@@ -18,13 +18,15 @@ import { NONE } from '../../trace-reader.js';
 import { isKept, isWithin, type Mailbox } from '../network/mailbox.js';
 import type { Duties, Lapse, Node } from './duties.js';
 
-/** A step that is due before the next message, if the replicas in `of` are honest. */
+/**
+ * A step that the replica must take before it handles its next message, provided that the replicas in `of` are honest.
+ */
 interface Demand extends Pick<Lapse, 'since' | 'of'> {
   /** The rule of the specification that allows the step. */
   readonly name: string;
   /** "enter view 3" */
   readonly step: string;
-  /** What makes it necessary: "the NEW-VIEW of n2". */
+  /** The cause of the demand: "the NEW-VIEW of n2". */
   readonly after?: string;
   isMet?(state: Replica): boolean;
 }
@@ -35,18 +37,21 @@ export function ownCheckpoint({ state, self }: Node, sequence: number): History 
 }
 
 /**
- * The specification lets a replica wait for ever. A real one must take each step that a message leaves it no choice about
- * before it handles its next message. An instance follows one process.
+ * Checks that a replica acts promptly. The specification lets a replica wait forever, but a real one must take every
+ * step that a message forces before it handles its next message. One instance follows one process.
  */
 export class Promptness {
-  /** The batches that it certainly has. */
+  /** The batches that the replica is known to have. */
   readonly batches = new Set<Digest | null>([null]);
   private demands: Demand[] = [];
   /** Sequence numbers at which something has changed since the last message. */
   private readonly touched: number[] = [];
-  /** With MACs, by sequence number: the last pre-prepare that it got from the primary itself and could not accept yet. */
+  /**
+   * With MACs, by sequence number: the last pre-prepare that the replica received directly from the primary and could
+   * not accept yet.
+   */
   private readonly offered = new Map<number, PrePrepare>();
-  /** The CHECKPOINTs that it must count: by sequence number and author, the digest. */
+  /** The digests of the CHECKPOINTs that the replica must count, by sequence number and author. */
   private readonly checkpoints = new Map<number, History[]>();
   private toldViewChange: SignedViewChange | undefined;
 
@@ -56,7 +61,7 @@ export class Promptness {
     private readonly mailbox: Mailbox,
   ) {}
 
-  /** The replica has its next message. */
+  /** Called when the replica receives its next message, by which time all demands must be met. */
   settle(): void {
     const { demands, touched, node } = this;
     for (let sequence = touched.pop(); sequence !== undefined; sequence = touched.pop()) {
@@ -170,7 +175,7 @@ export class Promptness {
             state.view !== view ||
             proposals.every(({ sequence }) => sequence <= state.low || itemAt(state.slots, sequence)),
         });
-        // §4.4: a replica that has the view's checkpoint declares it stable. Else it could vote below it again.
+        // §4.4: a replica that has the view's checkpoint declares it stable. Otherwise it could vote below it again.
         const own = ownCheckpoint(node, stable);
         const signers = this.others((other) => this.mailbox.checkpoints.mayHave(stable, own as string, other));
         if (isReference && own !== undefined && this.isQuorum(signers))
@@ -186,7 +191,7 @@ export class Promptness {
     if (this.duties.cluster.setting.bounds.macs) this.demandBeginning();
   }
 
-  /** @param carrier the replica from which it came */
+  /** @param carrier the replica that delivered the message, which need not be its author */
   afterReceive(message: PbftMessage, carrier: number, content: unknown): void {
     const { node, duties, mailbox } = this;
     const { state } = node;
@@ -218,7 +223,7 @@ export class Promptness {
         break;
       }
       case 'ViewChange': {
-        // §4.5.2: one of f+1 replicas is honest.
+        // §4.5.2: a replica joins a view change that f+1 others ask for, because one of them is honest.
         const of = this.others((other) => (mailbox.viewChanges[other]?.latest ?? NONE) > state.view);
         const after = `VIEW-CHANGEs of ${duties.names(of)} for views after ${state.view}`;
         if (of.length >= setting.quorums.weak)
@@ -240,7 +245,7 @@ export class Promptness {
         break;
       }
       case 'Other': {
-        // A relayed proof counts as one unit, whatever its authors have sent the replica before.
+        // A relayed proof counts as a whole, regardless of what its authors sent the replica earlier.
         const proven = message.kind === 'StableProof' ? mailbox.provenBy(state, content) : undefined;
         if (proven && ownCheckpoint(node, proven.sequence) === proven.history)
           this.demandStable('HandleCheckpoint', proven.sequence, 'a proof with the CHECKPOINTs of a quorum');
@@ -266,7 +271,10 @@ export class Promptness {
     });
   }
 
-  /** Thesis §3.2.2: requests that f+1 others have prepared are authentic, whatever their MACs for this replica are. */
+  /**
+   * Thesis §3.2.2: requests that f+1 others have prepared are authentic, even if their MACs for this replica are
+   * invalid.
+   */
   private demandVouched(sequence: number): void {
     const offered = this.offered.get(sequence);
     if (offered === undefined) return;
@@ -304,7 +312,7 @@ export class Promptness {
     const of = this.others((other) => duties.isHonest(other) && mailbox.viewChanges[other]?.latest === view);
     if (!this.isQuorum(of)) return;
     if (setting.bounds.macs) {
-      // The claims of a quorum may leave open what to propose. Then the primary waits for more (thesis §3.2.4).
+      // A quorum's claims may not be enough to decide what to propose. The primary then waits for more (thesis §3.2.4).
       const claims = of.flatMap((other) => mailbox.viewChanges[other]?.only(view) ?? []);
       if (!duties.settings.isReference || own?.view !== view || claims.length + 1 < setting.quorums.quorum) return;
       if (planOf(setting, [own, ...claims]) === undefined) return;

@@ -32,10 +32,10 @@ const FETCH_BATCH = rule(
   'A replica asks the others for a batch that a new view proposes and that it lacks.',
 );
 
-/** Number of STATUS messages to each other replica after which a replica must have asked for the batch that it waits for. */
+/** A replica that lacks a batch must ask for it within this many STATUS messages to each other replica. */
 const STATUS_ROUNDS = 2;
 
-/** A message that is owed: its type with the numbers that it has, and its name in words. */
+/** A message that must be retransmitted: a key made of its type and numbers, and a description for reports. */
 type Lacked = readonly [key: string, what: string];
 
 /** How often a vote was sent. */
@@ -44,22 +44,28 @@ interface Sends {
   readonly view: number;
   /** Number of STATUS messages that the replica had received when it decided on the vote. */
   readonly statuses: number;
-  /** By receiver. */
+  /** Number of sends, by receiver. */
   readonly times: number[];
 }
 
-/** Thesis §4.5: replicas report their state, and get again what they lack. An instance follows one process. */
+/**
+ * Checks retransmission (thesis §4.5): replicas report their state in STATUS messages, and the others resend what they
+ * lack. One instance follows one process.
+ */
 export class Retransmission {
   private statuses = 0;
-  /** By author: the last STATUS that it received. */
+  /** The last STATUS that the replica received from each author. */
   private readonly lastStatuses: (StatusRef | undefined)[] = [];
   private readonly owed = new OwedMessages();
   /** Its votes by sequence number. */
   private readonly votes = new Map<number, Sends[]>();
-  /** The batches that it lacks and has not asked for, with the number of STATUS messages that omitted each. */
+  /**
+   * The batches that the replica lacks and has not asked for, each with the number of STATUS messages that failed to
+   * ask for it.
+   */
   private readonly unasked = new Map<Digest | null, number>();
 
-  /** @param batches the batches that it certainly has */
+  /** @param batches the batches that the replica is known to have */
   constructor(
     private readonly duties: Duties,
     private readonly node: Node,
@@ -105,7 +111,7 @@ export class Retransmission {
     ]);
   }
 
-  /** Returns whether it is a vote that the replica has sent this receiver before. */
+  /** Records a send. Returns whether the message is a vote that the replica has already sent to this receiver. */
   afterSend(message: PbftMessage, content: unknown): boolean {
     const { duties, node } = this;
     if (!this.owed.isEmpty) this.checkOvertaking(message);
@@ -154,7 +160,8 @@ export class Retransmission {
       const did = `sent a STATUS that says: ${describeState({ view, active, low, executed: { length: executed } })}`;
       duties.report(node, { rule: STATUS, due: `only a STATUS that says: ${describeState(state)}`, did });
     }
-    // §4.4: it must ask for the next batch, here or with a FETCH-BATCH. Below a stable checkpoint, it may fetch the state instead.
+    // §4.4: the replica must ask for the next batch, in this STATUS or with a FETCH-BATCH. Below a stable checkpoint,
+    // it may fetch the state instead.
     const sequence = state.executed.length + 1;
     const digest = carriedAt(state, sequence)?.digest ?? null;
     const omitted = unasked.get(digest);
@@ -170,7 +177,7 @@ export class Retransmission {
       });
   }
 
-  /** What another replica lacks in two STATUS messages in a row must be sent to it again. */
+  /** Whatever another replica lacks in two consecutive STATUS messages must be retransmitted to it. */
   hearStatus(content: unknown, carrier: number): void {
     const { duties, node } = this;
     const { view, active, low, checkpoints } = node.state;
@@ -179,7 +186,8 @@ export class Retransmission {
     const author = duties.cluster.reader.placeOf((content as { readonly replica?: unknown }).replica);
     if (told === undefined || author < 0) return;
     const before = this.lastStatuses[author];
-    // A replica may ignore a STATUS that a traitor replays, or take it for the latest one.
+    // A replica may ignore a STATUS that a traitor replays, or treat it as the latest one. So after a replay, the
+    // latest STATUS is unknown.
     this.lastStatuses[author] = carrier === author ? told : undefined;
     if (before === undefined || carrier !== author) return;
     const taken = [
@@ -200,7 +208,7 @@ export class Retransmission {
       this.owed.add({ to: author, key, what, timeUs: node.current.timeUs, eventNumber: node.eventNumber });
   }
 
-  /** What the other replica needs for its next sequence number. How many more are sent at once is open. */
+  /** The messages that the other replica needs for its next sequence number. Sending more at once is optional. */
   private nextBatch(told: StatusRef, missing: readonly unknown[]): Lacked[] {
     const { state, self } = this.node;
     const { view, active } = state;

@@ -15,7 +15,7 @@ const NEW_VIEW_TIMER: Rule = {
   statement: 'Once a quorum has left the earlier views, a replica waits for the NEW-VIEW only until its timeout.',
 };
 
-/** A replica may wait this many times its timeout, and so many rounds of STATUS messages more. */
+/** Tolerance: a replica may wait `factor` times its timeout, plus `rounds` rounds of STATUS messages. */
 const SLACK = { factor: 1.25, rounds: 3 } as const;
 
 /** Whether f+1 others may have asked the replica for this view or later ones. */
@@ -26,14 +26,14 @@ export function mayJoin({ viewChanges }: Mailbox, view: number, weak: number): b
   );
 }
 
-/** §4.5.2: the timer of one replica's view changes. */
+/** Checks one replica's view-change timer (§4.5.2). */
 export class Timers {
   /** Whether it has started a view change, and has neither made progress nor restarted since. */
   private isStalled = false;
-  /** The shortest time that it has given a view change, and the time that it has given the latest one. */
+  /** The shortest timeout that the replica has used for a view change, and its latest one. */
   private shortestUs = Number.POSITIVE_INFINITY;
   private timeoutUs: Micros | undefined;
-  /** Number of STATUS messages that it has sent while the timer had to run. */
+  /** Number of STATUS messages that the replica has sent while its timer should have been running. */
   private statusesWaited = 0;
 
   constructor(
@@ -50,7 +50,7 @@ export class Timers {
     if (name !== 'StartViewChange') return;
     const { view, timeoutUs } = event;
     const { duties, shortestUs } = this;
-    // The timeout may grow at any pace and up to any limit, so it need only exceed the shortest one.
+    // The timeout may grow at any rate and be capped anywhere, so it only has to exceed the shortest one.
     const isShort = timeoutUs !== undefined && timeoutUs <= shortestUs && Number.isFinite(shortestUs);
     if (this.isStalled && isShort && !mayJoin(this.mailbox, view, duties.cluster.setting.quorums.weak)) {
       duties.report(this.node, {
@@ -64,14 +64,17 @@ export class Timers {
     this.isStalled = true;
   }
 
-  /** Its STATUS messages measure the wait: their timer follows the same clock, also when that runs slow or the process is paused. */
+  /**
+   * Measures the wait in STATUS messages. Their timer uses the same clock as the view-change timer, even if that clock
+   * runs slow or the process is paused.
+   */
   afterStatus(): void {
     const { duties, timeoutUs, mailbox } = this;
     const { isReference, statusUs } = duties.settings;
     const { honest, quorums } = duties.cluster.setting;
     const { view, active } = this.node.state;
     if (active || !isReference || statusUs === undefined || timeoutUs === undefined) return;
-    // A traitor's VIEW-CHANGE may have false signatures inside.
+    // Count only honest senders: a traitor's VIEW-CHANGE may contain forged signatures.
     const of = honest.filter((other) => duties.isHonest(other) && (mailbox.viewChanges[other]?.latest ?? -1) >= view);
     const rounds = Math.ceil((SLACK.factor * timeoutUs) / statusUs) + SLACK.rounds;
     if (of.length + 1 < quorums.quorum || ++this.statusesWaited !== rounds * (honest.length - 1)) return;

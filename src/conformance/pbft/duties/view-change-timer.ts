@@ -18,7 +18,7 @@ const REQUEST_TIMER: Rule = {
   statement: 'A backup that waits for a request and executes nothing starts a view change after its timeout.',
 };
 
-/** A backup may wait this many times its timeout. */
+/** Tolerance: a backup may wait this many times its timeout. */
 const SLACK = 1.25;
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -27,14 +27,17 @@ const NEVER = Number.POSITIVE_INFINITY;
 export class ViewChangeTimer {
   private view: number;
   private isActive: boolean;
-  /** When the view began here; in a view change, when a quorum may have left the earlier views. */
+  /**
+   * When the replica entered its view. During a view change: the earliest time at which a quorum may have left the
+   * earlier views.
+   */
   private sinceUs: Micros = NEVER;
-  /** The timeout of its latest view change, and whether that has yet to bring progress. */
+  /** The timeout of the replica's latest view change, and whether there has been no progress since. */
   private timeoutUs: Micros;
   private isStalled = false;
   /** The clients whose requests it may be waiting for, the oldest first. */
   private readonly waiting = new Map<string, { readonly sinceUs: Micros; timestamp: number }>();
-  /** Since when its timer has surely been running. */
+  /** The time from which its timer has definitely been running. */
   private runsUs: Micros = NEVER;
 
   constructor(
@@ -87,7 +90,7 @@ export class ViewChangeTimer {
     if (this.sinceUs === NEVER && this.mayQuorumHaveLeft()) this.sinceUs = timeUs;
   }
 
-  /** A later request of a client takes the place of its earlier one, and may restart the timer. */
+  /** A client's later request replaces its earlier one, and may restart the timer. */
   private waitsFor({ client, timestamp }: RequestRef, timeUs: Micros): void {
     const known = this.waiting.get(client);
     if (known === undefined) this.waiting.set(client, { sinceUs: timeUs, timestamp });
@@ -115,7 +118,10 @@ export class ViewChangeTimer {
     return left.length + 1 >= this.duties.cluster.setting.quorums.quorum;
   }
 
-  /** A trace does not show which requests the primary has got. */
+  /**
+   * Checks that the timer did not fire early. A primary is timed from the start of its view, because a trace does not
+   * show which requests it has received.
+   */
   private fires(timeUs: Micros): void {
     const { duties, node, view, isActive } = this;
     const isBackup = isActive && primaryIn(duties.cluster.setting, view) !== node.self;

@@ -17,7 +17,7 @@ interface OfReplica {
   readonly viewChangeTimer: ViewChangeTimer | undefined;
 }
 
-/** Shows each event of an honest replica to its duties and to the coverage. */
+/** Passes each event of an honest replica to the duty checks and to the coverage counters. */
 export function watcherOf(duties: Duties, coverage: PbftCoverage): Watcher<Replica, PbftMessage> {
   const { mailboxes, reader } = duties.cluster;
   const replicas: OfReplica[] = [];

@@ -34,7 +34,7 @@ export class HeardViewChanges {
     else this.kept.push({ view, content, change });
   }
 
-  /** The VIEW-CHANGE for this view, if certainly no other one was received for it or for a later view. */
+  /** The VIEW-CHANGE for this view, if it is certain that no other one was received for this view or a later one. */
   only(view: number): SignedViewChange | undefined {
     const [first, second] = this.kept.filter((known) => known.view >= view);
     return first?.view === view && second === undefined && this.forgottenView < view ? first.change : undefined;

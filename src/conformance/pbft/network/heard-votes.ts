@@ -49,7 +49,7 @@ export class HeardVotes {
       .map(({ vote }) => vote);
   }
 
-  /** Those from the same author. */
+  /** The votes with the same type, sequence number and author. */
   like(vote: Vote): Vote[] {
     return this.all(vote).filter(({ from }) => from === vote.from);
   }
@@ -59,7 +59,10 @@ export class HeardVotes {
     return this.find(vote) !== undefined || this.like(vote).length === REMEMBERED;
   }
 
-  /** Number of votes that the receiver must count: of authors that sent no other one for this view or a later one. */
+  /**
+   * Number of matching votes that the receiver has to count: those whose author sent no other vote for this view or a
+   * later one.
+   */
   certain(
     type: Vote['type'],
     view: number,

@@ -19,14 +19,17 @@ export function isWithin({ bounds }: Setting, state: Replica, sequence: number):
   return isKept(bounds.window, state, sequence) && sequence <= state.low + bounds.window;
 }
 
-/** Far below a proven checkpoint, a replica may drop a sequence number and get the state instead. */
+/**
+ * Whether the replica must still keep this sequence number. Far below a proven checkpoint, it may drop it and fetch the
+ * state instead.
+ */
 export function isKept(window: number, state: Replica, sequence: number): boolean {
   return sequence > Math.max(state.low, provedBy(state) - window);
 }
 
 /**
- * The part of the specification's network that concerns one replica: what it has received, and what has left it. A real replica
- * keeps a message until it can use it. In the specification, the network delays the message until then.
+ * One replica's part of the specification's network: the messages that it has received and sent. A real replica buffers
+ * a message until it can use it; the specification models this as the network delaying the message.
  */
 export class Mailbox {
   isTraitor = false;
@@ -92,7 +95,7 @@ export class Mailbox {
     }
   }
 
-  /** The CHECKPOINTs in a proof may be forged, so the replica may count them but need not. */
+  /** The CHECKPOINTs in a proof may be forged, so the replica may count them but does not have to. */
   private hearProof(
     { low }: Replica,
     { stable, history, signers }: Pick<SignedViewChange, 'stable' | 'history' | 'signers'>,
@@ -109,7 +112,7 @@ export class Mailbox {
     return isProof ? { sequence, history: digest } : undefined;
   }
 
-  /** Records a message of the replica itself that has left it. */
+  /** Records that the replica has sent a message of its own. */
   tell({ low }: Replica, message: PbftMessage): void {
     const view =
       message.type === 'ViewChange'
@@ -131,7 +134,7 @@ export class Mailbox {
       this.toldVotes.set(sequence, [...told, message]);
   }
 
-  /** What others may know of the replica. */
+  /** The view, stable checkpoint and votes that the replica has revealed to others. */
   get told(): Votes {
     const votes = [...this.toldVotes.values()].flat();
     const of = (isCommit: boolean): Certificate[] => votes.filter(({ type }) => (type === 'Commit') === isCommit);
@@ -144,7 +147,7 @@ export class Mailbox {
     for (const sequence of this.toldVotes.keys()) if (sequence <= low) this.toldVotes.delete(sequence);
   }
 
-  /** The replica starts, and has lost the messages in its memory. */
+  /** Called when the replica starts: the messages in its memory are lost. */
   start(isRestart: boolean): void {
     this.hasRestarted = isRestart;
     this.votes = new HeardVotes();

@@ -6,7 +6,7 @@ import { NONE } from '../../trace-reader.js';
 import { NULL_DIGEST, type Proposed, readNewView, readViewChange, type ViewChangeRef } from '../message.js';
 import type { PbftReader } from '../reader.js';
 
-/** The specification's digest for the one in a trace. */
+/** Converts a digest in a trace to the specification's form. */
 export function digestFor(recorded: string): string | null {
   return recorded === NULL_DIGEST ? null : recorded;
 }
@@ -15,7 +15,10 @@ export function assignmentFor({ sequence, digest }: Proposed): Assignment {
   return { sequence, digest: digestFor(digest) };
 }
 
-/** The specification's message for the one that the reader has just read. Its `from` is the author, not the `carrier`. */
+/**
+ * Converts the message that the reader has just read to the specification's form. Its `from` is the author, not the
+ * `carrier` that delivered it.
+ */
 export function messageFor(reader: PbftReader, carrier: number, to: number): PbftMessage | undefined {
   const { type, author: from, view, sequence, digest, message } = reader;
   switch (from === NONE ? '' : type) {
@@ -42,7 +45,10 @@ export function messageFor(reader: PbftReader, carrier: number, to: number): Pbf
   }
 }
 
-/** In the simulator, senders, receivers and NEW-VIEWs share one VIEW-CHANGE, which may have hundreds of certificates. */
+/**
+ * Caches. In the simulator, senders, receivers and NEW-VIEWs share one VIEW-CHANGE object, which may have hundreds of
+ * certificates.
+ */
 const converted = new WeakMap<ViewChangeRef, SignedViewChange>();
 const hashes = new WeakMap<SignedViewChange['prepared'], number>();
 
@@ -93,7 +99,7 @@ export function hashOf(message: PbftMessage): number {
     case 'Prepare':
     case 'Commit':
     case 'PrePrepare':
-      // The names of these types differ in length.
+      // The names of these types differ in length, so the length identifies the type.
       return hashOfVote(from, message.type.length, message.view, message.sequence, message.digest);
     case 'Checkpoint':
       return hashOfVote(from, 1, 0, message.sequence, message.history);

@@ -6,8 +6,9 @@ import type { Mailbox } from './mailbox.js';
 import { hashOf } from './messages.js';
 
 /**
- * Traces do not show signatures. But a statement in a certificate is forged if its author is honest and has never made it.
- * That is known only if events are in order, and if a replica signs nothing before its trace shows the step.
+ * Detects forged signatures, although traces do not show signatures: a statement in a certificate is forged if its
+ * author is honest and never made it. This works only if events are in order, and if a replica signs nothing before its
+ * trace shows the step.
  */
 export class Signatures {
   private readonly made = new SentMessages();

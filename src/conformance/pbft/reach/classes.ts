@@ -9,7 +9,7 @@ function outcome(
   return { kind: 'outcome', name, statement, source, ...extra };
 }
 
-/** A lie that reaches an honest replica, which must reject it. */
+/** A coverage point for a lie that reaches an honest replica, which must reject it. */
 function guard(name: string, source: string, statement: string): CoverageClass {
   return { ...outcome(name, source, statement), by: 'byzantine', guard: true };
 }
@@ -19,7 +19,7 @@ function action(name: string, source: string, statement: string): CoverageClass 
 }
 
 /**
- * Situations that a trace of PBFT can reach, in the order of reports: the rarest first. Only steps of honest replicas
+ * The coverage points of a PBFT trace, in the order that reports list them: rarest first. Only steps of honest replicas
  * count.
  */
 export const CLASSES = {

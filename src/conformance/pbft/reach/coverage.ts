@@ -13,7 +13,7 @@ import type { Mailbox } from '../network/mailbox.js';
 import { digestFor } from '../network/messages.js';
 import { CLASSES, type ClassKey } from './classes.js';
 
-/** Counts how often a trace reached each class. A campaign has not tested the classes that none of its runs reached. */
+/** Counts how often a trace reached each coverage point. A point that no run of a campaign reached is untested. */
 export class PbftCoverage {
   readonly times = Object.fromEntries(Object.keys(CLASSES).map((key) => [key, 0])) as Record<ClassKey, number>;
 
@@ -102,7 +102,7 @@ export class PbftCoverage {
   }
 }
 
-/** The classes that each event of a name reaches. */
+/** The coverage point that an event reaches by its name alone. */
 const OF_EVENTS: Partial<Record<PbftStep['name'], ClassKey>> = {
   AcceptBatch: 'batchFetched',
   LearnDecision: 'decisionLearnt',

@@ -20,7 +20,7 @@ interface Reliance {
   readonly did: string;
 }
 
-/** `told` counted a CHECKPOINT of `by`. */
+/** The replica `told` counted a CHECKPOINT from the replica `by`. */
 interface CountedVote {
   readonly by: Replica;
   readonly digest: string;
@@ -72,7 +72,7 @@ export class CheckpointFacts {
     else this.reliances.push(reliance);
   }
 
-  /** Decides what is still open. Must be called before the facts are forgotten, and at the end of the trace. */
+  /** Decides the pending checks. Must be called before the facts are forgotten, and at the end of the trace. */
   settle(cluster: Replicas): void {
     for (const vote of this.counted) if (!this.has(vote)) this.failVote(cluster, vote);
     for (const reliance of this.reliances) {

@@ -50,7 +50,7 @@ export function stabilizeCheckpoint(
   cluster.forget();
 }
 
-/** InstallStable, CheckpointDigest and StateHash. */
+/** Checks the rules InstallStable, CheckpointDigest and StateHash. */
 export function installState(
   cluster: PbftCluster,
   replica: Replica,

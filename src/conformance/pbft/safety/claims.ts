@@ -7,8 +7,9 @@ import type { SafetyRule } from './rules.js';
 import { ACCEPTED, type Claim, COMMIT_SENT, EXECUTED, PREPARE_SENT, PREPARED, type SequenceFacts } from './sequence.js';
 
 /**
- * Checks that `by` did `what`, because `told` relies on it. If `by` is honest, its trace shows the act. If events are in
- * order, it must have happened before. Otherwise it may still appear in the trace, so the claim is checked later.
+ * Checks that the replica `by` did `what`, which the replica `told` relies on. If `by` is honest, its trace must show
+ * the act. If events are in order, the act must already have happened. Otherwise it may still appear in the trace, so
+ * the claim is checked later.
  */
 export function claim(
   cluster: Replicas,
@@ -27,8 +28,8 @@ export function claim(
 }
 
 /**
- * Checks the open claims about a sequence number, before its facts are forgotten and at the end of the trace. Unless it
- * is the end, a replica that has decided on a vote may still send it, once the vote is on disk.
+ * Checks the pending claims about a sequence number. Called before its facts are forgotten, and at the end of the
+ * trace. Before the end, a replica that has decided on a vote may still send it once the vote is on disk.
  */
 export function settleClaims(cluster: Replicas, facts: SequenceFacts, isEnd: boolean): void {
   for (const open of facts.claims) {
@@ -74,7 +75,7 @@ function phaseOf(what: number): string {
   return what === ACCEPTED || what === PREPARE_SENT ? 'prepared' : 'committed-local';
 }
 
-/** Words for the view, or nothing if the fact holds in all views. */
+/** " in view 3", or an empty string if the fact holds in all views. */
 export function inView(view: number): string {
   return view === NONE ? '' : ` in view ${view}`;
 }

@@ -8,7 +8,7 @@ import { Replicas } from './replicas.js';
 import { RequestFacts } from './request-facts.js';
 import { SequenceFacts } from './sequence.js';
 
-/** Sequence numbers below the latest stable checkpoint that are kept for replicas that fell behind. */
+/** How many sequence numbers below the latest stable checkpoint are kept, for replicas that fell behind. */
 const KEPT = 1 << 13;
 /** Number of views that are kept. */
 const KEPT_VIEWS = 256;
@@ -24,7 +24,9 @@ export class PbftCluster extends Replicas {
   readonly states = new StateHashes();
   readonly requests = new RequestFacts();
   readonly checkpoints = new Map<number, CheckpointFacts>();
-  /** Views that differ in their beginning. Several may have the same number, because a traitor can begin a view twice. */
+  /**
+   * The distinct beginnings of views. Several may have the same view number, because a traitor can begin a view twice.
+   */
   views: BegunView[] = [];
   private readonly sequences = new Map<number, SequenceFacts>();
   /** Facts about sequence numbers up to this one have been forgotten. */
@@ -68,9 +70,9 @@ export class PbftCluster extends Replicas {
   }
 
   /**
-   * Forgets the sequence numbers up to the stable checkpoints of all honest replicas, so that memory does not grow with
-   * the trace. A replica whose trace was not read yet has no stable checkpoint, so as long as traces are read one after
-   * another, only {@link KEPT} limits what is kept.
+   * Forgets the sequence numbers up to the lowest stable checkpoint of the honest replicas, so that memory does not
+   * grow with the trace. A replica whose trace has not been read yet has no stable checkpoint. So if traces are read
+   * one after another, only {@link KEPT} bounds the memory.
    */
   forget(): void {
     const stable = this.honest().map((replica) => replica.stable);

@@ -10,7 +10,7 @@ import { requestsWords } from './request-words.js';
 import { DECISION_HEARD, EXECUTED, type Execution, type SequenceFacts } from './sequence.js';
 import { decide, distinct } from './slots.js';
 
-/** AppliedContiguous, Agreement, ExactlyOnce, Validity and StateHash. */
+/** Checks the rules AppliedContiguous, Agreement, ExactlyOnce, Validity and StateHash. */
 export function execute(
   cluster: PbftCluster,
   replica: Replica,
@@ -43,7 +43,7 @@ export function execute(
   stateAfter(cluster, replica, sequence, stateHash, timeUs, 'executed everything up to');
 }
 
-/** DecisionAuthentic, and Agreement. */
+/** Checks the rules DecisionAuthentic and Agreement. */
 export function learnDecision(
   cluster: PbftCluster,
   replica: Replica,

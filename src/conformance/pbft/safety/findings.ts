@@ -17,7 +17,10 @@ export interface Finding {
   readonly clients?: readonly string[];
 }
 
-/** A violation only if `of` is honest and its trace complete, which is known only at the end of the trace. */
+/**
+ * A finding that is a violation only if the replica `of` is honest and its trace is complete. That is known only at the
+ * end of the trace.
+ */
 export interface Suspicion extends Finding {
   readonly of: Replica;
 }

@@ -43,7 +43,10 @@ export function send(cluster: PbftCluster, replica: Replica, reader: PbftReader)
   }
 }
 
-/** OneVotePerPhase; and the vote must belong to the current view, or the replica decided on it while in that view. */
+/**
+ * Checks OneVotePerPhase, and that the vote either belongs to the current view or was decided on while the replica was
+ * in the vote's view.
+ */
 function vote(
   cluster: PbftCluster,
   replica: Replica,
@@ -89,7 +92,10 @@ function vote(
   );
 }
 
-/** ViewChangeComplete. What the replica sent a COMMIT for before a restart must be in the VIEW-CHANGE as well. */
+/**
+ * Checks ViewChangeComplete. The VIEW-CHANGE must also include batches for which the replica sent a COMMIT before a
+ * restart.
+ */
 function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef, timeUs: Micros): void {
   const told = new Map(change.prepared.map((claim) => [claim.sequence, claim]));
   for (const known of [replica.prepared, replica.committing]) {

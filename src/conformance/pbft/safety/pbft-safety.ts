@@ -27,11 +27,11 @@ export interface PbftSafetyContext {
  * honest replicas are checked: a replica is a traitor from its first `Turn` with a behaviour, and what it did before
  * still counts.
  *
- * The events of each node must be in order. Those of different nodes may be interleaved in any way. Then it may become
- * known late that a replica is a traitor, so violations that depend on its honesty are decided at the end.
+ * Each node's events must be in order, but events of different nodes may be interleaved in any way. A replica may then
+ * be revealed as a traitor late, so violations that depend on its honesty are decided at the end.
  *
- * If a process was killed, the end of its trace may be missing. An act that may be missing is not a violation. It
- * counts as `unobserved`. Traces do not show whether a client really made a request. They only show two different
+ * If a process was killed, the end of its trace may be missing. An act that may be missing is counted as `unobserved`,
+ * not as a violation. Traces do not show whether a client really made a request: a forgery shows only as two different
  * requests with the same client and timestamp.
  */
 export function pbftSafety(context: PbftSafetyContext, reader = new PbftReader(context.nodes)): Checker {

@@ -6,7 +6,7 @@ import type { PbftCluster } from './cluster.js';
 import type { Replica } from './replica.js';
 import { COMMIT_HEARD, DECISION_HEARD, PREPARE_HEARD, PROPOSAL_HEARD, type SequenceFacts } from './sequence.js';
 
-/** How far above a replica's stable checkpoint votes are kept if L is unknown. */
+/** How far above a replica's stable checkpoint votes are kept if the log window L is unknown. */
 const HEARD_ABOVE = 4096;
 
 const VOTES = {
@@ -21,7 +21,7 @@ export function isFarAhead(cluster: PbftCluster, replica: Replica, sequence: num
   return sequence > replica.proved + 2 * (cluster.window ?? HEARD_ABOVE);
 }
 
-/** Checks that `replica` received the vote of `voter` that it counts. If not, says what did come. */
+/** Checks that `replica` received the vote from `voter` that it counts. If not, reports what it received instead. */
 export function checkReceived(
   cluster: PbftCluster,
   facts: SequenceFacts,
@@ -37,7 +37,8 @@ export function checkReceived(
   const { entered } = replica;
   const carried = what === PROPOSAL_HEARD && entered.view === view ? entered.proposals.get(sequence) : undefined;
   if (carried === digest) return;
-  // The vote may have come. WatermarksHold reports that the replica accepted its pre-prepare.
+  // Votes this far ahead are not kept, so this one may have arrived. WatermarksHold already reports that the replica
+  // accepted the pre-prepare.
   if (what !== DECISION_HEARD && cluster.window !== undefined && isFarAhead(cluster, replica, sequence)) return;
   const heard: Content[] = facts.allHeard(replica, voter.place, what);
   const came = mismatchOf(counted, carried === undefined ? heard : [{ view, digest: carried }]);

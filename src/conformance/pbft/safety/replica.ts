@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { CheckpointVotes } from '../checkpoint-votes.js';
 
-/** What prepared at a sequence number. */
+/** The view and digest that prepared at a sequence number. */
 export interface Certificate {
   readonly view: number;
   readonly digest: string;
@@ -35,9 +35,15 @@ export class Replica {
   /** The highest stable checkpoint in its VIEW-CHANGEs. It must not go back below that checkpoint. */
   promisedStable = 0;
   executed = 0;
-  /** By sequence number above the stable checkpoint: what prepared last since the latest start. */
+  /**
+   * By sequence number above the stable checkpoint: the last certificate that prepared since the replica's latest
+   * start.
+   */
   readonly prepared = new Map<number, Certificate>();
-  /** By sequence number above the stable checkpoint: what it last sent a COMMIT for, also before a restart. */
+  /**
+   * By sequence number above the stable checkpoint: the last certificate for which it sent a COMMIT, even before a
+   * restart.
+   */
   readonly committing = new Map<number, Certificate>();
   readonly checkpointVotes: CheckpointVotes;
 
@@ -56,7 +62,10 @@ export class Replica {
     return !this.inOrder && (this.restarted || !this.started || this.lastUs <= timeUs);
   }
 
-  /** The latest checkpoint that it can prove to be stable, even if it lacks the state. It may be its low watermark. */
+  /**
+   * The latest checkpoint that the replica can prove to be stable, even if it lacks the state. The replica may use it
+   * as its low watermark.
+   */
   get proved(): number {
     return Math.max(this.stable, this.entered.stable, this.checkpointVotes.proved);
   }

@@ -57,8 +57,8 @@ export class Replicas {
   }
 
   /**
-   * Reports a violation that is one only if `of` is honest. If events are not in order, `of` may still turn out to have
-   * been a traitor: the violation is then reported at the end of the trace.
+   * Reports a finding that is a violation only if the replica `of` is honest. If events are not in order, `of` may
+   * still turn out to be a traitor, so the report is deferred to the end of the trace.
    */
   suspect(
     rule: SafetyRule,

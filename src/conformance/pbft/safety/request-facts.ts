@@ -58,7 +58,7 @@ export class RequestFacts {
     if (batch !== undefined) this.learn(cluster, replica, digest, batch, requests, timeUs);
   }
 
-  /** DigestBinding and, for new requests, Validity. */
+  /** Checks DigestBinding and, for new requests, Validity. */
   private learn(
     cluster: Replicas,
     replica: Replica,
@@ -87,7 +87,10 @@ export class RequestFacts {
     }
   }
 
-  /** Validity, as far as traces show it: a client uses each timestamp once, so it did not make both requests. */
+  /**
+   * Checks Validity as far as traces allow: a client uses each timestamp once, so of two different requests with the
+   * same timestamp, one is forged.
+   */
   private learnRequest(cluster: Replicas, replica: Replica, request: RequestRef, timeUs: Micros): void {
     const { client, timestamp, digest } = request;
     const known = this.client(client).requests.get(timestamp);
@@ -108,7 +111,10 @@ export class RequestFacts {
     }
   }
 
-  /** The first execution of a batch in the cluster: ExactlyOnce, and Validity of its requests. */
+  /**
+   * Checks ExactlyOnce and the Validity of a batch's requests, when the batch is first executed anywhere in the
+   * cluster.
+   */
   executes(
     cluster: Replicas,
     replica: Replica,

@@ -15,8 +15,8 @@ export const COMMIT_HEARD = 64;
 export const EXECUTED = 512;
 export const DECISION_HEARD = 1024;
 /**
- * Bits for what a replica accepted or prepared since its latest start, or has told others. An act that a crash erased
- * before others knew of it does not count.
+ * Bits for acts that still bind a replica: it accepted or prepared since its latest start, or has told others that it
+ * did. An act that a crash erased before others knew of it does not count.
  */
 export const STANDS_ACCEPTED = 128;
 export const STANDS_PREPARED = 256;
@@ -31,12 +31,12 @@ export interface Act {
 }
 
 /**
- * Maximum number of different acts that are kept of one sender at one receiver for one sequence number. Without a limit,
- * traitors could fill the memory.
+ * Maximum number of distinct acts kept per sender, receiver and sequence number. Without a limit, traitors could fill
+ * the memory.
  */
 const HEARD = 16;
 
-/** An act of `by` that `told` relies on, and that the trace has not shown yet. */
+/** An act of the replica `by` that the replica `told` relies on, and that the trace has not shown yet. */
 export interface Claim {
   readonly rule: SafetyRule;
   readonly by: Replica;
@@ -47,7 +47,7 @@ export interface Claim {
   readonly timeUs: Micros;
 }
 
-/** The digest that was decided, with the first replica that knew. */
+/** The digest that was decided, and the first replica that knew of the decision. */
 export interface Decision {
   readonly digest: string;
   readonly by: Replica;
@@ -96,7 +96,7 @@ export class SequenceFacts {
     return act !== undefined && (act.what & what) === what;
   }
 
-  /** Another digest for which it did one of `what` in the same view. */
+  /** A different digest for which the replica did one of the acts in `what` in the same view, if any. */
   otherDigest({ place }: Replica, view: number, digest: string, what: number): string | undefined {
     for (let act = this.acts[place]; act !== undefined; act = act.next) {
       if (act.view === view && (act.what & what) !== 0 && act.digest !== digest) return act.digest;
@@ -109,7 +109,7 @@ export class SequenceFacts {
     return withBits(this.acts[place], what);
   }
 
-  /** `replica` restarts: it may have forgotten what it had not told others. */
+  /** Records a restart: the replica may have forgotten the acts that it had not told others about. */
   restart({ place }: Replica): void {
     for (let act = this.acts[place]; act !== undefined; act = act.next) {
       if ((act.what & PREPARE_SENT) === 0) act.what &= ~STANDS_ACCEPTED;

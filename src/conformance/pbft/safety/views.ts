@@ -8,7 +8,7 @@ import { acceptsOne, carried, preparedOnce } from './slots.js';
 
 type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
-/** A replica starts. After a restart it must not be behind what it has told others. */
+/** Checks a replica's start. After a restart, its state must not be older than what it has told others. */
 export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'InitReplica'>, timeUs: Micros): void {
   const { view, active, stable, digest, slots, stateHash } = step;
   if (replica.started) {
@@ -42,7 +42,7 @@ export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'
   cluster.forget();
 }
 
-/** ViewMonotonic. */
+/** Checks ViewMonotonic. */
 export function startViewChange(cluster: PbftCluster, replica: Replica, view: number, timeUs: Micros): void {
   if (view <= replica.view) falls(cluster, replica, view, 'started a view change to', replica.view, timeUs);
   replica.view = view;
@@ -50,7 +50,7 @@ export function startViewChange(cluster: PbftCluster, replica: Replica, view: nu
   cluster.forgetViews();
 }
 
-/** ViewMonotonic, NewViewJustified and, for the checkpoint with which the view begins, InstallStable. */
+/** Checks ViewMonotonic, NewViewJustified and, for the checkpoint with which the view begins, InstallStable. */
 export function enterView(cluster: PbftCluster, replica: Replica, step: Step<'EnterView'>, timeUs: Micros): void {
   const { view, stable } = step;
   if (view < replica.view || (view === replica.view && replica.active)) {
