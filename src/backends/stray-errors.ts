@@ -1,8 +1,8 @@
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 
 /**
- * Owns the promises and timers that some code of the user's makes, and gets their stray errors: a rejected promise that
- * nobody awaits, or an exception in a callback. Node would end the process for them.
+ * Tracks the promises and timers that a piece of user code creates, and receives their stray errors: unhandled
+ * rejections and exceptions in callbacks. Node would otherwise exit on them.
  */
 export class Owner {
   /** Number of its callbacks that Node has not called yet. */
@@ -31,7 +31,10 @@ let isFollowing = false;
 /** Node's names for callbacks that it calls once. */
 const CALLBACKS = new Set(['Timeout', 'Immediate', 'TickObject', 'Microtask', 'FSREQCALLBACK', 'FSREQPROMISE']);
 
-/** The owner of a callback of `queueMicrotask` that has just ended. Node has left its context when it reports its error. */
+/**
+ * The owner of the `queueMicrotask` callback that has just ended. Node reports such a callback's error only after
+ * leaving its async context.
+ */
 let ofMicrotask: Owner | undefined;
 
 /** In a listener of `uncaughtException`: the owner of the error. */
@@ -46,7 +49,7 @@ function listen(): void {
       const owner = event === 'unhandledRejection' ? owners.getStore() : ownerOfError();
       if (owner) owners.exit(() => owner.onStray(error));
       else if (process.listenerCount(event) === 1) {
-        // Nobody else listens, so Node gets it back.
+        // There is no other listener, so rethrow the error for Node's default handling.
         if (event === 'unhandledRejection') throw error;
         process.off(event, deliver);
         process.nextTick(() => {

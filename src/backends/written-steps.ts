@@ -13,12 +13,12 @@ export function writesSteps(system: System): boolean {
   return system.hasSpecification === true && !nodeTraitsOf(system).hosted;
 }
 
-/** What a node's environment gets for that. */
+/** The environment variable that tells a node where to write its steps. */
 export function stepsVariable(system: System): Record<string, string> {
   return writesSteps(system) ? { [STEPS_VARIABLE]: STEPS_FILE } : {};
 }
 
-/** The reader of a run's files of steps. Undefined if the nodes have none. */
+/** The reader of a run's step files. Undefined if the nodes have none. */
 export function stepsReader(
   { system, nodes }: { readonly system: System; readonly nodes: readonly NodeId[] },
   onStep: (event: TraceEvent) => void,
@@ -28,7 +28,10 @@ export function stepsReader(
   return new WrittenSteps(new Map(nodes.map((node) => [node, perNode?.[node]?.hostNames ?? []])), onStep);
 }
 
-/** Takes what one node writes to its file. A line has the time of its end, and one without an end does not count. */
+/**
+ * Receives what one node writes to its step file. Each line is stamped with the time of its newline, and an
+ * unterminated line is ignored.
+ */
 export function stepsSink(steps: WrittenSteps, node: NodeId): (bytes: Buffer, timeUs: Micros) => void {
   let nowUs = 0;
   const lines = new LineSplitter(MOST_LINE_BYTES, (line) => steps.read(node, nowUs, line));

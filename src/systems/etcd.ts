@@ -121,7 +121,7 @@ export default defineSystem({
     returnsEmpty: true,
     upgrades: {
       options: ['release'],
-      // A cluster of 3.5 alone accepts no member of 3.4.
+      // A cluster with only 3.5 members does not accept a 3.4 member.
       otherVersion: ({ release, image, bin }) =>
         release === OWN_RELEASE && (image ?? bin) === undefined ? { release: 'trixie' } : undefined,
       keepsMembers: 'without its last member of the old version, an etcd cluster does not accept that version again',

@@ -64,7 +64,7 @@ export class HostedSimNode extends SimNode {
 
   override get bugEffects(): number | undefined {
     const own = bugEffectsOf(this.protocol);
-    // Processes with other options may have had the bug.
+    // Earlier processes may have had the bug enabled, even if the current options do not.
     return own === undefined && this.bugEffectsBefore === 0 ? undefined : this.bugEffectsBefore + (own ?? 0);
   }
 
@@ -120,7 +120,7 @@ export class HostedSimNode extends SimNode {
   }
 
   override losePower(damage?: readonly PowerDamage[]): number {
-    // Closing draws a number, with or without a process. Stored schedules depend on that.
+    // Closing draws a random number even if no process runs. Stored schedules depend on that draw.
     if (!this.alive) this.files.close();
     return super.losePower(damage);
   }
@@ -147,7 +147,7 @@ export class HostedSimNode extends SimNode {
   protected endProcess(): void {
     this.host = undefined;
     this.files.close();
-    // The next process may refuse its disk and never listen.
+    // Drop incoming messages: the next process may reject its disk and never listen.
     this.receive = () => {};
   }
 
@@ -173,7 +173,7 @@ export class HostedSimNode extends SimNode {
   }
 }
 
-/** A status that throws crashes the node when the host asks for it. Here it only gives no count. */
+/** If `status` throws, the node crashes when the host calls it. Here the error just means that there is no count. */
 function bugEffectsOf(protocol: Protocol<unknown> | undefined): number | undefined {
   try {
     return protocol?.status().bugEffects;

@@ -24,7 +24,8 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
       try {
         event = toEvent(world.nowUs, id, step);
       } catch (error) {
-        // Thrown here, it would be a crash of the node, and so a violation.
+        // Rethrow in a separate event. Thrown here, the error would count as a crash of the node, and so as a
+        // violation.
         world.at(world.nowUs, {
           happen() {
             throw error;
@@ -39,7 +40,8 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
     note: options.onNote,
     storms: new StormWatch(world, nodes.length),
   };
-  // A traitor's malformed message is recorded whole, so its signatures are part of the stored hashes of events.
+  // Use real signatures if there may be traitors: a malformed message is recorded whole, so its signatures are part of
+  // the stored event hashes.
   const signing = node.hidesSignatures && options.kinds?.includes('byzantine') === false ? 'simulated' : 'real';
   const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes, signing) : undefined;
   const peers = new Map<NodeId, HostedSimNode>();

@@ -16,7 +16,10 @@ export interface Connection {
   reset(): void;
 }
 
-/** Which thread to hold back: one that soon makes a call, any at once, or none any more. */
+/**
+ * Which thread to stall: one that makes a call soon (`busy`), any thread at once (`any`), or none, which ends the
+ * stall.
+ */
 export type Stall = 'busy' | 'any' | 'none';
 
 /** Something that a process handles: a message, a timer, a request. */
@@ -84,7 +87,7 @@ export abstract class SimNode {
   /** Tells the process that {@link plan} has changed. */
   protected followPlan(): void {}
 
-  /** Makes this and later processes traitors, or (undefined) honest again. */
+  /** Makes this and later processes traitors; with undefined, makes them honest again. */
   turn(plan: TraitorPlan | undefined): void {
     this.plan = plan;
     this.deliver({ handle: () => this.followPlan() });
@@ -110,7 +113,10 @@ export abstract class SimNode {
     return this.disk.losePower(damage).bytes;
   }
 
-  /** The node is being removed from its cluster. A hosted protocol runs on; a guest may then end by itself. */
+  /**
+   * Called when the node is being removed from its cluster. A hosted protocol keeps running; a guest is then allowed to
+   * exit.
+   */
   leave(): void {}
 
   /** Ends what {@link leave} began. @returns whether the process has ended by itself since */
@@ -142,7 +148,7 @@ export abstract class SimNode {
 
   stall(_which: Stall): void {}
 
-  /** Reorders what waits for the end of a pause. */
+  /** Moves requests to the front of the events that are queued during a pause. */
   putRequestsFirst(): void {
     this.waiting.sort((left, right) => Number(right.isRequest === true) - Number(left.isRequest === true));
   }

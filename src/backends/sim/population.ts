@@ -30,12 +30,12 @@ export interface Population {
   requests(direct: SimRequests): { readonly ofClients: Requests; readonly ofHarness: Requests };
   /** Waits until the nodes can be used. */
   start?(): Promise<void>;
-  /** Undefined: the adapter is asked. */
+  /** If this returns undefined, the adapter is asked instead. */
   status?(node: NodeId): Promise<NodeStatus> | undefined;
   systemCalls?(): string | undefined;
   checks?(): CheckResult[];
   /** Called when the run has ended. */
   handOverLogs?(): void;
-  /** Ends what it has started besides the nodes. */
+  /** Stops anything else that was started along with the nodes. */
   stop?(): void;
 }

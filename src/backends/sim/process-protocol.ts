@@ -9,7 +9,7 @@ export function createProtocol(create: () => Protocol<unknown>): Protocol<unknow
   const failing = (start: () => never): Protocol<unknown> => ({ start, step: start, status: start });
   try {
     const protocol = create();
-    // The host tells the user that it takes no promises, or why this one was rejected.
+    // Pass the promise to the host, which tells the user that promises are not supported, or why this one was rejected.
     return isPromise(protocol) ? failing(() => protocol as never) : protocol;
   } catch (error) {
     if (error instanceof AssayError) throw error;
@@ -30,7 +30,7 @@ export function createWatchedProtocol(
   onStray: Owner['onStray'],
   onOwner: (owner: Owner) => void,
 ): Protocol<unknown> {
-  // Without the pause, Node would report the error thousands of events later, and at another one in each replay.
+  // Without the pause, Node would report an error thousands of events later, and at a different event in each replay.
   const isBusy = () => owner.pending > 0;
   const owner = new Owner(onStray, () => world.pause(isBusy));
   onOwner(owner);

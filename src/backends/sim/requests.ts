@@ -117,8 +117,8 @@ class Exchange implements TimedEvent, Connection {
 }
 
 /**
- * The deadlines of all requests with the same timeout. They expire in the order of the requests, so that one scheduled
- * event serves them all, and an answered request costs nothing more.
+ * The deadlines of all requests with the same timeout. They expire in request order, so one scheduled event serves them
+ * all, and an answered request costs nothing more.
  */
 class Deadlines implements TimedEvent {
   private queue: Exchange[] = [];

@@ -3,15 +3,22 @@ import type { Micros } from '../../core/kernel/units.js';
 
 const SECOND_US = 1_000_000;
 
-/** Answers in one second that need no cause. A state that is sent in small chunks takes thousands of round trips. */
+/**
+ * Answers per second that are always allowed, whatever the number of causes. Sending a state in small chunks takes
+ * thousands of round trips.
+ */
 const FREE_ANSWERS = 50_000;
 
 /**
- * Notices nodes that answer each other's messages with ever more messages. A real network would collapse. The simulator's has
- * no limit, so virtual time would all but stand still, and the run would never get a verdict.
+ * Detects message storms: nodes that answer each other's messages with ever more messages. A real network would
+ * collapse. The simulated one has no capacity limit, so virtual time would almost stop and the run would never get a
+ * verdict.
  */
 export class StormWatch {
-  /** Messages that the nodes have sent in the whole run for a timer, a client or a disk. A paused node answers them all at once. */
+  /**
+   * How many messages the nodes have sent because of a timer, a client or a disk. Counted over the whole run, because a
+   * paused node answers them all at once when it resumes.
+   */
   private causes = 0;
   private hasStormed = false;
   private readonly answersPerCause: number;
@@ -25,16 +32,16 @@ export class StormWatch {
     this.answersPerCause = 2 * nodes;
   }
 
-  /** A node sends a message while it handles no other. */
+  /** Call when a node sends a message that is not a response to another message. */
   cause(): void {
     this.causes++;
   }
 
   /**
-   * A node sends a message while it handles another. Returns false after a storm: the run is invalid, and the network loses all
-   * answers, so that it ends without another one.
+   * Call when a node sends a message in response to another. Returns false once there has been a storm: the run is then
+   * invalid, and the network drops all answers, so that the run ends without a second storm.
    *
-   * @throws Error if that is part of a storm. It ends the node's process.
+   * @throws Error if this message is part of a storm. The error ends the node's process.
    */
   answer(node: NodeId): boolean {
     if (this.hasStormed) return false;

@@ -12,16 +12,19 @@ const TURNS = 5;
 /** Further turns for the longer chains of promises between a guest's answer and its client. */
 const LINGERING_TURNS = 30;
 
-/** Events between two pauses for the outside world: signals, progress, an abort. */
+/** Events between two yields to Node's event loop, for signals, progress output and aborts. */
 const EVENTS_PER_PAUSE = 20_000;
 
-/** Events between two calls of `onBusy`. A pause would change the order of events, so it cannot depend on real time. */
+/**
+ * Events between two calls of `onBusy`. Real time must not trigger a pause instead, because a pause changes the order
+ * of events.
+ */
 const EVENTS_PER_CALL = 16;
 
 /** Real time for which the harness's code may run without waiting for the simulation. */
 const STALLED_MS = 10_000;
 
-/** Real time for which one simulation waits, in all, for real timers and files of its nodes. */
+/** The total real time that one simulation waits for its nodes' real timers and file I/O. */
 const PATIENCE_MS = 500;
 
 const SETTLED = Promise.resolve();
@@ -30,7 +33,7 @@ const SETTLED = Promise.resolve();
 export class World implements Scheduler {
   nowUs: Micros = 0;
   readonly queue = new EventQueue();
-  /** Number of promises of the harness that only an event can resolve: sleeps and requests. */
+  /** How many of the harness's promises only an event can resolve: sleeps and requests. */
   private awaited = 0;
   private woken = false;
   private extraTurns = 0;
@@ -62,7 +65,10 @@ export class World implements Scheduler {
     this.extraTurns = LINGERING_TURNS;
   }
 
-  /** Lets Node run its other tasks before the next event: once, and then while `isBusy` and {@link PATIENCE_MS} lasts. */
+  /**
+   * Yields to Node's event loop before the next event: once, and then for as long as `isBusy` returns true and {@link
+   * PATIENCE_MS} is not used up.
+   */
   pause(isBusy: () => boolean): void {
     this.outsideWork.add(isBusy);
     this.isPauseDue = true;
@@ -150,8 +156,8 @@ export class World implements Scheduler {
   }
 
   /**
-   * Waits until `main` ends or waits for an event again. Until then, `main` runs its own code or does real input and
-   * output, and virtual time stands still.
+   * Waits until `main` ends or waits for an event again. Meanwhile `main` runs its own code or does real I/O, and
+   * virtual time stands still.
    */
   private async waitForMain(isEnded: () => boolean): Promise<void> {
     const start = performance.now();

@@ -35,7 +35,7 @@ export function isSurelyNot<Context extends readonly unknown[]>(
   return surelyNot.some((each) => text.includes(each));
 }
 
-/** The error's code and message. An error of Node's with several causes has a code, but no message. */
+/** The error's code and message. Node's `AggregateError` has a code but no message. */
 export function errorText(error: unknown): string {
   if (!(error instanceof Error)) return typeof error === 'string' ? error : (JSON.stringify(error) ?? String(error));
   const code = 'code' in error && error.code !== undefined ? String(error.code) : '';

@@ -10,9 +10,9 @@ import { NoAnswer, within } from './time-limit.js';
 /** How to talk to a server through its own npm library, or over plain TCP. */
 export interface ConnectedClientOptions<Connection> {
   /**
-   * Connects to one node, whose port is at `context.address(node)`. It must wait for an answer of the server, such as a
-   * ping's: Docker accepts a connection to a node that is down, and resets it later. Switch off whatever the library
-   * repeats by itself: reconnecting, retries, queues for the time without a connection.
+   * Connects to one node, whose port is at `context.address(node)`. It must wait for a reply from the server, for
+   * example to a ping: Docker accepts a connection to a node that is down, and resets it later. Turn off the library's
+   * automatic reconnects, retries and offline queue.
    */
   connect(node: NodeId): Promise<Connection>;
   /** Performs one operation. It may throw whatever the library throws. */
@@ -20,9 +20,9 @@ export interface ConnectedClientOptions<Connection> {
   /** Closes a connection at once, without waiting for answers. */
   close?(connection: Connection): unknown;
   /**
-   * The errors of `invoke` after which the operation surely had no effect and never will, such as "not the leader". The
-   * next node is then asked. Default: none. A request that follows one with an effect belongs in `attempt(…)`: its refusal
-   * does not undo the first.
+   * The errors of `invoke` after which the operation definitely had no effect and never will, such as "not the leader".
+   * The next node is then tried. Default: none. If an operation sends a second request after one that had an effect,
+   * wrap the second in `attempt(…)`: its refusal does not undo the first.
    */
   readonly surelyNot?: SurelyNot<[operation: Operation]>;
 }
@@ -134,8 +134,8 @@ class Connections<Connection> {
 }
 
 /**
- * Listens to the connection's `error` events, if it has any: without a listener, Node ends the whole program when a
- * server resets a connection on which nobody waits for an answer. `invoke` sees the error anyway.
+ * Listens to the connection's `error` events, if it emits any. Without a listener, Node exits when a server resets an
+ * idle connection. `invoke` sees the error anyway.
  */
 function ignoreErrorEvents(connection: unknown): void {
   const emitter = connection as { on?: unknown } | null | undefined;

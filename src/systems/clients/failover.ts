@@ -18,7 +18,7 @@ export type NodeReply =
 
 /** Points in time, by the context's clock, at which to stop waiting for a node. */
 export interface Deadlines {
-  /** For connecting and reading, which can be repeated at the next node: the node's share of the operation's time. */
+  /** For connects and reads, which can be retried on the next node: this node's share of the operation's timeout. */
   readonly repeatableUs: Micros;
   /** For everything else. */
   readonly operationUs: Micros;
@@ -56,8 +56,8 @@ export function failoverClient(context: ClientContext<unknown>, ask: AskNode): C
 }
 
 /**
- * Finds a node for each operation. It stays with one node as long as that answers, and repeats an operation at another
- * node only if no node can have executed it, or if it is a read.
+ * Picks a node for each operation. It sticks to one node as long as that node answers, and retries an operation on
+ * another only if it is a read or no node can have executed it.
  */
 class Failover {
   private readonly silent: SilentNodes;
@@ -71,7 +71,8 @@ class Failover {
     const { home, nodes, random, requests } = context;
     // An adapter may have narrowed the nodes, for example to the primary.
     const stays = home !== undefined && nodes.includes(home);
-    // What such a client sees says little about which nodes the others should avoid: it asks a node that is cut off on purpose.
+    // A client pinned to a node keeps its own list of silent nodes. It deliberately asks a node that is cut off, so its
+    // timeouts say little about which nodes other clients should avoid.
     this.silent = stays ? new SilentNodes() : SilentNodes.of(requests);
     this.order = stays ? [home] : random.shuffle(nodes);
   }
@@ -85,7 +86,7 @@ class Failover {
     while (untried.length > 0) {
       const nowUs = clock.nowUs();
       if (nowUs >= operationUs) break;
-      // A silent node is worth the wait only if there is no other.
+      // Wait for a silent node only if there is no other.
       const node = this.silent.firstOther(untried, nowUs) ?? (someAnswered ? undefined : untried[0]);
       if (node === undefined) break;
       const repeatableUs = nowUs + Math.floor((operationUs - nowUs) / untried.length);

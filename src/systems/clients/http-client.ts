@@ -13,9 +13,9 @@ export interface HttpClientOptions {
    */
   request(operation: Operation): HttpRequest;
   /**
-   * Reads the answer: parsed JSON, or text if the server does not call it JSON. Return `elsewhere` if the node surely did
-   * not and will not execute the operation, for example because it is not the leader; the next node is then asked. If this
-   * throws, nobody knows whether the operation happened.
+   * Interprets the response. `body` is parsed JSON, or text if the content type is not JSON. Return `elsewhere` if the
+   * node definitely did not and will not execute the operation, for example because it is not the leader; the next node
+   * is then tried. If this throws, the outcome is unknown.
    */
   outcome(status: number, body: unknown, operation: Operation): Outcome | 'elsewhere';
 }

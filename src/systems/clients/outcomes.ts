@@ -10,7 +10,7 @@ import type { Outcome, Value } from '../../core/history/events.js';
 export const outcomes = {
   /** It happened. A read returns what it found, and null for a missing key. */
   ok: (value?: Value): Outcome => (value === undefined ? { type: 'ok' } : { type: 'ok', value }),
-  /** The compare-and-set found another value than the expected one, so it changed nothing. */
+  /** The compare-and-set found a different value than expected, so it changed nothing. */
   casMismatch: (): Outcome => ({ type: 'fail', error: CAS_MISMATCH }),
   /** The transfer was refused because the payer's balance is too small. */
   insufficient: (): Outcome => ({ type: 'fail', error: 'insufficient-funds' }),

@@ -5,8 +5,8 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 const AVOID_US = usFromMs(2000);
 
 /**
- * Nodes that did not answer. All clients of a run share them. Otherwise each new client would first wait for a node that
- * is cut off, until soon all clients wait.
+ * The nodes that did not answer. All clients of a run share this list. Otherwise each new client would first wait for a
+ * partitioned node, and soon all clients would be waiting.
  */
 export class SilentNodes {
   private static readonly ofRuns = new WeakMap<object, SilentNodes>();
@@ -19,7 +19,7 @@ export class SilentNodes {
     return nodes;
   }
 
-  /** The first node that is not avoided. After the pause, one client tries a silent node again. */
+  /** The first node that is not being avoided. Once the backoff has expired, a single client retries a silent node. */
   firstOther(nodes: readonly NodeId[], nowUs: Micros): NodeId | undefined {
     const chosen = nodes.find((node) => (this.avoidUntilUs.get(node) ?? nowUs) <= nowUs);
     if (chosen !== undefined && this.avoidUntilUs.has(chosen)) this.avoid(chosen, nowUs);

@@ -1,7 +1,7 @@
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 
-/** The work had no result by its time limit. It may still go on. */
+/** The work timed out. It may still be running. */
 export class NoAnswer extends Error {
   override readonly name = 'NoAnswer';
 }

@@ -9,7 +9,7 @@ export interface HttpAnswer {
 const BREAK = '\r\n';
 
 /**
- * Reads an answer as far as it goes. Node's own parser works only on real sockets and in real time.
+ * Parses a response that may be incomplete. Node's own parser works only on real sockets and in real time.
  *
  * @param hasEnded whether the server has closed the connection
  * @param isHeadOnly whether it answers a HEAD request: it then has no body, whatever its headers say

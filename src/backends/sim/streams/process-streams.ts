@@ -59,7 +59,7 @@ export class ProcessStreams implements Streams {
   /**
    * Receives the datagrams for a port. The process gets a turn after each.
    *
-   * @returns what ends that
+   * @returns a function that stops receiving
    */
   receiveDatagrams(port: number, take: (from: Address, bytes: Uint8Array) => void): () => void {
     const { mailboxes } = this.host;
@@ -79,7 +79,7 @@ export class ProcessStreams implements Streams {
     this.time.defer(() => this.tcp.sendDatagram(this.host, port, { host, port: to.port }, copy));
   }
 
-  /** The process has died. */
+  /** Call when the process has died. Drops its listeners and connections. */
   abandon(): void {
     this.host.listeners.clear();
     this.host.mailboxes.clear();

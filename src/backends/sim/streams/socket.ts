@@ -13,7 +13,7 @@ const RETRANSMIT_US = { first: 200_000, most: 3_200_000 } as const;
 
 const END = new Uint8Array(0);
 
-/** What is sent reliably and in order: the opening, bytes, the end of a half, and the probes of keep-alive. */
+/** What is sent reliably and in order: the connection request, data, a half-close, and keep-alive probes. */
 type Payload = 'open' | 'end' | 'probe' | Uint8Array;
 
 type Segment =
@@ -21,16 +21,21 @@ type Segment =
   | { readonly kind: 'ack'; readonly next: number }
   | { readonly kind: 'reset' };
 
-/** What one end of a connection needs from its machine. */
+/** The machine's services that a socket depends on. */
 export interface SocketPlace {
   readonly world: World;
   readonly local: Address;
   readonly remote: Address;
   /** How long segments may stay unacknowledged before the connection breaks. */
   readonly patienceUs: Micros;
-  /** Sends a packet to the other end. It may arrive never or often. `bytes` are those that it carries for the first time. */
+  /**
+   * Sends a packet to the other end. It may be lost or duplicated. `bytes` are the data that it carries for the first
+   * time.
+   */
   transmit(arrive: () => void, bytes?: Uint8Array): void;
-  /** `off`: its machine has no power. `forgot`: it has had none since this end was made. */
+  /**
+   * `off`: the machine has no power. `forgot`: the machine has lost power at some point since this socket was created.
+   */
   power(): 'on' | 'off' | 'forgot';
 }
 
@@ -38,13 +43,16 @@ type Owner = Pick<ProcessTime, 'defer' | 'wake'>;
 
 const NOBODY: Owner = { defer: (happen) => happen(), wake: () => {} };
 
-/** One end of a TCP connection. Like a kernel, it goes on while its process is paused, and after it has closed it. */
+/**
+ * One end of a TCP connection. As in a kernel, it keeps working while its process is paused, and after the process has
+ * closed it.
+ */
 export class Socket implements Stream {
   readonly local: Address;
   readonly remote: Address;
   isConnecting = false;
   error: SystemError | undefined;
-  /** The process that has it. */
+  /** The process that owns the socket. */
   owner = NOBODY;
   /** Called when its process has closed it. */
   onClose: () => void = () => {};
@@ -69,7 +77,7 @@ export class Socket implements Stream {
     this.remote = place.remote;
   }
 
-  /** @param admit hands `peer` to whoever listens, once the opening has arrived; false if nobody does */
+  /** @param admit hands `peer` to the listener once the connection request has arrived; false if there is none */
   connect(peer: Socket, admit: (socket: Socket) => boolean): void {
     this.peer = peer;
     peer.peer = this;
@@ -153,7 +161,9 @@ export class Socket implements Stream {
     });
   }
 
-  /** Its process has died, or its listener has closed. The other side is told as Linux tells it. */
+  /**
+   * Call when the socket's process has died or its listener has closed. The peer is notified as Linux would notify it.
+   */
   abandon(): void {
     this.owner = NOBODY;
     if (this.unread.length > 0) this.reset();
@@ -215,7 +225,7 @@ export class Socket implements Stream {
   }
 
   private take(number: number, payload: Payload): void {
-    // Whatever the other side sends shows that it has accepted.
+    // Any segment from the peer shows that it has accepted the connection.
     if (this.isConnecting) this.acknowledged(1);
     if (number >= this.received) this.early.set(number, payload);
     for (let next = this.early.get(this.received); next !== undefined; next = this.early.get(this.received)) {

@@ -8,7 +8,7 @@ import { type LinkNetwork, type NetworkLink, Packet } from '../../network/networ
 import type { World } from '../world.js';
 import { Socket } from './socket.js';
 
-/** The host of the run's clients. No fault of links comes between it and a node. */
+/** The host of the run's clients. Link faults do not affect its connections to the nodes. */
 export const CLIENTS = 'clients';
 
 export const LOOPBACK = '127.0.0.1';
@@ -19,16 +19,16 @@ const FIRST_FREE_PORT = 32_768;
 const DELAY_US = { loopback: [20, 50], clients: [300, 1000] } as const;
 
 /**
- * How long a connection survives a stall: each draws one of these. Linux waits a quarter of an hour, but firewalls, proxies
- * and keep-alives end connections much sooner.
+ * How long a connection survives a stall: each connection draws one of these. Linux waits 15 minutes, but firewalls,
+ * proxies and keep-alives end connections much sooner.
  */
 const PATIENCES_US: readonly Micros[] = [2e6, 5e6, 15e6, 900e6, 900e6];
 
-/** The TCP of one machine. */
+/** The TCP stack of one machine. */
 export class Host {
-  /** By port: takes a connection. */
+  /** The callback that accepts a connection, by port. */
   readonly listeners = new Map<number, (socket: Socket) => void>();
-  /** By port: takes a datagram of UDP. */
+  /** The callback that receives a UDP datagram, by port. */
   readonly mailboxes = new Map<number, (from: Address, bytes: Uint8Array) => void>();
   hasPower = true;
   /** The number of its power failures. */
@@ -62,7 +62,7 @@ export class Tcp {
     }
   }
 
-  /** Gives a node further names. Of several nodes with one name, the first is found. */
+  /** Gives a node additional names. If several nodes share a name, it resolves to the first. */
   alias(node: NodeId, names: readonly string[]): void {
     for (const name of names) if (!this.hosts.has(name)) this.hosts.set(name, this.hosts.get(node) as Host);
   }
@@ -101,7 +101,7 @@ export class Tcp {
     return socket;
   }
 
-  /** Sends a datagram of UDP. It may arrive never, often or late. */
+  /** Sends a UDP datagram. It may be lost, duplicated or delayed. */
   sendDatagram(from: Host, port: number, target: Address, bytes: Uint8Array): void {
     const to = this.hosts.get(target.host) ?? from;
     const sender = { host: target.host === LOOPBACK ? LOOPBACK : from.address, port };

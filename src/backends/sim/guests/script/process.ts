@@ -50,7 +50,7 @@ export class ScriptProcess implements Guest {
     return { value };
   }
 
-  /** Undefined if the turn has nothing for the guest. That spares two changes of thread. */
+  /** Undefined if there is nothing for the guest to do in this turn, which saves two thread switches. */
   private wake(): Answer | undefined {
     const { untilUs, onlyInput } = this.waits ?? {};
     const events = this.calls.poll(onlyInput);

@@ -14,7 +14,7 @@ const SCRIPT = /(?<!\.d)\.[cm]?[jt]s$/;
 /**
  * Reads a main module, and all files that it may load.
  *
- * @returns also the paths of those that are in no package
+ * @returns the code, and the paths of the files that belong to no package
  */
 export async function readCode(main: string): Promise<{ code: Code; sources: string[] }> {
   const resolvers = { require: resolverOf('require'), import: resolverOf('import') };
@@ -48,7 +48,7 @@ export async function readCode(main: string): Promise<{ code: Code; sources: str
 }
 
 /**
- * Follows Node's rules, and TypeScript's: it writes `./log.js` or `./log` for `./log.ts`.
+ * Follows Node's rules, and TypeScript's, where one writes `./log.js` or `./log` for `./log.ts`.
  *
  * @param tsconfig a file whose `paths` and `baseUrl` count too
  */
@@ -67,7 +67,7 @@ function resolverOf(kind: LinkKind, tsconfig?: string): (folder: string, specifi
       const path = found.replaceAll('\0#', '#');
       return fs.statSync(path).isFile() ? path : undefined;
     } catch {
-      // Perhaps it is optional. If not, the program gets Node's error when it loads it.
+      // The module may be optional. If it is not, the program gets Node's error when it tries to load it.
       return undefined;
     }
   };
@@ -127,7 +127,7 @@ function namesOf(paths: readonly string[]): string[] {
   const taken = new Set<string>();
   return paths.map((path) => {
     let name = own.has(path) ? relative(root, path) : path.slice(path.lastIndexOf(PACKAGES) + 1);
-    // Two versions of a package.
+    // Two versions of a package would otherwise get the same name.
     while (taken.has(name)) name = join('node_modules', name);
     taken.add(name);
     return name.replaceAll(sep, '/');

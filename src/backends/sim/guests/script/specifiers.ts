@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import type { LinkKind } from './code.js';
 
-/** What a file may load. Too much does no harm, so comments and strings are searched too. */
+/** The modules that a file may load. False positives do no harm, so comments and strings are searched too. */
 export interface Mentions {
   readonly specifiers: Readonly<Record<LinkKind, ReadonlySet<string>>>;
-  /** Where it loads files whose names it computes: `./handlers` for `require('./handlers/' + name)`. */
+  /** Folders from which the file loads computed names: `./handlers` for `require('./handlers/' + name)`. */
   readonly folders: ReadonlySet<string>;
 }
 

@@ -6,7 +6,7 @@ import type { CodeFile } from './code.js';
 
 const OF_COMMON_JS = ['require', 'module', '__dirname', '__filename'];
 
-/** @param formatOf tells the format of the file from its JavaScript */
+/** @param formatOf detects the format of the file from its JavaScript */
 export function readTypeScript(
   path: string,
   source: string,
@@ -22,7 +22,10 @@ export function readTypeScript(
   }
 }
 
-/** Most projects compile their imports to CommonJS, and so use its variables beside them. No line moves. */
+/**
+ * Provides CommonJS variables such as `require` and `__dirname`: most projects compile to CommonJS, and use them
+ * alongside `import`. Line numbers are preserved.
+ */
 function withCommonJs(code: string): string {
   const isUsed = (name: string) => new RegExp(String.raw`(?<![\w$.])${name}\b`).test(code);
   const isDeclared = (name: string) =>
@@ -31,7 +34,7 @@ function withCommonJs(code: string): string {
   return names.length === 0 ? code : `var { ${names.join(', ')} } = import.meta.commonJs;${code.replace(/^#!.*/, '')}`;
 }
 
-/** TypeScript lets a module import a type like a value. Such an import must find something. */
+/** Adds a dummy export for each exported type, because TypeScript lets a module import a type as if it were a value. */
 function standInsForTypes(source: string, code: string): string {
   const declared = source.matchAll(/^export\s+(?:declare\s+)?(?:type|interface)\s+(\w+)/gm);
   const isValue = (name: string) =>

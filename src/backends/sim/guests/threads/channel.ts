@@ -2,23 +2,28 @@ import { workerData } from 'node:worker_threads';
 import { ownSystemId } from './cpu-time.js';
 import { Cursor } from './encoding.js';
 
-/** Whose turn it is. The last two say why the worker has died. */
+/** Whose turn it is. `outgrown` and `broken` instead say why the worker died. */
 export const SIDE = { worker: 0, simulator: 1, outgrown: 2, broken: 3 } as const;
 type Side = (typeof SIDE)[keyof typeof SIDE];
 
-/** The most bytes in one message. Hand the channel over before you add to more than so many. */
+/** The maximum size of one message. Once the channel holds more than this, hand it over before adding more. */
 export const MOST_BYTES = 2 ** 20;
 
 const SLOT = { side: 0, used: 1, systemId: 2 } as const;
 const HEAD_BYTES = 16;
 const DATA_BYTES = 8 * 2 ** 20;
-/** Most answers come within microseconds, and sleeping for them takes longer. */
+/**
+ * How many times to spin before sleeping. Most answers come within microseconds, which is faster than a sleep and
+ * wake-up.
+ */
 const LOOKS = 400;
 
-// A guest shares these with the worker's own code, and may replace them.
+// Captured now, because a guest shares these globals with the worker's own code and may replace them.
 const { load, store, notify, wait } = Atomics;
 
-/** Messages in memory that two threads use in turns. Those of a worker that has died or hangs can still be read. */
+/**
+ * A message buffer in shared memory that two threads use in turns. A dead or hung worker's messages can still be read.
+ */
 export class Channel {
   private readonly slots: Int32Array;
   private readonly cursor: Cursor;
@@ -36,7 +41,7 @@ export class Channel {
     return load(this.slots, SLOT.used);
   }
 
-  /** Linux's number of the worker's thread. 0 on other systems. */
+  /** The Linux thread id of the worker. 0 on other systems. */
   get systemId(): number {
     return load(this.slots, SLOT.systemId);
   }
@@ -67,10 +72,10 @@ export class Channel {
     notify(this.slots, SLOT.side);
   }
 
-  /** @returns whether the turn of that side has ended in time */
+  /** @returns whether that side ended its turn before the timeout */
   waitWhile(side: Side, timeoutMs?: number): boolean {
     for (let look = 0; look < LOOKS; look++) if (this.side !== side) return true;
-    // A notification may be a late one for the last message, which was already seen above.
+    // Loop, because the notification may be a late one for the previous message, which the spin above had already seen.
     while (this.side === side) if (wait(this.slots, SLOT.side, side, timeoutMs) === 'timed-out') return false;
     return true;
   }

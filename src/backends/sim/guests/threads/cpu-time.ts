@@ -3,7 +3,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 /** Linux counts in hundredths of a second. */
 const TICK_MS = 10;
 
-/** Linux's number of the calling thread. 0 on other systems. */
+/** The Linux thread id of the calling thread. 0 on other systems. */
 export function ownSystemId(): number {
   try {
     return Number(readlinkSync('/proc/thread-self').split('/').at(-1));
@@ -12,7 +12,10 @@ export function ownSystemId(): number {
   }
 }
 
-/** The CPU time of a thread of this process. Where the system does not tell it, that of all its threads. */
+/**
+ * The CPU time of one thread of this process. Falls back to the whole process's if the system does not report it per
+ * thread.
+ */
 export function cpuMsOf(systemId: number): number {
   if (systemId === 0) {
     const { user, system } = process.cpuUsage();

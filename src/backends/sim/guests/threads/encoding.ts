@@ -1,12 +1,12 @@
-// What passes between a worker and the simulator's thread: plain data and bytes. `v8.serialize` takes several times as long for such
-// small values, and JSON has no bytes.
+// Type tags for the values sent between a worker and the simulator's thread: plain data and bytes. `v8.serialize` takes
+// several times as long for such small values, and JSON cannot hold bytes.
 
 const TAG = { undefined: 0, null: 1, false: 2, true: 3, number: 4, string: 5, bytes: 6, array: 7, object: 8 } as const;
 
 /** Shorter strings are copied by a loop, which is faster than a call into Node. */
 const SHORT = 24;
 
-// A guest shares these with the worker's own code, and may replace them.
+// Captured now, because a guest shares these globals with the worker's own code and may replace them.
 const { isArray } = Array;
 const { keys } = Object;
 const { fromCharCode } = String;

@@ -4,7 +4,7 @@ import type { MessagePort, ResourceLimits } from 'node:worker_threads';
 export interface Launch {
   /** The URL of its module, which calls `joinChannel` and hands the channel over once it is ready. */
   readonly program: string;
-  /** Its `workerData`, beside the channel. */
+  /** Its `workerData`, in addition to the channel. */
   readonly data: object;
   /** The ports in `data`. */
   readonly transferList?: MessagePort[];
@@ -12,7 +12,10 @@ export interface Launch {
   readonly resourceLimits: ResourceLimits;
 }
 
-/** To the supervisor. `shared` is the worker's channel, or one for its present stack. */
+/**
+ * A message to the supervisor thread. `shared` is the worker's channel or, for `sample`, a channel that receives the
+ * worker's current stack.
+ */
 export type Order = { readonly id: number } & (
   | { readonly kind: 'start'; readonly shared: SharedArrayBuffer; readonly launch: Launch }
   | { readonly kind: 'sample'; readonly shared: SharedArrayBuffer }

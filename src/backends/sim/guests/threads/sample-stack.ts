@@ -1,14 +1,14 @@
-/** A worker that spins in promises is often between two of them, and has no frame then. */
+/** Sampling is retried, because a worker that spins in promises is often between two of them and has no stack frame. */
 const TRIES = 30;
 
 const QUESTION = JSON.stringify({ id: 1, method: 'Runtime.evaluate', params: { expression: 'new Error().stack' } });
 
 /**
- * Where a worker is while it computes, as the `stack` of an error. Only the inspector can interrupt it, and only that of the main
- * thread knows the workers. It opens no port. Call it on a worker.
+ * Samples the stack of a busy worker, in the format of an error's `stack`. Only the inspector can interrupt a worker,
+ * and only the main thread's inspector knows the workers. No port is opened. Call this from a worker.
  */
 export async function sampleStack(threadId: number): Promise<string> {
-  // Node may have been built without it.
+  // Imported lazily, because Node may have been built without the inspector.
   const { Session } = await import('node:inspector/promises');
   const session = new Session();
   session.connectToMainThread();
@@ -18,7 +18,7 @@ export async function sampleStack(threadId: number): Promise<string> {
       const ask = (sessionId: string) =>
         session.post('NodeWorker.sendMessageToWorker', { sessionId, message: QUESTION }).catch(reject);
       session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
-        // "[worker 2]". Its `workerId` is another number.
+        // The title, such as "[worker 2]", has the thread id. `workerId` is a different number.
         if (/\d+/.exec(workerInfo.title)?.[0] === String(threadId)) void ask(sessionId);
       });
       session.on('NodeWorker.receivedMessageFromWorker', ({ params: { sessionId, message } }) => {

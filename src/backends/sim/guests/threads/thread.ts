@@ -6,12 +6,12 @@ import type { Launch, Order } from './orders.js';
 import { startWorker } from './start-worker.js';
 
 const SLICE_MS = 50;
-/** For a worker that runs none of a guest's code: it starts, or copies bytes. */
+/** Timeout for a worker that is not running guest code, but starting or copying bytes. */
 const SILENCE_MS = 120_000;
-/** A turn has outgrown its memory if this process grows by so many times the limit of the worker's heap in it. */
+/** A turn has exceeded its memory if, during it, this process grows by this multiple of the worker's heap limit. */
 const MOST_GROWTH = 4;
 
-/** For the stack of a worker that spins. It takes a few milliseconds. */
+/** Timeout for sampling the stack of a spinning worker, which normally takes a few milliseconds. */
 const SAMPLE_MS = 20_000;
 
 type Failure = 'spun' | 'outgrew';
@@ -19,14 +19,17 @@ type Failure = 'spun' | 'outgrew';
 let supervisor: Worker | undefined;
 let started = 0;
 
-/** A worker that runs guests' code, as the simulator's thread sees it. The two take turns, and this one watches the worker's. */
+/**
+ * The simulator's handle on a worker that runs guest code. The two threads take turns, and this class enforces the
+ * limits on the worker's turns.
+ */
 export class Thread {
   readonly channel = new Channel();
   isDead = false;
   private readonly id = started++;
   private readonly heapMiB: number;
   private leftMs = 0;
-  /** The size of this process when the turn became a long one. */
+  /** This process's resident memory at the moment when the turn started to count as long. */
   private rssBefore: number | undefined;
 
   /** Returns when the worker is ready. */
@@ -43,16 +46,17 @@ export class Thread {
     return this.awaitWorker();
   }
 
-  /** Gives all exchanges until the next call so much CPU time together. */
+  /** Sets the CPU time budget that all exchanges share until the next call of this method. */
   beginTurn(cpuMs: number): void {
     this.leftMs = cpuMs;
     this.rssBefore = undefined;
   }
 
   /**
-   * Sends a message, and waits until the worker needs an answer to the last of its own. A worker that fails is ended.
+   * Sends a message, and waits until the worker needs a reply to the last message that it sent. A worker that fails is
+   * terminated.
    *
-   * @returns with `stack` where it was if it spun, as the `stack` of an error
+   * @returns the worker's messages and, if it was spinning, its `stack` in the format of an error's
    */
   exchange(message: unknown): { messages: unknown[]; failure: Failure | undefined; stack: string } {
     const failure = this.send(message);
@@ -62,7 +66,10 @@ export class Thread {
     return { messages, failure, stack };
   }
 
-  /** Returns the answer of a worker whose guest is dead. Undefined if it has failed, and must be ended. */
+  /**
+   * Like {@link exchange}, for a worker whose guest is dead. Returns its answer, or undefined if the worker has failed
+   * and must be terminated.
+   */
   tryExchange(message: unknown): unknown {
     const hasAnswered = this.send(message) === undefined && this.channel.side === SIDE.simulator;
     return hasAnswered ? this.channel.takeAll()[0] : undefined;
@@ -73,7 +80,10 @@ export class Thread {
     tell({ kind: 'end', id: this.id });
   }
 
-  /** Time counts only as far as the worker has had a CPU, so that a busy or sleeping machine makes no guest look endless. */
+  /**
+   * Only time in which the worker had a CPU counts, so that a busy or suspended machine does not make a guest look like
+   * it is spinning.
+   */
   private send(message: unknown): Failure | undefined {
     const { channel } = this;
     channel.add(message);

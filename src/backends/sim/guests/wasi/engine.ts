@@ -45,7 +45,7 @@ export type Ending =
 /** How many frames an error keeps while a guest runs. */
 export const STACK_FRAMES = 40;
 
-/** Undefined if the guest's code did not cause what was thrown. */
+/** Converts a thrown value to an `Ending`. Undefined if the guest's code did not cause it. */
 export function endingOf(thrown: unknown, exports: Exports | undefined): Ending | undefined {
   if (!(thrown instanceof Error)) return { kind: 'trapped', message: 'an exception was not caught', stack: [] };
   const { message } = thrown;

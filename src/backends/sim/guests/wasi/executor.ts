@@ -5,7 +5,7 @@ import type { Ending } from './engine.js';
 /** Makes a call for the guest. Returns its errno, `WAITS`, or {@link STOPS}. */
 export type Answer = (name: CallName, args: number[]) => number;
 
-/** In place of an errno: the guest has made too many calls in this turn, and ends as one that spun. */
+/** Returned instead of an errno if the guest has made too many calls in this turn. It is then stopped as spinning. */
 export const STOPS = -2;
 
 /** Runs the code of one process, and can suspend it in a call. */

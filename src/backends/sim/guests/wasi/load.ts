@@ -15,14 +15,17 @@ import { byUnwinding } from './unwinding.js';
 import { onWorkers } from './worker/on-worker.js';
 
 export interface WasiOptions {
-  /** False runs Go on workers too. */
+  /** If false, Go modules also run on workers. */
   readonly fastPath?: boolean;
   readonly limits?: Partial<Limits>;
 }
 
 const LIMITS: Limits = { ...TURN_LIMITS, memoryMiB: 512 };
 
-/** Times the limit of CPU time. Fuel ends a metered guest long before, so there the timeout only guards against the unforeseen. */
+/**
+ * Multipliers for the CPU time limit. A metered guest runs out of fuel long before, so its timeout is only a safety
+ * net.
+ */
 const PATIENCE = { metered: 12, unmetered: 2 } as const;
 
 const PLAIN_GO = {
@@ -31,7 +34,7 @@ const PLAIN_GO = {
 };
 
 /**
- * Prepares a command of WASI preview 1 for the simulator.
+ * Prepares a WASI preview 1 command module for the simulator.
  *
  * @param file its name in errors
  * @throws AssayError `bad-file` or `unsupported` if it is anything else
@@ -52,7 +55,7 @@ export async function loadWasi(bytes: Uint8Array, file: string, options: WasiOpt
     };
   } catch (error) {
     if (error instanceof AssayError) throw error;
-    // Only if the engine takes the module as it came is the error ours.
+    // The error is ours only if the engine accepts the unmodified module.
     await engine.compile(bytes).catch((cause: unknown) => {
       const reason = messageOf(cause).replace('WebAssembly.compile(): ', '');
       const wayOut = `Build it again, or try a newer Node. ${HOW_TO_COMPILE}`;

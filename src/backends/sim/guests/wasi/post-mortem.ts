@@ -3,13 +3,13 @@ import type { Halt } from '../guest.js';
 import { type Limits, outgrew } from '../limits.js';
 import type { Ending } from './engine.js';
 
-/** A message of Rust's or C++'s library may come in so many writes. */
+/** How many recent writes are kept: the Rust and C++ libraries may split one message over this many. */
 const KEPT_WRITES = 32;
 const KEPT_BYTES = 512;
 /** Go yields only while it waits for a signal or profiles. */
 const MANY_YIELDS = 1000;
 
-/** What a library says before it aborts because WASI lacks something. That is no bug of the guest. */
+/** Messages that libraries print before they abort because WASI lacks a feature. That is not the guest's bug. */
 const LACKS = [
   {
     says: /failed to spawn thread|condvar wait not supported|thread constructor failed/,

@@ -30,7 +30,10 @@ export class WasiProcess implements Guest {
   private untilUs: Micros | undefined;
   private end: Halt | undefined;
   private callsLeft = 0;
-  /** Calls that found nothing since it last waited by itself, and whether the present one is among them. */
+  /**
+   * How many calls have found nothing since the guest last blocked voluntarily, and whether the current call is one of
+   * them.
+   */
   private emptyCalls = 0;
   private isCallEmpty = false;
 

@@ -20,8 +20,8 @@ import { GO, PAUSE } from './module/go.js';
 const LARGEST_KEPT_BYTES = 128 * 2 ** 20;
 
 /**
- * The fast path for Go: its code runs on the simulator's thread, and waits by unwinding as it does to switch goroutines. The
- * instances of ended processes are used again.
+ * The fast path for Go: its code runs on the simulator's thread, and blocks by unwinding its stack, as it does to
+ * switch goroutines. Instances of ended processes are reused.
  */
 export function byUnwinding(module: CompiledModule, limits: Limits): () => Executor {
   const pool: Pool = { idle: [], image: undefined };
@@ -50,7 +50,7 @@ class GoInstance extends Memory implements Executor {
   private readonly wrapperIndex: Global;
   private whole: Uint8Array;
   private answer: Answer | undefined;
-  /** The result for the call that a resumed wrapper makes again. */
+  /** The result to return when a resumed wrapper repeats its call. */
   private result: number | undefined;
   private isSuspended = false;
   private isUsed = false;

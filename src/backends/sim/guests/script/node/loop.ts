@@ -10,7 +10,7 @@ export interface Alarm {
   readonly ring: Task;
 }
 
-/** A guest that always has something to do ends its turn after so many rounds, so that time passes and input arrives. */
+/** A guest that is never idle ends its turn after this many rounds, so that time passes and input arrives. */
 const ROUNDS_PER_TURN = 16;
 
 /** The guest's event loop, with the phases of Node's: timers, input and output, immediates. */
@@ -20,7 +20,7 @@ export class Loop {
   /** By the id of a stream, a listener or a sync. */
   readonly handlers = new Map<number, (event: Event) => void>();
   readonly immediates = new Set<Task>();
-  /** The earliest is last. */
+  /** Sorted so that the earliest alarm is last. */
   private readonly alarms: Alarm[] = [];
   private readonly completions: Task[] = [];
 
@@ -46,13 +46,16 @@ export class Loop {
     if (index >= 0) this.alarms.splice(index, 1);
   }
 
-  /** Calls back in the next phase of input and output, as Node does after work in its pool of threads. */
+  /** Runs the callback in the next I/O phase, as Node does after work in its thread pool. */
   complete(task: Task): void {
     const resource = new AsyncResource('Completion');
     this.completions.push(() => resource.runInAsyncScope(task));
   }
 
-  /** The callbacks in their order, while the process is alive. All ticks and promises must be done between two. */
+  /**
+   * Yields the callbacks in order while the process is alive. The caller must drain all ticks and microtasks between
+   * two callbacks.
+   */
   *tasks(): Generator<Task, void> {
     const { system, alarms, completions, immediates } = this;
     for (let rounds = 0; this.isAlive; ) {
@@ -70,7 +73,7 @@ export class Loop {
     }
   }
 
-  /** The index of the first alarm that is due then or earlier. */
+  /** The index of the first alarm that is due at or before `dueUs`. */
   private placeOf(dueUs: Micros): number {
     let [low, high] = [0, this.alarms.length];
     while (low < high) {

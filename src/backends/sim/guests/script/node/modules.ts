@@ -17,7 +17,7 @@ interface CommonJs {
 
 const ENDINGS = ['', '.js', '.json', '.ts', '/index.js', '/index.ts'];
 
-/** The modules of one process. They seem to lie in its data folder. */
+/** The modules of one process. To the guest, they appear to be in its data folder. */
 export class Modules {
   private readonly files: readonly CodeFile[];
   private readonly cache: Record<string, CommonJs> = Object.create(null);
@@ -25,7 +25,7 @@ export class Modules {
   /** Node crashes if one of these is collected as garbage before it is evaluated. */
   private readonly wrapped: vm.Module[] = [];
   private readonly linkErrors = new Map<CodeFile, unknown>();
-  /** Node cannot link two graphs at once that share a module. */
+  /** Serializes linking: Node cannot concurrently link two graphs that share a module. */
   private linking: Promise<unknown> = Promise.resolve();
   private main: CommonJs | undefined;
   private readonly natives: NativePackages;
@@ -44,7 +44,7 @@ export class Modules {
     return this.pathOf(this.files[0] as CodeFile);
   }
 
-  /** Linking takes promises, and `require` cannot wait for them. */
+  /** Links the required ES modules in advance, because linking is asynchronous and `require` cannot wait. */
   async linkRequiredModules(): Promise<void> {
     const required = new Set(this.files.flatMap(({ links }) => [...links.require.values()]));
     for (const [index, file] of this.files.entries())
@@ -133,7 +133,7 @@ export class Modules {
   private requireModule(file: CodeFile): unknown {
     if (this.linkErrors.has(file)) throw this.linkErrors.get(file);
     const module = this.modules.get(file);
-    // Without a top-level await, it is done when this returns.
+    // Unless the module has a top-level await, it is fully evaluated when `evaluate` returns.
     if (module?.status === 'linked') module.evaluate().catch(() => {});
     if (module?.status === 'errored') throw module.error;
     if (module?.status === 'evaluated') return module.namespace;
@@ -161,7 +161,7 @@ export class Modules {
     const file = this.resolve(specifier, from, 'import');
     if (typeof file !== 'string' && file.format === 'module') return this.moduleOf(file);
     const { names = [], members = [], isExported } = importedNames(from).get(specifier) ?? {};
-    // Nothing says which names a stand-in would need.
+    // With `export * from`, no stand-in is possible, because the names that it would need are unknown.
     if (isExported) return this.moduleOf(file);
     const load = () => this.natives.load(file, from, specifier, () => this.require(file));
     return this.wrap(load, names.includes('*') && this.natives.isStandIn(load()) ? [...names, ...members] : names);
@@ -190,7 +190,8 @@ export class Modules {
   }
 
   /**
-   * Makes an ES module of another kind. To learn all its names, it must run now, before its place in the order.
+   * Wraps a module of another format as an ES module. To learn all its export names, it must be run now, ahead of its
+   * place in the evaluation order.
    *
    * @param names what is imported from it; '*' for all
    */
@@ -209,11 +210,11 @@ export class Modules {
 const NAMED = /(?:\{([^{}]*)\}|\*\s*(?:as\s+([\w$]+))?)\s*from\s*['"]([^'"]+)['"]/g;
 
 interface Imported {
-  /** All words in the braces of the imports, or '*'. A word too many does no harm. */
+  /** All words in the braces of the imports, or '*'. Extra words do no harm. */
   readonly names: string[];
-  /** What the text takes from the name of `* as name`. */
+  /** The members that the code accesses on a namespace import (`* as name`). */
   readonly members: string[];
-  /** Whether there is an `export * from` it. */
+  /** Whether the file re-exports it with `export * from`. */
   isExported?: boolean;
 }
 

@@ -8,20 +8,21 @@ export const NATIVE_LOADER = /node_modules\/(bindings|node-gyp-build[\w-]*|(@map
 const PACKAGE = /^.*node_modules\/(@[^/]+\/)?[^/]+\//;
 const MENTIONS_NATIVE = /\.node['"`]|\bprocess\.dlopen\b/;
 
-/** A `try` that is still open, with blocks of one level in it. */
+/** Matches a `try` block that is still open. It may contain blocks nested one level deep. */
 const OPEN_TRY = /\btry\s*\{(?:[^{}]|\{[^{}]*\})*(?:\{[^{}]*)?$/;
 const TRY_CHARACTERS = 1000;
 
 const nativeByProgram = new WeakMap<readonly CodeFile[], ReadonlySet<string>>();
 
 /**
- * Lets a program import a package that needs a native module. If such a package fails to load, a refusal stands in for it, so the
- * run ends only when it is used. An import inside `try` fails as it would in Node, because its code knows what to do then.
+ * Lets a program import a package that needs a native module. If the package fails to load, it is replaced by a stub
+ * that ends the run only when used. An import inside `try` fails as it would in Node, because that code handles the
+ * failure.
  */
 export class NativePackages {
   private readonly native: ReadonlySet<string>;
   private readonly standIns = new Map<CodeFile, object>();
-  /** Whether one of the imports that are under way is inside `try`. */
+  /** Whether one of the imports in progress is inside `try`. */
   private isTried = false;
 
   constructor(
@@ -38,7 +39,8 @@ export class NativePackages {
     const { system, isTried } = this;
     const { throwsRefusals } = system;
     const name = packageOf(file);
-    // What an ES module throws cannot be caught here, so the files that it loads count like packages.
+    // Errors thrown by an ES module cannot be caught here, so each file that it loads is treated like a separate
+    // package.
     const isEntered = name !== packageOf(from) || from.format === 'module';
     const isNative = this.native.has(name) && isEntered;
     this.isTried ||= isInsideTry(from, specifier);
@@ -64,7 +66,7 @@ export class NativePackages {
     } catch (error) {
       if (this.system.isOver) throw error;
       const name = packageOf(file).replace(/^.*node_modules\/|\/$/g, '');
-      // With this mark, compiled imports take it as it is, and do not copy its members.
+      // With `__esModule`, transpiled imports use the object as it is instead of copying its members.
       const standIn = Object.assign(anyRefusal(this.system, `the native module of ${name}`), { __esModule: true });
       this.standIns.set(file, standIn);
       return standIn;
@@ -72,13 +74,16 @@ export class NativePackages {
   }
 }
 
-/** For a file that no stand-in can replace. */
+/**
+ * A stub for the native-module loader itself, used when the file that calls the loader cannot be replaced by a
+ * stand-in.
+ */
 function loaderOf(system: System, { name }: CodeFile): object {
   const refuse = anyRefusal(system, `the native module of ${name}`);
   return Object.assign(() => refuse, { find: refuse });
 }
 
-/** Its folder. Empty for the program's own files. */
+/** The folder of the file's package. Empty for the program's own files. */
 function packageOf({ name }: CodeFile): string {
   return PACKAGE.exec(name)?.[0] ?? '';
 }

@@ -12,10 +12,10 @@ export type GuestProcess = ReturnType<typeof createProcess>;
 const PID = 7;
 const EXECUTABLE = '/usr/local/bin/node';
 const REFUSED = ['dlopen', 'execve', 'setuid', 'setgid', 'loadEnvFile'];
-/** The real figures would differ from run to run. */
+/** Fixed values, because the real memory usage would differ from run to run. */
 const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 2 ** 20, arrayBuffers: 2 ** 16 };
 
-/** `process`. Its machine is always Linux, and no signal ever comes. */
+/** The guest's `process` object. The platform is always Linux, and no signal ever arrives. */
 export function createProcess(system: System, loop: Loop, main: string, builtin: (name: string) => unknown) {
   const { args, env } = system.start;
   const emitter = new EventEmitter();
@@ -25,7 +25,7 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
     const ns = 1000 * system.nowUs() - 1e9 * seconds - nanos;
     return [Math.floor(ns / 1e9), ns % 1e9];
   };
-  // `path.resolve` asks the real one.
+  // Patch the real `process` too, because `path.resolve` uses it.
   real.cwd = () => system.folder;
   const process = Object.assign(
     emitter,
@@ -90,7 +90,7 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
       },
     },
   );
-  // `util.parseArgs` asks the real one.
+  // Patch the real `process` too, because `util.parseArgs` uses it.
   real.argv = process.argv;
   return process;
 }
@@ -102,7 +102,10 @@ function internal(name: string): () => never {
   };
 }
 
-/** A server's command may be the one for its container: `node --no-warnings server.js --port 80`. */
+/**
+ * Strips Node and its flags, because a server's command may be written for its container: `node --no-warnings server.js
+ * --port 80`.
+ */
 function argumentsOf([program = '', ...rest]: readonly string[]): string[] {
   const isNode = /^(node|nodejs|tsx)$/.test(posix.basename(program));
   const script = isNode ? rest.findIndex((arg) => /\.[cm]?[jt]s$/.test(arg)) : -1;
@@ -117,7 +120,7 @@ function createOutput(system: System, to: 'stdout' | 'stderr'): Writable {
   return Object.assign(new Writable({ write }), { fd: to === 'stdout' ? 1 : 2, _isStdio: true });
 }
 
-/** It keeps the process alive while it is being read. */
+/** The guest's stdin, which keeps the process alive while it is being read. */
 function createInput(system: System, loop: Loop): Readable {
   let isHeld = true;
   let isReading = false;

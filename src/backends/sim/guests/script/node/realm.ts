@@ -6,18 +6,18 @@ import { inspect } from 'node:util';
 /** Node's own modules. They are loaded when a guest first needs them. */
 const load = createRequire(import.meta.url);
 
-// A guest may replace these.
+// Captured now, because a guest may replace them.
 const { ownKeys, getOwnPropertyDescriptor, defineProperty, deleteProperty, isExtensible } = Reflect;
 const { is } = Object;
 
-/** From a module to its classes, their prototypes and their methods. */
+/** How deep to record properties: from a module to its classes, their prototypes and their methods. */
 const DEPTH = 2;
 
 type Properties = Map<PropertyKey, PropertyDescriptor>;
 
 const originals = new Map<object, Properties>();
 
-/** A module of Node itself. What a guest changes in it is undone for the next. */
+/** Loads one of Node's own modules. A guest's changes to it are undone before the next guest runs. */
 export function nodeModule<T = Record<string, unknown>>(name: string): T {
   const module = load(`node:${name}`);
   remember(module, DEPTH);
@@ -25,8 +25,9 @@ export function nodeModule<T = Record<string, unknown>>(name: string): T {
 }
 
 /**
- * The global objects of a worker, which its processes use one after another. A context for each would be simpler, but the
- * errors, arrays and promises of Node's modules would then be foreign to it, and `instanceof` would fail.
+ * The global objects of a worker, which its processes use one after another. A `vm` context per process would be
+ * simpler, but the errors, arrays and promises from Node's modules would then belong to another context, and
+ * `instanceof` would fail.
  */
 export class Realm {
   private readonly settings = {
@@ -37,11 +38,11 @@ export class Realm {
   };
 
   constructor() {
-    // What is left in a pool, and where a buffer lies in it, depends on earlier processes.
+    // Turn off buffer pooling: a pool's leftover bytes and a buffer's offset in it depend on earlier processes.
     Buffer.poolSize = 0;
     Object.assign(Buffer, { allocUnsafe: (size: number) => Buffer.alloc(size) });
     Object.assign(Buffer, { allocUnsafeSlow: Buffer.allocUnsafe });
-    // Guests get their own, and these two must go on changing.
+    // Skip the real `process` and `console`: guests get their own, and the real ones must not be reset.
     for (const own of [process, console]) originals.set(own, new Map());
     remember(globalThis, DEPTH);
     for (const hidden of [Buffer, Object.getPrototypeOf(Uint8Array), AbortSignal, Event]) remember(hidden, 1);
@@ -78,7 +79,7 @@ function remember(object: unknown, depth: number): void {
 
 function restore(object: object, properties: Properties): boolean {
   for (const key of ownKeys(object)) {
-    // Node adds this one when it first loads `Response`.
+    // Tolerate the `undici` key, which Node adds when it first loads `Response`.
     if (!properties.has(key) && !deleteProperty(object, key) && !String(key).includes('undici')) return false;
   }
   for (const [key, was] of properties) {

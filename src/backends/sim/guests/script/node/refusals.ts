@@ -8,7 +8,9 @@ export function refusal(system: System, name: string): () => never {
   };
 }
 
-/** The members of `offered`, and for all other members of `real` their plain values, or refusals. */
+/**
+ * Returns `offered`, completed with the other members of `real`: plain values are copied, and the rest become refusals.
+ */
 export function withRefusals<T extends object>(system: System, name: string, real: object, offered: T): T {
   const members = offered as Record<string, unknown>;
   for (const key in real) {
@@ -33,7 +35,7 @@ export function partOf<T extends object>(system: System, name: string, offered: 
   );
 }
 
-/** For something whose members are unknown, such as a native module. */
+/** A refusal whose members are all refusals too, for something with unknown members, such as a native module. */
 export function anyRefusal(system: System, name: string): object {
   return new Proxy(refusal(system, name), {
     get: (target, key) =>

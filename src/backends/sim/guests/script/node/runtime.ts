@@ -12,12 +12,12 @@ import { createProcess, type GuestProcess } from './process.js';
 import { framesOf } from './stacks.js';
 import { Refused, System } from './system.js';
 
-/** Node's exit code if the main module awaits something that never comes. */
+/** Node's exit code if the main module awaits a promise that never settles. */
 const UNSETTLED = 13;
 
 const NEEDS_NATIVE = 'needs a native module, which the simulator cannot load';
 
-/** What Node is to one process: it runs the main module and the event loop, and ends the process. */
+/** Plays the role of Node for one process: it runs the main module and the event loop, and ends the process. */
 export class Runtime {
   private readonly system: System;
   private readonly loop: Loop;
@@ -36,7 +36,9 @@ export class Runtime {
     installGlobals(system, this.builtins, this.modules);
   }
 
-  /** Each task is an immediate of the worker's own event loop, which empties the queues of ticks and promises after it. */
+  /**
+   * Each task runs as an immediate on the worker's own event loop, which drains the tick and microtask queues after it.
+   */
   run(done: () => void): void {
     const tasks = this.tasks();
     const step = () => {
@@ -105,7 +107,7 @@ export class Runtime {
       const how = origin === 'unhandledRejection' ? 'left a rejection unhandled:' : 'threw';
       system.end({ kind: 'crashed', reason: `${how} ${text.slice(0, 2000)}`, stack });
     } catch {
-      // Either the process has ended as it should, or the error cannot even be shown.
+      // Either the process has ended normally, or even printing the error has thrown.
       if (!system.isOver) this.crash(typeof error, origin);
     }
   }

@@ -47,7 +47,7 @@ export class SimulatedSocket extends Duplex {
   readonly #system: System;
   readonly #loop: Loop;
   #connection: Connection | undefined;
-  /** Goes on with a write or the end, when the stream takes more. */
+  /** Resumes a pending write or `end` once the stream accepts more data. */
   #resume: Done | undefined;
   #idle: Timeout | undefined;
   #isHeld = true;
@@ -187,7 +187,7 @@ export class SimulatedSocket extends Duplex {
     });
   }
 
-  /** @returns how many bytes the stream took. It tells when it takes more. */
+  /** @returns how many bytes the stream accepted; an event follows when it accepts more */
   #send(bytes: Buffer): number {
     if (!this.#connection) throw new Failed('EBADF');
     const { id } = this.#connection;
@@ -227,7 +227,8 @@ export class SimulatedSocket extends Duplex {
       this.destroy(this.connecting ? networkError(event.errno, 'connect', where) : networkError(event.errno, 'read'));
     } else if (event.kind === 'read') {
       this.bytesRead += event.bytes.length;
-      // Without a reader, the end would never be noticed.
+      // Keep reading. This includes the end of the stream, which would otherwise go unnoticed if nobody reads the
+      // socket.
       if (this.push(event.bytes.length > 0 ? event.bytes : null) || event.bytes.length === 0) this.read(0);
     } else if (this.connecting) {
       this.connecting = false;

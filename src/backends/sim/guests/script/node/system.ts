@@ -9,16 +9,19 @@ import type { Calls, Event } from '../calls.js';
 import type { Answer, Start, Wish } from '../worker/messages.js';
 import { framesOf } from './stacks.js';
 
-/** So many readings of a clock count as one call. */
+/** This many clock readings count as one call. */
 const READINGS_PER_CALL = 20;
 
-/** A look at the memory costs as much as a short turn. */
+/** Memory is checked only once in this many waits, because a check costs as much as a short turn. */
 const WAITS_PER_LOOK = 8;
 
-/** Unwinds the code of a process that has ended. If the guest catches it, its next call throws it again. */
+/**
+ * Thrown to unwind the code of a process that has ended. If the guest catches it, the guest's next call throws it
+ * again.
+ */
 const OVER = Symbol('the process has ended');
 
-/** A call has failed. The module that made it turns this into Node's error. */
+/** Thrown when a call fails. The module that made the call converts it to a Node error. */
 export class Failed {
   constructor(readonly code: string) {}
 }
@@ -37,7 +40,7 @@ export function errnoOf(code: string): number {
   return -((constants.errno as Record<string, number>)[code] ?? 3008);
 }
 
-/** The machine, as the worker of one process reaches it. */
+/** The simulated machine, as seen from the worker that runs one process. */
 export class System {
   readonly start: Start;
   readonly random: Random;
@@ -51,7 +54,7 @@ export class System {
   private wallAheadUs: Micros = 0;
   private readings = 0;
   private waits = 0;
-  /** In this turn. */
+  /** The number of calls in this turn. */
   private calls = 0;
 
   constructor(
@@ -64,7 +67,7 @@ export class System {
     this.folder = this.start.folder;
   }
 
-  /** A reading takes a microsecond, which the machine is told with the next request. */
+  /** Each reading takes a microsecond. The simulator learns the number of readings with the next request. */
   nowUs(): Micros {
     this.readings++;
     this.count(1 / READINGS_PER_CALL);
@@ -81,7 +84,7 @@ export class System {
     return this.exchange() as ReturnType<Calls[Name]>;
   }
 
-  /** A call that cannot fail. It travels with the next one. */
+  /** Buffers a call that cannot fail. It is sent with the next call. */
   post<Name extends 'output' | 'want' | 'end' | 'close'>(name: Name, ...args: Parameters<Calls[Name]>): void {
     if (this.channel.usedBytes > MOST_BYTES) this.exchange();
     this.add({ kind: 'call', name, args });
@@ -91,7 +94,7 @@ export class System {
     for (let at = 0; at < bytes.length; at += MOST_BYTES) this.post('output', to, bytes.subarray(at, at + MOST_BYTES));
   }
 
-  /** Blocks until something has happened, or until that time. */
+  /** Blocks until an event arrives, or until `untilUs`. */
   wait(untilUs: Micros | undefined, onlyInput = false): Event[] {
     if (this.waits++ % WAITS_PER_LOOK === 0) this.checkMemory();
     this.add({ kind: 'wait', untilUs, onlyInput });
@@ -106,7 +109,7 @@ export class System {
     throw OVER;
   }
 
-  /** @param what continues "n1 …" */
+  /** @param what completes the sentence "n1 …" */
   refuse(what: string, wayOut?: string): never {
     const refused = new Refused(what, wayOut);
     if (this.throwsRefusals) throw refused;
@@ -120,7 +123,7 @@ export class System {
   private checkMemory(): void {
     const { limits } = this.start;
     const { external_memory, used_heap_size } = getHeapStatistics();
-    // A flag of Node may have lifted the limit of the heap.
+    // Check the heap too, because a Node flag may have lifted its limit.
     if (Math.max(external_memory, used_heap_size / 4) > limits.memoryMiB * 2 ** 20)
       this.end({ kind: 'crashed', reason: outgrew(limits), stack: [] });
   }

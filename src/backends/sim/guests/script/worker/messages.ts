@@ -7,7 +7,7 @@ import type { Calls } from '../calls.js';
 
 /** What a worker is started with. */
 export interface Setup {
-  /** Brings the `Code`, whenever the next process has another than the last. */
+  /** Delivers the `Code` whenever the next process runs different code from the last. */
   readonly port: MessagePort;
 }
 

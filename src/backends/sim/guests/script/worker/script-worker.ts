@@ -4,7 +4,7 @@ import { Thread } from '../../threads/thread.js';
 import type { Code } from '../code.js';
 import type { Answer, Setup } from './messages.js';
 
-/** CPU time for what a dead guest has left in the queues of promises and ticks. */
+/** CPU time allowed for draining the microtasks and ticks that a dead guest left behind. */
 const CLEAN_UP_MS = 500;
 
 const idle: ScriptWorker[] = [];
@@ -38,7 +38,7 @@ export class ScriptWorker {
     });
   }
 
-  /** Ends the process. The worker serves another one if it could undo all that this one did to it. */
+  /** Ends the process. The worker is reused if it could undo all the changes that the process made to it. */
   release(): void {
     const { thread } = this;
     thread.beginTurn(CLEAN_UP_MS);

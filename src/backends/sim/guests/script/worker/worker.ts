@@ -1,5 +1,5 @@
-// The program of a worker. It runs one process after another on its own event loop, so that Node's streams, readline and
-// HTTP work as they are: their ticks and promises are all done before the guest waits.
+// The entry point of a worker. It runs one process after another on its own event loop, so that Node's streams,
+// readline and HTTP work unchanged: their ticks and microtasks are all drained before the guest waits.
 import process from 'node:process';
 import { setImmediate } from 'node:timers';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
@@ -12,7 +12,8 @@ import type { Answer, Setup } from './messages.js';
 
 const { port } = workerData as Setup;
 const channel = joinChannel();
-// Node loads this when it is first used, and reads the clock then. In a guest's turn, that would move its time on a new worker only.
+// Load this now. Node loads it lazily and reads the clock while doing so, which would advance a guest's time on a fresh
+// worker but not on a reused one.
 void globalThis.Response;
 const realm = new Realm();
 let compiled: Compiled;

@@ -65,7 +65,10 @@ export const WAITING_CALLS: readonly CallName[] = [
   'sock_send',
 ];
 
-/** In place of an errno: the call cannot finish yet. It has had no effect, and is made again in the next turn. */
+/**
+ * Returned instead of an errno if the call cannot finish yet. The call has had no effect, and is retried in the next
+ * turn.
+ */
 export const WAITS = -1;
 
 export const ERRNO = {
@@ -112,7 +115,7 @@ export const WALL_CLOCK = 0;
 /** The monotonic clock also stands in for the two clocks of CPU time. */
 export const LAST_CLOCK = 3;
 
-/** Changes arguments in place to how the calls take them: unsigned if they have 32 bits, signed if they have 64. */
+/** Converts arguments in place to the form that the calls take: unsigned for 32 bits, signed for 64 bits. */
 export function toArguments(args: (number | bigint)[]): number[] {
   for (let index = 0; index < args.length; index++) {
     const value = args[index] as number | bigint;

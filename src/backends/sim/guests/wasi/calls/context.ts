@@ -10,9 +10,9 @@ export interface Context {
   readonly descriptors: Descriptors;
   /** Counts bytes that a call moves as work of this turn. */
   moved(bytes: number): void;
-  /** The call that is about to answer `WAITS` ends by itself at this time. */
+  /** Sets the time at which the call that is about to return `WAITS` times out. */
   wakeAt(us: Micros): void;
-  /** The call has returned at once, although no descriptor was ready. */
+  /** Reports that the call returned at once although no descriptor was ready. */
   foundNothing(): void;
   exit(code: number): void;
 }

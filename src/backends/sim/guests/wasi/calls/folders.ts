@@ -13,7 +13,7 @@ const LONGEST_PATH = 4096;
 
 class Folder extends Stored {
   readonly type = FILE_TYPE.folder;
-  /** The entries as they were when listing began, so that removing one meanwhile skips no other. */
+  /** A snapshot of the entries from when listing began, so that removing an entry meanwhile does not skip another. */
   listing: Uint8Array[] | undefined;
 
   /** @param preopenedAs its name for the guest, if the process starts with it */
@@ -30,9 +30,9 @@ class Folder extends Stored {
 }
 
 /**
- * The folders that a process starts with. Go takes its working directory from `PWD`. The library of C and Rust always starts
- * in `/`, and makes the same call for `log` and `/log`. So there `/` is the working directory, and the folders of the real
- * root are mounted in it.
+ * The preopened folders of a process. Go takes its working directory from `PWD`. The C library, which Rust also uses,
+ * always starts in `/` and makes the same call for `log` and `/log`. So for those programs the working directory is
+ * mounted as `/`, and the real root's folders are mounted inside it.
  */
 export function preopenedFolders({ files, folder }: Machine, readsPwd: boolean): Descriptor[] {
   const mount = (path: string, name: string) => new Folder(files.open(path), name);
@@ -68,7 +68,7 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
     if (machine.files.stat(path).kind !== 'folder') throw new CallError('ENOTDIR');
   }
 
-  /** Goes name by name, as a kernel does: what stands before `.` or `..` must be a folder. */
+  /** Resolves one component at a time, as a kernel does: the component before `.` or `..` must be a folder. */
   function resolve(fd: number, text: string): string {
     const start = folderOf(fd).file.locate();
     if (start === undefined) throw new CallError('ENOENT');

@@ -22,7 +22,7 @@ export abstract class Memory {
     if (at + length > this.size) throw new CallError('EFAULT');
   }
 
-  /** The bytes may change once the guest goes on. */
+  /** The returned bytes may change once the guest resumes. */
   read(at: number, length: number): Uint8Array {
     this.check(at, length);
     return this.load(at, length);

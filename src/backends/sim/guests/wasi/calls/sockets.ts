@@ -4,7 +4,7 @@ import type { Context } from './context.js';
 import { Descriptor, type Descriptors } from './descriptors.js';
 import { transferCalls } from './transfers.js';
 
-/** Preview 1 can neither listen nor connect. Opening a path in this folder of the root does. */
+/** WASI preview 1 has no calls to listen or connect. Guests do both by opening a path in this folder under the root. */
 export const SOCKET_FOLDER = '.assay';
 
 const LINUX_IDLE_SECONDS = 7200;
@@ -65,7 +65,7 @@ class StreamSocket extends Descriptor {
     return this.stream.read(most) ?? (this.hasStoppedReading ? new Uint8Array() : undefined);
   }
 
-  /** A write of no bytes tells how connecting went: `EAGAIN`, the error, or success. */
+  /** An empty write reports the result of connecting: `EAGAIN`, the error, or success. */
   override write(bytes: Uint8Array): number | undefined {
     if (this.stream.error !== undefined) throw this.stream.error;
     if (this.stream.isConnecting) return undefined;
@@ -84,7 +84,7 @@ class StreamSocket extends Descriptor {
   }
 }
 
-/** A text of the simulator. */
+/** A descriptor from which the guest reads a text that the simulator provides, such as an address. */
 class Answer extends Descriptor {
   readonly type = FILE_TYPE.pipe;
   private unread: Uint8Array;

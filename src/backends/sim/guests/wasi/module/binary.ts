@@ -9,7 +9,7 @@ export interface Section {
   readonly bytes: Uint8Array;
 }
 
-/** The module has something that we cannot read, although the engine may. */
+/** The module uses an encoding that we cannot parse, although the engine may accept it. */
 export class UnknownEncoding extends Error {}
 
 export class Reader {
@@ -37,7 +37,7 @@ export class Reader {
     }
   }
 
-  /** Bytes after their length. */
+  /** Reads length-prefixed bytes. */
   sized(): Uint8Array {
     const length = this.number();
     this.at += length;
@@ -69,7 +69,7 @@ export function signed(value: number): number[] {
   return value >= -0x40 && value < 0x40 ? [value & 0x7f] : [(value & 0x7f) | 0x80, ...signed(value >> 7)];
 }
 
-/** Reads sections, or the parts of the section of names, which have the same form. */
+/** Reads sections, or the subsections of the name section, which have the same format. */
 export function readSections(bytes: Uint8Array): Section[] {
   const reader = new Reader(bytes);
   const sections: Section[] = [];

@@ -20,8 +20,8 @@ export const GO = {
 } as const;
 
 /**
- * Under WASI no signal ever comes, and Go waits for one in a busy loop that starves all input. With these two empty,
- * `signal.Notify` and `signal.Stop` just return.
+ * Under WASI no signal ever arrives, and Go waits for one in a busy loop that starves all input. With the bodies of
+ * these two functions emptied, `signal.Notify` and `signal.Stop` just return.
  */
 const SIGNAL_LOOPS = ['os_signal.loop', 'os_signal.signalWaitUntilIdle'];
 /** No locals; pop the return address; do not unwind. */
@@ -34,10 +34,10 @@ const EMPTY_BODY = Uint8Array.of(
   ...constant(0),
   OP.end,
 );
-/** The wrapper of an import only moves arguments and the result. */
+/** An import's wrapper is short, because it only moves the arguments and the result. */
 const LONGEST_WRAPPER = 200;
 
-/** @returns the patch, and why it does not allow the fast path, if it does not */
+/** @returns the patch, and the reason if the fast path cannot be used */
 export function patchGo(outline: Outline, wantsFastPath: boolean): { patch: Patch; obstacle: string | undefined } {
   const functions = functionsByName(outline);
   const bodies = new Map(SIGNAL_LOOPS.flatMap((name) => functions.get(name) ?? []).map((index) => [index, EMPTY_BODY]));

@@ -1,6 +1,6 @@
 import { type Reader, signed, UnknownEncoding, unsigned } from './binary.js';
 
-/** Opcodes. One with a prefix is the prefix times 256 plus its number. */
+/** Opcodes. A prefixed opcode is represented as the prefix times 256 plus its number. */
 export const OP = {
   unreachable: 0x00,
   block: 0x02,
@@ -39,12 +39,12 @@ export const constant = (value: number): Code => [OP.const, ...signed(value)];
 /** Runs the code if the top of the stack is not 0. */
 export const when = (...code: Code): Code => [OP.if, NO_RESULT, ...code, OP.end];
 
-/** How many numbers follow each plain opcode. -1 if more must be known about it. */
+/** How many immediates follow each unprefixed opcode. -1 if the opcode needs special handling. */
 const NUMBERS = new Int8Array(256).fill(-1).fill(0, 0x45, 0xc5).fill(1, 0x20, 0x27).fill(2, 0x28, 0x3f);
 for (const op of [0x00, 0x01, 0x05, 0x0a, 0x0b, 0x0f, 0x19, 0x1a, 0x1b, 0xd1]) NUMBERS[op] = 0;
 for (const op of [0x07, 0x08, 0x09, 0x0c, 0x0d, 0x10, 0x12, 0x18, 0x3f, 0x40, 0x41, 0x42, 0xd0, 0xd2]) NUMBERS[op] = 1;
 for (const op of [0x11, 0x13]) NUMBERS[op] = 2;
-/** The same after the prefix 0xfc. */
+/** How many immediates follow each opcode with the prefix 0xfc. */
 const BULK_NUMBERS = [0, 0, 0, 0, 0, 0, 0, 0, 2, 1, 2, 1, 2, 1, 2, 1, 1, 1];
 
 /** Moves past the declarations at the start of a function's body. */

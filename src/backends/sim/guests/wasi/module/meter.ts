@@ -17,7 +17,7 @@ export interface Export {
   readonly index: number;
 }
 
-/** So many instructions without a branch cost {@link STRETCH_FUEL}, as in an unrolled hash function. */
+/** A run of this many instructions without a branch, as in an unrolled hash function, costs {@link STRETCH_FUEL}. */
 const STRETCH = 256;
 const STRETCH_FUEL = 24;
 /** Copying or filling 16 bytes costs 1. */
@@ -59,7 +59,7 @@ export function meter(outline: Outline, limits: Limits, patch: Patch | undefined
   );
 }
 
-/** For a module that cannot be metered: only its memory gets a limit, at which growing fails. */
+/** Fallback for a module that cannot be metered: limits only its memory, so that growing beyond the limit fails. */
 export function limitMemory({ sections, memories: [memory] }: Outline, limits: Limits): Uint8Array {
   const mostPages = Math.min(pagesOf(limits), memory?.mostPages ?? 0);
   const bytes = Uint8Array.of(1, 1, ...unsigned(memory?.pages ?? 0), ...unsigned(mostPages));
@@ -118,7 +118,10 @@ function snippetsFor({ fuel, pages, outgrew, scratch }: MeterGlobals, mostPages:
   };
 }
 
-/** Whether code enters a loop before any branch or call, as most functions of Go do. The loop then pays for the call too. */
+/**
+ * Whether code enters a loop before any branch or call, as most Go functions do. The loop's fuel charge then covers the
+ * call too.
+ */
 function beginsWithLoop(code: Uint8Array): boolean {
   const reader = new Reader(code);
   let op = skipInstruction(reader);

@@ -3,7 +3,7 @@ import { EXTERNAL, HEADER, Reader, readSections, SECTION, type Section, UnknownE
 /** What a module declares. */
 export interface Outline {
   readonly sections: readonly Section[];
-  /** Up to the first that is no function. An imported function's index is its place here. */
+  /** The imports before the first one that is not a function. An imported function's index is its position here. */
   readonly imports: readonly Import[];
   readonly exports: ReadonlyMap<string, { readonly kind: number; readonly index: number }>;
   readonly memories: readonly { readonly flags: number; readonly pages: number; readonly mostPages: number }[];

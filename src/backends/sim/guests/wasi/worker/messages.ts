@@ -1,4 +1,4 @@
-// Every call of a guest is such a message, so they are arrays, which take less time to encode than objects.
+// The messages are arrays, which encode faster than objects, because every call of a guest sends one.
 import type { CompiledModule, Ending } from '../engine.js';
 
 /** What a worker is started with. */
@@ -20,11 +20,13 @@ export type Order =
   /** Ends the guest where it is. */
   | readonly [kind: typeof ORDER.stop];
 
-/** A call comes with so many bytes from where each of its first two arguments points, which saves most loads. */
+/**
+ * A call carries this many bytes of memory from the address in each of its first two arguments, which saves most loads.
+ */
 export const PREVIEW_BYTES = 384;
 export const PREVIEWS = 2;
 
-/** `index` is its place in `CALL_NAMES`. */
+/** `index` is the call's position in `CALL_NAMES`. */
 export type Call = readonly [index: number, args: number[], memorySize: number, previews: readonly Uint8Array[]];
 
 /** The answer to an order that lets the guest run. */

@@ -6,7 +6,10 @@ import { type Answer, type Executor, STOPS } from '../executor.js';
 import { ORDER, type Order, type Report, type Setup } from './messages.js';
 import { WorkerMemory } from './worker-memory.js';
 
-/** Each instance reserves gigabytes of addresses, and small ones do not make a worker collect its garbage. */
+/**
+ * The most guests that one worker runs. Each instance reserves gigabytes of address space, and small instances never
+ * trigger the worker's garbage collection.
+ */
 const MOST_GUESTS = 200;
 
 /** Gives each process a worker, on which any module can block. The workers of ended processes are used again. */
@@ -19,7 +22,7 @@ class OnWorker implements Executor {
   readonly memory: WorkerMemory;
   private readonly thread: Thread;
   private isInCall = false;
-  /** How many it has run. */
+  /** How many guests this worker has run. */
   private guests = 0;
 
   constructor(

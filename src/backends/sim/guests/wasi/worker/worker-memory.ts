@@ -27,7 +27,7 @@ export class WorkerMemory extends Memory {
     return Buffer.concat([this.ask(at, MOST_BYTES), this.load(at + MOST_BYTES, length - MOST_BYTES)]);
   }
 
-  /** The bytes travel with the next order. */
+  /** The write is buffered, and sent with the next order. */
   protected store(at: number, bytes: Uint8Array): void {
     const { channel } = this.thread;
     this.previews = [];

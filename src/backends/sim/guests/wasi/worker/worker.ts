@@ -35,7 +35,7 @@ function exchange(message: unknown): Order[] {
   return channel.takeAll() as Order[];
 }
 
-/** @throws what the guest did not cause, which ends the worker */
+/** @throws any error that the guest did not cause; this ends the worker */
 function run(): Ending {
   try {
     exports = new engine.Instance(module, imports).exports;
