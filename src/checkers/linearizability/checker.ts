@@ -49,8 +49,8 @@ export interface LinearizabilityOptions {
   /** Whether the verdict is `unknown`, not `valid`, if no operation was acknowledged. Default: true. */
   readonly needsEvidence?: boolean;
   /**
-   * Number of operations up to which the history is kept in memory and checked at its end. Longer histories are checked
-   * while they are read. Default: 200,000.
+   * Up to this many operations, the history is kept in memory and checked at its end. A longer history is checked as a
+   * stream, while it is read. Default: 200,000.
    */
   readonly kept?: number;
   /** Checks a history that is kept in memory. Default: `check` on the current thread. */
@@ -109,10 +109,10 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   private recorded: ClientOperation<Input, Output>[] = [];
   /** Set once there are too many operations to keep. */
   private streaming: StreamingCheck<State, Input, Output, ClientOperation<Input, Output>> | undefined;
-  /** Failed updates. If a read returns the value of one, the story names it. */
+  /** Failed updates. If a read returns the value of one of them, the story names that update. */
   private readonly refused: ClientOperation<Input, Output>[] = [];
   private acknowledged = 0;
-  /** Whether any answer tells something about the object's state. */
+  /** Whether any answer reveals something about the object's state. */
   private wasObserved = false;
   private answered = 0;
   private unknownOutcomes = 0;
@@ -225,7 +225,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const end: Ending = pair.completion?.kind ?? 'pending';
     const { input, output, call, return: returned } = this.object.interpret(pair);
     const node = end === 'ok' ? pair.completion?.node : undefined;
-    // Written field by field, because a spread makes objects three times as large.
+    // Written field by field, because object spread makes the objects three times as large.
     const operation =
       returned === undefined
         ? { input, call, process, end }
@@ -300,7 +300,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
         })),
       });
     }
-    // Safe because these two models have only such operations.
+    // The cast is safe: these two models have only register and list operations.
     const asRegister = (operations: readonly ClientOperation<Input, Output>[]) =>
       operations as readonly unknown[] as RegisterOperation[];
     return describeViolation({
@@ -311,14 +311,17 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
       all: asRegister(all),
       complete: this.streaming === undefined,
       refused: asRegister(this.refused.filter(({ input }) => (input.key ?? '') === key)),
-      // A value that keys hold from the start did not come from another key.
+      // If the value is probably the initial value of all keys, do not suggest that it leaked from another key.
       ofOtherKeys: this.initialValue?.isLikely
         ? []
         : asRegister(this.recorded.filter(({ input }) => (input.key ?? '') !== key)),
     });
   }
 
-  /** Starts a long story at a time when the object's state is certain. If there is none, keeps only the last steps. */
+  /**
+   * Shortens a long story by starting it at a time when the object's state is certain. If there is no such time, keeps
+   * only the last steps.
+   */
   private briefStory(
     key: string,
     violation: KeyViolation<ClientOperation<Input, Output>>,

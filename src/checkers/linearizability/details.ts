@@ -36,7 +36,7 @@ type PartitionDetails = Omit<LinearizabilityResult<unknown>['partitions'][number
     readonly origins: readonly OperationDetails[];
     /** The operation whose return made the history not linearizable. */
     readonly failedAt?: OperationDetails;
-    /** Number of operations that had returned before. Up to there the history is linearizable. */
+    /** Number of operations that returned before `failedAt`. Up to that point the history is linearizable. */
     readonly linearizablePrefix?: number;
     /** The object's state after one linearization of that prefix. */
     readonly stateBefore?: unknown;

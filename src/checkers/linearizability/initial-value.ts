@@ -14,15 +14,18 @@ export interface InitialValue {
   readonly common: boolean;
   /** A hint for the user, with the option to set. */
   readonly text: string;
-  /** Whether it is a common value, and the only one that clients found in keys that nobody had written yet. */
+  /**
+   * Whether the value is a common initial value, and is the only value that clients read from keys before their first
+   * write.
+   */
   readonly isLikely: boolean;
-  /** The hint for a run, which has no such option. */
+  /** The hint for the report of a run, where `--initial` cannot be set. */
   readonly inRun: string;
 }
 
 /**
- * Finds an initial value that explains why a history is not linearizable. The only candidate is the value that the
- * first read of a wrong key returned.
+ * Looks for an initial value that would explain why a history is not linearizable. The only candidate is the first
+ * value that a client found in the violating key.
  *
  * @param wrong operations of a key that is not linearizable
  */
@@ -42,7 +45,7 @@ export function explainingInitialValue(
   const shown = showValue(value);
   const common = COMMON.includes(value);
   const unwritten = foundBeforeUpdates(all);
-  // A single read of a value that clients also write may be a read of the future.
+  // If clients also write the value, require two such reads: a single one may be a read from the future.
   const isLikely =
     common && unwritten.length >= (isWritten(all, value) ? 2 : 1) && unwritten.every((found) => found === value);
   const inRun = `Keys read as ${shown} before any client wrote them, but a new key must read as nothing. If ${shown} is meant, judge the run with \`assay check RUN --model ${model} --initial ${flagText(value)}\`.`;
@@ -62,7 +65,7 @@ function isWritten(operations: readonly Operation<unknown, unknown>[], value: Va
   return operations.some(({ input }) => (input as { readonly value?: unknown }).value === value);
 }
 
-/** The values that reads returned before any update of their keys began that may have taken effect. */
+/** The values that reads returned before the first update of their key began. Refused updates do not count. */
 function foundBeforeUpdates(operations: readonly Operation<unknown, unknown>[]): unknown[] {
   const inputOf = ({ input }: Operation<unknown, unknown>) => input as { readonly f: string; readonly key?: string };
   const isRead = (operation: Operation<unknown, unknown>) => ['read', 'get'].includes(inputOf(operation).f);

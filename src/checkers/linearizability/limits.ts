@@ -6,7 +6,7 @@ export function limitReached(reason: 'time' | 'memory', scope: string): string {
   return `Undecided within the ${reason} limit: ${scope}.${reason === 'memory' ? moreMemory() : ''}`;
 }
 
-/** The result of a checker that was given no further events, because the heap was full. @param judged "9 events" */
+/** The result of a checker that was stopped because the heap was full. `judged` says how far it got: "9 events". */
 export function outOfMemory(checker: string, judged: string): CheckResult {
   const summary = limitReached('memory', `the check stopped after ${judged}`);
   return { checker, verdict: 'unknown', summary, anomalies: [], facts: {} };

@@ -7,12 +7,12 @@ import { type DescribedOperation, describeObjectViolation } from './stories/any-
 type Weaker = Exclude<Consistency, 'linearizable'>;
 
 /**
- * Judges a system that promises less than linearizability. A linearizable history keeps every promise. For other
+ * Judges a system that promises less than linearizability. A linearizable history satisfies every promise. For other
  * histories:
  *
- * - `sequential` requires sequential consistency of each key
- * - `eventual` requires only that some order of the updates explains every read, however old its answer is. A history that
- *   keeps any session guarantee shows that.
+ * - `sequential` requires sequential consistency of each key.
+ * - `eventual` requires only that some order of the updates explains every read, however stale. Satisfying any one
+ *   session guarantee proves this.
  */
 export function judgedByPromise(
   promise: Weaker,
@@ -45,7 +45,7 @@ export function judgedByPromise(
   return { ...linearizability, verdict, summary: `The history violates ${name}: ${first.reason}.`, anomalies, facts };
 }
 
-/** One of the models suffices. */
+/** Valid if any one of the models holds, invalid only if all are violated. */
 function verdictOn(results: readonly WeakerModelResult[]): Verdict {
   if (results.some(({ verdict }) => verdict === 'holds')) return 'valid';
   return results.length > 0 && results.every(({ verdict }) => verdict === 'violated') ? 'invalid' : 'unknown';

@@ -5,8 +5,8 @@ interface Timed {
 }
 
 /**
- * Reports calls and returns in time order, although each operation is added only once it has ended. It keeps an
- * operation only until everything called before it has ended.
+ * A reordering buffer: reports calls and returns in time order, although each operation is added only once it has
+ * ended. It keeps an operation only until everything called before it has ended.
  */
 export class TimeOrder<Operation extends Timed> {
   /** Sorted by call. */

@@ -9,7 +9,10 @@ import { faultsWithoutQuorum, type QuorumRule } from './quorum.js';
 export interface AvailabilityOptions {
   /** Time within which the cluster must serve clients again after all faults are healed, in milliseconds. */
   readonly recoveryMs: number;
-  /** Without it, the cluster must recover whichever faults are never healed. */
+  /**
+   * The cluster's quorum rule. Without it, the cluster must recover even if faults that were never healed leave no
+   * quorum.
+   */
   readonly cluster?: QuorumRule;
   /** Kinds of faults after which correct nodes may take longer, each with the reason. A late recovery is then only a warning. */
   readonly excuses?: ReadonlyMap<string, string>;
@@ -69,12 +72,12 @@ export class Availability implements ProgressRule {
     this.recoveryUs = usFromMs(options.recoveryMs);
   }
 
-  /** Why correct nodes may recover late after the faults of this run. */
+  /** The reason, if any, why correct nodes may recover late after the faults of this run. */
   get excuse(): string | undefined {
     return [...this.health.kinds].map((kind) => this.options.excuses?.get(kind)).find((reason) => reason !== undefined);
   }
 
-  /** The faults that keep the cluster from serving because the harness never healed them. */
+  /** Names the faults that the harness never healed, if they prevent the cluster from serving. */
   unhealed(): string | undefined {
     const { health, options } = this;
     return health.hasUnhealedLinks ? 'the network' : options.cluster && faultsWithoutQuorum(health, options.cluster);
@@ -87,7 +90,7 @@ export class Availability implements ProgressRule {
         if (event.phase === 'load') this.load.lastOkUs = event.timeUs;
         if (event.phase === 'heal') this.endOutage(event.timeUs);
         if (event.phase === 'recovery') {
-          // Counts operations that are still waiting, so that a cluster in which all clients hang does not pass.
+          // Operations still in flight count as asked, so that a cluster on which all clients hang does not pass.
           for (const invoke of this.outstanding.values()) this.askedUs.set(serviceOf(invoke), event.timeUs);
         }
         break;
@@ -136,7 +139,7 @@ export class Availability implements ProgressRule {
       (service) => (this.askedUs.get(service) ?? boundUs) > recoveryAt + this.recoveryUs / 2,
     );
     if (untested.length > 0 && untested.length === missing.length) {
-      // Clients that were busy with a failing cluster may have had no chance to ask.
+      // If the clients were stuck on a failing cluster, they had no chance to ask. That is not merely thin evidence.
       const wasIdle = this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
       return {
         ...base,
@@ -292,7 +295,7 @@ export class Availability implements ProgressRule {
 }
 
 export function serviceOf({ f, key }: { readonly f: string; readonly key?: string }): Service {
-  // A consumer of logs is served even while nothing can be sent.
+  // A log's `poll` and `assign` count as reads: they can succeed even while sends fail.
   if (key === undefined && (f === 'poll' || f === 'assign')) return 'read';
   return f === 'read' ? 'read' : 'update';
 }

@@ -6,13 +6,16 @@ import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kern
 import { type Health, leavesOutsiders } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
 
-/** However short the run, a correct node may need several timeouts before it makes progress. */
+/**
+ * Lower bound on the time that a node gets to make progress. However short the run, a correct node may need several
+ * timeouts.
+ */
 const LEAST_PATIENCE_MS = 30_000;
 
-/** After this long without any status, the harness has stopped asking. */
+/** If no status arrives for this long, the harness has stopped polling. */
 const SILENCE_US = 10_000_000;
 
-/** What a node reported last, and since when it has reported that. */
+/** A node's latest reported commit index, and the time at which it first reported that index. */
 interface Standing {
   readonly commitIndex: number;
   readonly sinceUs: Micros;
@@ -26,10 +29,12 @@ interface Goal {
 }
 
 /**
- * Checks that no node is left behind: after all faults, each must reach the commit index that half of the nodes have. Clients do
- * not notice a stuck node while the others are enough, but the cluster then tolerates one fault less than it should.
+ * Checks that no node is left behind: after all faults, each must reach the commit index that half of the nodes have.
+ * Clients do not notice a stuck node while the others form a quorum, but the cluster then tolerates one fault less than
+ * it should.
  *
- * Only honest nodes count. As many traitors as the cluster tolerates are no excuse, even if they stay to the end.
+ * Only honest nodes are checked. Traitors do not excuse a lagging node, even if they stay to the end, unless there are
+ * more than the cluster tolerates.
  */
 export class CatchUp implements ProgressRule {
   readonly name = 'catch-up';
@@ -40,16 +45,18 @@ export class CatchUp implements ProgressRule {
   private readonly outsiders: Anomaly[] = [];
   /** Why the nodes cannot be expected to catch up. */
   private excuse: string | undefined;
-  /** The latest term in which a node has led, and since when. Each new leader begins its snapshot anew. */
+  /**
+   * The latest term that had a leader, and when it was first reported. Each new leader restarts the snapshot transfer.
+   */
   private leadership = { term: 0, sinceUs: 0 };
   private goal: Goal | undefined;
   private lastUs: Micros = 0;
-  /** Until then, no node's time is up. */
+  /** A grace period: before this time, no node counts as overdue. */
   private graceUntilUs: Micros = 0;
 
   /**
    * @param patienceMs how long a node may stay at one commit index, for example while it receives a snapshot
-   * @param reportsCounter whether the nodes report a counter of each term in place of a commit index
+   * @param reportsCounter whether the nodes report a counter that restarts in each term, instead of a commit index
    */
   constructor(
     private readonly health: Health,
@@ -67,7 +74,7 @@ export class CatchUp implements ProgressRule {
     else if (event.kind === 'phase' && event.phase === 'final') this.setGoal(event.timeUs);
   }
 
-  /** Whether the run must go on for a verdict: a node is behind, and its time is not up. */
+  /** Whether the run must continue to get a verdict: a node is behind, but not yet overdue. */
   isWaiting(nowUs = this.lastUs): boolean {
     return nowUs - this.lastUs < SILENCE_US && this.laggards().some((laggard) => !this.isOverdue(laggard));
   }
@@ -82,7 +89,7 @@ export class CatchUp implements ProgressRule {
     this.graceUntilUs = timeUs;
   }
 
-  /** The nodes whose time is up. */
+  /** The nodes that are behind and overdue. */
   leftBehind(): NodeId[] {
     return this.overdue().map(({ node }) => node);
   }
@@ -124,7 +131,8 @@ export class CatchUp implements ProgressRule {
     if (this.health.traitors.has(node)) return;
     if (role === 'leader' && term > this.leadership.term) this.leadership = { term, sinceUs: timeUs };
     const before = this.standings.get(node)?.commitIndex ?? -1;
-    // Only progress counts once the goal is set, so that a node whose index goes up and down does not keep the run going.
+    // Once the goal is set, only increases count, so that a node whose index goes up and down cannot prolong the run
+    // for ever.
     if (commitIndex === undefined || commitIndex === before || (this.goal && commitIndex < before)) return;
     this.standings.set(node, { commitIndex, sinceUs: timeUs });
   }
@@ -144,7 +152,10 @@ export class CatchUp implements ProgressRule {
     }
   }
 
-  /** A leader may refuse a node that never gets level with the clients' writes (thesis §4.2.1), but must send it something. */
+  /**
+   * Judges nodes that were not added back. A leader may refuse a node that never catches up with the clients' writes
+   * (thesis §4.2.1), but the node must still make progress.
+   */
   private judgeRefusal(nodes: readonly NodeId[], event: FaultEvent): void {
     if (this.excuse !== undefined || this.health.inForce().length > 0 || this.isRestless(event.timeUs)) return;
     const { timeUs, beganUs = timeUs } = event;
@@ -159,7 +170,8 @@ export class CatchUp implements ProgressRule {
     const lasting = this.health.inForce().find(({ fault }) => !['upgrade', 'byzantine'].includes(fault.kind));
     if (lasting) this.excuse ??= `${lasting.fault.kind} was never healed`;
     const indexes = [...this.standings.values()].map(({ commitIndex }) => commitIndex);
-    // Half of the honest nodes are at least f+1, whom a replica of a Byzantine protocol may believe.
+    // Half of the honest nodes are at least f+1 nodes, which is enough for a replica of a Byzantine protocol to trust
+    // them.
     const commitIndex = indexes.sort((left, right) => left - right)[Math.floor(indexes.length / 2)];
     if (commitIndex !== undefined) this.goal = { commitIndex, fromUs };
   }
@@ -205,7 +217,8 @@ export class CatchUp implements ProgressRule {
       ],
       operations: [],
       nodes: [node],
-      // As late as the violation is certain, so that what broke earlier is told as its cause.
+      // Dated at the moment when the violation became certain, so that the story presents earlier failures as its
+      // cause.
       fromUs: this.lastUs,
       toUs: this.lastUs,
     };

@@ -9,29 +9,35 @@ import type { Health } from './health.js';
 /** Time for the messages and syncs of one election in the simulator, and for the answer to a request for a status. */
 const MESSAGES_US = usFromMs(50);
 
-/** Elections are too slow if a cluster that keeps its promise has so many slow ones less often than this. */
+/**
+ * The significance level: elections are too slow if a correct cluster would have this many slow ones with a lower
+ * probability.
+ */
 const LEAST_CHANCE = 1e-9;
 
 /** Number of slow elections that a story lists. */
 const LISTED = 3;
 
-/** An election after a fault has taken the leader from a healthy cluster. */
+/** An election that follows when a fault takes the leader away from a healthy cluster. */
 interface Election {
   readonly former: NodeId;
   readonly fromUs: Micros;
-  /** The nodes that could have won, and have not yet reported after the limit that they do not lead. */
+  /**
+   * The nodes that could have won and still might have. A node is removed when, after the time limit, it reports that
+   * it does not lead.
+   */
   readonly undecided: Set<NodeId>;
   /** When it was known to be over, or to be slow. */
   knownUs: Micros;
 }
 
 /**
- * Times elections in virtual time, by the nodes' status. One slow election proves nothing, because votes may split. So it judges the
- * share of slow ones among all that a run has.
+ * Measures elections in virtual time, from the nodes' status reports. One slow election proves nothing, because votes
+ * may split. So the check judges the share of slow elections in the whole run.
  */
 export class ElectionTimes {
   private readonly limitUs: Micros;
-  /** The leaders of later and later terms, each from its first report on. */
+  /** The leaders in order of increasing term, each with the time of its first report. */
   private readonly leaders: { readonly node: NodeId; readonly term: number; readonly sinceUs: Micros }[] = [];
   private current: Election | undefined;
   private ended: Election[] = [];
@@ -56,9 +62,10 @@ export class ElectionTimes {
     }
   }
 
-  /** @param quorum the nodes that are healthy now, if they are enough and hear no other */
+  /** @param quorum the nodes that are healthy now, if they form a quorum and no other node can reach them */
   observeFault({ timeUs, beganUs = 0 }: FaultEvent, quorum: readonly NodeId[] | undefined): void {
-    // The event of a fault comes only after its probe.
+    // A fault's event is recorded only after its probe. So discard the elections that ended after the fault actually
+    // began.
     this.ended = this.ended.filter(({ knownUs }) => knownUs <= beganUs);
     this.current = undefined;
     const { wasCalm, changedUs } = this.health.before;
@@ -94,7 +101,7 @@ export class ElectionTimes {
       ],
       operations: [],
       nodes: [first.former],
-      // The first one stands for all in a story.
+      // In a story, the first slow election stands for all of them.
       fromUs: first.fromUs + limitUs,
       toUs: first.fromUs + limitUs,
     };
@@ -110,7 +117,10 @@ export class ElectionTimes {
   }
 }
 
-/** Chernoff's upper bound on the chance of at least `hits` in `tries`, if each has the chance `share`. */
+/**
+ * Chernoff's upper bound on the probability of at least `hits` successes in `tries` trials, each with probability
+ * `share`.
+ */
 function chanceOfAtLeast(hits: number, tries: number, share: number): number {
   const seen = hits / tries;
   if (seen <= share) return 1;

@@ -3,8 +3,8 @@ import { formatDuration } from '../../core/kernel/units.js';
 import type { Health } from './health.js';
 
 /**
- * An excuse is as large as its cause: a check is unknown if each of its violations missed a time limit by no more than the machine
- * lost meanwhile. Every other violation stands.
+ * Turns an invalid check into `unknown` if an overloaded machine explains it: each of its violations missed a time
+ * limit by no more than the time that the machine lost in that period. Otherwise the violations stand.
  */
 export function excusedByLag(check: CheckResult, health: Health): CheckResult {
   const isExplained = ({ late }: Anomaly) => late && health.lostUs(late.fromUs, late.toUs) >= Math.max(1, late.byUs);

@@ -14,7 +14,7 @@ import { type Contradiction, hasVersions, type Versions, versionsOf } from './ve
 const FIRST_ROUND = 5000;
 /** Number of rounds in which only sequential consistency is searched for. */
 const HEAD_START = 2;
-/** Memory limit of all searches together, in numbers of four bytes. */
+/** Memory limit of all searches together, in 32-bit words. */
 const MEMORY = 1 << 26;
 /** The share of the remaining time that one explanation may use. */
 const EXPLAIN_SHARE = 0.2;
@@ -252,7 +252,7 @@ export class Judge<State, Input, Output> {
     return { ...question, verdict: 'holds', reason, orders };
   }
 
-  /** Replaces indices by the caller's. One order may answer several questions. */
+  /** Translates an order to the caller's indices. Cached, because one order may answer several questions. */
   private toCallerIndices({ sources }: SessionHistory<Input, Output>, order: readonly number[]): readonly number[] {
     let told = this.callerOrders.get(order);
     if (told === undefined) {

@@ -12,20 +12,20 @@ import type { Decision } from './version-order.js';
 export type Windows = readonly (readonly [from: number, to: number])[];
 
 /**
- * The general search for an order. It is Wing & Gong's search with the order of the sessions instead of times. An
- * observation that is possible is added at once: any order in which it comes later is still one if it is moved here.
- * Among the updates that may come next, it first tries one that produces the result of a waiting observation, then the
- * one that was called first. Configurations that led nowhere are stored and compared exactly.
+ * The general search for an order: Wing & Gong's search, constrained by session order instead of real time. An
+ * observation is added as soon as it is possible, because moving it earlier keeps any valid order valid. Among the
+ * updates that may come next, the search first tries one that produces the result of a waiting observation, then the
+ * one that was called first. Dead-end configurations are cached and compared exactly.
  *
- * With `windows`, it only tries orders that respect the times outside of them. A history that is linearizable except at
- * a few places has such an order, which is then found quickly. If there is none, that proves nothing.
+ * With `windows`, it tries only orders that respect real time outside the windows. A history that is linearizable
+ * except at a few places has such an order, which is then found quickly. Finding none proves nothing.
  *
  * The search can be paused and continued.
  */
 export class OrderSearch<State, Input, Output> {
   /** Number of configurations visited so far. */
   visited = 0;
-  /** Numbers stored for the visited configurations. */
+  /** Memory used by the visited configurations, in 32-bit words. */
   memory = 0;
   private readonly model: CompiledModel<State, Input, Output>;
   private readonly prerequisites: Prerequisites;
@@ -38,10 +38,13 @@ export class OrderSearch<State, Input, Output> {
   private readonly done: Uint8Array;
   /** The operations of each process. */
   private readonly sessions: number[][];
-  /** For each process: number of its completed operations, and how many of them are completed without a gap. */
+  /**
+   * For each process: how many of its operations are in the order (`doneCount`), and the length of the prefix of its
+   * session that is completely in the order (`started`).
+   */
   private readonly doneCount: Int32Array;
   private readonly started: Int32Array;
-  /** For each process: number of its awaited operations that are completed without a gap. */
+  /** For each process: the length of the prefix of its awaited operations that is completely in the order. */
   private readonly met: Int32Array;
   private readonly sessionIndex: Int32Array;
   private readonly awaitedIndex: Int32Array;
@@ -55,7 +58,7 @@ export class OrderSearch<State, Input, Output> {
   private furthest = -1;
   private readonly calls: Float64Array;
   private readonly returns: Float64Array;
-  /** The current time when the search had come furthest. */
+  /** The value of {@link now} at the furthest point that the search has reached. */
   stuckAt = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -267,7 +270,10 @@ export class OrderSearch<State, Input, Output> {
     }
   }
 
-  /** The progress of each process, with operations completed after a gap, and the state of each key. */
+  /**
+   * Encodes the current configuration: for each process, its finished prefix and the operations finished beyond it,
+   * then the state of each key.
+   */
   private configuration(): number[] {
     const configuration: number[] = [];
     for (let process = 0; process < this.sessions.length; process++) {
@@ -286,7 +292,7 @@ export class OrderSearch<State, Input, Output> {
   }
 }
 
-/** Moves times inside a window to its beginning or end. */
+/** Moves each time that lies inside a window to that window's beginning (`side` 0) or end (`side` 1). */
 function stretched(times: Float64Array, windows: Windows | undefined, side: 0 | 1): Float64Array {
   if (windows === undefined || windows.length === 0) return times;
   return times.map((time) => windows.find(([from, to]) => from <= time && time <= to)?.[side] ?? time);

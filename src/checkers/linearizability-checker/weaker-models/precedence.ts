@@ -3,7 +3,7 @@ import { UNSEEN } from './versions.js';
 
 /** Number of operations between two checks of the time limit. */
 const PULSE = 256;
-/** Longer explanations are not readable, so they are left out. */
+/** Maximum number of links in an explanation. A longer one is not readable, so it is left out. */
 const MOST_STEPS = 300;
 
 /**
@@ -28,12 +28,12 @@ export class Precedence {
   private readonly linkTo: number[] = [];
   private readonly linkNext: number[] = [];
   private readonly linkFrom: number[] = [];
-  /** The reason of each link: this operation comes before that one. −1 if it needs no reason. */
+  /** The cause of each link: it follows from `causeFrom` preceding `causeTo`. −1 if the link needs no cause. */
   private readonly causeFrom: number[] = [];
   private readonly causeTo: number[] = [];
-  /** The first contradiction: this operation comes before that one, which is impossible. */
+  /** The first contradiction: a pair whose first operation was derived to precede the second, which is impossible. */
   private conflict: readonly [number, number] | undefined;
-  /** All changes of the clocks, so that they can be undone: the places, and their previous values. */
+  /** The undo log of the clocks: the changed indices, and their previous values. */
   private readonly changedSlots: number[] = [];
   private readonly changedFrom: number[] = [];
   private readonly marks: { readonly slots: number; readonly links: number }[] = [];
@@ -57,7 +57,7 @@ export class Precedence {
   }
 
   /**
-   * Returns `undefined` if more numbers than the limit were needed.
+   * Returns `undefined` if the vector clocks would need more than `memory` numbers.
    *
    * @param pulse called regularly; may throw to end the work
    */
@@ -129,7 +129,10 @@ export class Precedence {
     return -1;
   }
 
-  /** The writes of a key that can be next: those after this progress that come after no other such write. */
+  /**
+   * The writes of a key that can come next: those beyond `progress` that no other remaining write of the key must
+   * precede.
+   */
   nextWrites(key: number, progress: Int32Array): number[] {
     const firsts: number[] = [];
     for (let chain = 0; chain < this.width; chain++) {
@@ -176,7 +179,7 @@ export class Precedence {
     return this.propagate();
   }
 
-  /** A state to which the precedence can be reset. */
+  /** Creates a checkpoint to which {@link undo} can roll back. */
   mark(): number {
     return this.marks.push({ slots: this.changedSlots.length, links: this.linkTo.length }) - 1;
   }
@@ -252,7 +255,7 @@ export class Precedence {
     this.derive(right, grown);
   }
 
-  /** Applies the two rules to the operations that were added before this one. */
+  /** Applies the two rules to the new predecessors of `op`, which are in the chains `grown`. */
   private derive(op: number, grown: readonly number[]): void {
     const { seen, history, width } = this;
     const version = seen.of[op] as number;
@@ -292,8 +295,8 @@ export class Precedence {
   }
 
   /**
-   * Operations that prove the contradiction of {@link saturate}: those on a shortest path from an operation to itself
-   * (or from a write to a read of the initial value), and those that are the reasons of its steps. Empty if there are
+   * Operations that prove the contradiction found by {@link saturate}: those on a shortest path from an operation to
+   * itself (or from a write to a read of the initial value), and those that caused the path's links. Empty if there are
    * too many.
    */
   explain(): number[] {
@@ -317,7 +320,7 @@ export class Precedence {
     return [...operations];
   }
 
-  /** The links of a shortest path, among those found before this one. */
+  /** The links of a shortest path from `from` to `to`, using only links that were added before the link `before`. */
   private way(from: number, to: number, before: number): number[] {
     const arrivedBy = new Map<number, number>();
     const previous = new Map<number, number>();

@@ -6,16 +6,13 @@ export interface WeakerModelResult {
   readonly scope: 'each key' | 'all keys';
   /** `holds` is based on orders that were replayed, and `violated` on a proof that there is none. */
   readonly verdict: 'holds' | 'violated' | 'unknown';
-  /**
-   * A sentence with the operations that contradict the model, with the reason why it holds, or with the reason why it
-   * is undecided.
-   */
+  /** A sentence that names the operations which contradict the model, or says why the model holds or is undecided. */
   readonly reason: string;
-  /** If violated: the key that shows it. Absent if only several keys together do. */
+  /** If violated: the key that shows the violation. Absent if it takes several keys together. */
   readonly key?: string;
   /**
-   * If violated: indices of operations that contradict the model, with the updates that their results show, in the
-   * order of their calls. Empty if the proof is a search through all orders.
+   * If violated: indices of the operations that contradict the model and of the updates that they observed, in the
+   * order of their calls. Empty if the proof is an exhaustive search.
    */
   readonly operations?: readonly number[];
   /** If the {@link operations} are too many to read: the few that the {@link reason} names. */

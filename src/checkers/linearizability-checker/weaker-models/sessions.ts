@@ -97,12 +97,12 @@ function numberOf<Name>(numbers: Map<Name, number>, name: Name): number {
   return numbers.size - 1;
 }
 
-/** Updates whose result says nothing, whatever a history records for it. */
+/** Updates whose result carries no information, whatever the history records for it. */
 const SILENT = new Set(['write', 'put', 'append', 'enqueue', 'push']);
 
 /**
- * An update is also an observation if its result says something: a success or a value, not the mere acknowledgement of
- * a write.
+ * Classifies an operation. An update is also an observation if its result carries information, such as a success or a
+ * value, and is more than an acknowledgement.
  */
 function kindOf<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -116,7 +116,7 @@ function kindOf<State, Input, Output>(
   return typeof name === 'string' && SILENT.has(name) ? UPDATES : OBSERVES | UPDATES;
 }
 
-/** Only the operations with these indices. They keep their processes and keys. */
+/** The history restricted to the chosen operations, which keep their grouping by process and key. */
 export function pick<Input, Output>(
   history: SessionHistory<Input, Output>,
   chosen: readonly number[],
@@ -162,8 +162,8 @@ export interface Prerequisites {
 }
 
 /**
- * An operation with an unknown outcome waits like any other, but no operation waits for it: it may take effect at any
- * later time, even after its process has continued.
+ * Computes which operations each operation must follow. One with an unknown outcome has prerequisites like any other,
+ * but is never a prerequisite itself: it may take effect at any later time, even after its process has continued.
  */
 export function prerequisitesOf(
   history: SessionHistory<unknown, unknown>,

@@ -13,15 +13,15 @@ export interface SmallContradiction {
   /** Whether it was proved that no smaller set of them is a contradiction. */
   readonly minimal: boolean;
   /**
-   * The {@link answers}, and the updates that wrote the values which they returned. The updates need no
-   * acknowledgement.
+   * The {@link answers}, and the updates that wrote the values which they returned. Those updates need not have been
+   * acknowledged.
    */
   readonly operations: readonly number[];
 }
 
 /** Number of configurations for one test. */
 const EFFORT = 20_000;
-/** Without a known contradiction, larger histories are not reduced. */
+/** If no contradiction is known to start from, histories with more returned operations than this are not reduced. */
 const LARGEST_START = 400;
 
 /**

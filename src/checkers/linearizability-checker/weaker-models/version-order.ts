@@ -9,12 +9,12 @@ export type Decision =
   | { readonly verdict: 'violated'; readonly operations: readonly number[]; readonly because?: string };
 
 /**
- * Decides a guarantee for one key whose versions are known, in nearly linear time. In an order, all operations of one
- * version are adjacent. A *block* is a series of versions that are adjacent too, because each must come right after the
- * previous one (compare-and-sets, and appends that were read). Blocks can be in any order that the sessions allow, but
- * the one with the initial version is first. So the guarantee holds exactly if no session goes back inside a block, and
- * the blocks can be emitted one after another. A block can be emitted once every operation for which its own operations
- * wait was emitted or is in the same block.
+ * Decides a guarantee for one key whose versions are known, in nearly linear time. In a valid order, all operations of
+ * one version are adjacent. A *block* is a series of versions that are adjacent too, because each must come right after
+ * the previous one (compare-and-sets, and appends that were read). Blocks can be in any order that the sessions allow,
+ * but the block with the initial version is first. So the guarantee holds exactly if no session goes backwards inside a
+ * block, and the blocks can be sorted topologically. A block can be emitted once all prerequisites of its operations
+ * are emitted or lie in the block itself.
  *
  * Failed compare-and-sets are left out at first and then inserted where they fit. Returns `undefined` if they do not
  * fit.
@@ -141,7 +141,10 @@ interface BlockPrerequisite {
 class Emission {
   readonly order: number[] = [];
   private readonly prerequisites: BlockPrerequisite[][];
-  /** For each process and each n: n until the process's n-th awaited operation is emitted, then a smaller number. */
+  /**
+   * For each process, a union-find array that skips emitted operations: entry n is n until the process's n-th awaited
+   * operation is emitted, and then points to a smaller index.
+   */
   private readonly open: Int32Array[];
   private readonly awaitedIndex: Int32Array;
   private readonly waiters: number[][];
@@ -216,7 +219,7 @@ class Emission {
   private missing(block: number): { awaited: number; asker: number } | undefined {
     for (const demand of this.prerequisites[block] as BlockPrerequisite[]) {
       const awaited = this.source.awaited[demand.process] as readonly number[];
-      // Starts with the last of them, because it is usually emitted last.
+      // Starts with the last awaited operation, because it is usually emitted last.
       let index = this.lastOpen(demand.process, demand.until);
       while (index >= 0 && this.blocks.of[awaited[index] as number] === block) {
         index = this.lastOpen(demand.process, index);
@@ -298,9 +301,9 @@ function withMakers(operations: readonly number[], versions: Versions, blocks: B
 }
 
 /**
- * Inserts each failed compare-and-set at the first position at which its process may call it and another value is held.
- * Returns `undefined` if there is no such position, or if an operation that must wait for the compare-and-set comes
- * earlier.
+ * Inserts each failed compare-and-set at the first position where its prerequisites are met and the key does not hold
+ * its expected value. Returns `undefined` if there is no such position, or if an operation that must follow the
+ * compare-and-set comes earlier.
  */
 function placeFailedCas(
   history: SessionHistory<unknown, unknown>,
@@ -327,8 +330,8 @@ function placeFailedCas(
     return count >= (needs[op] as number);
   };
   /**
-   * For each process: its failed compare-and-sets, the latest first; and those that could be called if another value
-   * were held.
+   * `later`: for each process, its failed compare-and-sets that are not yet placed, latest first. `eligible`: those
+   * whose prerequisites are met, and which wait only for the value to change.
    */
   const later: number[][] = Array.from({ length: history.processes }, () => []);
   for (const op of refused.reverse()) (later[history.process[op] as number] as number[]).push(op);
@@ -340,7 +343,7 @@ function placeFailedCas(
       mine.pop();
       if (versions.not[op] === version) {
         eligible.push(op);
-        // The loop goes on: if the order of observations does not matter in this session, the next one may come first.
+        // Keep looping: if the guarantee does not order this session's observations, the next one may come first.
       } else put(op);
     }
   };

@@ -11,30 +11,30 @@ export interface Versions {
   readonly count: number;
   /** The operation that made each version; −1 for the initial one. */
   readonly maker: readonly number[];
-  /** The version that must come right before each; −1 if this is open. */
+  /** For each version: the version that must come right before it; −1 if none is forced. */
   readonly previous: readonly number[];
-  /** The version that must come right after each; −1 if this is open. */
+  /** For each version: the version that must come right after it; −1 if none is forced. */
   readonly next: Int32Array;
   /** The version that each operation made or read; or {@link REFUSED}, or {@link UNSEEN}. */
   readonly of: Int32Array;
-  /** For a failed compare-and-set: the version that it did not find. */
+  /** For a failed compare-and-set: the version that it expected but did not find. */
   readonly not: Int32Array;
 }
 
-/** A failed compare-and-set, which belongs to no certain version. */
+/** Marks a failed compare-and-set, which cannot be assigned to one particular version. */
 export const REFUSED = -1;
-/** An operation with an unknown outcome that no result shows. It need not have happened. */
+/** Marks an operation with an unknown outcome whose effect no result shows. It need not have happened. */
 export const UNSEEN = -2;
 
-/** Operations whose results fit no versions, and why. */
+/** Operations whose results no set of versions can explain, with the reason. */
 export interface Contradiction {
   readonly operations: readonly number[];
   readonly because: string;
 }
 
 /**
- * The operation as one on an object that holds a single value, derived from its `f`: the models for registers,
- * key-value stores and lists use these names. `undefined` for any other operation.
+ * An operation, viewed as an access to an object that holds a single value. It is derived from the input's `f`, using
+ * the names of the models for registers, key-value stores and lists. Other operations have none (`undefined`).
  */
 type Access =
   | { readonly kind: 'read'; readonly value: Scalar | readonly Scalar[] }
@@ -57,7 +57,7 @@ const OBJECTS: Readonly<Record<string, 'value' | 'list'>> = {
   'append-list': 'list',
 };
 
-/** Whether reads of this model's objects reveal versions, if all values are different. */
+/** Whether reads of this model's objects reveal versions, provided that all values are distinct. */
 export function hasVersions({ name }: { readonly name: string }): boolean {
   return OBJECTS[name] !== undefined;
 }
@@ -256,7 +256,9 @@ function valueVersions(
     } else if (access.kind === 'refused') refusals = true;
   }
   const builder = new Builder(history.size, pulse);
-  /** An append also works on the text of a number, so that may be the previous value. */
+  /**
+   * An append treats a non-string value, such as a number, as its text. So a text prefix may stand for such a value.
+   */
   const textsOfOthers = new Set<string>();
   if (appends.size > 0) {
     for (const value of [initial, ...makers.keys()]) {
@@ -266,8 +268,8 @@ function valueVersions(
   const known = new Map<Scalar, number>([[initial, 0]]);
 
   /**
-   * The operations that can have made this value, and −1 for the initial value. If there are many, at least two of
-   * them.
+   * The operations that can have produced this value; −1 stands for the initial value. A long list may be cut short,
+   * but keeps at least two.
    */
   const candidates = (value: Scalar): number[] => {
     const found = (makers.get(value) ?? []).slice(0, 2);
@@ -287,7 +289,7 @@ function valueVersions(
       return phantom(op, access.value as Scalar, 'wrote');
     }
   }
-  // Appends that were never read may have made the value that a failed compare-and-set did not find.
+  // Give up: an append that was never read may have produced the value that a failed compare-and-set expected.
   if (refusals && appends.size > 0) return undefined;
 
   /** The version with this value, or why there is none; `undefined` if it may be one of several. */

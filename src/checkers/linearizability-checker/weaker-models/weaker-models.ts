@@ -70,7 +70,7 @@ export function describeWeakerModels(results: readonly WeakerModelResult[]): str
   });
 }
 
-/** The reason why the operations of some process have no order, if any. */
+/** If operations of one process overlap, so that they have no session order, returns a sentence that says so. */
 function overlapping(operations: readonly Operation<unknown, unknown>[], pulse: Pulse): string | undefined {
   const byProcess = new Map<number, Operation<unknown, unknown>[]>();
   for (let index = 0; index < operations.length; index++) {

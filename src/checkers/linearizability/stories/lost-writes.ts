@@ -1,15 +1,20 @@
 import type { Scalar } from '../../linearizability-checker/index.js';
 import { type Recorded, valueAfter, writtenValue } from './recorded.js';
 
-/** A failover or a restart takes longer. The first stale read of a replica that lags comes sooner after the write. */
+/**
+ * Separates replication lag from failover: a lagging replica's first stale read comes within this time of the write,
+ * whereas a failover or a restart takes longer.
+ */
 const FAILOVER_US = 100_000;
 
 /**
- * Tells a lost write from a stale read. Both return an older value. After a stale read the newer one is still there. A write
- * is lost if no later operation finds it, and the cluster goes on from the older value.
+ * Distinguishes a lost write from a stale read. In both cases a read returns an older value. After a stale read, the
+ * newer value is still there. A write is lost if no later operation finds it, and the cluster continues from the older
+ * value.
  *
  * @param all the operations of the key
- * @param newer shows that the key held a newer value before `read` began: its write, or a read of it
+ * @param newer an operation that proves that the key held a newer value before `read` began: the write or a read of
+ *   that value
  * @returns the acknowledged write of that value, if it is lost
  */
 export function lostWrite(
@@ -30,7 +35,7 @@ export function lostWrite(
   );
   const later = all.filter((each) => each !== read && each.return !== undefined && each.call > read.call);
   const newest = new Set(missed.map(writtenValue));
-  // Values may be written again. One that is found after that does not show that the first write is still there.
+  // A value may be written again. Finding it after such a rewrite does not prove that the first write survived.
   const foundAgain = later.filter((each) => newest.has(foundBy(each)));
   if (foundAgain.some((each) => (writerOf(foundBy(each) as Scalar, each.return as number)?.call ?? 0) < read.call)) {
     return undefined;
@@ -45,14 +50,15 @@ export function lostWrite(
   const last = all.reduce((latest, each) => (isAnsweredRead(each) && each.call > latest.call ? each : latest), read);
   const lastWriter = writerOf(valueAfter(last), last.return ?? last.call);
   const endsOlder = lastWriter ? (lastWriter.return ?? Infinity) < write.call : valueAfter(last) === initial;
-  // A single read at the end may as well be stale if the write was seen, or if it came at once from another node.
+  // A single old read at the end may just be stale: if the write had been seen, or if another node answered the read
+  // soon after the write.
   const wasSeen =
     all.some((each) => each.call > write.call && foundBy(each) === writtenValue(write)) || newer !== write;
   const mayLag = read.node !== write.node && read.call - firstMissedUs < FAILOVER_US;
   return isBuiltOn || isTakenOver || (endsOlder && (last !== read || !(wasSeen || mayLag))) ? write : undefined;
 }
 
-/** Whether the list was read after this read, and always without the element. */
+/** Whether the list was read again after `read`, and none of those reads contains the element. */
 export function isGone(all: readonly Recorded[], element: Scalar, read: Recorded): boolean {
   const later = all.filter((each) => isAnsweredRead(each) && each.call > read.call);
   return later.length > 0 && later.every(({ output }) => !(Array.isArray(output) && output.includes(element)));

@@ -6,7 +6,10 @@ import type { KeyViolation } from '../result.js';
 
 /** Number of steps to keep. The last ones explain the failure. */
 const MOST_STEPS = 40;
-/** Limit on the values that all states of the replay hold together, because each state of a long list is a copy. */
+/**
+ * Limit on the total number of values across all states of the replay, because each state of a long list is a full
+ * copy.
+ */
 const MOST_VALUES = 50_000_000;
 /** Longer texts are cut, because the report draws them. */
 const MOST_LETTERS = 120;

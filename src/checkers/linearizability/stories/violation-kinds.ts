@@ -15,7 +15,10 @@ export interface ViolationContext {
   readonly minimal: boolean;
   /** All operations of the key, except those that failed. */
   readonly all: readonly Recorded[];
-  /** Whether `all` reaches back to the start. In a long history, operations that are decided are discarded. */
+  /**
+   * Whether `all` reaches back to the start. In a long history, the streaming check discards operations once they are
+   * checked.
+   */
   readonly complete: boolean;
   /** Updates that failed. */
   readonly refused: readonly Recorded[];
@@ -110,7 +113,8 @@ function whyNeverHeld(
     : '';
   if (writers.length === 0) {
     const failed = [...context.refused, ...context.all].find(writes);
-    // With few different values, some update with this one has usually failed.
+    // With few distinct values, some failed update usually has this value by coincidence. So a write to another key may
+    // be the better explanation.
     return failed && !(elsewhere && elsewhere.call > failed.call) && !(elsewhere && failed.call > endOf(operation))
       ? { kind: 'aborted-read', because: `, but the ${failed.input.f} of ${shown} by ${clientOf(failed)} had failed` }
       : { kind: 'impossible-read', because: `, but no client ${did} ${shown}${toKey}${instead}` };
