@@ -85,7 +85,7 @@ export async function finishCampaign(
   return { record, folder: folder.path };
 }
 
-/** So that the record depends neither on the order in which the runs were made, nor on which shard made them. */
+/** Sorts the runs by the plan, so that the record depends neither on their order of execution nor on their shards. */
 function inPlannedOrder(record: CampaignRecord): CampaignRecord {
   const order = new Map(record.plan?.runs.map(({ title }, index) => [title, index]));
   const placeOf = ({ title }: { title: string }): number => order.get(title) ?? order.size;

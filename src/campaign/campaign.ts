@@ -19,23 +19,26 @@ import { isInterrupted, type RunSummary, type Violation } from './run-summary.js
 import type { Strategy, Turn } from './strategy.js';
 import { type TimeBudget, withBudget } from './time-budget.js';
 
-/** @throws AssayError `bad-argument` unless `jobs` is a number of runs */
+/** @throws AssayError `bad-argument` unless `jobs` is a positive integer */
 export function requireJobs({ jobs = 1 }: CampaignEnvironment): void {
   if (Number.isInteger(jobs) && jobs >= 1) return;
   throw new AssayError('bad-argument', `jobs cannot be ${jobs}`, 'Give a whole number of at least 1.');
 }
 
-/** Whether a turn or run with this number is the shard's: of eight shards, the third has the third, the eleventh, and so on. */
+/**
+ * Whether the turn or run with this number belongs to the shard. For example, shard 3 of 8 gets the third, the
+ * eleventh, and so on.
+ */
 export function isOfShard(share: number, shard: Shard | undefined): boolean {
   return shard === undefined || share % shard.of === shard.index - 1;
 }
 
 /**
- * Performs the runs that the strategy proposes, side by side, and counts them in the strategy's order. The folder gets the record as
- * JSON, HTML and JUnit, again and again.
+ * Performs the runs that the strategy proposes concurrently, and counts them in the strategy's order. Periodically
+ * writes the record to the folder as JSON, HTML and JUnit.
  *
  * @param record the campaign so far. The strategy and the loop change it.
- * @throws AssayError if a run cannot start or its thread dies, after the runs under way have been counted
+ * @throws AssayError if a run cannot start or its thread dies, after the runs in progress have been counted
  */
 export function runCampaign(
   folder: RunFolder,
@@ -49,20 +52,23 @@ export function runCampaign(
 /** Time between two writes of the record while no run is stored. Writing takes longer than a short run. */
 const WRITE_MS = 5000;
 
-/** Time in which the simulated runs of a search can still end after the user has stopped it. They may have found something. */
+/** Grace period for a search's simulated runs after the user has stopped it, because they may have found something. */
 const GRACE_MS = 10_000;
 
 const OUTLOOK_MS = 500;
 
-/** The runs of guests that are made twice: the first few, and then each so many. */
+/** Which runs of guests are performed twice to check determinism: the first few, and then every nth. */
 const TWICE = { first: 3, every: 25 } as const;
 
-/** A turn that has begun and has not been learnt. */
+/** A turn that has begun, and whose results the strategy has not yet been given. */
 interface Begun {
   readonly turn: Turn;
   readonly runs: RunSummary[];
   isOver: boolean;
-  /** On servers, a run may last for minutes. It must not keep the user from a violation that a later one has found. */
+  /**
+   * Whether the turn is counted as soon as it ends. A run on servers may last for minutes, and must not delay the
+   * report of a violation that a later run has found.
+   */
   readonly isUnordered?: boolean;
 }
 
@@ -75,7 +81,7 @@ class Loop {
   private readonly begun: Begun[] = [];
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
-  /** Aborted when the runs under way are given up. */
+  /** Aborted when the campaign abandons the runs in progress. */
   private readonly late = new AbortController();
   private runsLeft: number;
   private hasViolation = false;
@@ -91,12 +97,12 @@ class Loop {
     private readonly environment: CampaignEnvironment,
   ) {
     const { catalogue, jobs = 1, waitingJobs = jobs, budget } = withBudget(environment);
-    // Each run that is under way listens.
+    // Each run in progress adds a listener, so lift the limit.
     setMaxListeners(0, environment.signal, this.late.signal);
     const earlierMs = record.wallMs;
     this.elapsedMs = () => Math.round(earlierMs + budget.spentMs());
     const headroom = new Headroom(waitingJobs);
-    // A search may meet nodes that compute without end. Only a thread can be ended then.
+    // A search always uses worker threads: a node may loop forever, and only a thread can be terminated.
     this.pool = environment.pool ?? new RunPool(jobs > 1 || record.search ? jobs : 0, catalogue, headroom);
     this.budget = budget;
     this.runsLeft = environment.runs ?? Number.POSITIVE_INFINITY;
@@ -123,7 +129,10 @@ class Loop {
     return campaign;
   }
 
-  /** Gives the runs up some time after the budget, or after a search was interrupted. Returns what stops the watch. */
+  /**
+   * Abandons the runs in progress some time after the budget has run out or a search was interrupted. Returns a
+   * function that stops the timer.
+   */
   private watchForEnd(): () => void {
     const { signal } = this.environment;
     let endedMs: number | undefined;
@@ -139,7 +148,7 @@ class Loop {
     const { begun, strategy } = this;
     const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
     for await (const turn of strategy.turns((request) => this.onPool(request, () => {}))) {
-      // Near the end, a turn waits until it is known how many runs are left for it.
+      // Near the limit on runs, a turn waits for earlier turns, to learn how many runs are left for it.
       const mayBegin = () =>
         turn !== 'wait' && begun.length < ahead && (begun.length + 1) * runsPerTurn <= this.runsLeft;
       await this.until(() => begun.length === 0 || mayBegin());
@@ -151,7 +160,7 @@ class Loop {
     const { signal, failFast = false } = this.environment;
     return (
       signal.aborted ||
-      // A certification goes on, to name each run that it leaves out.
+      // Only a search ends when its time is up. A certification continues, so that it can list each run that it skips.
       (this.record.search !== undefined && !this.budget.hasTime()) ||
       this.errors.length > 0 ||
       this.runsLeft <= 0 ||
@@ -159,7 +168,10 @@ class Loop {
     );
   }
 
-  /** Resolves when the next turn may be asked for. False if the campaign ends without this one. */
+  /**
+   * Starts a turn, and resolves when there is room for the next one. Returns false if the campaign ends without this
+   * turn.
+   */
   private async begin(turn: Turn): Promise<boolean> {
     const { budget, running } = this;
     const isOwn = turn.share === undefined || isOfShard(turn.share, this.record.shard);
@@ -173,11 +185,11 @@ class Loop {
     const traits = traitsOf(request.options.backend, this.environment.catalogue);
     const { virtualTime } = traits;
     const hasRoom = () => running.size < this.pool.width(request);
-    // The machine may get room for a run in real time although no other ends.
+    // Poll for real-time runs: the machine's load may drop even though no other run ends.
     const untilRoom = () =>
       virtualTime ? this.until(hasRoom) : this.until(() => this.isEnding() || hasRoom(), HEADROOM_POLL_MS);
     await untilRoom();
-    // Shrinking an earlier failure needs the machine for itself.
+    // Wait until earlier failures are shrunk, because shrinking needs the whole machine.
     if (runsServers(traits)) await this.ledger.settled();
     if (this.isEnding()) return false;
     if (!(turn.leaveOut ? budget.hasTimeFor(request.options, traits) : budget.admits(request.options, traits))) {
@@ -199,7 +211,7 @@ class Loop {
     return true;
   }
 
-  /** A turn that has begun goes on to its end, so that the later ones can be counted. */
+  /** Performs the runs of a turn. A turn that has begun always finishes, so that later turns can be counted. */
   private async perform(begun: Begun, first: RunRequest): Promise<void> {
     const { environment, ledger, record } = this;
     const most = this.runsLeft;
@@ -220,7 +232,7 @@ class Loop {
     }
   }
 
-  /** A guest is a user's program, so nobody has shown that a seed repeats its runs. */
+  /** Marks some runs of guests to be performed twice. A guest is a user's program, so it may not be deterministic. */
   private withSpotCheck(request: RunRequest): RunRequest {
     if (!hasGuests(request.options, this.environment.catalogue)) return request;
     const number = ++this.guestRuns;
@@ -242,7 +254,7 @@ class Loop {
     if (this.record.search) this.environment.onFound?.({ failures, headline }, request);
   }
 
-  /** Counts the turns that are over, in their order if the strategy needs that. */
+  /** Counts the finished turns and passes them to the strategy, in their original order if the strategy needs that. */
   private learn(): void {
     const { begun, ledger, record, environment } = this;
     const isDue = ({ isOver, isUnordered }: Begun, place: number) =>
@@ -283,7 +295,7 @@ class Loop {
     environment.onOutlook({ spentMs, leftMs, isSettled: strategy.forecast?.isSettled() ?? false });
   }
 
-  /** Asks again whenever a turn ends, and after `pollMs`. */
+  /** Waits until the condition holds. Checks it whenever a turn ends, and every `pollMs`. */
   private async until(holds: () => boolean, pollMs?: number): Promise<void> {
     while (!holds()) await Promise.race(pollMs === undefined ? this.running : [...this.running, delay(pollMs)]);
   }

@@ -13,7 +13,7 @@ import type { BudgetOptions, TimeBudget } from './time-budget.js';
 export interface Outlook {
   readonly spentMs: number;
   readonly leftMs: number;
-  /** Whether it rests on a measurement of every backend of a certification. */
+  /** Whether the estimate is based on a measurement of every backend of a certification. */
   readonly isSettled: boolean;
 }
 
@@ -32,11 +32,11 @@ export interface CampaignEnvironment extends BudgetOptions {
   /** Whether no further run begins after the first violation. */
   readonly failFast?: boolean | undefined;
   /**
-   * Number of simulated runs at a time. Default: 1, on the calling thread. Other threads load plugins from their files; a
-   * run with a plugin that has no file stays on the calling thread.
+   * Number of concurrent simulated runs. Default: 1, on the calling thread. Other threads load plugins from their
+   * files; a run with a plugin that has no file stays on the calling thread.
    */
   readonly jobs?: number | undefined;
-  /** The most runs at a time in real time. Fewer go on if the machine does not keep up. Default: `jobs`. */
+  /** The maximum number of concurrent real-time runs. Fewer run if the machine is overloaded. Default: `jobs`. */
   readonly waitingJobs?: number | undefined;
   /** Performs the runs instead of `jobs` threads. The caller closes it. */
   readonly pool?: Pool | undefined;
@@ -44,7 +44,7 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly shrinks?: boolean | undefined;
   /** Ed25519 private key that signs the certificate. */
   readonly signKey?: KeyObject | undefined;
-  /** Reports the progress of the oldest run that is under way. `of` is 0 in a search. */
+  /** Reports the progress of the oldest run in progress. `of` is 0 in a search. */
   readonly onProgress?: (
     progress: Progress,
     position: { readonly number: number; readonly of: number; readonly title: string },
@@ -53,7 +53,7 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly onOutlook?: (outlook: Outlook) => void;
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
   readonly onRun?: (record: RunRecord, title: string) => void;
-  /** Called as soon as a run of a search has a violation: before the run is repeated, and before its turn to be counted. */
+  /** Called as soon as a run of a search has a violation, before the run is repeated or counted. */
   readonly onFound?: (violation: Violation, request: RunRequest) => void;
   /** Called when a search counts a new failure. */
   readonly onFailure?: (failure: FoundFailure) => void;

@@ -2,8 +2,9 @@ import type { System } from '../core/contracts/system.js';
 import type { BackendTraits } from '../core/contracts/traits.js';
 
 /**
- * The number of clients for a run that Assay plans. In the simulator, a client that stays with one node moves to another after a timeout,
- * unless each node has as many. In the end, a leader whose followers do not forward would have none.
+ * Rounds the number of clients to a multiple of the number of nodes, if clients stick to one node in the simulator.
+ * With an uneven number, a client moves to another node after a timeout. A leader whose followers do not forward
+ * requests would then end up without clients.
  */
 export function evenClients(system: System, traits: BackendTraits, clients: number, nodes: number): number {
   return system.stickyClients && traits.replayable ? nodes * Math.ceil(clients / nodes) : clients;

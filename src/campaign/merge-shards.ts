@@ -60,7 +60,7 @@ export async function mergeShards(
     const path = dirname(file);
     return campaign.shard === undefined ? [] : [{ results: dirname(path), path, campaign }];
   });
-  // A resumed search has all runs of the earlier one.
+  // Skip a shard that was resumed later: the resumed search includes all its runs.
   const shards = all.filter(
     ({ campaign }) =>
       !all.some((other) => other.campaign !== campaign && other.campaign.search?.continues === campaign.id),
@@ -91,12 +91,13 @@ export async function mergeShards(
     ...{ shard: undefined, wallMs: endMs - startMs, leftOut: [...new Set(parts.flatMap(({ leftOut }) => leftOut))] },
     finished: missing.length === 0 && parts.every(({ finished }) => finished),
   };
-  // Before the campaign's folder is created, so that a run that is refused leaves no empty folder.
+  // Copy the runs before creating the campaign's folder, so that a refused run leaves no empty folder.
   const needed = new Set(storedRunsOf(whole));
   for (const { results, campaign } of shards) {
     for (const runId of storedRunsOf(campaign)) if (needed.has(runId)) copyRun(results, runId, store);
   }
-  // The command that replays a schedule names its file, and the shard's folder may have been on another machine.
+  // Update the replay commands of schedules: they name a file in the shard's folder, which may have been on another
+  // machine.
   for (const { story, smallest } of whole.failures ?? []) {
     for (const run of [story, smallest?.options.schedule && smallest]) {
       const file = join(store.path, run?.runId ?? '', SCHEDULE_FILE);
@@ -110,10 +111,10 @@ export async function mergeShards(
   return { ...merged, missing, shards: shard.of, withoutShards };
 }
 
-/** By the record's `profile`. Any other is that of a certification. */
+/** The rules for each `profile` of a record. Any other profile belongs to a certification. */
 const RULES: Readonly<Record<string, Rules>> = { hunt: RANDOM, explore: EXACT, 'prove-fix': REPEAT };
 
-/** What the ledgers of all shards have entered. */
+/** Merges the ledger entries of all shards. */
 function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
   const search = parts[0]?.search;
   if (search === undefined) {
@@ -158,7 +159,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
   };
 }
 
-/** How deep below a named folder the campaigns may lie: CI systems download each shard into a folder of its own. */
+/** How deep to search for campaigns below a given folder. CI systems download each shard into its own subfolder. */
 const MAX_DEPTH = 3;
 
 function campaignFiles(folder: string, depth = 0): string[] {
@@ -213,7 +214,7 @@ function refuseStranger(first: ShardOnDisk, other: ShardOnDisk): void {
   );
 }
 
-/** Taking only one of two would let a repeated shard hide a violation. */
+/** Rejects duplicate shards. Silently picking one of them could hide a violation in the other. */
 function refuseTwins(shards: readonly ShardOnDisk[]): void {
   const seen = new Map<number | undefined, string>();
   for (const { path, campaign } of shards) {

@@ -26,7 +26,7 @@ const OBSERVERS = {
   calibration: calibrationObserver,
 };
 
-/** A drawn run of Raft has about 5,000 events, and a long one ten times as many. */
+/** The limit on a run's events. A random run of Raft has about 5,000, and a long one ten times as many. */
 const MOST_EVENTS = 250_000;
 
 export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress' | 'isAmongServers'> & {
@@ -38,12 +38,13 @@ export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | '
 };
 
 /**
- * Performs a run of a campaign on the calling thread. A valid run loses its trace if a replay restores it.
+ * Performs a run of a campaign on the calling thread. The trace of a valid run is deleted if a replay can restore it.
  *
  * @throws AssayError as `executeRun` does
  */
 export function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
-  // A run cannot tell a known failure from a new one before it is judged.
+  // With known failures, do not stop at the first violation: only the final judgement can tell a known failure from a
+  // new one.
   return perform(request, given, request.endsEarly === true && !request.known?.length);
 }
 
@@ -55,13 +56,13 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
   const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
   const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
-  // The shrunk run of a search tells whether its cluster was stuck.
+  // A search skips the long wait that tells a stuck cluster from a slow one. Its shrunk run answers that later.
   const needsOnlyVerdict = judgesService && keeps !== 'always' && observes !== undefined;
   const once = { ...given, ...listeners, catalogue, limits, needsOnlyVerdict, dropReplayableTrace: true };
   const environment = request.twice ? await comparing(options, once) : once;
   const newIn = (record: RunRecord): RunRecord =>
     known.length === 0 ? record : { ...record, checks: setAside(record.checks, known).checks };
-  // Faults at exact moments aim at the harm that a broken rule can do.
+  // An exploration injects faults to expose the harm of a broken rule, so it counts both the cause and the harm.
   const failuresOf = (record: RunRecord): Failure[] =>
     observes === 'moments' ? causeAndHarm(newIn(record)) : [firstFailureOf(newIn(record)) ?? []].flat();
   const isExcused = (record: RunRecord): boolean => !judgesService && isOnlySlow(record);
@@ -88,7 +89,8 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
     ? await tryRun(options, { ...environment, keeps: tellsAndKeeps })
     : await performOnce();
   const { cutOff, verdict } = record;
-  // The rest of the run may show what its beginning only seemed to.
+  // The run stopped at a suspected violation that was not confirmed. Repeat it in full, because the rest may confirm
+  // it.
   if (cutOff?.reason === 'violation' && verdict !== 'invalid' && !isStored) return perform(request, given, false);
   const isLate = cutOff?.reason === 'time' && verdict !== 'invalid' && (leftMs?.() ?? 1) <= 0;
   const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
@@ -104,7 +106,8 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   };
   if (isStored) return { ...summary, runId, record };
   if (!isExcused(record)) return summary;
-  // A run that ended early has not looked whether its cluster was stuck.
+  // The slow service is excused. The verdict is unknown: a run that ended early has not checked whether its cluster was
+  // stuck.
   const doubt = {
     reason: record.error ? 'harness' : 'excused',
     checker: run.failure?.checker,
@@ -113,7 +116,7 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt };
 }
 
-/** What a summary says otherwise of a run that had known failures. */
+/** The fields to override in the summary of a run that had known failures. */
 function apartFromKnown(record: RunRecord, list: readonly KnownFailure[], title: string) {
   const { known, checks, after } = setAside(record.checks, list);
   if (known.length === 0) return {};

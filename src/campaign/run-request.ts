@@ -6,17 +6,21 @@ import type { Failure } from '../results/verdict/failure.js';
 export interface RunRequest {
   /** "register × partition (sim)": unique in the campaign. */
   readonly title: string;
-  /** Its place among the runs of all shards, if the strategy knows it. */
+  /** The run's position among the runs of all shards, if the strategy knows it. */
   readonly number?: number | undefined;
   readonly options: RunOptions;
   /**
-   * When the run gets a folder: a report costs more than a short run. `failed`: if it finds a violation or the harness fails.
-   * `unless`: if it finds another failure than these. A run that no seed repeats has one while it goes on, and in a search until it is counted.
+   * When to store the run in a folder, given that a report costs more than a short run. `failed`: if it finds a
+   * violation or the harness fails. `unless`: if it finds a failure other than these. A run that cannot be replayed
+   * always has a folder while it is in progress, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
   /** Failures that do not end the run. Only its other failures count. */
   readonly known?: readonly KnownFailure[] | undefined;
-  /** False: its load and limits may be too hard for a correct system, so slow service is excused. Default: true. */
+  /**
+   * If false, slow service is excused, because the run's load and limits may be too hard even for a correct system.
+   * Default: true.
+   */
   readonly judgesService?: boolean | undefined;
   /** True for a run that was drawn at random: it ends at its first violation, and at a limit on its events. Default: false. */
   readonly endsEarly?: boolean | undefined;
@@ -24,8 +28,14 @@ export interface RunRequest {
   readonly traces?: boolean | undefined;
   /** True: the run is made twice, and has the check `determinism`. Default: false. */
   readonly twice?: boolean | undefined;
-  /** Of a run on servers. True: no other goes on meanwhile, because it measures or needs the whole machine. Default: false. */
+  /**
+   * For runs on servers: whether the run needs the machine to itself, because it takes measurements or uses all
+   * resources. Default: false.
+   */
   readonly alone?: boolean | undefined;
-  /** What the strategy learns from, instead of the whole record. That would cost more to pass between threads than a short run. */
+  /**
+   * What to observe and return to the strategy instead of the whole record. Passing the record between threads would
+   * cost more than a short run.
+   */
   readonly observes?: 'situations' | 'moments' | 'timing' | 'calibration';
 }

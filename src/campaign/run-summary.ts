@@ -20,9 +20,9 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly runId?: string | undefined;
   readonly number?: number;
   readonly options: RunOptions;
-  /** The failures for which the run counts. */
+  /** The failures that the campaign attributes to this run. */
   readonly failures: readonly Failure[];
-  /** The known failures that it had, by their places in the request's list. */
+  /** The known failures that occurred, as indexes into the request's list. */
   readonly known?: readonly number[];
   /** Only if the run has a folder, or if the request names nothing else to observe. */
   readonly record?: RunRecord;
@@ -33,7 +33,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly calibration?: Calibration;
 }
 
-/** A run of guests as a schedule, and the step in it at which a checker warned. */
+/** A run of guests, converted to a schedule, and the step at which a checker warned. */
 export interface Warned {
   readonly run: ScheduledRun;
   readonly nodes: readonly NodeId[];
@@ -42,10 +42,10 @@ export interface Warned {
   readonly node?: NodeId | undefined;
 }
 
-/** What is known of a violation at once. */
+/** The facts about a violation that are available as soon as it is found. */
 export type Violation = Pick<RunSummary, 'failures' | 'headline'>;
 
-/** Their warnings are about how a run was set up, or how much its nodes wrote. */
+/** Checkers whose warnings concern a run's setup or the volume of its nodes' output, not a suspected bug. */
 const ABOUT_THE_RUN: readonly string[] = ['evidence', 'availability', STREAMS];
 
 /** The checks that saw something suspicious in the nodes. */
@@ -112,7 +112,9 @@ export function isInterrupted(run: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): 
   return run.stoppedBy !== 'harness' && isRepeatedByResume(run);
 }
 
-/** The options of all steps of its sequences would fill a page. */
+/**
+ * Names a run's faults. For sequences it lists only the nemeses, because the options of all steps would fill a page.
+ */
 function faultsOf({ nemeses }: RunOptions): string[] {
   return hasSequences({ nemeses })
     ? [...new Set(nemeses.map(({ name }) => name))]

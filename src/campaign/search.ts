@@ -30,21 +30,21 @@ import { requireSameKnown } from './ledgers/known-ledger.js';
 /** What the user chooses for a hunt or an exploration. */
 export interface SearchOptions {
   readonly system: string;
-  /** They are the same in every run. */
+  /** The system options that the user gave. They are the same in every run. */
   readonly systemOptions: Readonly<Record<string, unknown>>;
   readonly nodes?: number | undefined;
   readonly seed: number;
-  /** Of a hunt. Default: the simulator if the system runs there, otherwise Docker. */
+  /** Hunts only. Default: the simulator if the system runs there, otherwise Docker. */
   readonly backend?: string | undefined;
-  /** Of a hunt. Default: each run draws one of those that the system can run. */
+  /** Hunts only. Default: each run draws a workload that the system can run. */
   readonly workload?: ChosenWorkload | undefined;
-  /** Of a hunt. False: runs are judged as if the system recorded no traces. */
+  /** Hunts only. If false, runs are judged as if the system recorded no traces. */
   readonly traces?: boolean | undefined;
-  /** Of a hunt: nemeses, kinds of fault and kinds of damage that no run gets. */
+  /** Hunts only: nemeses, kinds of fault and kinds of damage to exclude from all runs. */
   readonly without?: readonly string[] | undefined;
-  /** Of a hunt. True: power failures do all to files that POSIX allows. */
+  /** Hunts only. If true, power failures may damage files in every way that POSIX allows. */
   readonly posixDisk?: boolean | undefined;
-  /** Of a hunt of servers: figures that take the place of measured ones, and the limit on a start. */
+  /** Hunts of servers only: figures that override the measured ones, and the start timeout. */
   readonly calibration?: Calibration | undefined;
   readonly startTimeoutMs?: number | undefined;
 }
@@ -149,9 +149,9 @@ export function searchFileOf(
 }
 
 /**
- * A search of an older version as a campaign.
+ * Converts the file of an older version's search into a campaign record.
  *
- * @param doubts the unknown runs whose reason the file gives. The others had thin evidence.
+ * @param doubts the unknown runs for which the file gives a reason. The other unknown runs had too little evidence.
  */
 export function campaignOfFile(
   { runs, systemOptions, nodes, ...file }: SearchFile,
@@ -184,10 +184,10 @@ export interface SearchKind extends ResultKind {
 }
 
 /**
- * The hunt or exploration to continue: by its id, the beginning of its id, its folder, or `latest`. If it lies in another results folder,
- * its runs are copied into the store, so that the new page can link to them.
+ * Finds the hunt or exploration to continue by its id, a prefix of its id, its folder, or `latest`. If it is in another
+ * results folder, its runs are copied into the store, so that the new page can link to them.
  *
- * @param given must not differ from the earlier choices
+ * @param given the options of the new search, which must match the earlier ones
  * @throws AssayError `not-found`, `bad-file`, or `bad-argument` if the searches differ
  */
 export function earlierSearch(

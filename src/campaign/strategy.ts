@@ -6,15 +6,21 @@ import type { RunSummary } from './run-summary.js';
 /** Chooses the runs of a campaign. It keeps its state in the campaign's record, so that the campaign can be resumed and merged. */
 export interface Strategy {
   readonly rules: Rules;
-  /** The turns, in an order that does not depend on the number of threads. After `wait`, all earlier turns have been learnt. */
+  /**
+   * Yields the turns, in an order that does not depend on the number of threads. Yielding `wait` blocks until `learn`
+   * has been called for all earlier turns.
+   */
   turns(peek: Peek): Iterable<Turn | 'wait'> | AsyncIterable<Turn | 'wait'>;
-  /** A turn begins only when the one so many places before it has been learnt. Default: no limit. */
+  /** A turn begins only after `learn` was called for the turn this many places before it. Default: no limit. */
   readonly ahead?: number;
-  /** Whether each turn is learnt as soon as it is over. Where no seed repeats a run, the order gains nothing. Default: false. */
+  /**
+   * Whether `learn` is called as soon as a turn ends. If runs cannot be replayed, keeping their order gains nothing.
+   * Default: false.
+   */
   readonly isUnordered?: boolean;
-  /** The most runs of one turn. Default: 1. */
+  /** The maximum number of runs in one turn. Default: 1. */
   readonly runsPerTurn?: number;
-  /** Default: the runs that are left take as long as those so far. */
+  /** Default: the remaining runs are assumed to take as long on average as the earlier ones. */
   readonly forecast?: Forecast;
 }
 
@@ -28,27 +34,33 @@ export interface Forecast {
   isSettled(): boolean;
 }
 
-/** Performs a run ahead of its turn, to see what happens in it. It counts only in its turn. */
+/** Performs a run early, to see what happens in it. The run is counted only when its turn comes. */
 export type Peek = (request: RunRequest) => Promise<RunSummary>;
 
-/** A piece of work that depends on no other that is under way. Mostly it is one run. */
+/** A unit of work that is independent of all others in progress. Usually it is one run. */
 export interface Turn {
-  /** Shards divide the turns by this number. Absent: the turn is this shard's. */
+  /** The number by which turns are assigned to shards. If absent, the turn belongs to this shard. */
   readonly share?: number | undefined;
   /** Proposes the first run, and after each run the next one. Undefined ends the turn. */
   propose(before?: RunSummary): RunRequest | undefined | Promise<RunRequest | undefined>;
-  /** Called in the order of the turns, when their runs have been counted. A turn of another shard has none. */
+  /**
+   * Receives the turn's results after they have been counted, in the order of the turns. `runs` is empty for another
+   * shard's turn.
+   */
   learn(runs: readonly RunSummary[]): void;
-  /** If given, a turn for which the budget has no time is left out, and a shorter one may follow. Otherwise the campaign ends. */
+  /**
+   * If given, it is called when the budget has no time for this turn, and a shorter turn may follow. Otherwise the
+   * campaign ends.
+   */
   readonly leaveOut?: () => void;
 }
 
-/** What follows from the record of one kind of campaign, without any plugin. */
+/** The logic of one kind of campaign that needs only its record, and no plugin. */
 export interface Rules {
   /** Whether the campaign has ended, and what it demands of its runs. */
   conclude(record: CampaignRecord): Standard & Pick<CampaignRecord, 'progress'>;
   /**
-   * The strategy's state after the runs of all these shards.
+   * Merges the strategy's state from these shards.
    *
    * @param isWhole whether no shard is missing
    */

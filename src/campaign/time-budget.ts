@@ -1,34 +1,37 @@
 import { type BackendTraits, runsServers } from '../core/contracts/traits.js';
 import type { RunOptions } from '../results/store/run-record.js';
 
-/** The share of the budget for which a run that has begun may outlast it, and the longest such time. */
+/** How far a run in progress may overrun the budget: a share of the budget, capped at `mostMs`. */
 const SLACK = { share: 0.04, mostMs: 10_000 } as const;
 
-/** A run that was cut off has as long again to be judged, and at least this. */
+/** The minimum time for judging a run that was cut off. It gets the slack once more if that is longer. */
 const JUDGING_MS = 1500;
 
-/** What a run in real time is expected to take beyond its time limit, until one has ended. */
+/** The assumed overhead of a real-time run beyond its time limit, until the first one has ended. */
 const USUAL_OVERHEAD_MS = 5000;
 
-/** The weight of the latest run in a mean. */
+/** The weight of the latest run in a moving average. */
 const LATEST = 0.3;
 
 export interface BudgetOptions {
-  /** Real time in which everything ends: measuring, runs and shrinking. Default: no limit. */
+  /** Wall-clock time for everything: measuring, runs and shrinking. Default: no limit. */
   readonly budgetMs?: number | undefined;
   /** Default: `performance.now`. */
   readonly nowMs?: () => number;
-  /** When the budget began, by that clock. Default: at the call that gets these options. */
+  /** When the budget began, on the clock `nowMs`. Default: when these options are passed in. */
   readonly startedMs?: number | undefined;
 }
 
 interface Costs {
   readonly longestMs: number;
-  /** Mean real time of a run. For a run in real time, without its time limit. */
+  /** Mean wall-clock time of a run. For a real-time run, only the overhead beyond its time limit. */
   readonly usualMs: number;
 }
 
-/** The real time that a command has. No run begins after it, and those under way are cut off soon after, unless they run servers. */
+/**
+ * A command's wall-clock budget. No run begins after it has run out, and runs in progress are cut off soon after,
+ * unless they run servers.
+ */
 export class TimeBudget {
   readonly limitMs: number;
   readonly slackMs: number;
@@ -53,20 +56,23 @@ export class TimeBudget {
     return this.spentMs() + forMs < this.limitMs;
   }
 
-  /** Time until the runs under way are cut off. */
+  /** Time until the runs in progress are cut off. */
   readonly leftMs = (): number => this.limitMs + this.slackMs - this.spentMs();
 
-  /** Whether a run that has still not ended is given up. Its nodes may compute without end. */
+  /** Whether it is time to abandon a run that has still not ended. Its nodes may be in an endless loop. */
   isOverdue(): boolean {
     return this.leftMs() + Math.max(JUDGING_MS, this.slackMs) <= 0;
   }
 
-  /** Whether a planned run would end in time. Before the first run on a backend, the estimate is its time limit; in virtual time, nothing. */
+  /**
+   * Whether a planned run would end in time. Before the first run on a backend, the estimate is the run's time limit,
+   * or zero in virtual time.
+   */
   hasTimeFor({ backend, timeLimitMs }: RunOptions, { virtualTime }: BackendTraits): boolean {
     return this.hasTime(this.costs.get(backend)?.longestMs ?? (virtualTime ? 0 : timeLimitMs));
   }
 
-  /** Whether a search begins this run. It makes its first one even if that will be cut off. */
+  /** Whether a search may begin this run. Its first run begins even if it will be cut off. */
   admits({ backend, timeLimitMs }: RunOptions, traits: BackendTraits): boolean {
     const isFirst = !this.hasBegun;
     this.hasBegun = true;
@@ -77,7 +83,7 @@ export class TimeBudget {
       : timeLimitMs < this.longestLoadMs(backend) + this.slackMs;
   }
 
-  /** The longest time limit with which a run in real time that begins now would end within the budget. */
+  /** The longest time limit that lets a real-time run, started now, end within the budget. */
   longestLoadMs(backend: string): number {
     return this.limitMs - this.spentMs() - (this.costs.get(backend)?.usualMs ?? USUAL_OVERHEAD_MS);
   }
@@ -89,7 +95,7 @@ export class TimeBudget {
   }
 }
 
-/** The environment with its budget running. A campaign begins with this, so that its preparation counts. */
+/** Starts the environment's budget. A campaign calls this first, so that its preparation counts. */
 export function withBudget<Environment extends BudgetOptions & { readonly budget?: TimeBudget }>(
   environment: Environment,
 ): Environment & { readonly budget: TimeBudget } {

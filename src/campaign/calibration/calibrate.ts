@@ -10,20 +10,20 @@ import type { RunSummary } from '../run-summary.js';
 import { isBuiltIn } from '../strategies/hunt/fault-meetings.js';
 import { paceOf } from './pace.js';
 
-/** More than most servers take from ten clients. */
+/** Operations per second: more than most servers can handle from ten clients. */
 const FULL_RATE = 5000;
 
-/** Time at that rate before the first fault. */
+/** How long the load runs at the full rate before the first fault. */
 const CALM = '3s';
 
-/** Nothing is known of the server yet. */
+/** Generous limits, because the server has not been measured yet. */
 const LIMITS = { startTimeoutMs: 180_000, electionMs: 30_000 } as const;
 
 export function calibrationTitle(backend: string): string {
   return `calibration (${backend})`;
 }
 
-/** What the user has chosen. It outranks what is measured. */
+/** Values that the user gave. They override the measured ones. */
 export interface Chosen extends Partial<Pick<RunOptions, 'rate' | 'operationTimeoutMs' | 'recoveryMs'>> {
   readonly startTimeoutMs?: number | undefined;
   readonly nodeClients?: number | undefined;
@@ -39,7 +39,8 @@ export class Calibrator {
   ) {}
 
   /**
-   * The run that measures. Undefined if the user has given all its figures, which the record then has.
+   * Builds the calibration run. Returns undefined if the user gave every figure that it would measure; the record then
+   * gets the user's figures.
    *
    * @param like another run of the campaign
    */
@@ -73,7 +74,7 @@ export class Calibrator {
   /** A run that ended early has measured nothing. */
   learn({ stoppedBy, calibration = {} }: RunSummary): void {
     if (stoppedBy) return;
-    // Below the highest rate, a server shows only that it keeps up.
+    // Drop the measured rate if the user chose one: below the full rate, a server shows only that it keeps up.
     const { rate: _, ...times } = calibration;
     this.enter({ ...(this.chosen.rate === undefined ? calibration : times), ...this.chosen.calibration });
   }
@@ -99,7 +100,7 @@ export class Calibrator {
   }
 }
 
-/** The command with the campaign's figures, so that it repeats the same runs. */
+/** Adds the campaign's calibration to the command, so that the command repeats the same runs. */
 export function withCalibration(
   command: string,
   { calibration = {}, system }: Pick<CampaignRecord, 'calibration' | 'system'>,
@@ -110,7 +111,10 @@ export function withCalibration(
   return text === '' ? command : `${command.replace(new RegExp(` ${flag} \\S+`), '')} ${flag} ${text}`;
 }
 
-/** A run with sequences lasts as long as they do, so its time limit is short. An adapter may refuse that. */
+/**
+ * Raises the time limit if the adapter refuses it. A run of fault sequences has a short time limit, because it lasts
+ * until the sequences end anyway.
+ */
 export function longEnough(options: RunOptions, catalogue: Catalogue): RunOptions {
   const system = find('system', options.system, catalogue.systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);

@@ -2,13 +2,19 @@ import type { Calibration } from '../../results/store/calibration.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { type Bounds, within } from '../strategies/hunt/option-space.js';
 
-/** How long clients wait for a new leader if elections take 500 to 1000 ms, for which directed schedules are written. */
+/**
+ * The election time that directed schedules assume: how long clients wait for a new leader if elections take 500 to
+ * 1000 ms.
+ */
 export const WRITTEN_FOR_MS = 700;
 
-/** Assumed of servers without a leader, and of those that were not measured. */
+/** The election time assumed for servers that have no leader or were not measured. */
 const USUAL_ELECTION_MS = 2500;
 
-/** A busy machine can make one election take long. Faults that must outlast an election also wait for its end. */
+/**
+ * Bounds on the tempo, because a busy machine can make the one measured election slow. Faults that must outlast an
+ * election also wait for its end, so the cap does not cut them short.
+ */
 const TEMPOS: Bounds = { from: 1, to: 12 };
 
 /** A server that takes 100 contended transactions a second may take 2,000 that do not conflict. */
@@ -21,9 +27,12 @@ const NODE_CLIENTS = 6;
 export interface Pace {
   /** Factor for the times of directed schedules. */
   readonly tempo: number;
-  /** Half of what the server sustains, and no more than by default. */
+  /** Half the rate that the server sustains, and at most the default rate. */
   readonly rate: number;
-  /** More than it sustained: other workloads may be lighter, and the machine less busy. Operations for which no client is free are dropped. */
+  /**
+   * Above the rate that the server sustained, because other workloads may be lighter and the machine less busy.
+   * Operations for which no client is free are dropped.
+   */
   readonly highestRate: number;
   readonly operationTimeoutMs: number;
   readonly recoveryMs: number;
@@ -33,7 +42,7 @@ export interface Pace {
 
 export function paceOf(calibration: Calibration): Pace {
   const { startMs = 0, restartMs = 0, electionMs = USUAL_ELECTION_MS, answerMs = 0, rate } = calibration;
-  // Never less than by default: clients that give up soon keep a server overloaded once the machine has been busy.
+  // Never below the default: once the machine has been busy, clients with short timeouts keep a server overloaded.
   const operationTimeoutMs = wholeSeconds(Math.max(RUN_DEFAULTS.operationTimeoutMs, 10 * answerMs));
   return {
     tempo: within(TEMPOS, electionMs / WRITTEN_FOR_MS),

@@ -2,31 +2,35 @@ import { renderCertificateHtml, renderCertificateText, signerOf } from './render
 import { sha256 } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate } from './schema.js';
 
-/** The pages that show a certificate to a reader, by the names of their files. */
+/** Renderers of a certificate's human-readable pages, by file name. */
 export const CERTIFICATE_PAGES: Readonly<Record<string, (certificate: Certificate) => string>> = {
   [CERTIFICATE_FILES.html]: renderCertificateHtml,
   [CERTIFICATE_FILES.text]: renderCertificateText,
 };
 
-/** The pages show the digest, which covers the pages' hashes. So they are hashed with this in its place. */
+/**
+ * Placeholder for the digest while the pages are hashed. It breaks a cycle: the pages show the digest, and the digest
+ * covers the pages' hashes.
+ */
 const NO_DIGEST = '0'.repeat(64);
 
-/** The field `pages` of a certificate that is complete but for that field and its digest. */
+/** Computes the field `pages` for a certificate that lacks only that field and its digest. */
 export function hashPages(certificate: Certificate): Record<string, string> {
   const draft = { ...certificate, pages: {}, digest: NO_DIGEST };
   return Object.fromEntries(Object.entries(CERTIFICATE_PAGES).map(([name, render]) => [name, sha256(render(draft))]));
 }
 
 /**
- * Compares a page with its certificate. An earlier Assay's certificate has no hashes of its pages. Their words are then
- * compared with those that follow from the certificate, but the style sheet of the HTML cannot be.
+ * Compares a page with its certificate. Certificates from older versions of Assay have no page hashes. For those, the
+ * page's text is compared with a fresh rendering, which leaves the HTML's style sheet unchecked.
  */
 export function comparePage(certificate: Certificate, name: string, bytes: Buffer): 'same' | 'same words' | 'changed' {
   const { pages, digest } = certificate;
   if (pages !== undefined) {
     // Latin-1 keeps every byte.
     const drafted = Buffer.from(bytes.toString('latin1').replace(digest, NO_DIGEST), 'latin1');
-    // The digest does not cover the signature, so the page may name a signer whom the certificate no longer has.
+    // Check the signer separately: the digest does not cover the signature, so the page may name a signer that was
+    // since removed from the certificate.
     const isOfThis = bytes.includes(digest) && bytes.includes(signerOf(certificate));
     return isOfThis && sha256(drafted) === pages[name] ? 'same' : 'changed';
   }

@@ -6,10 +6,13 @@ import { STATUS_ALONE } from '../../results/verdict/status-alone.js';
 import { byVerdict, countOf, runsIn } from '../../results/verdict/tally.js';
 import type { Certificate } from './schema.js';
 
-/** The parts of a certificate that follow from the campaign's record alone, so that they can be compared with it. */
+/**
+ * The parts of a certificate that are derived from the campaign's record alone. Verification compares them with the
+ * record.
+ */
 export function factsOf(campaign: CampaignRecord) {
   const { runs, reach, tally } = campaign;
-  // The certificates of records without a tally count only the listed runs.
+  // If the record has no tally, the certificate counts only the listed runs.
   const counted = tally ?? runs.map((run) => countOf(run, 'required'));
   const { operations, acknowledged, acknowledgedUnderFaults, faults } = sumCounts(runs);
   const never = reach?.classes.filter(({ times }) => times === 0).map(({ name }) => name) ?? [];
@@ -57,7 +60,7 @@ export function caveatsOfCampaign({ runs }: Pick<CampaignRecord, 'runs'>): strin
   ];
 }
 
-/** What the verdict does not say. */
+/** For each verdict, a disclaimer that states its limits. */
 export const MEANING = {
   valid:
     'This holds for these runs with their options, seeds and versions. It is no proof that the system is correct: other runs may find a violation.',

@@ -16,8 +16,8 @@ export function isCertifiable(campaign: CampaignRecord): boolean {
 }
 
 /**
- * Writes the certificate of a finished certification into its folder: as JSON, HTML and text. Any other
- * campaign gets none, and loses one that it had.
+ * Writes the certificate of a finished certification into its folder, as JSON, HTML and text. For any other campaign,
+ * it writes none and deletes an existing one.
  *
  * @param results folder that holds the runs
  * @param privateKey Ed25519 key that signs it; without one, the certificate is not signed

@@ -1,4 +1,4 @@
-/** What the checks of a certificate have found so far, each in a sentence. */
+/** The findings of a certificate's verification so far, one sentence each. */
 export class Remarks {
   /** What was changed. */
   readonly changes: string[] = [];

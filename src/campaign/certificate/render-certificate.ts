@@ -66,7 +66,7 @@ ${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not teste
   });
 }
 
-/** The pages of a certificate without `pages` are verified by their words, so these must stay as they were. */
+/** Do not reword the text for a certificate without `pages`: its pages are verified by comparing their text. */
 function howToVerify({ pages }: Certificate): string {
   return pages === undefined
     ? 'This page can be changed by anyone. Only certificate.json can be checked: npx assay verify certificate.json'
@@ -106,7 +106,7 @@ function rowsOf(certificate: Certificate): Row[] {
   return rows.filter((row): row is Row => row[1] !== undefined);
 }
 
-/** "Runs", or what else the list of runs is if it does not have all of them. */
+/** The heading of the list of runs: "Runs", or a longer one if the list is incomplete. */
 function runsHeading({ runs, totals }: Certificate): string {
   return runs.length < totals.runs ? 'Listed runs, without repeated ones and varied ones that found nothing' : 'Runs';
 }

@@ -16,7 +16,7 @@ export function sha256(contents: string | Buffer): string {
   return createHash('sha256').update(contents).digest('hex');
 }
 
-/** SHA-256 of each of these files of a folder that exists. */
+/** The SHA-256 of each given file in the folder. Skips missing files. */
 export async function hashFiles(folder: string, paths: readonly string[]): Promise<Record<string, string>> {
   const hashes: [path: string, hash: string][] = [];
   for (const path of paths.filter((each) => isFile(join(folder, each)))) {
@@ -27,7 +27,7 @@ export async function hashFiles(folder: string, paths: readonly string[]): Promi
   return Object.fromEntries(hashes);
 }
 
-/** False for a pipe or a device, whose reading might never end, and for a link that leads nowhere. */
+/** False for a pipe or a device, where a read might never end, and for a dangling link. */
 export function isFile(path: string): boolean {
   try {
     return statSync(path).isFile();

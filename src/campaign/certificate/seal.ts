@@ -13,7 +13,7 @@ export function seal(content: CertificateContent, privateKey?: KeyObject): Certi
   return { ...content, digest, signature: { publicKey: publicLine(privateKey), value } };
 }
 
-/** The text of `certificate.json`. Only this text is accepted: the same values in another form are a change. */
+/** The canonical text of `certificate.json`. The same values in any other formatting count as a change. */
 export function certificateText(certificate: Certificate): string {
   return `${JSON.stringify(certificate, null, 2)}\n`;
 }
@@ -22,7 +22,7 @@ export interface OpenedSeal {
   readonly certificate: Certificate;
   /** What is wrong with the certificate itself, each in a sentence. */
   readonly changes: readonly string[];
-  /** The key that signed the certificate. Undefined if it is not signed, or not by this key. */
+  /** The key that signed the certificate. Undefined if there is no signature, or if it does not verify. */
   readonly signer: KeyObject | undefined;
 }
 
@@ -53,7 +53,7 @@ function parse(file: string, bytes: Buffer): Certificate {
     certificateSchema.parse(document);
     // Throws if the indented text would be longer than a string can be.
     certificateText(document as Certificate);
-    // Not the parsed copy, which lacks unknown fields: they must be in the digest.
+    // Return the original, because the schema's output drops unknown fields and the digest must cover them.
     return document as Certificate;
   } catch (error) {
     throw new AssayError(

@@ -32,7 +32,8 @@ export interface Verification extends Remarks {
 }
 
 /**
- * Checks a certificate, the results that it describes, and the verdicts on them. It runs no code but that of the catalogue.
+ * Checks a certificate, the results that it describes, and their verdicts. The only plugins that it runs are those in
+ * the catalogue.
  *
  * @param file `certificate.json` in the campaign's folder, next to the folders of the runs
  * @throws AssayError if the file cannot be read as a certificate

@@ -13,7 +13,7 @@ import type { Remarks } from './remarks.js';
 import { filesIn, hashFiles, isFile } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertifiedFolder, type CertifiedRun } from './schema.js';
 
-/** Compares the pages of a certificate that lie in `folder` with it. */
+/** Compares the certificate's pages in `folder` with the certificate. */
 export function checkPages(certificate: Certificate, folder: string, remarks: Remarks): void {
   const same: string[] = [];
   for (const name of Object.keys(CERTIFICATE_PAGES).filter((each) => isFile(join(folder, each)))) {
@@ -75,7 +75,8 @@ class ResultFiles {
     for (const name of [...certified].filter((each) => !isFile(join(folder, each)))) {
       this.remarks.unchecked.push(`${name} is not next to the certificate.`);
     }
-    // A certificate that came alone may lie in any folder of the user's.
+    // Without the campaign's record, the certificate may have been copied into any folder, so do not report the other
+    // files there.
     if (found[CAMPAIGN_FILES.json] === undefined) return;
     const known = new Set([...names, ...Object.values(CERTIFICATE_FILES)]);
     this.added.push(...filesIn(folder).filter((name) => !known.has(name)));
@@ -110,7 +111,10 @@ class ResultFiles {
     return true;
   }
 
-  /** A report may also be what `assay report` makes of the certified evidence. */
+  /**
+   * Checks a run's report. It must match the certified hash, or be what `assay report` renders from the certified
+   * files.
+   */
   private async checkReport(id: string, certified: string | undefined, found: string | undefined): Promise<void> {
     if (found === undefined) this.reports.deleted += certified === undefined ? 0 : 1;
     else if (certified === undefined) this.reports.withoutHash++;
@@ -150,7 +154,7 @@ class ResultFiles {
   }
 }
 
-/** The most added files that a sentence names. */
+/** How many added files a sentence names at most. */
 const MAX_NAMES = 5;
 
 function unchanged(names: readonly string[]): string {

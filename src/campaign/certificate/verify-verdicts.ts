@@ -63,7 +63,7 @@ export async function checkVerdicts(
         continue;
       }
       if (lacksTrace(run, record) && !isRepeated) withoutTrace++;
-      // An unknown verdict has reasons that the history does not show, such as a failure of the harness.
+      // Do not judge an unknown run again: the history may not show the reason, such as a failure of the harness.
       if (run.verdict === 'unknown') inconclusive++;
       else if (await hasSameVerdict(run, record, folder, options, remarks)) same.judged++;
       if (!isRepeated) continue;
@@ -83,7 +83,7 @@ export async function checkVerdicts(
       `${grouped(same.repeated)} of ${count(repeated, 'simulated run')} repeated, with the same events and verdicts.`,
     );
   }
-  // Whoever asks for a replay must not take its absence for a pass.
+  // If the user asked for a replay, a run that could not be replayed counts as unchecked, not as passed.
   if (lacking.size > 0) (repeats ? remarks.unchecked : remarks.leftOut).push(notJudged(withoutPlugins, [...lacking]));
   if (inconclusive > 0) {
     remarks.leftOut.push(
@@ -98,7 +98,7 @@ export async function checkVerdicts(
   return withoutPlugins.map(({ id }) => id);
 }
 
-/** "the system tiny-store": the user's plugins that a run needs and the catalogue lacks. */
+/** Names the user's plugins that a run needs and the catalogue lacks, such as "the system tiny-store". */
 function absentPlugins(record: RunRecord, catalogue: Catalogue, isRepeated: boolean): string[] {
   const named = ({ kind, name }: UsersPlugin) => `the ${kind} ${name}`;
   const present = usersPluginsOf(catalogue).map(named);
@@ -107,7 +107,7 @@ function absentPlugins(record: RunRecord, catalogue: Catalogue, isRepeated: bool
   return needed.map(named).filter((plugin) => !present.includes(plugin));
 }
 
-/** The most runs that a sentence names. */
+/** How many runs a sentence names at most. */
 const MAX_TITLES = 3;
 
 function notJudged(runs: readonly CertifiedRun[], plugins: readonly string[]): string {
@@ -139,7 +139,10 @@ async function hasSameVerdict(
   return false;
 }
 
-/** If Assay and the plugins are the same, so is every event, and with it the deleted trace. */
+/**
+ * Replays a run and compares the hash of its events. With the same Assay and plugins every event is the same, so this
+ * also verifies a deleted trace.
+ */
 async function hasSameEvents(
   { id, verdict, events }: CertifiedRun,
   record: RunRecord,

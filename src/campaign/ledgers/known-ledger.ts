@@ -16,7 +16,7 @@ export function enterKnown(record: CampaignRecord, given: KnownFailures | undefi
   record.command += ` --${ownFlagName('known', systems.get(record.system))} ${quote(record.known.file)}`;
 }
 
-/** @throws AssayError `bad-argument` if a resumed campaign would count its runs by another list */
+/** @throws AssayError `bad-argument` if a resumed campaign is given a different list of known failures */
 export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFailures | undefined): void {
   if (given === undefined || knownFailuresText(given.failures) === (known && knownFailuresText(known.failures))) return;
   throw new AssayError(
@@ -31,12 +31,12 @@ export function countKnown({ known }: CampaignRecord, run: RunSummary): void {
   if (run.isKnown) known.runs++;
   for (const entry of known.failures.filter((_, at) => run.known?.includes(at))) {
     entry.runs++;
-    // The command of a schedule needs a file, which this run has not.
+    // Replaying a schedule needs a file, and this run has none.
     if (!run.options.schedule) entry.replay ??= run.replay;
   }
 }
 
-/** Of shards, which all have the same list. */
+/** Adds up the known failures of shards, which all have the same list. */
 export function sumOfKnown(parts: readonly CampaignRecord[]): KnownState | undefined {
   const [first, ...others] = parts.flatMap(({ known }) => known ?? []);
   if (first === undefined) return undefined;

@@ -3,7 +3,7 @@ import type { RunSummary } from '../run-summary.js';
 
 /** Enters every run in the campaign's record, whatever the strategy does with it. */
 export interface Ledger {
-  /** Adds to a request what the runs so far have shown. */
+  /** Adjusts a request according to the results so far. */
   prepare(request: RunRequest): RunRequest;
   count(run: RunSummary): void;
   /** Number of the runs so far. */

@@ -5,7 +5,7 @@ import type { RunRequest } from '../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../run-summary.js';
 import type { Ledger } from './ledger.js';
 
-/** Lists each run of a certification or a proof. A run takes the place of an earlier one with its title. */
+/** Lists each run of a certification or a proof. A run replaces an earlier one with the same title. */
 export class ListingLedger implements Ledger {
   constructor(
     private readonly record: CampaignRecord,

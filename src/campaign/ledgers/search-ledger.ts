@@ -20,7 +20,10 @@ import { shrinkFailure } from '../shrink/shrink-failure.js';
 import type { TimeBudget } from '../time-budget.js';
 import type { Ledger } from './ledger.js';
 
-/** A hunt's later failures are mostly consequences of the first ones. So only this many are shrunk, and get a story. */
+/**
+ * How many of a hunt's failures are shrunk, and how many get a story. Later failures are mostly consequences of the
+ * first ones.
+ */
 const MOST = { shrunk: 8, stories: 3 } as const;
 
 const UNENDED = { reason: 'cut-off', summary: 'The run still went on when the search ended.' } as const;
@@ -46,7 +49,8 @@ export class SearchLedger implements Ledger {
   }
 
   count(run: RunSummary): void {
-    // The user stops a run in real time at once, so it says nothing. A simulated one was given time to end.
+    // An interrupt stops a real-time run at once, so that run is not counted. A simulated run had a grace period, so it
+    // counts as one that did not end.
     if (!isInterrupted(run) || run.stoppedBy === 'budget') this.addToTally(run);
     else if (traitsOf(run.backend, this.environment.catalogue).virtualTime) this.addToTally({ ...run, doubt: UNENDED });
     for (const seen of run.failures) this.addFailure(seen, run);
@@ -67,7 +71,7 @@ export class SearchLedger implements Ledger {
     const { tally = [], search } = record;
     const { doubt, options, counts } = run;
     const traits = traitsOf(run.backend, this.environment.catalogue);
-    // No seed repeats such a run, and it may show a bug. So its folder stays, and somebody must look at it.
+    // An undecided run that cannot be replayed may show a bug, so its folder is kept for the user to inspect.
     const isOpen = doubt !== undefined && !traits.replayable && !mayRepeat(doubt, traits) && !isInterrupted(run);
     const row = countOf({ ...run, runId: isOpen ? run.runId : undefined }, isOpen ? 'required' : 'drawn');
     record.tally = sumOf([...tally, row]);
@@ -82,14 +86,17 @@ export class SearchLedger implements Ledger {
     }
     const messages = sumOfReadings([search.messages, readingOf(run)]);
     if (messages) search.messages = messages;
-    // An inconclusive run may have left some out.
+    // Do not count the sequences of an inconclusive run: it may have skipped some.
     const later = run.verdict === 'unknown' ? 0 : sequencesIn(options) - 1;
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;
     search.operations += counts.ok + counts.fail + counts.info;
     search.faults += Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
   }
 
-  /** No seed repeats a run in real time, so the first with each warning keeps its folder. That of a guest can be replayed. */
+  /**
+   * Records a run's warnings. A real-time run cannot be replayed, so the first one with each warning keeps its folder.
+   * A run of guests can be replayed instead.
+   */
   private addWarnings(run: RunSummary): void {
     const { search } = this.record;
     const { title, replay, runId, backend } = run;
@@ -123,7 +130,8 @@ export class SearchLedger implements Ledger {
     };
     if (failure.after !== after) delete failure.after;
     if (failure.runs++ === 0) record.failures = [...(record.failures ?? []), failure];
-    // An earlier search may have been killed before it stored a run with a known failure.
+    // Check the store, not the count: an earlier search may have recorded this failure and been killed before it stored
+    // the run.
     if (isStored(failure)) return;
     failure.smallest = { options, runId, replay };
     environment.onFailure?.(failure);
@@ -133,10 +141,10 @@ export class SearchLedger implements Ledger {
   private async shrink(failure: FoundFailure, found: RunRecord): Promise<void> {
     const { record } = this;
     const { catalogue, store, signal, budget, headroom, onProgress } = this.environment;
-    // An exploration looks for the consequences, too.
+    // An exploration also looks for the consequences of a failure, so it shrinks every failure.
     const rank = record.hunt ? (record.failures?.indexOf(failure) ?? 0) : 0;
     if (rank >= MOST.shrunk) return;
-    // The smallest run is made once more, to be stored.
+    // Leave time to perform the smallest run once more, which stores it.
     const hasTime = () => budget.hasTime(budget.slackMs);
     const position = { number: failure.firstRun, of: 0, title: `shrinking ${nameOf(failure)}` };
     try {

@@ -4,15 +4,15 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
 
-/** A guest that logs random words would make every run look new. */
+/** Caps the kinds of log lines, because a guest that logs random words would make every run look new. */
 const MOST_KINDS_OF_LINES = 100;
 
-/** A crash this soon after a sign belongs to it. */
+/** A crash within this time after a disk step or a sent message is attributed to that step or message. */
 const SOON_US = 5000;
 
 /**
- * What a run of guests reaches besides orders of messages: kinds of log lines, orders of disk steps, after which step or
- * message a node crashed, and what it sent first when it was back.
+ * Collects the coverage points of a run of guests, other than message orders: kinds of log lines, orders of disk steps,
+ * the step or message after which a node crashed, and the first message that it sent after its restart.
  */
 export class GuestSituations {
   readonly reached = new Set<string>();

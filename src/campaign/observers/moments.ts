@@ -16,7 +16,10 @@ import type { Observer } from './observer.js';
 /** Name of the moment at which a node broke a rule. */
 export const VIOLATION = 'violation';
 
-/** How often the same step of a node, or the same type of message on a link, is a moment. Later ones mostly repeat these. */
+/**
+ * How many occurrences of the same step on a node, or of the same message type on a link, count as moments. Later ones
+ * rarely add anything.
+ */
 const OCCURRENCES = 2;
 
 /** Collects the moments of a run between two times of its schedule. */

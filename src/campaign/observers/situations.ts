@@ -29,14 +29,14 @@ export function situationsObserver({ options, traces = true }: RunRequest, catal
   };
 }
 
-/** What a run reaches if there is no trace. */
+/** Collects the orders of sent messages, which serve as coverage points if there is no trace. */
 function sentOrders(): Listeners & { readonly reached: ReadonlySet<string> } {
   const reached = new Set<string>();
   const orders = new MessageOrders((order) => reached.add(order));
   return { reached, onSend: (_, { from }, message) => orders.sent(from, message) };
 }
 
-/** A warning proves nothing, but variations of its run may make the harm show. */
+/** Turns warnings into coverage points. A warning proves nothing, but a variation of its run may expose a violation. */
 function warningsOf({ checks }: RunRecord): string[] {
   return checks.filter(({ caveat }) => caveat === 'warning').map(({ summary }) => `warning ${kindOfLine(summary)}`);
 }
@@ -57,7 +57,10 @@ function reachedBy({ checks, counts }: RunRecord): string[] {
   return [...classes, `leader changes ×${magnitude(counts.leaderChanges)}`];
 }
 
-/** 0, 1 or 4 for "several". Larger numbers would only favour long runs, of which a hunt can make few. */
+/**
+ * Buckets a count into 0, 1 or 4 (for "several"). Larger buckets would only favour long runs, and a hunt has time for
+ * few of those.
+ */
 function magnitude(times: number): number {
   return times < 4 ? Math.min(times, 1) : 4;
 }

@@ -21,13 +21,16 @@ export class TimingMeter {
   private outageFromUs: Micros | undefined;
   private calmFromUs: Micros = 0;
   private hadCut = false;
-  /** The node that the latest cut has isolated. What it acknowledges shows no new leader. */
+  /** The node that the latest cut isolated. Its acknowledgements do not prove that there is a new leader. */
   private cutOff: NodeId | undefined;
-  /** Whether another node has since reported that it leads. Clients that the old leader still serves may never ask it. */
+  /**
+   * Whether another node has reported itself as leader since the cut. Clients that the old leader still serves may
+   * never contact the new one.
+   */
   private hasSuccessor = false;
   private startUs: Micros | undefined;
   private restartUs: Micros | undefined;
-  /** When operations succeeded before the first fault, and when that began. */
+  /** The times of successful operations before the first fault, and the start of that fault. */
   private readonly calm: { readonly successesUs: Micros[]; untilUs?: Micros } = { successesUs: [] };
 
   readonly onEvent = (event: RunEvent): void => {
@@ -52,7 +55,8 @@ export class TimingMeter {
       if (this.firstSuccessUs !== undefined) this.outageFromUs = event.beganUs ?? timeUs;
       this.calmFromUs = Number.POSITIVE_INFINITY;
     } else if (event.kind === 'fault') {
-      // A cut that the end of the run made short says nothing. One that lasted shows that elections take at least as long.
+      // The cut was healed before any update succeeded. If the end of the run shortened it, it says nothing. If it was
+      // long, elections take at least that long.
       const lastedUs = timeUs - (this.outageFromUs ?? timeUs);
       if (lastedUs > Math.max(this.firstSuccessUs ?? 0, ...this.outagesUs)) this.outagesUs.push(lastedUs);
       this.outageFromUs = undefined;
@@ -63,8 +67,8 @@ export class TimingMeter {
   /** Undefined if the nodes never served a client. */
   timing(): Timing | undefined {
     if (this.firstSuccessUs === undefined) return undefined;
-    // Many nodes begin their first election at once, so that one counts only if there was no other. Of two outages, the
-    // shorter counts: a busy machine or a split vote only ever adds time.
+    // The first election counts only if there was no other, because many nodes start it immediately. Of two
+    // outages the shorter one counts, because a busy machine or a split vote can only add time.
     const electionUs = quantile(this.outagesUs, 0.49) ?? this.firstSuccessUs;
     const answerUs = quantile(this.answersUs, 0.8) ?? 0;
     return {
@@ -74,7 +78,7 @@ export class TimingMeter {
     };
   }
 
-  /** The figures of a server. Those that the run did not show are absent. */
+  /** The server's calibration. Figures that the run did not measure are absent. */
   calibration(): Calibration {
     const { electionMs, answerMs, leaderless } = this.timing() ?? {};
     const { successesUs, untilUs = 0 } = this.calm;

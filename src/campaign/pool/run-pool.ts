@@ -13,7 +13,7 @@ import { givenUp, notPerformed, type RunSummary } from '../run-summary.js';
 import type { Job, News } from './run-worker.js';
 
 export interface PoolEnvironment extends RequestEnvironment {
-  /** Ends the thread of a simulated run, unless that has found a violation. */
+  /** Terminates the thread of a simulated run, unless the run has found a violation. */
   readonly overdue?: AbortSignal;
 }
 
@@ -26,10 +26,13 @@ export interface Pool {
   close(): Promise<void>;
 }
 
-/** Real time after which the thread of a search's run is ended, because faulty nodes may compute without end. */
+/** Wall-clock timeout for the thread of a search's run, because faulty nodes may loop forever. */
 const LONGEST_RUN_MS = 600_000;
 
-/** A run that has taken this long when its search ends, and does not heed that, was not merely cut off. It must not pass as one of many inconclusive runs. */
+/**
+ * A run that has taken this long when its search ends, and that ignores the request to stop, probably hangs. It is
+ * reported as an error, so that it does not hide among the inconclusive runs.
+ */
 const SUSPECT_RUN_MS = 60_000;
 
 /** Starting a thread costs as much CPU time as a real-time run, so idle threads are reused. */
@@ -38,16 +41,17 @@ const IDLE_MS = 120_000;
 type Threads = Piscina<Job, RunSummary | undefined>;
 
 /**
- * Performs simulated runs on up to `threads` threads, which load the plugins from their files. A real-time run gets a thread
- * of its own when there is headroom, so that the checkers of one run delay no messages of another. So does a run on servers whose
- * backend can share the machine. The calling thread performs the others, one at a time, such as a run whose plugins exist only in memory.
+ * Performs simulated runs on up to `threads` threads, which load the plugins from their files. When there is headroom,
+ * a real-time run gets its own thread, so that one run's checkers do not delay another's messages. The same goes for a
+ * run on servers if its backend can share the machine. The calling thread performs all other runs sequentially, such as
+ * those whose plugins exist only in memory.
  */
 export class RunPool implements Pool {
   private computing: Threads | undefined;
   private waiting: Threads | undefined;
   /** How many real-time runs are in progress. */
   private admitted = 0;
-  /** By backend, from its first run on. */
+  /** How each backend shares the machine. An entry is added at the backend's first run. */
   private readonly shared = new Map<string, Sharing & { readonly headroom: Headroom }>();
 
   constructor(
@@ -60,7 +64,7 @@ export class RunPool implements Pool {
     if (!this.filesOf(request)) return 1;
     const headroom = this.headroomOf(request);
     if (headroom) return this.admitted + (headroom.hasRoom() ? 1 : 0);
-    // With a second short run waiting, no thread is idle while the next one is drawn.
+    // Queue a second short run per thread, so that no thread is idle while the next run is drawn.
     return this.threads * (request.observes ? 2 : 1);
   }
 
@@ -79,7 +83,7 @@ export class RunPool implements Pool {
 
   private async share(name: string): Promise<void> {
     if (this.shared.has(name) || this.headroom.most === 1) return;
-    // The run itself reports a backend that does not answer.
+    // Ignore errors here: the run itself reports a backend that does not answer.
     const sharing = await this.catalogue.backends
       .get(name)
       ?.share?.()
@@ -97,7 +101,8 @@ export class RunPool implements Pool {
     const startMs = performance.now();
     const untilMs = Date.now() + (environment.leftMs?.() ?? Number.POSITIVE_INFINITY);
     try {
-      // A plugin may load on the main thread only. Any other reason why the run could not start is thrown here again.
+      // If the run cannot start on a worker, retry on this thread, because some plugins load only on the main thread.
+      // Any other error is then thrown here.
       const summary =
         plugins &&
         (await this.onThread(
@@ -116,7 +121,10 @@ export class RunPool implements Pool {
     }
   }
 
-  /** What admits a run in real time beside others. Undefined for one that runs alone, and for a simulated one. */
+  /**
+   * The headroom that decides when this real-time run may start beside others. Undefined for a run that needs the
+   * machine alone, and for a simulated one.
+   */
   private headroomOf({ options: { backend }, alone }: RunRequest): Headroom | undefined {
     if (mostlyWaits(traitsOf(backend, this.catalogue))) return this.headroom;
     const { headroom } = this.shared.get(backend) ?? {};
@@ -139,10 +147,11 @@ export class RunPool implements Pool {
       return this.waiting;
     }
     this.computing ??= startThreads({
-      // Only up to the minimum is a thread that died replaced. Without one, the runs that wait would never begin.
+      // Piscina replaces a dead thread only up to the minimum. With no thread left, queued runs would never start.
       minThreads: this.threads,
       maxThreads: this.threads,
-      // A run allocates some megabytes that live as long as it does. With more room, they are never copied.
+      // A run allocates some megabytes that live until it ends. With a larger young generation, the garbage collector
+      // never copies them.
       resourceLimits: { maxYoungGenerationSizeMb: 64 },
     });
     return this.computing;
@@ -151,7 +160,7 @@ export class RunPool implements Pool {
   private async onThread(job: Job, environment: PoolEnvironment): Promise<RunSummary | undefined> {
     const { signal, overdue, onProgress, onViolation } = environment;
     const threads = this.threadsFor(job.request);
-    // Real nodes must be stopped in order, so their thread is never ended.
+    // Real nodes need an orderly shutdown, so their thread is never terminated.
     const computes = !this.waits(job.request);
     const { port1: news, port2: port } = new MessageChannel();
     const kill = new AbortController();

@@ -15,7 +15,7 @@ export interface Job {
   readonly isAmongServers: boolean;
   /** When the run is cut off, in milliseconds since 1970. */
   readonly untilMs: number;
-  /** Gets the run's news. Any message from it interrupts the run. */
+  /** Receives the run's progress and violations. Any message from the other end interrupts the run. */
   readonly port?: MessagePort | undefined;
 }
 
@@ -36,7 +36,7 @@ export default async function perform({
 }: Job): Promise<RunSummary | undefined> {
   const stop = new AbortController();
   port?.on('message', () => stop.abort());
-  // Most runs of a search are over before anybody could read of them.
+  // Report no progress at first: most runs of a search end before anyone could read it.
   const quietUntilMs = request.observes && !isAmongServers ? Date.now() + QUIET_MS : 0;
   try {
     const key = JSON.stringify(plugins);
@@ -51,7 +51,8 @@ export default async function perform({
       onProgress: (progress) => Date.now() >= quietUntilMs && port?.postMessage(progress satisfies News),
       onViolation: (violation) => port?.postMessage(violation satisfies News),
     });
-    // As in run.json. The result of a plugin's checker may hold what cannot pass between threads, such as a function.
+    // Round-trip through JSON, as for run.json. A plugin checker's result may hold values that cannot pass between
+    // threads, such as functions.
     return summary.record ? JSON.parse(JSON.stringify(summary)) : summary;
   } catch (error) {
     if (error instanceof AssayError) return undefined;

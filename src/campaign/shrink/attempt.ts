@@ -17,9 +17,9 @@ export interface FailingRun<Options extends RunOptions = RunOptions> {
   readonly options: Options;
   readonly record: RunRecord;
   readonly failure: Failure;
-  /** Whether the run broke no other rule before. */
+  /** Whether this failure was the run's first violation. */
   readonly isFirst: boolean;
-  /** The same run with a schedule in the place of its nemeses. */
+  /** The same run with a schedule instead of its nemeses. */
   readonly scheduled: ScheduledRun;
   /** When the violation was complete, from the start of the load. Negative before the load; Infinity if it has no time. */
   readonly atUs: Micros;
@@ -32,7 +32,10 @@ export interface AttemptEnvironment extends TrialEnvironment {
   readonly onStored?: (record: RunRecord) => void;
 }
 
-/** Performs a run. Undefined unless it ends and shows the failure, and also if it is impossible, as with too few nodes. */
+/**
+ * Performs a run. Returns undefined unless it finishes and shows the failure. An impossible run, such as one with too
+ * few nodes, also gives undefined.
+ */
 export async function attempt<Options extends RunOptions>(
   options: Options,
   failure: Failure,
@@ -49,7 +52,7 @@ export async function attempt<Options extends RunOptions>(
   if (record === undefined) return undefined;
   if (environment.store) environment.onStored?.(record);
   const run = failingRun(options, record, failure, recorder);
-  // What was violated before a guest spun is as reproducible as the rest of a simulated run.
+  // A violation that happened before a guest began to spin counts: it is as reproducible as any in a simulated run.
   const isJudged = !record.error || (record.error.code === 'spun' && record.verdict === 'invalid');
   return isJudged && (run.isFirst || findingOf(record.checks, failure)) ? run : undefined;
 }

@@ -11,8 +11,9 @@ import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { ScheduleRecorder } from './schedule-recorder.js';
 
 /**
- * The faults of a run that a seed repeats, for a backend in real time. Another node may lead there, so the run is made once
- * more to learn who led at each fault. All operations are kept, because no single one can be timed there.
+ * Converts the faults of a replayable run into a schedule for a real-time backend. A different node may lead there, so
+ * the run is replayed to learn which node led at each fault. All operations are kept, because individual operations
+ * cannot be timed in real time.
  *
  * @returns also a sentence for each fault that the backend cannot inject as it was
  */

@@ -3,12 +3,18 @@ import type { Fault, Link } from '../../core/ports/faults.js';
 /** A shorter delay no longer differs from the simulator's usual ones. */
 const SHORTEST_MS = 10;
 
-/** The same fault on fewer nodes or links, with half its delay, or with less damage. A cut keeps its links, because it is told by its sides. */
+/**
+ * Variants of the fault on fewer nodes or links, with half its delay, or with less damage. A cut keeps all its links,
+ * because a story describes it by its sides.
+ */
 export function milderThan(fault: Fault): Fault[] {
   return [...narrower(fault), ...shorter(fault), ...lessDamaging(fault)];
 }
 
-/** A number that each milder fault lowers. It is small, so that fewer faults count for more than milder ones. */
+/**
+ * A score that is lower for each milder variant of a fault. It is scaled down, so that the shrinker prefers fewer
+ * faults to milder ones.
+ */
 export function strengthOf(fault: Fault): number {
   const reach = 'nodes' in fault ? fault.nodes.length : fault.links.length;
   const damage = fault.kind === 'power' ? (fault.damage?.length ?? 0) : 0;

@@ -14,7 +14,10 @@ export class ScheduleRecorder {
   private lastUs: Micros = 0;
   private hasHealed = false;
   private readonly faults = new Map<number, ScheduledFault>();
-  /** Not when they were invoked: an operation that waited for a free process must wait again, or another process gets it. */
+  /**
+   * When each operation was due, not when it was invoked. An operation that waited for a free process must wait again
+   * in the replay, or a different process would get it.
+   */
   private readonly dueUs: Micros[] = [];
   /** Each node that began to lead, oldest first. */
   private readonly leaders: { readonly fromUs: Micros; readonly node: NodeId }[] = [];
@@ -39,9 +42,13 @@ export class ScheduleRecorder {
     return this.dueUs.filter((atUs) => atUs <= untilUs).length;
   }
 
-  /** The observed run with a schedule in the place of its nemeses. What its own schedule lists stays as it is. */
+  /**
+   * The observed run with a schedule instead of its nemeses. Entries of a schedule that the run already had stay
+   * unchanged.
+   */
   scheduled(options: RunOptions, shows: Failure, programHash?: string): ScheduledRun {
-    // The faults of an interrupted run were not meant to last.
+    // If the run was interrupted before the heal, end its open faults at the last event: they were not meant to be
+    // permanent.
     const endUs = this.hasHealed ? null : this.lastUs - this.startUs;
     const namesLeaders = !traitsByName(options.backend).replayable;
     const leaderAt = (atUs: Micros) => {

@@ -26,20 +26,21 @@ export interface ShrinkSettings
   readonly tellsStory: boolean;
 }
 
-/** The stored runs that show a failure best. The headline is that of `smallest`, unless that is the run that was found. */
+/**
+ * The stored runs that show a failure best. `headline` describes `smallest`, and is absent if that is the original run.
+ */
 export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
   Pick<FoundFailure, 'story' | 'cameBack' | 'divergence'> & { headline?: string };
 
-/** The most runs for one story. */
+/** The maximum number of runs to spend on one story. */
 const STORY_RUNS = 1000;
 
-/** Time after which no further run in real time begins. `assay shrink` can go on from there. */
+/** Time after which no further real-time run begins. `assay shrink` can continue from there. */
 const STORY_MS = 3 * 60_000;
 
 /**
- * Shrinks a failure that a campaign found: first its options, then its schedule.
- * Of the runs that it stores on the way, it keeps those that it returns, and those that
- * show another violation, which may never come again. It never deletes `found`.
+ * Shrinks a failure that a campaign found: first its options, then its schedule. It deletes the intermediate runs,
+ * except the returned ones and any with a different violation, which may never recur. It never deletes `found`.
  *
  * @param found a stored run that showed `failure`, perhaps after another
  */
@@ -85,7 +86,7 @@ export async function shrinkFailure(
   };
 }
 
-/** Told from the stored events, so that a failure has a story also if no schedule repeats it. */
+/** Builds the story from the stored events, so that a failure has one even if no schedule reproduces it. */
 async function storyOf(
   { record, failure }: FailingRun,
   { store, catalogue }: ShrinkSettings,

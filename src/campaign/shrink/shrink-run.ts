@@ -19,7 +19,7 @@ export const LEAST_SIMULATED_RUNS = 40;
 const LEAD_IN_MS = 5000;
 
 const OPTIONS: Stage<RunOptions> = {
-  // Those first that save most time in all later runs.
+  // Ordered by how much time each simplification saves in all later runs.
   ways: [
     ...[options.earlierEnd, options.fewerNemeses, options.halved('timeLimitMs', 250), options.fewerNodes],
     ...[options.fewerOptions('workloadOptions'), options.fewerOptions('systemOptions')],
@@ -41,7 +41,7 @@ const SIMULATED_SCHEDULE: Stage<ScheduledRun> = {
   idlePasses: 12,
   budgetMs: SHRINK_BUDGET_MS.simulated,
   leastRuns: LEAST_SIMULATED_RUNS,
-  // A story of fewer nodes shows no majority.
+  // With fewer nodes, a story could not show a majority.
   leastNodes: 3,
 };
 
@@ -77,7 +77,10 @@ const WAITING_OPTIONS: Stage<RunOptions> = {
   idlePasses: 1,
 };
 
-/** Shrinking relies on a seed to repeat a run. If it does not for these guests, says how two runs differ. */
+/**
+ * Checks that guests are deterministic, because shrinking relies on that. If they are not, returns how two runs with
+ * the same seed differ.
+ */
 export async function whyNotShrinkable(found: FailingRun, environment: ShrinkEnvironment): Promise<string | undefined> {
   const limits = { ...environment.limits, repeats: found.record.cutOff };
   const divergence =
@@ -85,13 +88,16 @@ export async function whyNotShrinkable(found: FailingRun, environment: ShrinkEnv
   return divergence ? `${divergence} So the run was not shrunk, and a replay may not show its violation.` : undefined;
 }
 
-/** A run with simpler options and the same failure. Undefined if there is none, and unless a seed repeats the run's nemeses. */
+/**
+ * Finds a run with simpler options and the same failure. Returns undefined if there is none, or if the run has a
+ * schedule or cannot be replayed.
+ */
 export async function shrinkOptions(
   found: FailingRun,
   environment: ShrinkEnvironment,
 ): Promise<FailingRun | undefined> {
   if (found.options.schedule || !isReplayable(found, environment)) return undefined;
-  // A run that was cut off may cost many times as much as a whole.
+  // If the run was cut off, try an earlier end first: its full length may cost many times as much.
   const [shorter] = found.record.cutOff ? options.earlierEnd.candidates(found, { keptOptions: [], leastNodes: 1 }) : [];
   const simplest = await shrink(
     shorter ? [shorter, found.options] : [found.options],
@@ -103,9 +109,10 @@ export async function shrinkOptions(
 }
 
 /**
- * A small schedule with the same failure, whose record has the story. It is shrunk in the simulator if the system runs there and
- * the failure shows there, otherwise on the run's own backend. Undefined if not even the run's schedule shows the failure again.
- * Runs of child processes then get simpler nemeses instead.
+ * Finds a small schedule with the same failure; its record has the story. Shrinks in the simulator if the system runs
+ * there and the failure shows there, otherwise on the run's own backend. Returns undefined if even the unshrunk
+ * schedule does not reproduce the failure, except for runs of child processes, which fall back to simplifying their
+ * nemeses.
  */
 export async function shrinkSchedule(
   found: FailingRun,
@@ -128,7 +135,10 @@ export async function shrinkSchedule(
   return await shrink([found.options], failure, WAITING_OPTIONS, { ...environment, budgetMs });
 }
 
-/** The run in the store, also after Ctrl-C, so that the work is not lost. Undefined if it shows nothing when it is replayed. */
+/**
+ * Stores the run, even after Ctrl-C, so that the work is not lost. Returns undefined if the replay does not show the
+ * failure.
+ */
 export async function stored(
   run: FailingRun | undefined,
   environment: ShrinkEnvironment,

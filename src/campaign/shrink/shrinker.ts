@@ -5,9 +5,9 @@ import type { FailingRun } from './attempt.js';
 import { attemptAll, type SideBySideEnvironment, widthOf } from './side-by-side.js';
 import { sizeOf } from './size.js';
 
-/** What no simplification may take away. */
+/** Constraints that every simplification must respect. */
 interface Limits {
-  /** Options of the system that the user chose. They stay; the others may get their defaults. */
+  /** System options that the user chose. They are kept; the others may be reset to their defaults. */
   readonly keptOptions: readonly string[];
   readonly leastNodes: number;
 }
@@ -20,16 +20,19 @@ export interface Simplification<Options extends RunOptions> {
   candidates(failing: Pick<FailingRun<Options>, 'options' | 'atUs'>, limits: Limits): Options[];
 }
 
-/** What is simplified, and with how much patience. */
+/** One stage of shrinking: which simplifications to try, and for how long. */
 export interface Stage<Options extends RunOptions> {
   readonly ways: readonly Simplification<Options>[];
-  /** How often a run is tried before the next one: the given one, and each simpler one. */
+  /** How many tries each run gets: the given run, and each simpler candidate. */
   readonly tries: { readonly given: number; readonly simpler: number };
-  /** Number of passes through all ways, in a row and without a success, after which it ends. */
+  /** The stage ends after this many consecutive passes through `ways` without a success. */
   readonly idlePasses: number;
   /** Real time after which no further run begins. There is always time for the first. */
   readonly budgetMs: number;
-  /** So many runs are made although they take longer, as those of real servers do. The environment's budget outranks it. */
+  /**
+   * This many runs are made even if they exceed `budgetMs`, as runs of real servers do. The environment's budget
+   * overrides this.
+   */
   readonly leastRuns?: number;
   /** The budget as a number of runs, which gives the same result on every machine. */
   readonly mostRuns?: number;
@@ -37,22 +40,22 @@ export interface Stage<Options extends RunOptions> {
   readonly leastNodes?: number;
 }
 
-/** Its limits replace those of each stage. Only runs that cannot be replayed go to its store. */
+/** The limits given here override those of each stage. Only runs that cannot be replayed are stored. */
 export interface ShrinkEnvironment extends SideBySideEnvironment, Pick<Limits, 'keptOptions'> {
   readonly budgetMs?: number | undefined;
   readonly mostRuns?: number;
   readonly leastNodes?: number | undefined;
-  /** Called with what came of the given run's tries. */
+  /** Called with how many tries of the given run reproduced the failure. */
   readonly onRepeated?: (tries: { failed: number; runs: number }) => void;
   /** Called after each success, with the number of runs since the one before. */
   readonly onStep?: (step: { name: string; runs: number; options: RunOptions }) => void;
 }
 
 /**
- * Makes a run simpler as long as it shows a failure. Any change also shifts the timeouts and delays after it, so a run that shows
- * nothing is tried again with another seed, or with another timing if it has a schedule.
+ * Simplifies a run as long as it still shows the failure. Any change also shifts the timeouts and delays after it, so a
+ * candidate that does not fail is retried with another seed, or with another timing if it has a schedule.
  *
- * @param given it starts from the first of these that shows the failure. Undefined if none does
+ * @param given runs to start from. The first that shows the failure is used; if none does, the result is undefined.
  */
 export async function shrink<Options extends RunOptions>(
   given: readonly [Options, ...Options[]],
@@ -69,7 +72,7 @@ export async function shrink<Options extends RunOptions>(
   const mostRuns = Math.min(stage.mostRuns ?? Infinity, environment.mostRuns ?? Infinity);
   const leastRuns = (environment.budgetMs === undefined && stage.leastRuns) || 1;
   const width = widthOf(backend, environment);
-  /** Number of simpler runs that are tried side by side. */
+  /** Number of candidates that are tried concurrently. */
   const span = Math.max(1, Math.floor(width / stage.tries.simpler));
   let runs = 0;
   let failed = 0;
@@ -78,7 +81,10 @@ export async function shrink<Options extends RunOptions>(
   const hasBudget = () => runs < mostRuns && (runs < leastRuns || performance.now() < untilMs);
   const mayContinue = () => !signal.aborted && hasBudget() && hasTime?.() !== false;
 
-  /** Tries the candidates as they are, unless that was done before, and then varied. Of runs side by side, the smallest counts. */
+  /**
+   * Tries each candidate unchanged (unless `wereTried`), and then with another seed or timing. If several concurrent
+   * runs fail, returns the smallest.
+   */
   async function firstFailing(candidates: readonly Options[], tries: number, wereTried: boolean) {
     const all = Array.from({ length: tries }, () => candidates).flat();
     for (let from = 0; from < all.length && mayContinue(); from += width) {
@@ -108,10 +114,10 @@ export async function shrink<Options extends RunOptions>(
     const before = best;
     for (const way of stage.ways) {
       let candidates = way.candidates(best, limits);
-      // After a success it stays at the same place in the list: the bolder candidates before it have just failed.
+      // After a success, stay at the same index: the bolder candidates before it were just tried in vain.
       for (let place = 0; place < candidates.length; ) {
         const next = candidates.slice(place, place + span);
-        // Fewer candidates than there is room for get more tries.
+        // If there are fewer candidates than free slots, each gets more tries.
         const tries = Math.max(stage.tries.simpler, Math.floor(width / next.length));
         const failing = await firstFailing(next, tries, idle > 0);
         if (failing && sizeOf(failing, replayable) < sizeOf(best, replayable)) {

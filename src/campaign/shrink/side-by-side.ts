@@ -6,13 +6,16 @@ import type { Headroom } from '../../run/machine/headroom.js';
 import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js';
 
 export interface SideBySideEnvironment extends AttemptEnvironment {
-  /** Admits the real-time runs. Default: they go one at a time. */
+  /** Limits how many real-time runs are in progress. Default: one. */
   readonly headroom?: Headroom | undefined;
-  /** Asked before each run. Unlike the signal, it interrupts none. */
+  /** Checked before each run starts. Unlike the signal, it does not interrupt a run in progress. */
   readonly hasTime?: () => boolean;
 }
 
-/** A failure that depends on real time may show in one run of five. More at a time would delay each other on this thread. */
+/**
+ * The limit on concurrent tries. A timing-dependent failure may show in only one run of five, but more runs than this
+ * would delay each other on this thread.
+ */
 export const MOST_AT_ONCE = 8;
 
 /** How many runs are worth trying at once on this backend. */
@@ -20,15 +23,15 @@ export function widthOf(backend: string, { catalogue, headroom }: SideBySideEnvi
   return headroom && mostlyWaits(traitsOf(backend, catalogue)) ? Math.min(MOST_AT_ONCE, headroom.most) : 1;
 }
 
-/** What came of several runs. */
+/** The outcome of several runs. */
 export interface Attempts<Options extends RunOptions> {
-  /** Those that showed the failure. */
+  /** The runs that showed the failure. */
   readonly failing: FailingRun<Options>[];
-  /** Number of those that were performed. */
+  /** How many runs were performed. */
   readonly runs: number;
 }
 
-/** Performs the runs as the machine has room for them. Those for which there is no time by then are left out. */
+/** Starts each run as soon as the machine has room for it. Skips the remaining runs when time is up. */
 export async function attemptAll<Options extends RunOptions>(
   all: readonly Options[],
   failure: Failure,

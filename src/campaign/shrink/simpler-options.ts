@@ -39,7 +39,7 @@ export const fewerNodes: Simplification<RunOptions> = {
   },
 };
 
-/** Gives each option its default by itself, so that one that the violation needs does not keep the others. */
+/** Resets one option at a time to its default, so that the others can go even if the violation needs one of them. */
 export function fewerOptions<Options extends RunOptions>(
   field: 'systemOptions' | 'workloadOptions',
 ): Simplification<Options> {

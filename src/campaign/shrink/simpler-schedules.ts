@@ -7,13 +7,13 @@ import { renamedFault } from '../../run/faults/roles.js';
 import { milderThan } from './milder-faults.js';
 import type { Simplification } from './shrinker.js';
 
-/** The most parts into which a list is divided, to leave out one of them. */
+/** The maximum number of parts into which a list is split when one part is to be removed. */
 const MOST_PARTS = 32;
 
 /** Shorter pauses between faults are not worth a run. */
 const SHORTEST_GAP_US = 200_000;
 
-/** Whether a correct cluster tolerates these depends on how many of its nodes they hit. */
+/** Kinds of fault that a correct cluster tolerates only on a limited share of its nodes. */
 const COUNTED: ReadonlySet<FaultKind> = new Set(['byzantine', 'remove-member', 'upgrade']);
 
 /** @param marginMs how much later the violation may come in the next run */
@@ -22,7 +22,8 @@ export function earlierEnd(marginMs: number): Simplification<ScheduledRun> {
     name: 'an earlier end',
     candidates({ options, atUs }) {
       const neededMs = Math.max(1, Math.ceil(msFromUs(atUs)) + marginMs);
-      // A system may refuse the shortest run, because it would end within its election timeout.
+      // Also try half the time limit: a system may refuse the shortest run, because it would end within its election
+      // timeout.
       const limitsMs = new Set([neededMs, Math.max(neededMs, Math.round(options.timeLimitMs / 2))]);
       return [...limitsMs]
         .filter((ms) => ms < options.timeLimitMs)
@@ -66,7 +67,7 @@ export const fewerOperations: Simplification<ScheduledRun> = {
     const { operations: all = [] } = options.schedule;
     const sparse = [16, 4, 2].flatMap((nth) => (all.length > 2 * nth ? [all.filter((_, at) => at % nth === 0)] : []));
     const lists = all.length > 0 ? [[], ...sparse, ...shorterLists(all)] : [];
-    // The rate is that of the operations after the schedule, while the cluster recovers.
+    // The rate applies only to the operations after the schedule, while the cluster recovers.
     const slower = options.rate > 10 ? [{ ...options, rate: Math.max(10, Math.round(options.rate / 4)) }] : [];
     return [...lists.map((operations) => withSchedule(options, { operations })), ...slower];
   },
@@ -110,7 +111,7 @@ export function shorterFaults(leastMs: number): Simplification<ScheduledRun> {
   };
 }
 
-/** Leaves out the time without faults at the beginning, but for `leadInMs`. */
+/** Removes the fault-free time at the beginning, except for `leadInMs`. */
 export function laterStart(leadInMs: number): Simplification<ScheduledRun> {
   return {
     name: 'a later start',
@@ -122,7 +123,7 @@ export function laterStart(leadInMs: number): Simplification<ScheduledRun> {
   };
 }
 
-/** Leaves out one node or two. The others move up. */
+/** Removes one or two nodes, and renumbers the others. */
 export const fewerNodes: Simplification<ScheduledRun> = {
   name: 'fewer nodes',
   candidates({ options }, { leastNodes }) {

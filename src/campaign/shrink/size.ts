@@ -2,13 +2,16 @@ import { msFromUs } from '../../core/kernel/units.js';
 import type { FailingRun } from './attempt.js';
 import { strengthOf } from './milder-faults.js';
 
-/** More than any run can lose. Without a schedule a run cannot say which failure it is about, so that one must come first. */
+/**
+ * The penalty if the failure is not the run's first violation; no simplification can outweigh it. A run without a
+ * schedule cannot say which failure it is about, so that failure must come first.
+ */
 const NOT_FIRST = 1e6;
 
 /**
- * How much a reader must understand. Each simplification lowers one of the terms.
+ * Scores how much a reader must understand. Each simplification lowers one of the terms.
  *
- * @param isReplayable otherwise, the story and the operations differ by chance and do not count
+ * @param isReplayable if false, the story and the operations vary randomly and do not count
  */
 export function sizeOf({ options, record, operations, isFirst, atUs }: FailingRun, isReplayable: boolean): number {
   const { schedule, nemeses, nodes, timeLimitMs, concurrency, rate } = options;
@@ -16,7 +19,7 @@ export function sizeOf({ options, record, operations, isFirst, atUs }: FailingRu
   const cluster = 2 * nodes + chosen / 2 + timeLimitMs / 10_000 + Math.log2(concurrency * rate) / 100;
   if (schedule === undefined) {
     const endless = nemeses.filter((nemesis) => !('rounds' in nemesis.options));
-    // A violation that moves behind the load makes a long story, which no schedule shortens.
+    // Penalize a violation after the end of the load: it makes a long story, which no schedule can shorten.
     const lateMs = Number.isFinite(atUs) ? Math.max(0, msFromUs(atUs) - timeLimitMs) : 0;
     return cluster + 2 * nemeses.length + endless.length + lateMs / 10_000 + (isFirst ? 0 : NOT_FIRST);
   }

@@ -5,7 +5,8 @@ import type { RunRecord } from '../../../results/store/run-record.js';
  * Which actions, outcomes of guards and cluster states a run reached. Undefined if it has no trace.
  *
  * @param runId undefined if the run has no folder
- * @param isVaried whether its options were drawn. What they make possible is then not required of the campaign.
+ * @param isVaried whether the run's options were random. Coverage points that only those options enable are not
+ * required of the campaign.
  */
 export function reachOf(
   checks: RunRecord['checks'],

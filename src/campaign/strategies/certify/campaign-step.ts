@@ -13,7 +13,10 @@ import type { PlannedRun } from './run-matrix.js';
 export interface CampaignStep extends RunRequest {
   /** Index among the runs that differ by their seeds alone. */
   readonly repetition: number;
-  /** Of a run on servers, whose `options` are those before any calibration: its faults in words, and its options for these figures. */
+  /**
+   * For runs on servers, whose `options` are uncalibrated: a label for the faults, and a function that gives the
+   * calibrated options.
+   */
   readonly paced?: { readonly label: string; optionsFor(calibration: Calibration): RunOptions };
 }
 
@@ -63,7 +66,7 @@ function labelOf(backend: string, { nemeses }: PlannedRun): string {
   return nemeses.map(({ name, options }) => (isPlain ? name : withOptions(name, options))).join(' + ') || 'no faults';
 }
 
-/** A stored plan lists each workload with its options. */
+/** Strips the options from a workload as a stored plan lists it. */
 export function workloadNameOf({ workload }: { readonly workload: string }): string {
   return workload.replace(/:.*/, '');
 }

@@ -4,7 +4,10 @@ import { commandLine, type Flag, ownFlagName, withOptions } from '../../../run/r
 import type { CertifyOptions } from './options.js';
 import { variedRunsOf } from './profiles.js';
 
-/** The command that repeats the campaign. It has no flag for what varied runs draw, because the flag would fix it. */
+/**
+ * The command that repeats the campaign. It omits flags for the values that varied runs draw at random, because a flag
+ * would pin the value.
+ */
 export function certifyCommand(options: CertifyOptions, system?: Pick<System, 'options'>): string {
   const { drawnLoad = [], plugins = [], profile, onlyWorkload: workload, variedRuns = variedRunsOf(options) } = options;
   const flag = (isGiven: boolean, name: string, value: unknown): Flag[] =>

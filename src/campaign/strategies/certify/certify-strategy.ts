@@ -62,7 +62,8 @@ export class CertifyStrategy implements Strategy {
     const made = titlesMade(record);
     const noTime = record.budget?.leftOut;
     const varied = steps.filter(isVaried);
-    // Varied runs find most bugs, and soonest. But many of them must not use up the budget before each combination was tried.
+    // Varied runs go first, because they find the most bugs soonest. With a budget only some do, so that they do not
+    // use it up before each combination has been tried.
     const first = noTime ? varied.slice(0, VARIED_RUNS.quick) : varied;
     for (const step of new Set([...first, ...(noTime ? broadFirst(steps, record.seed) : steps)])) {
       if (made.has(step.title)) continue;
@@ -112,7 +113,11 @@ export class CertifyStrategy implements Strategy {
     return step.paced ? { ...step, options: step.paced.optionsFor(this.record.calibration ?? {}) } : step;
   }
 
-  /** @param isAllMade whether no planned run is left that could test a kind of fault */
+  /**
+   * Adds runs for as long as the campaign has too little evidence.
+   *
+   * @param isAllMade whether all planned runs are done, so that none of them can still test a kind of fault
+   */
   private *forEvidence(isAllMade: boolean): Generator<Turn | 'wait'> {
     const { record, planned } = this;
     const steps = this.steps.map((step) => this.paced(step));
@@ -136,7 +141,8 @@ export class CertifyStrategy implements Strategy {
     const { record } = this;
     const { runId, doubt } = run;
     if (run.record === undefined) return;
-    // A run that will be repeated must not count twice. What a varied run reached was tested only if all its checkers decided.
+    // A run that will be repeated must not count twice. A varied run's coverage counts only if all its checkers
+    // decided.
     const counts = runId === undefined ? doubt === undefined || doubt.checker === 'evidence' : !isRepeatedByResume(run);
     if (counts) record.reach = sumOfReaches([record.reach, reachOf(run.record.checks, runId, wasVaried)]);
     const cause =
@@ -155,7 +161,7 @@ export class CertifyStrategy implements Strategy {
 }
 
 /**
- * An order for a campaign that may run out of time: every combination once, mixed, and then further seeds. So even a
+ * An order for a campaign that may run out of time: every combination once, shuffled, and then further seeds. So even a
  * small budget tries many workloads, nemeses and backends.
  */
 function broadFirst(steps: readonly CampaignStep[], seed: number): CampaignStep[] {

@@ -83,7 +83,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
     const isRedrawn = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
     const leftOut = [...planned.leftOut, ...(isRedrawn ? [REDRAWN] : [])];
     const draft = { ...record, leftOut, command: withCalibration(planned.command, record, all) };
-    // The campaign may lie in another results folder than the given one. All its runs belong next to it.
+    // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
     const strategy = new CertifyStrategy(draft, planned, environment);
     if (strategy.isComplete())
@@ -94,17 +94,20 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
 
 const REDRAWN = 'some varied runs as they were first drawn (this version of Assay draws others in their place)';
 
-/** What must stay the same for a campaign to continue. Its varied runs are a random sample, which each version draws its own way. */
+/**
+ * The part of a plan that must be unchanged for a campaign to resume. Varied runs are compared by title only, because
+ * each version of Assay draws them differently.
+ */
 function fixedPartOf({ runs, faults }: CampaignPlan): string {
   return JSON.stringify([runs.map((run) => (run.varied ? run.title : run)), faults]);
 }
 
-/** Parsed, so that a plan that is read from a file equals the same plan made anew. */
+/** Builds the plan and passes it through the schema, so that it equals the same plan read from a file. */
 function planOf({ options, steps, faults }: PlannedCampaign): CampaignPlan {
   const runs = steps.map((step) => ({
     ...cellOf(step.options, step.title),
     ...(isVaried(step) && { varied: true }),
-    // Each shard measures by itself, and all must have the same plan.
+    // Use the label, not the calibrated nemeses: each shard calibrates separately, but all must have the same plan.
     ...(step.paced && { nemesis: step.paced.label, calibrated: true }),
   }));
   return campaignPlanSchema.parse({ options, runs, faults });

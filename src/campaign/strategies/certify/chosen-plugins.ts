@@ -15,19 +15,19 @@ import { ownFlagName } from '../../../run/record/replay-command.js';
 
 export interface ChosenPlugins {
   readonly catalogue: Catalogue;
-  /** The names with which the same plugins join again. */
+  /** The names that select the same plugins again. */
   readonly names: string[];
-  /** Whether a campaign without any names would have more. */
+  /** Whether the given names exclude plugins that would be used by default. */
   readonly isNarrowed: boolean;
-  /** The plugins that do not join, with the reasons. */
+  /** The plugins that are not used, with the reasons. */
   readonly leftOut: string[];
 }
 
 /**
- * The plugins of a certification: Assay's own, those that a program made, and those of the user's folder.
+ * Selects the plugins of a certification: Assay's own, those created programmatically, and those in the user's folder.
  *
- * @param given if defined, only these of the folder join; `none` stands for no name, and `all` for undefined
- * @throws AssayError for an unknown name, a named plugin that cannot join, a broken file, or if no workload is left
+ * @param given which plugins of the folder to use. `none` selects none; `all` or undefined selects all.
+ * @throws AssayError for an unknown name, a named plugin that cannot be used, a broken file, or if no workload is left
  */
 export async function choosePlugins(
   all: Catalogue,
@@ -48,7 +48,7 @@ export async function choosePlugins(
   const withOwn = await withBuiltIns(all, (kind, name) => {
     if (kind === 'systems') return true;
     const plugin = all[kind].get(name);
-    // Without names, a namesake wins also if it cannot join.
+    // If no names are given, a user's plugin shadows the built-in one of the same name, even if it cannot be used.
     return plugin !== undefined && (named === undefined || joins(plugin));
   });
   const catalogue = withPlugins(withOwn, joins);

@@ -19,7 +19,10 @@ import { campaignEvidence } from './profile-requirements.js';
 import { describeVariedRuns } from './varied-runs.js';
 
 export const CERTIFICATION: Rules = {
-  /** A certification is finished if every planned run was made or had no time. A shard has no evidence of its own. */
+  /**
+   * A certification is finished if every planned run was made or skipped for lack of time. Evidence is judged only for
+   * a whole campaign, not for a shard.
+   */
   conclude(record) {
     const { plan, shard, runs, varied = [], replaced = [], reach, budget } = record;
     const made = titlesMade(record, isInterrupted);
@@ -79,7 +82,7 @@ function judgeTogether(
   };
 }
 
-/** The most combinations that a sentence names. The report lists all. */
+/** How many combinations a sentence names at most. The report lists all. */
 const MAX_NAMES = 3;
 
 function combinationOf({ workload, nemesis, backend }: Pick<CampaignRun, 'workload' | 'nemesis' | 'backend'>): string {

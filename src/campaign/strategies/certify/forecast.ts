@@ -4,22 +4,25 @@ import { hasSequences, type RunOptions } from '../../../results/store/run-record
 import type { RunRequest } from '../../run-request.js';
 import type { Forecast } from '../../strategy.js';
 
-/** Assumed of a server that has not been measured. */
+/** The figures assumed for a server that has not been measured. */
 const USUAL = { startMs: 3000, restartMs: 1500, electionMs: 1500 } as const;
 
-/** What a run in real time needs beside its start and its load, and a fault beside its duration. */
+/** The extra time of a real-time run beyond its start and its load, and of a fault beyond its duration. */
 const OVERHEAD_MS = { run: 5000, fault: 400 } as const;
 
 /** Nemeses whose steps mostly end with a restart. */
 const RESTARTING: readonly string[] = ['kill', 'power', 'disk', 'upgrade', 'membership'];
 
-/** A simulated node that is idle for a second costs as much as so many operations. */
+/** One idle second of a simulated node costs as much as this many operations. */
 const IDLE_OPERATIONS = 20;
 
-/** The first simulated runs also compile the code, so the estimate needs some more. */
+/** How many simulated runs a settled estimate needs. The first ones are slower, because they also compile the code. */
 const LEAST_SIMULATED = 10;
 
-/** The real time of a run in real time. Its sequences wait for elections and restarts, so its time limit says little. */
+/**
+ * Estimates the duration of a real-time run. Its sequences wait for elections and restarts, so its time limit says
+ * little.
+ */
 export function expectedMs(options: RunOptions, calibration: Calibration = {}): number {
   const { startMs, restartMs, electionMs } = { ...USUAL, ...calibration } as Record<keyof typeof USUAL, number>;
   const waitsMs = (hasSequences(options) ? options.nemeses : []).map(({ name, options: step }) => {
@@ -30,7 +33,7 @@ export function expectedMs(options: RunOptions, calibration: Calibration = {}): 
   return waitsMs.reduce((sum, ms) => sum + ms, startMs + options.timeLimitMs + OVERHEAD_MS.run);
 }
 
-/** The runs of one backend that have ended. */
+/** Totals over the finished runs of one backend. */
 interface Seen {
   runs: number;
   work: number;
@@ -40,13 +43,13 @@ interface Seen {
 /** Estimates how long the planned runs of a certification will take, from the calibration and from the runs so far. */
 export class CertificationForecast implements Forecast {
   private readonly seen = new Map<string, Seen>();
-  /** By title. */
+  /** When each run started, by title. */
   private readonly startsMs = new Map<string, number>();
   private readonly ended = new Set<string>();
-  /** By backend: the most runs that have gone on together. */
+  /** The highest number of concurrent runs so far, by backend. */
   private readonly widths = new Map<string, number>();
 
-  /** @param planned the runs that were left to make at the start, for the current calibration */
+  /** @param planned returns the runs that were still to do at the start, with the current calibration */
   constructor(
     private readonly planned: () => readonly RunRequest[],
     private readonly record: { readonly calibration?: Calibration | undefined },
@@ -82,7 +85,7 @@ export class CertificationForecast implements Forecast {
       const seen = this.seen.get(options.backend);
       if (virtualTime && !seen) return undefined;
       const wholeMs = this.workOf(options) * (seen ? seen.wallMs / seen.work : 1);
-      // A run that is late is not over.
+      // A run that has exceeded its estimate still needs some time.
       const ownMs = Math.max(wholeMs / 20, wholeMs - (nowMs - (this.startsMs.get(title) ?? nowMs)));
       sumMs += ownMs / (virtualTime ? this.jobs : alone ? 1 : (this.widths.get(options.backend) ?? 1));
       longestMs = Math.max(longestMs, ownMs);
@@ -94,7 +97,7 @@ export class CertificationForecast implements Forecast {
     return this.planned().filter(({ title }) => !this.ended.has(title));
   }
 
-  /** For a run in real time, its expected milliseconds. */
+  /** A run's cost, comparable within one backend. For a real-time run, it is the expected milliseconds. */
   private workOf(options: RunOptions): number {
     const { backend, nodes, rate, timeLimitMs } = options;
     if (!traitsByName(backend).virtualTime) return expectedMs(options, this.record.calibration);

@@ -19,11 +19,12 @@ import { longRounds, timeForRounds } from './server-runs.js';
 const MOST_AGAIN = 2;
 
 /**
- * The next run that a campaign needs because its runs tested too little. That happens by chance: no fault lasts long enough to
- * depose a leader, faults overlap so that nobody is served, or a busy machine spoils a probe. Undefined if nothing is missing,
- * or if more runs would not change the verdict.
+ * The next run to add if the campaign's runs tested too little. That happens by chance: no fault lasts long enough to
+ * depose a leader, faults overlap so that no client is served, or a busy machine spoils a probe. Returns undefined if
+ * nothing is missing, or if more runs would not change the verdict.
  *
- * @param faults the kinds of faults that must be tested. None while other planned runs, such as another shard's, may test them.
+ * @param faults the kinds of fault that must be tested. Empty while other planned runs, such as another shard's, may
+ * still test them.
  */
 export function nextForEvidence(
   steps: readonly CampaignStep[],
@@ -55,7 +56,7 @@ export function describeReplaced(replaced: readonly CampaignRun[]): string {
   return `${count(replaced.length, 'inconclusive run')} ${replaced.length === 1 ? 'was' : 'were'} repeated: ${ids}.`;
 }
 
-/** Runs with the one nemesis of the campaign that injects this kind of fault and the fewest others. */
+/** The runs of a single nemesis: of those that inject this kind of fault, the one with the fewest other kinds. */
 function runsWithOnly(
   kind: FaultKind,
   backend: string,

@@ -20,17 +20,20 @@ export interface CertifyOptions {
   readonly recoveryMs: number;
   readonly checkBudgetMs: number;
   /**
-   * Names of the workloads and nemeses from the user's folder that join; `[]` for none. Default: all. Plugins that a program
-   * made always join.
+   * Names of the workloads and nemeses to use from the user's folder; `[]` for none. Default: all. Plugins created
+   * programmatically are always used.
    */
   readonly plugins?: readonly string[] | undefined;
   /** Number of short runs with drawn options, clients and faults. Default: the profile's. */
   readonly variedRuns?: number | undefined;
-  /** Which of the values above are mere defaults, so that varied runs draw their own, and runs on servers follow the calibration. Default: none. */
+  /**
+   * Which of the values above are defaults that the user did not choose. For these, varied runs draw their own values
+   * and runs on servers follow the calibration. Default: none.
+   */
   readonly drawnLoad?: readonly LoadOption[] | undefined;
-  /** Figures of a server that take the place of measured ones. */
+  /** Figures of a server that override the measured ones. */
   readonly calibration?: Calibration | undefined;
-  /** Of runs on servers. Default: they follow from the calibration. */
+  /** For runs on servers. Default: derived from the calibration. */
   readonly startTimeoutMs?: number | undefined;
   readonly nodeClients?: number | undefined;
 }

@@ -93,7 +93,8 @@ export async function planCampaign(
     }
     const first = steps.find((step) => step.options.backend === name);
     const varies = first !== undefined && name === varyingBackend(options.backends);
-    // If not even this run is possible, the reason is thrown now, not after all drawings have failed.
+    // Plan one fixed run first. If even that is impossible, the error is thrown now, not after every random draw has
+    // failed.
     if (first && (varies || chosen)) await planRun(first.options, catalogue);
     if (varies) {
       const varied = await planVariedRuns(options, name, system, catalogue, measuring);
@@ -106,7 +107,7 @@ export async function planCampaign(
       kinds:
         earlier?.faults.find((each) => older && each.backend === name)?.kinds ?? kindsIn(own, matrix.kinds, catalogue),
     });
-    // What a flag would add comes first.
+    // List first the faults that a flag could enable.
     leftOut.unshift(...sparedFaults(able, wanted));
     leftOut.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
   }
@@ -119,7 +120,7 @@ export async function planCampaign(
   return { options, command, words: wordsOf(system, systemOptions), catalogue, usersPlugins, steps, faults, leftOut };
 }
 
-/** Those of the kinds that some step may inject. Evidence is demanded for no other. */
+/** Filters `kinds` to those that some step may inject. Evidence is required only for these. */
 function kindsIn(steps: readonly CampaignStep[], kinds: readonly FaultKind[], { nemeses }: Catalogue): FaultKind[] {
   const planned = steps
     .flatMap(({ options }) => options.nemeses)

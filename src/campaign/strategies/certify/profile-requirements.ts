@@ -5,7 +5,7 @@ import { PROFILES, type ProfileName } from './profiles.js';
 
 type ReachedInRuns = CampaignReach['classes'][number];
 
-/** The rarest situations that a campaign of the profile must reach; it must reach all the more common ones, too. */
+/** The rarest coverage points that each profile must reach. It must reach all more common ones, too. */
 export const RAREST_REQUIRED: Readonly<Record<ProfileName, Rarity>> = {
   quick: 'common',
   standard: 'uncommon',
@@ -15,10 +15,9 @@ export const RAREST_REQUIRED: Readonly<Record<ProfileName, Rarity>> = {
 const RANK: Readonly<Record<Rarity, number>> = { common: 0, uncommon: 1, rare: 2 };
 
 /**
- * Checks whether the runs of a campaign together reached every situation that the profile requires. If not, the
- * campaign is `unknown`, even if every run was valid, because a situation that no run reached was not tested. The
- * summary also names situations that only a longer profile requires, and guards that no traitor reached. They
- * do not change the verdict.
+ * Checks whether the runs of a campaign together reached every coverage point that the profile requires. If not, the
+ * campaign is `unknown` even if every run was valid, because that point was not tested. The summary also names coverage
+ * points that only a longer profile requires, and guards that no traitor reached. They do not change the verdict.
  */
 export function campaignEvidence(profile: ProfileName, reach: CampaignReach | undefined): CampaignEvidence {
   const evidence = judgeReach(profile, reach);

@@ -9,7 +9,7 @@ export interface Effort {
   readonly timeLimitMs: number;
   /** Seeds for each combination of a workload and nemeses. */
   readonly seeds: number;
-  /** `first`: `register` or else the first by name, and those of the user's folder. */
+  /** `first` means `register` (or else the first workload by name), plus the workloads in the user's folder. */
   readonly workloads: 'all' | 'first';
 }
 
@@ -31,12 +31,12 @@ export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | '
 
 /** What a profile does with servers, besides the sequences of faults. */
 interface ServerEffort {
-  /** The least time of a run whose nemeses play rounds at random. */
+  /** The minimum duration of a run whose nemeses inject faults in random rounds. */
   readonly timeLimitMs: number;
   readonly seeds: number;
   /** Whether there is a run with each nemesis alone, and one with all. */
   readonly eachNemesis: boolean;
-  /** Whether every workload gets what the main one does. */
+  /** Whether every workload gets the same runs as the main one. */
   readonly everyWorkload: boolean;
 }
 
@@ -49,7 +49,7 @@ export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
 /** Number of short simulated runs with drawn options, clients and faults. */
 export const VARIED_RUNS: Readonly<Record<ProfileName, number>> = { quick: 100, standard: 600, thorough: 3000 };
 
-/** The same for real-time runs. */
+/** Number of varied runs if they run in real time. */
 const VARIED_WAITING_RUNS: Readonly<Record<ProfileName, number>> = { quick: 8, standard: 60, thorough: 400 };
 
 /** The backend that makes the varied runs: the simulator, or else one whose runs mostly wait. Undefined if there is neither. */

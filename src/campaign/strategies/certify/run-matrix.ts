@@ -30,7 +30,7 @@ export interface RunMatrix {
 }
 
 /**
- * The runs of a profile for one system on a backend whose runs go side by side: workloads × nemeses × seeds.
+ * The runs of a profile for one system on a backend that supports concurrent runs: workloads × nemeses × seeds.
  *
  * @param chosen the only workload. Default: those of the profile
  */
@@ -66,7 +66,7 @@ export function matrixOf(
       })),
     ),
   );
-  // Named by kind: a nemesis that lacks one kind of fault may still inject others.
+  // List kinds of fault, not nemeses: a nemesis that lacks one kind may still inject others.
   const untested = nemeses.flatMap(({ leftOut }) => ownCauses(leftOut));
   return {
     runs,
@@ -86,8 +86,9 @@ export function offeredWorkloads(system: System, catalogue: Catalogue, chosen?: 
 const ALONE = { virtual: { duration: 'any' }, waiting: { interval: '3s' } } as const;
 
 /**
- * A plan cannot wait for the timing of the nodes, so its faults outlast elections of 2 to 4 s. Nodes that take their timeouts from
- * the wall clock stand still for as long as it went back, so it does not go far.
+ * Nemesis options for slow nodes. Their timing is not yet known at planning, so the faults outlast elections of 2 to 4
+ * s. Clock jumps are small, because a node that takes its timeouts from the wall clock stalls for as long as the clock
+ * went back.
  */
 function forSlowNodes({ name }: Nemesis): NemesisSpec['options'] {
   return { duration: '5s', interval: '8s', ...(name === 'clock' && { kind: 'jump', jump: '4s' }) };
@@ -100,8 +101,8 @@ function forGuests({ damagesFiles, options }: Nemesis): NemesisSpec['options'] {
 /**
  * The combinations of nemeses to run with. All nemeses at once come last.
  *
- * @param alone options of a nemesis that has a run to itself. Its faults may last for long; among others, they would keep the
- * other nemeses from their turns.
+ * @param alone options for a nemesis that has a run to itself. Its faults may then be long; in a shared run, long
+ * faults would starve the other nemeses.
  */
 function combine(all: readonly NemesisSpec[], alone: NemesisSpec['options']): NemesisSpec[][] {
   const each = all.map(({ name, options }) => [{ name, options: { ...options, ...alone } }]);

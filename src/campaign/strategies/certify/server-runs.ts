@@ -22,9 +22,9 @@ export interface ServerRun {
   readonly label: string;
   readonly repetition: number;
   readonly isAtHighestRate: boolean;
-  /** Those that the user gives outrank them. */
+  /** The user's workload options override these. */
   readonly workloadOptions?: Workload['atHighestRate'];
-  /** Whether no other node takes over, or none leads. */
+  /** Whether the system has no leader, or no other node takes over from it. */
   readonly hasNoSuccessor: boolean;
   faults(calibration: Calibration, random: Random): Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
 }
@@ -37,18 +37,21 @@ interface Servers {
   readonly catalogue: Catalogue;
   /** The main one first. */
   readonly workloads: readonly Workload[];
-  /** Whether the simulator makes the run in which all faults meet. */
+  /** Whether the run that combines all faults is left to the simulator. */
   readonly isSimulated: boolean;
 }
 
 export const MEETINGS = 'every fault meets every other';
 
-/** A quick certification would spend most of an hour on the pairs of faults that each need such a restart. */
+/**
+ * Whether restarts are too slow for a quick certification, which would spend most of an hour on the pairs of faults
+ * that each need one.
+ */
 export function restartsTooSlowly(profile: ProfileName, { restartMs = 0 }: Calibration): boolean {
   return profile === 'quick' && restartMs > 30_000;
 }
 
-/** The faults of the run in which all meet, for the simulator. */
+/** The nemeses for the simulator's run that combines every fault with every other. */
 export function simulatedMeetings(
   abilities: Abilities,
   catalogue: Catalogue,
@@ -57,7 +60,7 @@ export function simulatedMeetings(
   return drawSteps(allMeeting(aimable(ableKinds(abilities), catalogue)), 2, random);
 }
 
-/** The least time of load. */
+/** The minimum duration of the load. */
 const LEAST_MS = 6000;
 
 /** Time at the highest rate before the first fault. Some anomalies show once in thousands of transactions. */
@@ -91,7 +94,7 @@ function runsOfWorkload(
   const hasTransactions = hasOnlyTransactions(workload);
   const onLeader = onLostLeader(kinds);
   const deposing = onLeader[0] ?? allMeeting(kinds.filter((kind) => kind === 'cut'));
-  // Pause, cut off, resume is the first of those on the leader.
+  // Skip the sequence "pause, cut off, resume": it is already the first one in `onLeader`.
   const classics = classicSequences(kinds).filter(([first]) => first?.name !== 'pause');
 
   const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
@@ -168,7 +171,7 @@ function drawSteps(
   };
 }
 
-/** Faults of four elections, with as much time between them. */
+/** Rounds whose faults last for four elections, with equally long pauses. */
 export function longRounds(tempo: number): { duration: string; interval: string } {
   return { duration: asMs(4 * WRITTEN_FOR_MS * tempo), interval: asMs(4 * WRITTEN_FOR_MS * tempo) };
 }
@@ -185,7 +188,7 @@ function atRandom(names: readonly string[], tempo: number, leastMs: number): Ret
   };
 }
 
-/** Without the faults for which the cluster has too few nodes. */
+/** Removes the faults for which the cluster has too few nodes. */
 export function forSize(abilities: Abilities, nodes: number): Abilities {
   const unable = (least: number, kinds: readonly FaultKind[]) =>
     nodes >= least ? [] : kinds.map((kind) => [kind, { able: false, reason: `it needs ${least} nodes` }]);

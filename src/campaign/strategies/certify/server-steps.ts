@@ -42,7 +42,7 @@ export function serverSteps(options: CertifyOptions, backend: string, place: Pla
   });
 }
 
-/** The run that the simulator makes in the place of the servers, if the backend is the simulator. */
+/** If the backend is the simulator: the run that it takes over from the servers. */
 export function simulatedSteps(
   options: CertifyOptions,
   backend: string,
@@ -58,7 +58,10 @@ export function simulatedSteps(
   return wasPlanned && faults.nemeses.length > 0 ? [{ ...step, options: longEnough(step.options, catalogue) }] : [];
 }
 
-/** The run that lets `steady-service` judge an outage. On servers it has the machine for itself, because a stall ends what it judges. */
+/**
+ * The run that lets `steady-service` judge an outage. On servers it has the machine to itself, because a stall of the
+ * machine ends the period that the check can judge.
+ */
 export function steadySteps(
   options: CertifyOptions,
   backend: string,
@@ -86,7 +89,10 @@ export function steadySteps(
   return [{ ...step, options: optionsFor({}), alone: true, paced: { label: STEADY, optionsFor } }];
 }
 
-/** A quick certification leaves to the simulator, if that takes part, the other workloads and the run with the most restarts. */
+/**
+ * Whether the simulator takes over the other workloads and the run with the most restarts. It does in a quick
+ * certification that includes the simulator.
+ */
 function sharesWithSimulator(
   { profile, backends, nodes }: CertifyOptions,
   { system, catalogue, chosen }: Place,
@@ -97,7 +103,10 @@ function sharesWithSimulator(
   return profile === 'quick' && hasBoth && hasSuccessor;
 }
 
-/** The limits and rates that the user gave. The adapter's own defaults count as given, except for its rate, which only limits the usual one. */
+/**
+ * The limits and rates that the user gave. The adapter's own defaults count as given, except for its rate, which only
+ * caps the usual rate.
+ */
 export function chosenIn(options: CertifyOptions, catalogue: Catalogue): Chosen {
   const { runDefaults = {} } = find('system', options.system, catalogue.systems);
   const { drawnLoad = [], calibration, nodeClients, startTimeoutMs = runDefaults.startTimeoutMs } = options;
@@ -113,7 +122,7 @@ export function chosenIn(options: CertifyOptions, catalogue: Catalogue): Chosen 
   };
 }
 
-/** The options of the run for a server with these figures. */
+/** The run's options for a server with this calibration. */
 function pacedRun(
   run: ServerRun,
   base: RunOptions,
@@ -134,7 +143,7 @@ function pacedRun(
   return longEnough(run.hasNoSuccessor ? withoutLeader(options, catalogue) : options, catalogue);
 }
 
-/** The runs on servers that a version without calibration has planned. Undefined if the plan is not of such a version. */
+/** The server runs of a plan from a version of Assay that had no calibration. Undefined for a newer plan. */
 export function olderRunsOf({ runs, options }: CampaignPlan, backend: string): PlannedRun[] | undefined {
   const own = runs.filter((run) => run.backend === backend);
   if (own.some(({ calibrated }) => calibrated)) return undefined;

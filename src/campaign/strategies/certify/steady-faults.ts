@@ -6,7 +6,7 @@ import { asMs } from '../hunt/option-space.js';
 
 export const STEADY = 'the leader stays cut off';
 
-/** The pause before the fault, and how much longer than an outage may last the fault stays. */
+/** The pause before the fault, and the fault's duration as a multiple of the longest allowed outage. */
 const TIMES = { beforeMs: 2000, beyond: 1.25 } as const;
 
 interface Cluster {
@@ -18,8 +18,9 @@ interface Cluster {
 }
 
 /**
- * The faults of a run that `steady-service` can judge, for a time limit of operations. Other runs change their faults sooner than an
- * outage would become a violation. Undefined if the system promises no such service here.
+ * Returns a function that, given the operation timeout, builds the faults of a run that `steady-service` can judge. In
+ * other runs the faults change before an outage could become a violation. Undefined if the system promises no steady
+ * service in this setup.
  */
 export function steadyFaults({
   system,

@@ -14,15 +14,19 @@ import { type MeasuringEnvironment, measureGuests } from '../hunt/measure-guests
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 
-/** Drawings for one run. The user's choices may rule out some. */
+/** The maximum number of draws for one run. The user's choices may rule some out. */
 const MAX_DRAWINGS = 10;
 
-/** Every so many runs, the next of the rare runs has its turn. Even a quick certification has room for all. */
+/**
+ * Every nth varied run takes the next of the rare schedules. Even a quick certification has enough runs for all of
+ * them.
+ */
 const RARE_EVERY = 7;
 
 /**
- * Short runs as a hunt draws them: each with its own options, cluster, clients and times of faults. What the user chose
- * stays. Only an adapter with `intolerable` has said which options are safe, so any other keeps its options, and in the simulator its nodes.
+ * Plans short runs as a hunt draws them, each with its own options, cluster, clients and fault times. The user's
+ * choices are kept. Only an adapter with `intolerable` declares which options are safe, so any other adapter keeps its
+ * options and, in the simulator, its number of nodes.
  */
 export async function planVariedRuns(
   options: CertifyOptions & { readonly variedRuns: number },
@@ -32,7 +36,7 @@ export async function planVariedRuns(
   measuring?: MeasuringEnvironment,
 ): Promise<{ readonly steps: CampaignStep[]; readonly leftOut: string[] }> {
   if (options.variedRuns === 0) return { steps: [], leftOut: [] };
-  // Nothing says which options of other plugins a correct system survives.
+  // Use only Assay's own plugins: for others, it is unknown which options a correct system survives.
   const catalogue = withPlugins(all, (plugin) => originOf(plugin) === 'assay');
   const { onlyWorkload: workload } = options;
   const isUsers = workload && catalogue.workloads.get(workload.name) !== all.workloads.get(workload.name);
@@ -42,7 +46,7 @@ export async function planVariedRuns(
   const { systemOptions, checkBudgetMs, drawnLoad = [] } = options;
   const isVariable = system.intolerable !== undefined;
   const traits = traitsOf(backend, all);
-  // Faults and load follow from the timing of such nodes.
+  // For these nodes, faults and load are scaled to the measured timing.
   const adapts = mostlyWaits(traits) || areGuests(system, traits);
   const nodes = options.nodes ?? (isVariable || adapts ? undefined : system.defaultNodes);
   const drawer = new RunDrawer(
@@ -95,7 +99,7 @@ export async function planVariedRuns(
   return { steps, leftOut };
 }
 
-/** Whether the user asks for more load or less patience than the drawn options and faults were meant for. */
+/** Whether the user asks for more load or shorter timeouts than the drawn options and faults were meant for. */
 function isHarder(run: RunOptions, drawn: RunOptions): boolean {
   return (
     run.rate > drawn.rate ||

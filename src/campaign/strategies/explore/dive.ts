@@ -5,14 +5,15 @@ import { VIOLATION } from '../../observers/moments.js';
 import { extended } from './moves.js';
 import type { Start } from './starts.js';
 
-/** The most faults of a schedule, unless the user asks for more. */
+/** The maximum number of faults in a schedule, unless the user asks for more. */
 export const DEPTH = 5;
 
 /**
- * Adds one random fault after the other. Each dive keeps to a style: few kinds of moves, perhaps only at leaders, perhaps only one
- * fault at a time. Bugs tend to need the same thing several times in a row, which independent choices rarely do.
+ * A dive adds random faults one by one. Each dive keeps to a style: few kinds of moves, perhaps only at leaders,
+ * perhaps only one fault at a time. Bugs tend to need the same fault several times in a row, which independent choices
+ * rarely produce.
  *
- * It yields runs to perform, and gets the moments of each back.
+ * The generator yields the runs to perform, and receives the moments of each.
  */
 export function* dive(start: Start, random: Random): Generator<ScheduledRun, void, readonly Moment[]> {
   const staying = start.moves.filter(({ stays }) => stays);
@@ -36,7 +37,10 @@ export function* dive(start: Start, random: Random): Generator<ScheduledRun, voi
   }
 }
 
-/** First the name, so that the one election of a run is as likely as all its heartbeats. */
+/**
+ * Picks a name first and then a moment with that name, so that a run's one election is as likely as all its heartbeats
+ * together.
+ */
 function pickMoment(moments: readonly Moment[], random: Random): Moment | undefined {
   if (moments.length === 0) return undefined;
   const name = random.pick([...new Set(moments.map((each) => each.name))]);

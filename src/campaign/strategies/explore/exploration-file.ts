@@ -32,7 +32,7 @@ export const EXPLORATIONS: SearchKind = {
     return {
       ...campaignOfFile(file, 'explore', [errors]),
       exploration: { faults, complete, position },
-      // These versions did not count the runs with each failure.
+      // Older versions did not count the runs with each failure.
       failures: failures.map((each) => ({
         ...each,
         headline: each.story?.events.at(-1) ?? each.rule,

@@ -49,7 +49,7 @@ export async function explore(options: ExploreOptions, given: SearchEnvironment)
   const { seed, faults } = options;
   requireJobs(environment);
   const system = find('system', options.system, catalogue.systems);
-  // A program of lines that cannot be a guest is refused when its first run is planned.
+  // A program that uses stdin and stdout may run as a guest. If it cannot, planning the first run reports that.
   const mayBeGuest = nodeTraitsOf(system).program !== undefined && catalogue.backends.has(RUN_DEFAULTS.backend);
   if (replayableBackendOf(system) === undefined && !mayBeGuest) {
     const wayOut = `Try \`assay hunt ${system.name}\` or \`assay certify ${system.name} --backend ${defaultBackendOf(system)}\`.`;
@@ -102,9 +102,10 @@ async function fingerprintOf(
 }
 
 export const EXACT: Rules = {
-  // Faults that overlap spoil a probe now and then. With more undecided runs, the search has tested too little.
+  // Overlapping faults spoil a probe now and then, so a few runs may be undecided. Any more, and the search has tested
+  // too little.
   conclude: (record) => ({ finished: record.finished, leastValid: 0.95, evidence: evidenceOf(record) }),
-  /** The search goes on where the slowest shard is. */
+  /** The merged search resumes from the position of the slowest shard. */
   merge(shards, isWhole) {
     const order = ({ position: { turns, systematic: place } }: ExplorationState) => [turns, place.faults, place.tried];
     const [slowest] = shards
@@ -115,7 +116,7 @@ export const EXACT: Rules = {
   file: { name: EXPLORATION_FILE, of: explorationFileOf },
 };
 
-/** Without a complete search, nothing can be said about what was tried. */
+/** The evidence is valid only if the search tried every schedule up to the requested number of faults. */
 function evidenceOf({ exploration, search, shard }: CampaignRecord): CampaignEvidence {
   const { faults = 0, schedules = 0 } = exploration?.complete ?? {};
   const all = `all ${count(schedules, 'schedule')} with up to ${count(faults, 'fault')}`;
@@ -125,10 +126,10 @@ function evidenceOf({ exploration, search, shard }: CampaignRecord): CampaignEvi
   return { verdict: 'unknown', summary: faults > 0 ? `${tried} ${ended}` : ended };
 }
 
-/** Two systematic runs for each dive, which has about six. */
+/** Two systematic runs for each dive. A dive has about six runs. */
 const TURNS_PER_DIVE = 3;
 
-/** Takes turns between the systematic search and dives. If the number of faults is given, there are no dives. */
+/** Alternates between the systematic search and dives. If the number of faults is given, there are no dives. */
 class ExactStrategy implements Strategy {
   readonly rules = EXACT;
   readonly runsPerTurn: number;
@@ -169,7 +170,7 @@ class ExactStrategy implements Strategy {
     };
   }
 
-  /** @param counted runs of this dive that an earlier exploration has counted */
+  /** @param counted how many runs of this dive an earlier exploration has already counted */
   private dive(turn: number, counted: number, momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>): Turn {
     const number = turn / TURNS_PER_DIVE;
     let runs: ReturnType<typeof dive>;

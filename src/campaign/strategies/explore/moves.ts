@@ -5,7 +5,7 @@ import type { ScheduledFault } from '../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { Moment } from '../../observers/moment.js';
 
-/** What can happen at a moment. */
+/** A fault that can be injected at a moment. */
 export interface Move {
   readonly name: string;
   readonly kind: FaultKind;
@@ -55,14 +55,14 @@ export const GUEST_MOVES: readonly Move[] = MOVES.map((move) =>
 export interface Choice {
   readonly moment: Moment;
   readonly move: Move;
-  /** Whether the faults in force end at the same time. */
+  /** Whether the active faults are healed at the same time. */
   readonly heals: boolean;
 }
 
 /**
- * The run with one more fault. Up to the moment it has the same events, because the simulator is deterministic.
+ * Extends the run by one fault. Its events stay the same up to the moment, because the simulator is deterministic.
  *
- * @param horizonMs how long it goes on after the moment
+ * @param horizonMs how long the run continues after the moment
  */
 export function extended(
   run: ScheduledRun,
@@ -87,7 +87,7 @@ function cutOff(side: readonly NodeId[], nodes: readonly NodeId[]): Fault | unde
   return others.length > 0 ? { kind: 'cut', links: linksBetween(side, others) } : undefined;
 }
 
-/** Not the fault `delay`: that measures the link first, and the message would be gone. */
+/** Uses `reorder`, because the fault `delay` measures the link first and would miss the message. */
 function late({ node, to }: Moment, byMs: number): Fault | undefined {
   return to ? { kind: 'reorder', links: [{ from: node, to }], probability: 1, byMs } : undefined;
 }

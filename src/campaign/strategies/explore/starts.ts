@@ -17,18 +17,21 @@ export interface Start {
   readonly run: ScheduledRun;
   /** The moves that a correct cluster tolerates. */
   readonly moves: readonly Move[];
-  /** How long a run goes on after its last fault. */
+  /** How long a run continues after its last fault. */
   readonly horizonMs: number;
 }
 
 export interface Starts {
-  /** Of the systematic search: the user's options, and defaults for the others. */
+  /** The start of the systematic search: the user's options, and defaults for the others. */
   readonly plain: Start;
-  /** Of a dive. It depends only on the seed and the dive's number. */
+  /** The start of a dive. It depends only on the seed and the dive's number. */
   drawn(dive: number): Promise<Start>;
 }
 
-/** How long a run goes on after its last fault: in elections, and for a system that does not say how long they take. */
+/**
+ * How long a run continues after its last fault: a number of elections, or `ms` if the system does not say how long an
+ * election takes.
+ */
 const HORIZON = { elections: 2.5, ms: 2500, leastMs: 500, mostMs: 60_000 } as const;
 
 /** Operations within one horizon. Few, so that logs differ by single entries. */
@@ -48,7 +51,7 @@ export async function startsOf(
   const workload = isOffered ? name : (await drawer.draw(seed)).workload;
   const guests = drawer.hasGuests ? await measureGuests(drawer, seed, { ...measuring, catalogue }) : undefined;
   const { options: named } = guests ? await planRun(runOptions({ ...quarry, workload }), catalogue) : {};
-  // Moves name nodes, which may begin with n0.
+  // Moves refer to nodes by name, and the names may start at n0.
   const names = named?.firstNode === 0 ? ({ firstNode: 0 } as const) : {};
   const plain = startOf(system, runOptions({ ...quarry, ...names, seed, workload }), guests);
   await planRun(plain.run, catalogue);
@@ -89,7 +92,7 @@ function horizonOf(
   { nodes, operationTimeoutMs }: RunOptions,
   timing: Timing | undefined,
 ): number {
-  // Guests are measured by their usual election, and the longest takes about half as long again.
+  // The measurement of guests gives their typical election. The longest takes about 1.5 times as long.
   const measuredMs = timing && !timing.leaderless ? 1.5 * timing.electionMs : undefined;
   const electionMs = system.steadiness?.(parsed, nodes)?.electionMs ?? measuredMs;
   const isTooShort = (timeLimitMs: number) =>
@@ -104,7 +107,10 @@ function horizonOf(
   return ms;
 }
 
-/** So few operations may need long to include a read and an update, which both must succeed after the faults. */
+/**
+ * The time for recovery. It is generous, because at this low rate it may take long until both a read and an update have
+ * succeeded after the faults.
+ */
 function recoveryAfter(horizonMs: number): number {
   return Math.max(60_000, 30 * horizonMs);
 }

@@ -9,13 +9,13 @@ import type { Start } from './starts.js';
 export interface Visit {
   readonly run: ScheduledRun;
   readonly next: Place;
-  /** What holds when this run and all before it have ended. */
+  /** How far the search is complete once this run and all earlier ones have ended. */
   readonly complete?: ExplorationState['complete'];
 }
 
 /**
- * Tries every move at every moment, then every second move after each of them, and so on. It deepens step by step and repeats
- * the shorter schedules, so that it needs no memory for them.
+ * Tries every move at every moment, then every possible second move after each of those, and so on. It uses iterative
+ * deepening: it repeats the shorter schedules instead of keeping them in memory.
  *
  * @throws AssayError `unsupported` if there is no run at `from`
  */
@@ -32,7 +32,7 @@ export async function* systematic(
     const { faults, tried } = next;
     const children = path.length < faults ? extensionsOf(run, await momentsOf(run), start) : [];
     const pathOf = (child: number) => (child < children.length ? [...path, child] : after);
-    // A resumed search passes the runs on the way to its place. They were counted before.
+    // A resumed search skips the runs on the path to its saved position, because they were already counted.
     const resumedAt = next.path[path.length];
     if (resumedAt === undefined) {
       const following = pathOf(0);

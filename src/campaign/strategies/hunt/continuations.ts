@@ -6,18 +6,18 @@ import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { Warned } from '../../run-summary.js';
 import { between } from './option-space.js';
 
-/** How often a hunt goes on from one warning. */
+/** How many follow-up runs a hunt makes from one warning. */
 export const CONTINUATIONS = 3;
 
-/** An entry is lost only after two further leaders (Raft, figure 8), and a third shows that. */
+/** Losing an entry takes two more leaders (Raft, figure 8), and a third one exposes the loss. */
 const CUTS = 3;
 
 /** How long a cut lasts, in elections. After a short one, the next leader has hardly begun. */
 const LASTS = { from: 0.9, to: 2 } as const;
 
 /**
- * Repeats a run up to the step at which a checker warned, and then cuts off one leader after the other, so that none mends what the step
- * did. Earlier faults end there; those that disturb messages may stay.
+ * Repeats a run up to the step at which a checker warned, and then cuts off one leader after another, so that none
+ * repairs the step's damage. Earlier faults end at that step, but those that disturb messages may stay.
  */
 export function continuation({ run, nodes, atUs, node }: Warned, electionMs: number, random: Random): ScheduledRun {
   const cuts: ScheduledFault[] = [];

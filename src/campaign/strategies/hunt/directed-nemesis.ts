@@ -17,17 +17,23 @@ export interface DirectedNemesis {
   readonly pausesMs: Range;
   /** The run lasts for this many rounds. Default: a drawn time. */
   readonly rounds?: number;
-  /** Whether rounds do not become shorter with the timeouts: an outage counts only once clients give up. */
+  /**
+   * Whether rounds keep their length when the system's timeouts shrink, because an outage counts only once clients time
+   * out.
+   */
   readonly isWaitedOut?: true;
-  /** Whether the victim shall miss more than the others keep. The system then gets tiny limits. */
+  /** Whether the victim should fall behind by more entries than the others keep. The system then gets tiny limits. */
   readonly outrunsLog?: true;
   /** Whether clients do as little as possible, so that parts of the system fall idle. */
   readonly isQuiet?: true;
-  /** Operations a second, if each term shall have only a few. Their clients then wait through several elections. */
+  /**
+   * Operations per second, for schedules in which each term should have only a few. Clients then wait through several
+   * elections.
+   */
   readonly sparse?: Range;
   /** The size of the cluster in which the faults do most harm. Default: a drawn one. */
   readonly nodes?: number;
-  /** Options of the system under which the faults do most harm. Most runs get those that the system has. */
+  /** System options under which the faults do most harm. Most runs get them, as far as the system has these options. */
   readonly favours?: Readonly<Record<string, string>>;
 }
 
@@ -37,7 +43,7 @@ interface Stretch {
   readonly tempo: number;
   /** Factor for faults that must last until an outage counts. Default: 1. */
   readonly outageFactor?: number;
-  /** Limit on options that are durations. Default: none. */
+  /** Upper limit for options that are durations. Default: none. */
   readonly longestMs?: number;
 }
 

@@ -35,19 +35,19 @@ function cuedIsolation(cue: Cue): DirectedNemesis {
 }
 
 /**
- * Faults that belong together, and that independent drawings would rarely combine. They are the known ways to break a
- * promise of a consensus protocol, and name no protocol. A system that does not support the first nemesis of a schedule
- * never gets that schedule; later ones are left out.
+ * Faults that belong together, and that independent random draws would rarely combine. They are the known ways to break
+ * a guarantee of a consensus protocol, and are not specific to one protocol. A system that does not support a
+ * schedule's first nemesis never gets that schedule; later nemeses that it does not support are dropped.
  */
 export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   // Each leader is cut off with entries that only a minority has. It returns while the next one is cut off (Raft, figure 8).
   [partition({ shape: 'leader-minority' }, { lastsMs: [700, 3000], pausesMs: [1, 300], rounds: 6 })],
-  // A leader that was cut off meets the others just when they lose their own leader.
+  // A leader that was cut off rejoins the others just when they lose their own leader.
   [
     partition({ shape: 'leader-minority' }, { lastsMs: [500, 3000], pausesMs: [50, 1000], rounds: 4 }),
     kill({ target: 'leader' }, { lastsMs: [50, 1000], pausesMs: [200, 2000] }),
   ],
-  // Nodes return within an election timeout. A voter that forgot its promise breaks it.
+  // Nodes restart within an election timeout, so a voter that forgot its vote can vote again.
   [power({ target: 'majority' }, { lastsMs: [50, 250], pausesMs: [20, 600] })],
   [
     kill({ target: 'minority' }, { lastsMs: [50, 250], pausesMs: [20, 600] }),
@@ -74,7 +74,7 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
     partition({}, { lastsMs: [200, 2000], pausesMs: [50, 500] }),
     kill({ target: 'leader' }, { lastsMs: [50, 1000], pausesMs: [300, 2000] }),
   ],
-  // A leader sleeps through an election, and then goes on as if no time had passed.
+  // A leader sleeps through an election, and then continues as if no time had passed.
   [pause({ target: 'leader' }, { lastsMs: [500, 2000], pausesMs: [200, 1000], rounds: 6 })],
   // The same, and clients reach it before its timers and the new leader's messages do.
   [pause({ target: 'leader', resume: 'requests-first' }, { lastsMs: [1000, 2500], pausesMs: [200, 1000], rounds: 5 })],
@@ -91,7 +91,7 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
     disk({ kind: 'slow', target: 'majority', delay: [130, 1000] }, { lastsMs: [500, 5000], pausesMs: [50, 500] }),
     power({}, { lastsMs: [50, 500], pausesMs: [100, 1000] }),
   ],
-  // Leadership moves by request and by force.
+  // Leadership moves both by transfer and by partition.
   [
     transfer({}, { lastsMs: [50, 1000], pausesMs: [50, 500] }),
     partition({ shape: 'leader-minority' }, { lastsMs: [300, 2000], pausesMs: [300, 2000] }),
@@ -101,17 +101,17 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
     membership({}, { lastsMs: [100, 2000], pausesMs: [50, 500] }),
     kill({ target: 'leader' }, { lastsMs: [50, 500], pausesMs: [300, 2000] }),
   ],
-  // One node misses so much that the others have dropped what it needs.
+  // One node falls so far behind that the others have compacted the entries that it needs.
   [
     partition({ shape: 'isolate-one' }, { lastsMs: [1000, 6000], pausesMs: [50, 1000], outrunsLog: true }),
     power({ target: 'one' }, { lastsMs: [50, 500], pausesMs: [200, 2000] }),
   ],
-  // Leaders are cut off in the middle of a change of the members.
+  // Leaders are cut off in the middle of a membership change.
   [
     RESTLESS_MEMBERS,
     partition({ shape: 'leader-minority' }, { lastsMs: [500, 2000], pausesMs: [100, 1000], rounds: 4 }),
   ],
-  // Nodes that join are slow to learn what they have missed.
+  // New members catch up slowly.
   [
     RESTLESS_MEMBERS,
     packet({ delay: [30, 1000], probability: [0.2, 0.7] }, { lastsMs: [1000, 5000], pausesMs: [20, 300] }),
@@ -132,7 +132,7 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
     kill({ target: 'one' }, { lastsMs: [100, 1500], pausesMs: [20, 500], outrunsLog: true }),
     packet({ kind: 'delay', links: 'all', delay: [20, 150] }, { lastsMs: [3000, 10_000], pausesMs: [1, 50] }),
   ],
-  // So many messages are lost that each node knows another part, and one election fails after the other.
+  // So many messages are lost that each node has different information, and one election after another fails.
   [
     packet({ kind: 'loss', links: 'all', probability: [0.2, 0.6] }, { lastsMs: [2000, 10_000], pausesMs: [20, 300] }),
     partition({}, { lastsMs: [200, 2000], pausesMs: [50, 1000] }),
@@ -141,7 +141,7 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   [disk({}, { lastsMs: [50, 500], pausesMs: [50, 500] })],
   // A leader is alone with its clients until the others have a new one.
   [partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })],
-  // Transfers fail in one way after the other. Each is an election for which no lease has to end.
+  // Leadership transfers fail in one way after another. Each is an election that need not wait for a lease to expire.
   [transfer({}, { lastsMs: [500, 1500], pausesMs: [200, 1000], rounds: 4, favours: { reads: 'lease' } })],
   // Disks are so slow that most crashes fall between two writes.
   [
@@ -152,7 +152,7 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   [clock({ kind: 'jump', target: 'all' }, { lastsMs: [500, 2000], pausesMs: [50, 500] }), { ...ELECTIONS, rounds: 4 }],
   // Nobody has a majority, but two sides have almost one.
   [partition({ shape: 'tie' }, { lastsMs: [1000, 3000], pausesMs: [50, 1000], rounds: 3 })],
-  // Each node hears other nodes than it reaches.
+  // Links are asymmetric: the nodes that a node hears differ from those that it can reach.
   [partition({ shape: 'random-links' }, { lastsMs: [500, 2000], pausesMs: [1, 50], rounds: 8 })],
   // The power fails everywhere just when a client has its answer.
   [power({ target: 'all', cue: 'ack' }, { lastsMs: [10, 100], pausesMs: [700, 1500], rounds: 6 }), SLOW_DISKS],
@@ -167,7 +167,7 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   [cuedIsolation('message'), cuedIsolation('message'), ELECTIONS],
   [RESTLESS_MEMBERS, cuedIsolation('message'), ELECTIONS],
   [transfer({}, { lastsMs: [50, 500], pausesMs: [50, 500] }), cuedIsolation('message')],
-  // A change of the members is overwritten, and the node that had it soon campaigns.
+  // A membership change is overwritten, and the node that had it in its log soon campaigns.
   [
     { ...RESTLESS_MEMBERS, options: { change: 'deposed' }, lastsMs: [500, 1000] },
     cuedIsolation('message'),
@@ -194,7 +194,7 @@ export const PAUSE_CUT_RESUME = [
 ] as const;
 
 /**
- * Schedules whose steps wait for each other and aim at one node. Runs of servers are too few and too slow to meet these
+ * Schedules whose steps wait for each other and target one node. Runs of servers are too few and too slow to hit these
  * cases by chance. A certification plays all of them, and a hunt draws some.
  */
 export const CLASSIC_SEQUENCES: readonly DirectedSchedule[] = [
@@ -217,7 +217,9 @@ export const CLASSIC_SEQUENCES: readonly DirectedSchedule[] = [
 
 const WHEN_IDLE = { ...WAITED_OUT, pausesMs: [4000, 8000], isQuiet: true } as const;
 
-/** Faults that last so long that the others must serve without their victims, also after a time in which little happened. */
+/**
+ * Faults that last so long that the other nodes must serve without the victims. Some begin after a nearly idle period.
+ */
 export const OUTAGE_SCHEDULES: readonly DirectedSchedule[] = [
   [partition({}, WAITED_OUT)],
   [partition({ shape: 'random-links' }, WAITED_OUT)],
@@ -228,7 +230,7 @@ export const OUTAGE_SCHEDULES: readonly DirectedSchedule[] = [
   [partition({ shape: 'leader-minority' }, WHEN_IDLE)],
 ];
 
-/** Conditions under which the faults of any schedule more often fall into an exchange of messages or into a write. */
+/** Background faults that make any schedule's faults more likely to hit an exchange of messages or a write. */
 export const BACKGROUNDS: readonly DirectedNemesis[] = [
   SLOW_NETWORK,
   SLOW_DISKS,

@@ -45,13 +45,16 @@ export interface Quarry {
   readonly workload?: ChosenWorkload | undefined;
   /** Default: the simulator if the system runs there, otherwise Docker. */
   readonly backend?: string | undefined;
-  /** Whether a few runs get a fault that outlasts the harness's own time limits. Default: false. */
+  /** Whether a few runs get a fault that outlasts the harness's own timeouts. Default: false. */
   readonly longFaults?: boolean;
   /** False: no checker reads the nodes' traces. Default: true. */
   readonly traces?: boolean | undefined;
-  /** Nemeses, kinds of fault and kinds of damage that no run gets. */
+  /** Nemeses, kinds of fault and kinds of damage to exclude from all runs. */
   readonly without?: readonly string[] | undefined;
-  /** Whether power failures do all to files that POSIX allows. Default: only what Linux's usual file systems do. */
+  /**
+   * Whether power failures may damage files in every way that POSIX allows. Default: only as Linux's usual file systems
+   * do.
+   */
   readonly posixDisk?: boolean | undefined;
 }
 
@@ -67,13 +70,19 @@ interface Schedule {
   readonly favours?: DirectedNemesis['favours'];
 }
 
-/** Numbers of a system, such as limits of logs and batches. Small ones are reached soonest. */
+/**
+ * The spread of a system's numeric options, such as limits on logs and batches. It favours small values, because a run
+ * reaches small limits soonest.
+ */
 const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
 
 /** Share of the runs in which all these numbers are tiny at once. */
 const TINY_LIMITS = 0.3;
 
-/** Options of workloads. Extreme ones could keep every operation from succeeding, whatever the system does. */
+/**
+ * The spread of workload options. It is narrow, because extreme values could keep every operation from succeeding,
+ * whatever the system does.
+ */
 const NEAR_DEFAULT: Spread = { shorter: 2.3, longer: 1 };
 
 /** Durations that belong to a fault, such as a delay of 100 ms: from 12 ms to 3.2 s, longer than an election. */
@@ -85,10 +94,13 @@ const TREASON = 0.7;
 /** Share of the runs of Linux programs in which threads race while leaders change. */
 const RACES = 0.12;
 
-/** Without traces: shares of the runs with a schedule that shows damage to clients, and with a workload that overwrites none. */
+/**
+ * In a hunt without traces: the shares of runs with a schedule that exposes damage to clients, and with a workload that
+ * never overwrites the damage.
+ */
 const EXPOSING = { schedules: 0.3, treason: 0.4, lists: 0.25 } as const;
 
-/** Each of its reads shows all earlier updates of a key. */
+/** The workload in which each read shows all earlier updates of a key. */
 const LISTS = 'append';
 
 /** Share of the runs with boundary values, if the system takes them and the workload has them. */
@@ -104,7 +116,7 @@ const AT_HIGHEST_RATE = 0.5;
 const FAULTS_MS = { from: 50, to: 10_000 } as const;
 const PAUSES_MS = { from: 50, to: 4000 } as const;
 
-/** So few operations a second that parts of a system fall idle. */
+/** A rate so low that parts of a system fall idle, in operations per second. */
 const QUIET_RATE = 6;
 
 const LONG_FAULT_CLIENTS = 3;
@@ -122,13 +134,13 @@ function measuring(haste: number): Partial<RunOptions> {
     nemeses: [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }],
     timeLimitMs: 20_000 / haste,
     rate: 25 * haste,
-    // So many that one is free even if all others wait for the former leader.
+    // Enough clients that one is free even while all the others wait for the former leader.
     concurrency: 135,
     operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs / haste,
   };
 }
 
-/** Number of drawings after which the system's options stay at their defaults, because none of the drawn ones was possible. */
+/** After this many impossible draws, the system's options fall back to their defaults. */
 const MAX_DRAWINGS = 20;
 
 /**
@@ -139,17 +151,20 @@ export class RunDrawer {
   readonly backend: string;
   /** Whether faults are scaled to the timing that the nodes show. */
   readonly adapts: boolean;
-  /** Whether the nodes are guests of the simulator. They are measured before the first drawing: see `measureGuests`. */
+  /** Whether the nodes are guests of the simulator. They are measured before the first draw: see `measureGuests`. */
   readonly hasGuests: boolean;
-  /** Only for simulated nodes whose traces nobody reads. Guests have schedules of their own for this. */
+  /** Set only for simulated nodes whose traces are not checked. Guests have their own schedules for exposing damage. */
   private readonly exposure: Exposure | undefined;
   private scale: Scale;
   private timing: Timing | undefined;
-  /** Whether options and size of the cluster are drawn. Only an adapter with `intolerable` has said which are safe on a real machine. */
+  /**
+   * Whether the system's options and the cluster size are drawn. Only an adapter with `intolerable` declares which are
+   * safe on a real machine.
+   */
   private readonly isVariable: boolean;
   private readonly system: System;
   private readonly workloads: readonly Workload[];
-  /** Names of the nemeses that have no fault for this system. Known before the first drawing. */
+  /** Names of the nemeses that have no fault for this system. Computed before the first draw. */
   private unsupported: ReadonlySet<string> | undefined;
   /** The kinds of fault of the other nemeses. */
   private readonly kinds: FaultKind[] = [];
@@ -165,7 +180,8 @@ export class RunDrawer {
     this.hasGuests = areGuests(this.system, traits);
     this.adapts = this.hasGuests || mostlyWaits(traits);
     this.scale = this.adapts ? this.scaleFor(UNMEASURED) : virtualTime ? SIMULATED : REAL;
-    // The options of a program of lines say what it is and what it claims, and a server's are safe only as they were given.
+    // Do not vary programs or servers by default. A program's options describe what it is and what it claims, and a
+    // server's options are safe only as given.
     const { program, image } = nodeTraitsOf(this.system);
     this.isVariable = (virtualTime && !program && !image) || this.system.intolerable !== undefined;
     const isBlind = traits.seesMessages && !this.adapts && (quarry.traces === false || !this.hasTraceCheckers());
@@ -208,16 +224,17 @@ export class RunDrawer {
     return this.hasGuests ? guestScale(timing, this.system.steadiness !== undefined) : waitingScale(timing);
   }
 
-  /** A run that shows the timing of the nodes. With `haste`, all in it is so many times as fast. */
+  /** A run that measures the timing of the nodes. `haste` speeds up everything in it by that factor. */
   drawMeasuring(seed: number, haste = 1): Promise<RunOptions> {
-    // Only a partition shows how long an election takes, so this run has one whatever the user leaves out.
+    // Only a partition shows how long an election takes, so this run has one even if the user excluded partitions.
     return this.firstPossible(seed, (random) => ({ ...this.drawFresh(random, true), ...measuring(haste) }), []);
   }
 
   /**
-   * The same seed gives the same options, whatever was drawn before, until it is told to {@link adapt}.
+   * Draws a run. The same seed gives the same options regardless of earlier draws, until {@link adapt} is called.
    *
-   * @param rare which of the rare runs to make, from 0, if the system can have it. Default: a drawn one, or mostly none
+   * @param rare index of the rare schedule to use, if the system supports it. Default: mostly none, sometimes a random
+   * one
    */
   draw(seed: number, rare?: number): Promise<RunOptions> {
     return this.firstTelling(seed, (random, isLast) => {
@@ -252,7 +269,10 @@ export class RunDrawer {
     });
   }
 
-  /** Keeps the size and the network of a run with a warning, and cuts off each leader before it can mend what it did wrong. */
+  /**
+   * Follows up a run with a warning: keeps its size and network, and cuts off each leader before it can repair what it
+   * did wrong.
+   */
   pursue(earlier: RunOptions, seed: number): Promise<RunOptions> {
     return this.firstPossible(seed, (random, isLast) => {
       if (isLast) return earlier;
@@ -301,7 +321,7 @@ export class RunDrawer {
     ]);
   }
 
-  /** Like {@link firstPossible}. A simulated run also gets what it needs to be evidence. */
+  /** Like {@link firstPossible}, but also adjusts a simulated run so that it yields enough evidence. */
   private async firstTelling(
     seed: number,
     drawing: (random: Random, isLast: boolean) => RunOptions,
@@ -335,7 +355,7 @@ export class RunDrawer {
     }
   }
 
-  /** Whether the system or the run's workload says so. */
+  /** Whether the system or the run's workload is declared leaderless. */
   hasNoLeader(options: RunOptions): boolean {
     const workload = findWorkload(this.system, options.workload, this.catalogue);
     return isLeaderless({ system: this.system, workload });
@@ -358,7 +378,8 @@ export class RunDrawer {
         backend: this.backend,
         seed: 0,
       });
-      // A run that is impossible for another reason says nothing about the nemesis; the drawing reports that reason.
+      // If the run is impossible for another reason, that says nothing about the nemesis. The draw itself reports that
+      // reason.
       const plan = await planRun(options, this.catalogue).catch(() => undefined);
       const kinds = (plan?.nemeses[0]?.kinds ?? []).filter((kind) => !without.includes(kind));
       if (plan?.nemeses.length === 0 || without.includes(name)) unsupported.add(name);
@@ -395,8 +416,8 @@ export class RunDrawer {
   }
 
   /**
-   * Each client that gives up leaves a request behind and sends the next. The cluster works such a backlog off only if it is
-   * clearly faster than that.
+   * Limits the number of clients. Each client that times out leaves a request behind and sends the next, and the
+   * cluster clears that backlog only if it is clearly faster than the clients.
    */
   private mostClients(systemOptions: Record<string, unknown>, operationTimeoutMs: number): number {
     const perSecond = this.system.leastThroughput?.(systemOptions) ?? Number.POSITIVE_INFINITY;
@@ -404,7 +425,10 @@ export class RunDrawer {
     return Math.max(1, Math.floor(Math.min(most, (perSecond * operationTimeoutMs) / 1000 / 2)));
   }
 
-  /** Nothing, if the user chose options with which the system breaks its promises: then this is what the hunt shall find. */
+  /**
+   * The faults that the system does not tolerate with these options. Empty if the user chose options that break its
+   * guarantees, because that breakage is then what the hunt should find.
+   */
   private intolerable(systemOptions: Record<string, unknown>): ReturnType<NonNullable<System['intolerable']>> {
     const { system } = this;
     return system.intolerable?.(this.chosenOptions()) === 'any' ? [] : (system.intolerable?.(systemOptions) ?? []);
@@ -417,7 +441,8 @@ export class RunDrawer {
     const wishedRate = Math.round(between(load, rates));
     const contest = random.fork('contest');
     const family = given ?? this.contestsFor(contest);
-    // Silent traitors leave a broken cluster stuck, and to show that takes minutes, however short its timeouts are.
+    // Keep the default tempo for silent traitors: they leave a broken cluster stuck, and proving that takes minutes
+    // however short the timeouts are.
     const tempo = withDefaults || family === EXPOSING_TREASON ? { system: 1, faults: 1 } : this.tempo(random);
     const wishedMs = tempo.system * between(random.fork('time'), runMs);
     const usualMs = Math.max(runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
@@ -458,7 +483,7 @@ export class RunDrawer {
       recoveryMs: scale.recoveryMs,
       concurrency: Math.round(between(load, scale.clients)),
       rate: schedule.isQuiet ? QUIET_RATE : rate,
-      // An outage counts only once clients give up.
+      // An outage counts only once clients time out.
       operationTimeoutMs: Math.max(
         leastTimeoutMs,
         schedule.isWaitedOut ? Math.min(...operationTimeoutsMs) : load.pick(operationTimeoutsMs),
@@ -470,10 +495,10 @@ export class RunDrawer {
     };
   }
 
-  /** The schedules from which a run draws in place of the usual ones. Mostly none. */
+  /** The special schedules from which this run draws instead of the usual ones. Empty for most runs. */
   private contestsFor(random: Random): readonly DirectedSchedule[] {
     if (this.hasGuests && this.supports('stall') && random.fork('races').chance(RACES)) return RACING_SCHEDULES;
-    // Guests with disks need their runs for crashes.
+    // Guests with disks spend their runs on crash schedules instead.
     if (this.hasGuests && this.supports('power')) return [];
     if (!this.exposure) return random.chance(this.scale.contests ?? 0) ? CONTESTED_SCHEDULES : [];
     if (this.supports('byzantine')) return random.chance(EXPOSING.treason) ? EXPOSING_TREASON : [];
@@ -518,7 +543,7 @@ export class RunDrawer {
     return schedule?.every(isPossible) ? this.drawFresh(random, false, [schedule]) : undefined;
   }
 
-  /** For some runs of servers, sequences in place of the drawn faults. */
+  /** For some runs of servers, replaces the drawn faults with sequences. */
   private sequences(fresh: RunOptions, random: Random): Partial<RunOptions> {
     const { sequences = 0, highestRate = fresh.rate, runMs } = this.scale;
     const own = random.fork('sequences');
@@ -539,7 +564,10 @@ export class RunDrawer {
     };
   }
 
-  /** For a few runs, a long fault in place of the drawn ones. With shorter timeouts, such a run would cost several times as much. */
+  /**
+   * For a few runs, replaces the drawn faults with one long fault. With shorter timeouts, such a run would cost several
+   * times as much.
+   */
   private longFault(random: Random): Partial<RunOptions> {
     const { longFaults, mostOperations, operationTimeoutsMs, recoveryMs } = this.scale;
     const own = random.fork('long fault');
@@ -550,7 +578,8 @@ export class RunDrawer {
     const rate = Math.max(QUIET_RATE, Math.round((1000 * mostOperations) / timeLimitMs));
     // Each operation that times out makes the history harder to check, so there are few clients, and they wait long.
     const clients = { rate, concurrency: LONG_FAULT_CLIENTS, operationTimeoutMs: Math.max(...operationTimeoutsMs) };
-    // A timeout that doubles during the fault, such as TCP's, may end as long after it.
+    // Allow more time for recovery: a backoff that doubles during the fault, such as TCP's, may expire a whole fault
+    // duration after it.
     return { nemeses, timeLimitMs, ...clients, recoveryMs: recoveryMs + durationMs };
   }
 
@@ -616,7 +645,10 @@ export class RunDrawer {
     };
   }
 
-  /** Nodes that take their timeouts from the wall clock stand still for as long as it went back. The run would only wait for them. */
+  /**
+   * Limits clock jumps. A node that takes its timeouts from the wall clock stalls for as long as the clock went back,
+   * and the run would only wait for it.
+   */
   private jumpOf(nemesis: string, tempo: number): { jump?: string } {
     return this.adapts && nemesis === 'clock' ? { jump: asMs(JUMP_MS * Math.min(2, tempo)) } : {};
   }

@@ -8,13 +8,13 @@ import { drawNemesis } from './directed-nemesis.js';
 import { aimable, allMeeting, classicSequences, onLostLeader } from './fault-meetings.js';
 import { withoutSuccessor } from './without-leader.js';
 
-/** One cluster serves several sequences, because its start takes as long as one of them. */
+/** Sequences per run. They share one cluster, because starting a cluster takes as long as a sequence. */
 const SEQUENCES = 4;
 
-/** Kinds of fault that meet in a drawn sequence. */
+/** How many kinds of fault a drawn sequence combines. */
 const MEETING = 3;
 
-/** The nemeses of a hunt's run: some of the sequences of which a certification plays all. */
+/** Draws the nemeses of a hunt's run: a sample of the sequences that a certification plays. */
 export function drawSequences(
   random: Random,
   servers: { readonly tempo: number; readonly kinds: readonly FaultKind[]; readonly hasNoSuccessor: boolean },
@@ -29,12 +29,15 @@ export function drawSequences(
     .map(({ name, options }) => ({ name, options }));
 }
 
-/** Whether all its operations are transactions. Their anomalies need commits at almost the same time. */
+/** Whether all operations of the workload are transactions. Their anomalies need nearly simultaneous commits. */
 export function hasOnlyTransactions({ needs }: Workload): boolean {
   return needs.every((f) => f === 'txn');
 }
 
-/** The checkers of other workloads may not decide such long histories. */
+/**
+ * Whether the workload can run at the highest rate. The checkers of other workloads may fail to decide such long
+ * histories.
+ */
 export function takesHighestRate(workload: Workload): boolean {
   return workload.name === RUN_DEFAULTS.workload || hasOnlyTransactions(workload);
 }

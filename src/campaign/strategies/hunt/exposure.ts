@@ -5,13 +5,13 @@ import { drawNemesis } from './directed-nemesis.js';
 import { acceptedBy, tempoOf } from './option-space.js';
 import { SECOND_FAULTS } from './second-faults.js';
 
-/** Shares of the runs that get each means. */
+/** The share of runs that gets each technique. */
 const SHARES = { secondFault: 0.25, nodeClients: 0.15, silence: 0.85 } as const;
 
 /** With shorter timeouts or more clients, it costs too much to show that a cluster stays stuck. */
 const SILENT = { leastTempo: 0.4, mostClients: 6 } as const;
 
-/** A pause that outlasts any run, for a nemesis that shall play only its last round. */
+/** A pause that outlasts any run, for a nemesis that should play only its last round. */
 const NEVER = '600m';
 
 /** Changes the runs of a hunt without traces so that damage inside the nodes reaches the clients. */
@@ -26,7 +26,7 @@ export class Exposure {
     private readonly supports: (nemesis: string) => boolean,
   ) {}
 
-  /** Adds some of the means to a fresh run. */
+  /** Applies some of the techniques to a fresh run. */
   of(fresh: RunOptions, random: Random): RunOptions {
     let run = fresh;
     if (random.chance(SHARES.secondFault)) run = this.withSecondFault(run, random.fork('second fault'));
@@ -44,7 +44,7 @@ export class Exposure {
   withSecondFault(run: RunOptions, random: Random, order?: string): RunOptions {
     const tempo = tempoOf(this.system.options, run.systemOptions);
     const possible = SECOND_FAULTS.filter((each) => order === undefined || each.every(({ options }) => options.cue));
-    // A pause could let the order pass.
+    // Use a minimal interval, or the nemesis could miss the order while it pauses.
     const aim = order !== undefined && { order, interval: '1ms', rounds: '2' };
     const added = random
       .pick(possible)

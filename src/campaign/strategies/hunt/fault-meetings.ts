@@ -13,8 +13,8 @@ const atLeader = (name: string, options: Aim['options'] = {}): Aim => ({
 const onLinks = (options: Aim['options']): Aim => ({ name: 'packet', options: { links: 'one-node', ...options } });
 
 /**
- * How a sequence gets each kind of fault onto its node, in the order in which they pile up. Those that last are mild, because the node
- * must restart under them.
+ * How a sequence injects each kind of fault on its node, in the order in which the faults are stacked. The lasting ones
+ * are mild, because the node must restart while they are active.
  */
 const AIMS: ReadonlyMap<FaultKind, Aim> = new Map([
   ['transfer-leadership', { name: 'transfer', options: { to: 'available' } }],
@@ -42,7 +42,7 @@ export function isBuiltIn(name: string, { nemeses }: Catalogue): boolean {
   return nemesis !== undefined && originOf(nemesis) === 'assay';
 }
 
-/** Those of the kinds that a sequence can aim at a node, in their order. */
+/** Filters `kinds` to those that a sequence can aim at a node, in the order of `AIMS`. */
 export function aimable(kinds: readonly FaultKind[], catalogue: Catalogue): FaultKind[] {
   return [...AIMS]
     .filter(([kind, { name }]) => kinds.includes(kind) && isBuiltIn(name, catalogue))
@@ -62,7 +62,10 @@ const [PAUSED, CUT_OFF] = PAUSE_CUT_RESUME;
 /** Well within an election. */
 const BRIEF = { lastsMs: [60, 120], pausesMs: [1, 20] } as const;
 
-/** Pause, cut off, resume, and the same with each other fault that takes a node away. Those hit a leader whose disk is slow. */
+/**
+ * The sequence "pause, cut off, resume", and the same with each other fault that takes a node down. Those other faults
+ * hit a leader whose disk is slow.
+ */
 export function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
   const cut = kinds.includes('cut') ? [CUT_OFF] : [];
   return kinds
@@ -74,7 +77,7 @@ export function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
     );
 }
 
-/** It does not last: a server that syncs a thousand files at its start would take minutes to restart. */
+/** A brief slow disk. If it lasted, a server that syncs a thousand files at startup would take minutes to restart. */
 function slowDisk(kinds: readonly FaultKind[]): DirectedNemesis[] {
   return kinds.includes('disk-slow') ? [step('disk-slow', { after: 'fault' }, { ...BRIEF, lastsMs: [600, 700] })] : [];
 }
@@ -86,15 +89,18 @@ function beginning(steps: DirectedSchedule): DirectedSchedule {
 /** Long enough for some operations under the fault. */
 const SERVED = { lastsMs: [200, 300], pausesMs: [50, 100] } as const;
 
-/** So many faults take one node away in a row. It is deposed by then, so the next ones go to the new leader. */
+/**
+ * How many consecutive faults take the same node down. It is deposed by then, so the next faults go to the new leader.
+ */
 const IN_A_ROW = 3;
 
 /**
- * Sequences in which the pairs meet that {@link onLostLeader} lacks. Faults that leave the node in the cluster pile up on the leader and
- * stay. Under them it is paused and cut off. Two faults cannot both take it away, so each of those then comes right before or after
- * each other. Each sequence begins at the node that leads by then.
+ * Sequences that combine the pairs of faults which {@link onLostLeader} does not cover. Faults that leave the node in
+ * the cluster are stacked on the leader and stay active, while it is paused and cut off. Faults that take the node down
+ * cannot overlap, so each pair of them is injected back to back. Each sequence starts at the current leader.
  *
- * @param isShort whether each of those comes only once, and only a kill under the pile. That saves most restarts.
+ * @param isShort whether each fault that takes the node down comes only once, and only a kill comes while the stacked
+ * faults are active. That saves most restarts.
  */
 export function allMeeting(kinds: readonly FaultKind[], isShort = false): DirectedSchedule {
   const lasting = (kind: FaultKind) => step(kind, { after: 'fault', until: 'end' }, { ...BRIEF, lastsMs: [1, 2] });
@@ -106,7 +112,7 @@ export function allMeeting(kinds: readonly FaultKind[], isShort = false): Direct
   const pile = kinds
     .filter((kind) => !TAKES_AWAY[kind] && !['cut', 'upgrade', 'disk-slow'].includes(kind))
     .map(lasting);
-  // It restarts the node, which would end its leadership too early.
+  // The upgrade waits for a heal, because it restarts the node and would end its leadership too early.
   const upgrade = kinds.includes('upgrade') ? [withOptions(lasting('upgrade'), { after: 'heal' })] : [];
   const [firstRow = [], ...rows] = isShort
     ? [
@@ -131,7 +137,9 @@ export function allMeeting(kinds: readonly FaultKind[], isShort = false): Direct
   return [...first, ...later];
 }
 
-/** Pieces of the tour. Each begins with the end of the one before, so that no pair is lost. */
+/**
+ * Splits the tour into rows. Each row starts with the last kind of the previous one, so that no adjacent pair is lost.
+ */
 function rowsOf(tour: readonly FaultKind[]): FaultKind[][] {
   const rows = [tour.slice(0, IN_A_ROW)];
   for (let from = IN_A_ROW - 1; from < tour.length - 1; from += IN_A_ROW - 1)
@@ -139,7 +147,7 @@ function rowsOf(tour: readonly FaultKind[]): FaultKind[][] {
   return rows;
 }
 
-/** A list in which each kind stands next to each other one. */
+/** Orders the kinds, with repetitions, so that every pair of kinds is adjacent somewhere. */
 function tourOf(kinds: readonly FaultKind[]): FaultKind[] {
   const unmet = new Map(kinds.map((kind) => [kind, new Set(kinds.filter((other) => other !== kind))]));
   const left = (kind: FaultKind) => unmet.get(kind)?.size ?? 0;

@@ -18,7 +18,7 @@ export const huntFileSchema = searchFileSchema.extend({
   error: z
     .object({ runs: z.number().int(), message: z.string(), replay: z.string(), runIds: z.array(z.string()).optional() })
     .optional(),
-  /** For each checker that could not decide in simulated runs: how many these were, and the first of them. */
+  /** For each checker that could not decide in simulated runs: the number of those runs, and the first of them. */
   doubts: z
     .array(z.object({ checker: z.string(), runs: z.number().int(), summary: z.string(), replay: z.string() }))
     .optional(),

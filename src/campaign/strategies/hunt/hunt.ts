@@ -79,11 +79,11 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment): Pr
   );
 }
 
-/** The most of the budget that goes into measuring guests. */
+/** The largest share of the budget that is spent on measuring guests. */
 const MEASURING_SHARE = 0.2;
 
 interface Guests {
-  /** A measuring run that has failed. It takes the place of the next run. */
+  /** A measuring run that failed. The hunt repeats it as its next run. */
   first: RunOptions | undefined;
   readonly sizes: RunSizes;
 }
@@ -112,7 +112,8 @@ export const RANDOM: Rules = {
     const played = search?.laterSchedules ? `played ${count(runsIn(tally) + search.laterSchedules, 'schedule')}, ` : '';
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
     const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'coverage point')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
-    // In many runs of measured nodes in real time, elections never end. By design, few operations succeed then.
+    // Require fewer valid runs of measured real-time nodes. Many of their runs have elections throughout, so few
+    // operations succeed, by design.
     const leastValid = state?.timing && state.programHash === undefined ? 0.3 : 0.5;
     return { finished, leastValid, evidence: { verdict: 'valid', summary } };
   },
@@ -153,36 +154,54 @@ function describeGuests(twice = 0, changedAfter: number | undefined): string {
 }
 
 interface Pace {
-  /** A run varies only runs that are at least so many before it. So the same seed gives the same runs on any number of threads. */
+  /**
+   * A run varies only runs that are at least this many places before it, so that the same seed gives the same runs on
+   * any number of threads.
+   */
   readonly ahead: number;
-  /** Whether runs are learnt as they end, so that a run may vary any that is over. */
+  /** Whether results are used as soon as runs end, so that a run may vary any finished run. */
   readonly isUnordered?: boolean;
-  /** The runs take turns in so many lanes, and vary only runs of their own. So a shard needs no other to make the runs of its lanes. */
+  /**
+   * Runs are assigned round-robin to this many lanes, and vary only runs of their own lane. So a shard can make the
+   * runs of its lanes without the other shards.
+   */
   readonly lanes: number;
   /** Share of the runs that vary an earlier one. The others are drawn afresh. */
   readonly varied: number;
-  /** After so many failures of the harness in a row, such as an image that cannot be built, further runs would fail too. */
+  /**
+   * The hunt stops after this many consecutive harness failures, such as an image that cannot be built, because further
+   * runs would fail too.
+   */
   readonly mostErrors: number;
 }
 
 const REPLAYABLE: Pace = { ahead: 64, lanes: 8, varied: 0.5, mostErrors: Number.POSITIVE_INFINITY };
 
-/** As many go on at a time as the machine allows. A few hundred runs explore more by differing. */
+/**
+ * For runs that cannot be replayed: as many run concurrently as the machine allows. With only a few hundred runs, fresh
+ * draws explore more than variations do.
+ */
 const UNREPEATABLE: Pace = { ahead: Number.POSITIVE_INFINITY, isUnordered: true, lanes: 1, varied: 0.2, mostErrors: 3 };
 
-/** If the cluster comes up in none of so many first runs, it would not in further ones. */
+/** If the cluster fails to start in this many first runs, it would fail in later ones too. */
 const MOST_FAILED_STARTS = 3;
 
-/** The first run measures the timing of the nodes, and then each so many, until one wrong result cannot decide it. */
+/**
+ * The first run and then every nth run measure the nodes' timing, until there are enough measurements to outvote one
+ * wrong result.
+ */
 const MEASURING = { every: 8, times: 3 } as const;
 
-/** Beyond so many situations in a lane, the messages or logs of guests are random, and guide nothing. */
+/**
+ * Beyond this many coverage points in a lane, the guests' messages or logs must be random, and are useless for guiding
+ * the hunt.
+ */
 const MOST_SITUATIONS = 3000;
 
-/** Share of the runs that vary one with a warning. */
+/** Share of the runs that vary an earlier run with a warning. */
 const FOLLOW_UPS = 0.4;
 
-/** Share of those in which each leader is cut off at once. */
+/** Share of those follow-up runs in which each leader is cut off at once. */
 const PURSUED = 0.6;
 
 /** Without traces: share of the varied runs that aim a second fault at an order of messages which was new in the earlier run. */
@@ -207,7 +226,10 @@ class RandomStrategy implements Strategy {
   private errorsInARow = 0;
   private hasComeUp = false;
   private proposed = 0;
-  /** Runs on servers whose slow service an overloaded machine may explain. Alone, they have no such excuse. */
+  /**
+   * Runs on servers whose slow service may be due to an overloaded machine. They are repeated alone, where that excuse
+   * does not apply.
+   */
   private readonly excused: RunOptions[] = [];
   /** What the runs of each lane have reached. */
   private readonly lanes: Set<string>[];
@@ -249,7 +271,9 @@ class RandomStrategy implements Strategy {
     }
   }
 
-  /** The drawn run. If it has a warning, further ones go on from there, until one shows a violation. */
+  /**
+   * Proposes the drawn run. If it has a warning, follow-up runs continue from the warning until one shows a violation.
+   */
   private runsOf(number: number): Turn['propose'] {
     let first: RunRequest;
     let warned: Warned | undefined;
@@ -349,7 +373,7 @@ class RandomStrategy implements Strategy {
     const reached = situations.filter((each) => !lane.has(each));
     if (reached.length === 0 || (drawer.hasGuests && lane.size >= MOST_SITUATIONS)) return;
     state.reached = [...new Set([...state.reached, ...reached])];
-    // Variations of a long run would be long too, and those of a broken one lead to more of the same.
+    // Do not vary long or invalid runs: their variations would be long too, or find the same failure again.
     if (this.drawer.isLong(options) || verdict === 'invalid') return;
     for (const each of reached) lane.add(each);
     state.leads.push({ run: number, options, reached });

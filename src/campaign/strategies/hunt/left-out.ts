@@ -17,7 +17,7 @@ export function requireFaultNames(without: readonly string[], { nemeses }: Catal
   );
 }
 
-/** What else power failures do to guests, each as often as it is drawn. */
+/** The extra file damage that power failures do to guests. An entry is repeated to make it more likely. */
 const DAMAGES = {
   usual: ['none', 'usual', 'usual', 'all-usual', 'all-usual', 'all-usual'],
   posix: ['none', 'any', 'any', 'all', 'all', 'all'],

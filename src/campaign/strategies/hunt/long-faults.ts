@@ -5,7 +5,7 @@ import { asMs, between } from './option-space.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
 
-/** For each time limit of the harness: nemeses whose injections or undos wait under it. */
+/** For each timeout of the harness: the nemeses whose injections or undos are subject to it. */
 const WAITING: Readonly<Record<keyof typeof PATIENCE_MS, readonly NemesisSpec[]>> = {
   membership: [
     { name: 'membership', options: {} },
@@ -32,7 +32,7 @@ const BEYOND = { from: 1.15, to: 1.5 } as const;
 const ROUNDS_MS = { from: 1000, to: 4000 } as const;
 const PAUSES_MS = { from: 100, to: 500 } as const;
 
-/** Time for which clients work before the long fault, at most, and again after it. */
+/** The longest time for which clients work before the long fault, and again after it. */
 const MARGIN_MS = 6000;
 
 export interface LongFault {
@@ -42,8 +42,9 @@ export interface LongFault {
 }
 
 /**
- * Draws one fault that outlasts a time limit of the harness, and a nemesis that runs into this limit meanwhile. Such a fault also
- * shows whether timeouts that back off recover. Undefined if the system supports no such pair.
+ * Draws one fault that outlasts a timeout of the harness, and a nemesis that hits this timeout meanwhile. Such a fault
+ * also shows whether the system recovers after its timeouts have backed off. Undefined if the system supports no such
+ * pair.
  */
 export function drawLongFault(random: Random, supports: (nemesis: string) => boolean): LongFault | undefined {
   const limits = (Object.keys(WAITING) as (keyof typeof WAITING)[])

@@ -10,7 +10,10 @@ import { TimingMeter } from '../../observers/timing.js';
 import type { RunDrawer } from './draw-run.js';
 import type { Cost } from './run-sizes.js';
 
-/** The first run is so much faster than the usual one, and measures only elections that are short. Others take a second run. */
+/**
+ * The first measuring run is `haste` times as fast as usual, so it can measure only elections below `belowMs`. Slower
+ * elections need a second run.
+ */
 const FAST = { belowMs: 1000, haste: 4 } as const;
 
 /** Without a leader there is no election to wait for. */
@@ -29,10 +32,11 @@ export interface Measurement {
 }
 
 /**
- * Measures how fast guests are, and scales the drawer to that. It takes one or two runs in memory, which follow from the seed.
- * So each shard, and each continuation of a campaign, measures the same, if it has the time.
+ * Measures how fast guests are, and scales the drawer accordingly. It takes one or two in-memory runs that depend only
+ * on the seed, so every shard and every resumed campaign gets the same figures, if it has the time.
  *
- * @param leftMs time after which the figures are those that were seen so far. Default: that of the budget
+ * @param leftMs the time left for measuring, after which the figures so far are used. Default: the budget's remaining
+ * time
  */
 export async function measureGuests(
   drawer: RunDrawer,
@@ -63,7 +67,7 @@ export async function measureGuests(
   const hasty = await drawer.drawMeasuring(seed, FAST.haste);
   const fast = drawer.hasNoLeader(hasty) ? undefined : await measure(hasty);
   const isFast = fast?.timing && !fast.timing.leaderless && fast.timing.electionMs < FAST.belowMs;
-  // A hasty run may ask too much of correct nodes.
+  // The fast run may overload correct nodes, so slow service alone does not count as a failure.
   const stands = fast && (fast.failing ? !fast.isOnlySlow : isFast || (leftMs?.() ?? 1) <= 0);
   const usual = async () => {
     const options = await drawer.drawMeasuring(seed);

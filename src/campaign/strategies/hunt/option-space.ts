@@ -26,7 +26,9 @@ export interface Variety {
   readonly share: number;
   readonly durations: Spread;
   readonly numbers: Spread;
-  /** Share of the drawn numbers that are the least possible: no entries left in the log, one request in a batch. */
+  /**
+   * Share of the drawn numbers that take their minimum, such as no entries left in the log, or one request in a batch.
+   */
   readonly least?: number;
   /** Whether all numbers are drawn, and are so small that a short run reaches every limit. */
   readonly isTiny?: boolean;
@@ -40,16 +42,16 @@ const TINY: Spread = { shorter: 0, longer: 4 };
 const spaces = new WeakMap<OptionsSchema, ReadonlyMap<string, Range>>();
 
 /**
- * Draws values for some of a plugin's options, as the command line takes them. The schema says what each option takes,
- * so this works for every plugin. Texts keep their defaults, because any text may be wrong; so do options that are off
- * by default, such as a system's known bugs, and those with `.meta({ drawn: false })`. `.meta({ undrawn: […] })` names choices
- * that are never drawn, and `.meta({ drawn: […] })` the only values that are.
+ * Draws values for some of a plugin's options, in command-line form. The schema says what each option takes, so this
+ * works for every plugin. These options keep their defaults: strings, because any string may be wrong; options that are
+ * off by default, such as a system's known bugs; and those with `.meta({ drawn: false })`. `.meta({ undrawn: […] })`
+ * names choices that are never drawn, and `.meta({ drawn: […] })` the only values that are.
  */
 export function drawOptions(schema: OptionsSchema, random: Random, variety: Variety): Record<string, string> {
   const { share, durations, tempo = 1 } = variety;
   const drawn: Record<string, string> = {};
   for (const [name, range] of spaceOf(schema)) {
-    // A generator for each option: a new option changes no value of the others.
+    // Each option has its own random generator, so that adding an option does not change the values of the others.
     const own = random.fork(name);
     const isDrawn = own.chance(share);
     if (range.kind === 'duration') {
@@ -61,7 +63,7 @@ export function drawOptions(schema: OptionsSchema, random: Random, variety: Vari
   return drawn;
 }
 
-/** Those of the values that a plugin has options for. */
+/** Filters `values` to the options that the plugin has. */
 export function acceptedBy(
   schema: OptionsSchema,
   values: Readonly<Record<string, string>> = {},

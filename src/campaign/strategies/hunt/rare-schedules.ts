@@ -4,7 +4,7 @@ import { type DirectedSchedule, kill, membership, partition, power } from './dir
 import { WAITED_OUT } from './directed-schedules.js';
 import { asMs } from './option-space.js';
 
-/** With these options, Raft promises service meanwhile. */
+/** With these options, Raft promises to keep serving during the faults. */
 const STEADY = { preVote: 'true', checkQuorum: 'true', roaming: 'false' } as const;
 
 /** One round for the whole run. */
@@ -16,11 +16,11 @@ const LEARNER = membership({ change: 'learner' }, { ...HELD, nodes: 4 });
 /** Of four nodes, the old majority is the harder one to reach, and of five the new one. */
 const JOINT = [4, 5].map((nodes) => membership({ change: 'joint' }, { ...HELD, nodes }));
 
-/** Each runs while a node stays a learner, and while a configuration stays joint. */
+/** Faults to inject while a node stays a learner, and while a configuration stays joint. */
 const MEANWHILE: readonly DirectedSchedule[] = [
-  // The others must serve with as few nodes as can.
+  // The smallest possible quorum must serve.
   [kill({ target: 'minority' }, WAITED_OUT)],
-  // Majorities of one list of voters form that are none of another.
+  // Groups form that are a majority of one set of voters but not of another.
   [partition({ shape: 'random-links' }, { lastsMs: [700, 2000], pausesMs: [1, 300], rounds: 6 })],
   // Nodes get the configuration from a snapshot, restart with it, and then elect a leader.
   [
@@ -32,7 +32,10 @@ const MEANWHILE: readonly DirectedSchedule[] = [
   ],
 ];
 
-/** Schedules for states that are over in a moment, or that other schedules leave out. A certification plays each of them. */
+/**
+ * Schedules for states that normally last only a moment, or that other schedules never reach. A certification plays
+ * each of them.
+ */
 export const RARE_SCHEDULES: readonly DirectedSchedule[] = [
   ...[LEARNER, ...JOINT].flatMap((held) => MEANWHILE.map((faults) => [held, ...faults])),
   // A follower hears nobody, or nobody hears it.
@@ -44,14 +47,14 @@ export const RARE_SCHEDULES: readonly DirectedSchedule[] = [
   [partition({ shape: 'one-way-follower' }, { ...WAITED_OUT, favours: STEADY })],
 ];
 
-/** So many show that half of the elections are slow, where a tenth may be. */
+/** Enough elections to show that half of them are slow if only a tenth may be. */
 const ELECTIONS = 60;
 
 /** Kills one leader after the other, to time the elections. Undefined unless the system promises that few of them are slow. */
 export function manyElections(steadiness: Steadiness | undefined): Partial<RunOptions> | undefined {
   const { electionMs = 0, slowElections = 1 } = steadiness ?? {};
   if (slowElections > 0.25) return undefined;
-  // The nodes' status must show in time that an election is slow.
+  // Each kill lasts long enough for the nodes' status to show that an election is slow.
   const [durationMs, intervalMs] = [electionMs + 500, electionMs];
   const options = { target: 'leader', duration: asMs(durationMs), interval: asMs(intervalMs) };
   const timeLimitMs = ELECTIONS * (durationMs + intervalMs);

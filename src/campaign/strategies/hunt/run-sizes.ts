@@ -3,10 +3,13 @@ import type { Timing } from '../../../results/store/strategy-states.js';
 import type { TimeBudget } from '../../time-budget.js';
 import { asMs, within } from './option-space.js';
 
-/** The share of the budget that a run of guests may take: at first, and at most. In between, this share of the time so far. */
+/**
+ * The share of the budget that one run of guests may take: `first` initially, and never more than `most`. In between,
+ * it may take `ofSpent` of the time spent so far.
+ */
 const SHARES = { first: 1 / 40, most: 1 / 10, ofSpent: 1 / 10 } as const;
 
-/** A second in which a node is only asked for its status costs as much as so many operations. */
+/** One second in which a node only answers status requests costs as much as this many operations. */
 const IDLE_OPERATIONS = 3;
 
 /** A shorter run would test nothing. */
@@ -28,8 +31,8 @@ export function costOf({ nodes, rate, timeLimitMs }: RunOptions, wallMs: number)
 }
 
 /**
- * Shortens the runs of guests that would each use up much of the budget. The first runs are the shortest. Guests that are cheap for
- * their budget get the runs that were drawn, so that these follow from the seed alone.
+ * Shortens runs of guests that would each use up much of the budget; the first runs are the shortest. If guests are
+ * cheap relative to the budget, their runs stay as drawn, and so depend on the seed alone.
  */
 export class RunSizes {
   private msPerWork: number | undefined;
@@ -51,13 +54,16 @@ export class RunSizes {
     const electionMs = timing && !timing.leaderless ? timing.electionMs : 0;
     const leastMs = Math.max(LEAST.ms, LEAST.elections * electionMs);
     const shorter = shortened(run, Math.max(leastMs, (run.timeLimitMs * allowedMs) / expectedMs), electionMs);
-    // What the shortest run still costs too much, it saves in operations.
+    // If even the shortest run costs too much, lower its rate.
     const share = Math.min(1, allowedMs / (msPerWork * workOf(costOf(shorter, 0))));
     return { ...shorter, rate: Math.ceil(Math.max(share * run.rate, (1000 * LEAST.operations) / shorter.timeLimitMs)) };
   }
 }
 
-/** The run with this time limit at most. Its faults come as often as before, but those that outlasted an election still do. */
+/**
+ * Shortens the run to at most this time limit. The number of faults stays the same, but a fault that outlasted an
+ * election still does.
+ */
 export function shortened(run: RunOptions, limitMs: number, electionMs = Number.POSITIVE_INFINITY): RunOptions {
   const share = limitMs / run.timeLimitMs;
   if (share >= 1) return run;

@@ -16,9 +16,9 @@ interface Tempo {
 
 /** The ranges from which a hunt draws its runs on one kind of backend. */
 export interface Scale {
-  /** Sizes of clusters, each as often as it is drawn. */
+  /** Cluster sizes. A size is repeated to make it more likely. */
   readonly sizes: readonly number[];
-  /** The same for systems that need several nodes: how many more than they need. */
+  /** Like `sizes`, for systems with a minimum size: the number of nodes above that minimum. */
   readonly moreNodes: readonly number[];
   /** How far timeouts and intervals of a system go from their default. */
   readonly systemDurations: Spread;
@@ -26,9 +26,9 @@ export interface Scale {
   readonly workloadShare: number;
   /** Options for the workloads that have them. Default: none. */
   readonly workloadOptions?: Readonly<Record<string, string>>;
-  /** The time limit that a run wishes for, and the least that it gets after its operations were limited. */
+  /** The range of a run's time limit. The cap on operations may shorten a run, but not below `least`. */
   readonly runMs: Bounds & { readonly least: number };
-  /** Share of the runs with a directed schedule. The others draw each nemesis and its options by themselves. */
+  /** Share of the runs with a directed schedule. The others draw each nemesis and its options independently. */
   readonly directed: number;
   /** Share of the directed schedules without traitors in which one fault lasts long. */
   readonly outages: number;
@@ -40,9 +40,9 @@ export interface Scale {
   readonly rare?: number;
   /** Share of the runs whose faults are sequences on one node. Default: none. */
   readonly sequences?: number;
-  /** Share of the directed schedules that get a slow network or slow disks besides. */
+  /** Share of the directed schedules that also get a slow network or slow disks. */
   readonly backgrounds: number;
-  /** How many times as often as the others a directed schedule is drawn that disturbs messages between nodes. Default: 1. */
+  /** The weight of directed schedules that disturb messages between nodes, relative to the others. Default: 1. */
   readonly packetWeight?: number;
   /** Factor for faults that must last until an outage counts. */
   readonly outageFactor: number;
@@ -50,11 +50,11 @@ export interface Scale {
   readonly longFaults: number;
   /** Operations a second. */
   readonly rates: Bounds;
-  /** The rate of some sequences. Default: none goes beyond `rates`. */
+  /** The rate for some runs of sequences. Default: no run exceeds `rates`. */
   readonly highestRate?: number;
   /** Further options of every run. */
   readonly limits?: Pick<RunOptions, 'startTimeoutMs' | 'nodeClients'>;
-  /** The most operations that the clients of a run invoke. */
+  /** The maximum number of operations that the clients of a run invoke. */
   readonly mostOperations: number;
   readonly clients: Bounds;
   readonly operationTimeoutsMs: readonly number[];
@@ -82,12 +82,12 @@ export const SIMULATED: Scale = {
   rates: { from: 12, to: 400 },
   mostOperations: 400,
   clients: { from: 2, to: 50 },
-  // Clients that give up sooner would overload a system whose drawn options make it slow: it goes on with requests that nobody
-  // waits for, and never catches up.
+  // Shorter timeouts would overload a system whose drawn options make it slow: it would keep processing abandoned
+  // requests and never catch up.
   operationTimeoutsMs: [2000, RUN_DEFAULTS.operationTimeoutMs],
   recoveryMs: 40_000,
   checkBudgetMs: 5000,
-  // With timeouts of a sixth, a second of a cluster has six times as many elections, and costs little more.
+  // With timeouts cut to a sixth, a simulated second has six times as many elections, and costs little more.
   tempo(random) {
     const factor = random.chance(0.4) ? 1 : 2 ** (-0.5 - 2.1 * random.float());
     return { system: factor, faults: factor };
@@ -122,7 +122,9 @@ export const REAL: Scale = {
   },
 };
 
-/** For a server that has been measured. Its options may be drawn, so it gets no less time than an unmeasured one. */
+/**
+ * The scale for a calibrated server. Its options may be drawn, so it gets at least as much time as an uncalibrated one.
+ */
 export function serverScale(calibration: Calibration): Scale {
   const { tempo, rate, highestRate, operationTimeoutMs, recoveryMs, startTimeoutMs, nodeClients } = paceOf(calibration);
   return {
@@ -137,18 +139,24 @@ export function serverScale(calibration: Calibration): Scale {
   };
 }
 
-/** Factors for faults. Those that are shorter end before a process has felt them. */
+/** Bounds on the factor for fault durations. Shorter faults would end before a process notices them. */
 const TEMPOS: Bounds = { from: 0.3, to: 8 };
 
-/** Suits the slow nodes that are common. Faster ones only get fewer faults than they could take. */
+/**
+ * The timing assumed before a measurement. It suits slow nodes, which are common; faster ones merely get fewer faults
+ * than they could take.
+ */
 export const UNMEASURED: Timing = { electionMs: 2500, answerMs: 1000 };
 
-/** For programs that mostly wait and say nothing about their timeouts. All times follow from what they were seen to do. */
+/**
+ * The scale for programs that mostly wait and do not declare their timeouts. All times are derived from their measured
+ * timing.
+ */
 export function waitingScale({ electionMs, answerMs, leaderless }: Timing): Scale {
   // Without a leader there is no election to outlast, but there may be retries.
   const tempo = within(TEMPOS, (leaderless ? UNMEASURED.electionMs : electionMs) / WRITTEN_FOR_MS);
   const timeoutMs = Math.round(within({ from: 1000, to: RUN_DEFAULTS.operationTimeoutMs }, 5 * answerMs));
-  // Each operation takes computing time from the other runs, but each term needs some.
+  // A compromise: each operation takes CPU time from the other runs, but each term needs some operations.
   const rate = within({ from: 15, to: 60 }, 40 / Math.sqrt(tempo));
   return {
     ...REAL,
@@ -157,21 +165,22 @@ export function waitingScale({ electionMs, answerMs, leaderless }: Timing): Scal
     runMs: { least: 4000 + 3000 * tempo, from: 4000 + 4000 * tempo, to: Math.min(70_000, 8000 + 10_000 * tempo) },
     contests: leaderless ? 0 : 0.6,
     directed: 0.85,
-    // Nobody has promised how soon such nodes serve under a fault.
+    // No outages, because these nodes make no promise about how soon they serve under a fault.
     outages: 0,
-    // Messages between processes take no time of their own, so nothing would ever overtake anything.
+    // Messages between processes arrive almost instantly, so without a slow network none would ever be reordered.
     backgrounds: 0.7,
     packetWeight: 3,
     outageFactor: Math.max(1, tempo / 2),
     longFaults: 0,
-    // A key with hundreds of operations that timed out is beyond any checker. And on a retired key, a lost write stays visible.
+    // Retire keys early: no checker can decide a key with hundreds of timed-out operations, and a lost write stays
+    // visible on a retired key.
     workloadOptions: { uses: '60' },
     // At the low end, leaders come and go without an entry of their own.
     rates: { from: Math.round(rate / 3), to: Math.round(2.5 * rate) },
-    // Those that wait for a node which is cut off must leave enough for the others.
+    // Enough clients that some are free for the other nodes while the rest wait for a node that is cut off.
     clients: { from: 15, to: 40 },
     operationTimeoutsMs: [timeoutMs, timeoutMs, Math.round(within({ from: timeoutMs, to: 5000 }, 1000 * tempo))],
-    // Only a cluster that is stuck takes this long, and only its run does.
+    // Generous, because only a run whose cluster is stuck waits this long.
     recoveryMs: 60_000,
     checkBudgetMs: 20_000,
     tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.8, to: 1.4 }) }),
@@ -182,8 +191,8 @@ export function waitingScale({ electionMs, answerMs, leaderless }: Timing): Scal
 const GUEST_TEMPOS: Bounds = { from: 0.2, to: 8 };
 
 /**
- * For guests of the simulator. A run costs as much as it has messages, so each has about as many elections and operations,
- * however fast the nodes are.
+ * The scale for guests of the simulator. A run's cost grows with its messages, so each run gets about the same number
+ * of elections and operations, however fast the nodes are.
  *
  * @param promisesService whether the system says how soon it serves under a fault
  */
@@ -199,14 +208,15 @@ export function guestScale({ electionMs, answerMs, leaderless }: Timing, promise
     rare: 0,
     contests: leaderless ? 0 : 0.6,
     crashes: 0.45,
-    // Many faults are over in a moment, or leave no majority. Under a background, clients are served while one is in force.
+    // Many faults are over in a moment, or leave no majority. A background fault ensures that clients are served while
+    // some fault is active.
     backgrounds: 0.6,
     outageFactor: Math.max(1, tempo),
     longFaults: 0,
     workloadOptions: { uses: '60' },
     rates: { from: Math.ceil(12 / tempo), to: Math.ceil(45 / tempo) },
     mostOperations: 250,
-    // Those that wait for a node which is cut off must leave enough for the others.
+    // Enough clients that some are free for the other nodes while the rest wait for a node that is cut off.
     clients: { from: 10, to: 30 },
     operationTimeoutsMs: [timeoutMs, 2 * timeoutMs],
     recoveryMs: Math.round(60_000 * Math.max(1, tempo / 2)),

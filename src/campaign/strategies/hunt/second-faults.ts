@@ -12,10 +12,10 @@ import {
 } from './directed-nemesis.js';
 import { THROUGHOUT } from './directed-schedules.js';
 
-// A trace shows a wrong step at once. Without one, the step shows only if a further fault makes clients depend on it before the
-// cluster has mended it.
+// A trace shows a wrong step at once. Without a trace, the step shows only if a second fault makes clients depend on it
+// before the cluster has repaired it.
 
-/** Both nemeses of a second fault have the same pauses, so that they mostly meet the same cue. */
+/** Both nemeses of a second fault have the same pauses, so that the same cue mostly triggers both. */
 const PAUSES_MS = [200, 800] as const;
 
 const RESTART = power({ target: 'one', cue: 'rare' }, { lastsMs: [1, 50], pausesMs: PAUSES_MS });
@@ -24,7 +24,7 @@ const DEPOSE = partition({ shape: 'isolate-leader', cue: 'rare' }, { lastsMs: [9
 /** One node after the other leads, so clients read the state of each. */
 const EACH_LEADS = transfer({ to: 'available' }, { lastsMs: [1, 20], pausesMs: [300, 900] });
 
-/** What follows a rare order of messages, in addition to the faults that have caused it. */
+/** Faults to inject after a rare order of messages, in addition to the faults that caused that order. */
 export const SECOND_FAULTS: readonly DirectedSchedule[] = [
   [DEPOSE],
   [{ ...DEPOSE, options: { ...DEPOSE.options, follow: [60, 400] }, lastsMs: [2000, 4000] }],
@@ -40,7 +40,7 @@ const ROAMING = { roaming: 'true', lateDuplicates: 'false', maxSessions: '10000'
 /** Leaders answer reads alone. Many clients wait, so that some ask at the right moment. */
 const LEASES = { favours: { ...ROAMING, reads: 'lease', checkQuorum: 'true' }, sparse: [25, 45], nodes: 3 } as const;
 
-/** Nothing keeps a node from an election or makes a leader give up, and entries travel one by one. */
+/** Nothing stops a node from campaigning or makes a leader step down, and entries travel one by one. */
 const UNGUARDED = {
   favours: { ...ROAMING, preVote: 'false', checkQuorum: 'false', reads: 'read-index', maxEntriesPerMessage: '1' },
   sparse: [10, 18],
@@ -51,16 +51,16 @@ const SHORT_TERMS = partition(
   { ...UNGUARDED, lastsMs: [8000, 10_000], pausesMs: [200, 600], rounds: 1, nodes: 3 },
 );
 
-/** A second fault makes clients depend on a leader or a log that the first has made doubtful. */
+/** Schedules whose second fault makes clients depend on a leader or a log that the first fault may have damaged. */
 export const EXPOSING_SCHEDULES: readonly DirectedSchedule[] = [
-  // A leader wakes among its clients.
+  // A paused leader resumes, and handles its clients' requests first.
   [
     pause(
       { target: 'leader', resume: 'requests-first' },
       { ...LEASES, lastsMs: [1400, 2000], pausesMs: [200, 500], rounds: 3 },
     ),
   ],
-  // Its clock is slow while it is cut off.
+  // The leader's clock is slow while it is cut off.
   [
     partition(
       { shape: 'isolate-leader' },
@@ -74,10 +74,12 @@ export const EXPOSING_SCHEDULES: readonly DirectedSchedule[] = [
     ),
     clock({ kind: 'rate', target: 'leader', rate: '0.4' }, { lastsMs: [1200, 1800], pausesMs: [1, 20] }),
   ],
-  // Each leader is gone before it has mended the others' logs. These then vote, also after a restart.
+  // Each leader is deposed before it has repaired its followers' logs. They then vote with those logs, even after a
+  // restart.
   [SHORT_TERMS, packet({ kind: 'delay', links: 'all', delay: [30, 70] }, THROUGHOUT)],
   [SHORT_TERMS, power({ target: 'one', cue: 'message' }, { lastsMs: [1, 30], pausesMs: [150, 400] })],
-  // A leader that has only a minority is asked to make it a majority.
+  // A leader that reaches only a minority is asked for a membership change that could turn that minority into a
+  // majority.
   [
     partition(
       { shape: 'leader-minority' },
@@ -87,7 +89,7 @@ export const EXPOSING_SCHEDULES: readonly DirectedSchedule[] = [
   ],
 ];
 
-/** Messages are cheap, and so is a cluster that is stuck. */
+/** Options that make messages, and a stuck cluster, cheap to simulate. */
 const PLAIN = { authentication: 'macs', faultyClients: 'false', viewChangeTimeoutMs: '700ms', statusMs: '150ms' };
 
 /** Logs are short. */
@@ -102,7 +104,7 @@ function traitor(nodes: string, behaviour: string, pace: Partial<DirectedNemesis
 
 const FIRST_ROUNDS = { lastsMs: [600, 1200], rounds: 2 } as const;
 
-/** For systems that tolerate traitors: a second fault leaves one node alone with a lie or with what it has decided. */
+/** For systems that tolerate traitors: a second fault isolates one node after it has heard a lie or made a decision. */
 export const EXPOSING_TREASON: readonly DirectedSchedule[] = [
   // The first leader tells each side its own story. With five nodes, quorums that are too small hardly overlap.
   [traitor('n1', 'collude', { ...FIRST_ROUNDS, nodes: 5 })],

@@ -2,9 +2,9 @@ import type { DirectedNemesis, DirectedSchedule } from './directed-nemesis.js';
 import { DUPLICATES, ELECTIONS, SLOW_DISKS } from './directed-schedules.js';
 
 /**
- * The schedule for nodes that lack some of its faults, with the nearest that they have. A node that is killed in the place of a power
- * failure still forgets all that it has not written. A leader that is cut off in the place of a kill is still deposed. Where disks
- * cannot be slow throughout a run, messages arrive twice instead.
+ * Replaces the faults that the nodes do not support with the nearest ones that they do. A kill replaces a power
+ * failure: the node still forgets everything that it has not written. A partition replaces the kill of a leader: it is
+ * still deposed. Duplicated messages replace disks that are slow throughout a run.
  */
 export function withStandIns(schedule: DirectedSchedule, supports: (nemesis: string) => boolean): DirectedSchedule {
   return schedule.map((given, place): DirectedNemesis => {

@@ -7,8 +7,8 @@ type Suspects = NonNullable<HuntState['suspects']>;
 const MOST = { alike: 3, all: 16 } as const;
 
 /**
- * The runs to follow up after this one. A warning proves nothing, but runs like it may make the harm show. Only the latest few with
- * the same kind of warning stay, so that one which every run has does not displace a rare one.
+ * Updates the list of runs to follow up. A warning proves nothing, but similar runs may expose a violation. Only the
+ * latest few runs per kind of warning are kept, so that a warning which every run has does not displace a rare one.
  */
 export function suspectsAfter(run: RunSummary, suspects: Suspects = []): Suspects {
   const warnings = suspicionsOf(run).map(({ checker, summary }) => `${checker} ${summary.replace(/[\d,.]+/g, '')}`);

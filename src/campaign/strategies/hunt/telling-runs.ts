@@ -8,7 +8,10 @@ const LEAST_NODES = 3;
 /** A nemesis begins its first round within three quarters of its interval. */
 const FIRST_ROUND = 0.8;
 
-/** The run without nemeses that would inject nothing, for lack of nodes or of time. Variations mix the parts of several runs. */
+/**
+ * Drops or adjusts the nemeses that would inject nothing for lack of nodes or time. That happens because variations mix
+ * the parts of several runs.
+ */
 export function withRoomForFaults(run: RunOptions): RunOptions {
   const { nodes, timeLimitMs } = run;
   const nemeses = run.nemeses
@@ -22,8 +25,9 @@ export function withRoomForFaults(run: RunOptions): RunOptions {
 }
 
 /**
- * Many faults let no client through, or leave the leader alone. If its faults have all been such, the run ends by cutting off one node
- * until the others have served. That also shows what the earlier faults have done to them.
+ * Adds a fallback fault, because many faults block all clients or leave the leader untouched. If all faults of the run
+ * were like that, it ends by cutting off one node until the others have served. That also exposes any damage from the
+ * earlier faults.
  */
 export function withLastResort(run: RunOptions, isLeaderless: boolean): RunOptions {
   if (run.nodes < LEAST_NODES || run.nemeses.length === 0) return run;

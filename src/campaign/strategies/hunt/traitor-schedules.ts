@@ -20,7 +20,7 @@ function fuzzes(options: Readonly<Record<string, string>>): DirectedNemesis {
   return byzantine({ behaviour: 'fuzz', ...options }, THROUGHOUT);
 }
 
-/** Messages of elections have every kind of certificate, but so few that they are cheap. */
+/** With these options, election messages carry every kind of certificate, but few enough to be cheap. */
 const FEW_CERTIFICATES = { authentication: 'signatures', checkpointInterval: '5', logWindow: '10' };
 
 /** One election after the other, so that every node soon leads, and has certificates of several views. */
@@ -29,12 +29,15 @@ const LEADERS_FALL = partition({ shape: 'isolate-leader' }, { lastsMs: [1200, 20
 /** Nodes know different checkpoints and certificates when an election begins. */
 const LOSSY = packet({ kind: 'loss', links: 'all', probability: [0.1, 0.4] }, THROUGHOUT);
 
-/** Traitors stay, and tell no lie. Their votes complete the quorums of some nodes, and the others must do without them. */
+/**
+ * Traitors that stay for the whole run and tell no lies. Their votes complete the quorums of some nodes, and the other
+ * nodes must do without them.
+ */
 function keepsSilent(options: Readonly<Record<string, string>>): DirectedNemesis {
   return byzantine({ stay: 'true', ...options }, { ...THROUGHOUT, favours: { reads: 'read-only' } });
 }
 
-/** A schedule that is drawn so many times as often as the others. */
+/** Repeats a schedule, so that it is drawn `weight` times as often as the others. */
 function times(weight: number, schedule: DirectedSchedule): DirectedSchedule[] {
   return Array.from({ length: weight }, () => schedule);
 }
@@ -55,9 +58,9 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
     byzantine({ nodes: 'n1', behaviour: 'lying-checkpoint' }, THROUGHOUT),
     partition({ shape: 'isolate-one' }, { lastsMs: [500, 1500], pausesMs: [500, 1000], rounds: 3, outrunsLog: true }),
   ]),
-  // The first leader tells other lies in each round, until it is deposed.
+  // The first leader tells different lies in each round, until it is deposed.
   ...times(3, [{ ...fuzzes({ nodes: 'n1' }), lastsMs: [100, 300], rounds: 5, favours: { authentication: 'macs' } }]),
-  // Traitors without a script meet elections, lost messages and nodes that lag.
+  // Unscripted traitors are combined with elections, lost messages and lagging nodes.
   [fuzzes({ nodes: 'n2' }), { ...LEADERS_FALL, rounds: 2 }],
   [
     { ...fuzzes({}), favours: FEW_CERTIFICATES },
@@ -78,7 +81,7 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
   ...times(2, [
     power({ target: 'all' }, { lastsMs: [1, 50], pausesMs: [500, 1500], rounds: 4, favours: { reads: 'read-only' } }),
   ]),
-  // One node hears so little that it gives up on the leader alone. It restarts after it has compacted its log.
+  // One node receives so few messages that it alone gives up on the leader. It restarts after it has compacted its log.
   ...times(2, [
     packet(
       { kind: 'loss', links: 'one-node', probability: [0.7, 0.95] },
@@ -92,7 +95,7 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
     power({ target: 'one', cue: 'message' }, { lastsMs: [1, 50], pausesMs: [100, 600] }),
     LOSSY,
   ],
-  // The leader dies while another node is cut off. So the election needs a node that lacks what the others have.
+  // The leader dies while another node is cut off, so the election needs a node that has fallen behind.
   [LAGGARD, LEADER_DIES],
   [{ ...LAGGARD, outrunsLog: true }, LEADER_DIES],
   // Traitors go through all their behaviours in one run.
@@ -102,7 +105,7 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
     byzantine({ behaviour: 'bad-new-view+usurp+replay-old-view+twin' }, { lastsMs: [500, 3000], pausesMs: [1, 50] }),
     partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [200, 1000], rounds: 3 }),
   ],
-  // A traitor keeps what only it knows through one election, and shows it in a later one.
+  // A traitor hides a certificate that only it has during one election, and presents it in a later one.
   ...times(2, [
     byzantine({ behaviour: 'stale-certificate' }, THROUGHOUT),
     partition({ shape: 'isolate-one' }, { lastsMs: [1300, 2500], pausesMs: [300, 800], rounds: 4 }),
@@ -137,7 +140,7 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
     { ...LAGGARD, outrunsLog: true },
     power({ target: 'one', cue: 'message' }, { lastsMs: [1, 50], pausesMs: [300, 1500] }),
   ],
-  // Traitors take part in elections only towards some nodes.
+  // Traitors send their election messages to only some nodes.
   [{ ...keepsSilent({ behaviour: 'withhold' }), lastsMs: [500, 3000] }, LEADERS_FALL],
   // Traitors quote others out of context, and try the limits of every number: as the first leader, and in elections.
   ...['misquote', 'boundary-values'].flatMap((behaviour) => [

@@ -2,7 +2,7 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import type { DirectedSchedule } from './directed-nemesis.js';
 
-/** The values of options that aim a nemesis at the leader, and those that aim it at any one node. */
+/** Maps each option value that targets the leader to the value that targets any one node. */
 const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
   ['leader', 'one'],
   ['isolate-leader', 'isolate-one'],
@@ -15,7 +15,7 @@ const FOLLOWS_LEADER = 'follow';
 /** About two elections. */
 const FAILOVER_MS = 1500;
 
-/** The sequence for a cluster in which no node may take over. It waits for a fixed time instead. */
+/** Adapts a sequence to a cluster in which no node may take over: it waits for a fixed time instead of a failover. */
 export function withoutSuccessor(sequence: DirectedSchedule): DirectedSchedule {
   return sequence
     .filter(({ options }) => options.after !== 'election')
@@ -26,7 +26,10 @@ export function withoutSuccessor(sequence: DirectedSchedule): DirectedSchedule {
     });
 }
 
-/** The run for a system without a leader. A nemesis that waited for one would inject nothing, and the run would be inconclusive. */
+/**
+ * Adapts a run to a leaderless system. A nemesis that waited for a leader would inject nothing, and the run would be
+ * inconclusive.
+ */
 export function withoutLeader(run: RunOptions, catalogue: Catalogue): RunOptions {
   const nemeses = run.nemeses.map((nemesis) => {
     const schemas = catalogue.nemeses.get(nemesis.name)?.options.shape;

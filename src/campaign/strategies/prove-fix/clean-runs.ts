@@ -4,7 +4,7 @@ type FailureRate = ProofState['rate'];
 
 export const CONFIDENCE = 0.99;
 
-/** A limit for the search. No campaign is that long. */
+/** An upper bound for the search in `cleanRunsNeeded`. No campaign is that long. */
 const MAX_RUNS = 1_000_000;
 
 /**

@@ -7,7 +7,7 @@ import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
 import { CONFIDENCE, chanceOfLuck } from './clean-runs.js';
 
-/** A run with too little evidence is replaced by another one, until there are this many times as many runs as planned. */
+/** A run with too little evidence is replaced, until the total is this multiple of the planned runs. */
 export const MOST_REPLACED = 4;
 
 const REPLACED: readonly unknown[] = ['thin-evidence', 'excused'];
@@ -24,7 +24,7 @@ export const REPEAT: Rules = {
       ? own(proof.runs)
       : Math.min(own(proof?.runs) + spoilt.length, MOST_REPLACED * own(proof?.runs));
     const progress = { done, of: Math.max(done, own(proof?.again.length) + drawn) };
-    // A shard has no evidence of its own.
+    // Evidence is judged only for a whole proof, not for a shard.
     if (!finished || shard || !proof) return { finished, progress };
     const evidence = evidenceOf(proof, runs);
     if (varied.length > 0) {

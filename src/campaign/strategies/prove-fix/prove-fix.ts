@@ -86,7 +86,7 @@ export function resumeProof(
 ): Promise<Campaign> {
   if (!hasRunsLeft(record))
     throw new AssayError('bad-argument', `${record.id} is complete`, `Repeat it: ${record.command}`);
-  // All its runs belong next to it.
+  // The new runs must be stored next to the proof's folder.
   return prove(folder, record, plan, { ...environment, store: new ResultsStore(dirname(folder.path)) });
 }
 
@@ -103,7 +103,7 @@ function prove(
 /** Makes the runs of a proof. Its state is the list of the runs that were made. */
 class RepeatStrategy implements Strategy {
   readonly rules = REPEAT;
-  /** In a random order, because fewer runs than the campaign had must still be a fair sample of it. */
+  /** Shuffled, so that a proof with fewer runs than the campaign still samples it fairly. */
   private readonly population: readonly SeenRun[];
 
   constructor(
@@ -131,7 +131,7 @@ class RepeatStrategy implements Strategy {
     let numbers = Array.from({ length: runs }, (_, number) => number).filter((number) => isOfShard(number, shard));
     for (let spare = measures ? 0 : (MOST_REPLACED - 1) * numbers.length; numbers.length > 0; spare -= numbers.length) {
       yield* turnsOf(numbers.map((number) => this.drawn(number)));
-      // The run that takes the place of another is the same shard's.
+      // A replacement run stays in the shard of the run that it replaces.
       numbers = numbers
         .filter((number) => this.isReplaced(number))
         .map((number) => number + runs)

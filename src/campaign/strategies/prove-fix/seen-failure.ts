@@ -19,7 +19,10 @@ export interface SeenFailure {
   readonly id: string;
   /** Names of the violations, such as `stale-read`. */
   readonly causes: readonly string[];
-  /** How many runs of a campaign failed; of several violations, the rarest. Undefined if only one run is known. */
+  /**
+   * How many runs of a campaign failed. With several violations, the count of the rarest. Undefined if only one run is
+   * known.
+   */
   readonly seen: { readonly failed: number; readonly runs: number } | undefined;
   /** A failed run for each violation. */
   readonly failed: readonly SeenRun[];
@@ -27,7 +30,10 @@ export interface SeenFailure {
   readonly population: readonly SeenRun[];
 }
 
-/** The title of a run that repeats a failed run, also with its seed, begins with this. Older proofs mark these runs in no other way. */
+/**
+ * The title prefix of a run that repeats a failed run with the same seed. In older proofs, this prefix is the only mark
+ * of such runs.
+ */
 export const AGAIN = 'again: ';
 
 /**
@@ -40,7 +46,7 @@ export async function findFailure(store: ResultsStore, name: string): Promise<Se
   return isRun(store, name) ? failureOfRun(store, name) : failureOfCampaign(store, name);
 }
 
-/** Of `latest`, the run is meant, as everywhere. */
+/** Whether the name means a run. As in other commands, `latest` means the latest run. */
 function isRun(store: ResultsStore, name: string): boolean {
   if (existsSync(join(resolve(name), CAMPAIGN_FILES.json))) return false;
   return existsSync(resolve(name)) || store.named(name).length > 0;
