@@ -21,8 +21,8 @@ export interface ListedCommand {
 }
 
 /**
- * The commands, in the order of the help. Each is loaded only when it is needed: `assay check` does not wait for the
- * code that starts containers, and the help waits for none.
+ * The commands, in the order of the help. Each is loaded lazily: `assay check` does not load the code that starts
+ * containers, and the help loads no command.
  */
 export const COMMANDS: readonly ListedCommand[] = [
   {

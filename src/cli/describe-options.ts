@@ -13,8 +13,8 @@ export interface OptionDescription {
 }
 
 /**
- * Describes a schema's fields. Converts it to JSON Schema first, which works for every zod type that a text can
- * express.
+ * Describes a schema's fields. Converts it to JSON Schema first, which works for every zod type that can be written as
+ * a string.
  */
 export function describeOptions(schema: OptionsSchema): OptionDescription[] {
   return Object.entries(schema.shape).map(([name, field]) => {

@@ -51,7 +51,9 @@ export function exitCodeOfError(error: unknown): ExitCode {
   return error instanceof AssayError && IS_USER_ERROR[error.code] ? EXIT.badArguments : EXIT.harnessFailure;
 }
 
-/** A violation outranks a failure of the harness; without one, the failure outranks the verdict. A guest that spins is no failure. */
+/**
+ * The precedence is: a violation, then a harness failure, then the verdict. A spinning guest is not a harness failure.
+ */
 export function exitCodeOfRun(run: {
   readonly verdict: Verdict;
   readonly error?: { readonly code: string } | undefined;
@@ -63,7 +65,7 @@ export function exitCodeOfRun(run: {
   return hasFailed ? EXIT.harnessFailure : EXIT[run.verdict];
 }
 
-/** A hunt goes on after a failure of the harness in one of its runs, and is then unknown. */
+/** A hunt continues after a harness failure in one of its runs, and its verdict is then unknown. */
 export function exitCodeOfCampaign(campaign: CampaignRecord): ExitCode {
   const { finished, tally = [], hunt } = campaign;
   const verdict = decisiveVerdict(campaign);

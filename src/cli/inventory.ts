@@ -14,7 +14,7 @@ export interface Inventory {
   readonly nemeses: readonly NemesisEntry[];
   /** Options that every nemesis has in addition to its own. */
   readonly scheduleOptions: readonly OptionDescription[];
-  /** Why files of the working folder gave no plugin. */
+  /** Why plugin files in the working folder failed to load. */
   readonly broken: readonly string[];
 }
 
@@ -29,7 +29,7 @@ export interface BackendEntry {
 export interface PluginEntry {
   readonly name: string;
   readonly description: string;
-  /** Whether it is the user's, and has the name of one of Assay's own. */
+  /** Whether it is a user's plugin with the name of a built-in one. */
   readonly replacesBuiltIn?: boolean;
 }
 
@@ -62,7 +62,7 @@ export interface NemesisSupport {
   /** Whether it can inject all faults that the nemesis needs with its default options. */
   readonly able: boolean;
   readonly missing: readonly { readonly kind: string; readonly reason: string }[];
-  /** Whether it can inject some of them. A run then does without the others, and names them. */
+  /** Whether it can inject at least some of those faults. A run then skips the others, and reports them. */
   readonly possible: boolean;
   /** Values of the nemesis's `kind` option that the backend fully supports; empty if it supports all. */
   readonly possibleKinds: readonly string[];

@@ -14,7 +14,7 @@ import { shortPath } from './output/print-checks.js';
 
 export const CAMPAIGNS: ResultKind = { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' };
 
-/** Hunts and explorations of older versions have only a file of their own. */
+/** Hunts and explorations of older versions have no campaign record, only their own file. */
 const RECORDS = [
   { file: CAMPAIGN_FILES.json, what: (file: string) => phraseOf(readCampaign(file)) },
   { file: HUNT_FILE, what: () => 'a hunt' },
@@ -26,7 +26,7 @@ function phraseOf(campaign: CampaignRecord): string {
 }
 
 /**
- * The campaign of any kind that a name means, for the error of a command that wants something else.
+ * Looks up a campaign of any kind by name, for the error message of a command that expected something else.
  *
  * @returns its folder, "a hunt" or the like, and a sentence that says where to read its result
  */

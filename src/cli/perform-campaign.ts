@@ -49,7 +49,7 @@ export async function performCampaign(
     let search: CampaignRecord | undefined;
     return perform({
       ...{ catalogue, store: new ResultsStore(results), signal, shard, budgetMs: budget, failFast, known },
-      // The user has waited since the process began.
+      // The budget counts from the start of the process, because the user has waited since then.
       startedMs: 0,
       jobs: jobs ?? defaultJobs(),
       waitingJobs: jobs ?? mostWaitingRuns(),
@@ -73,7 +73,7 @@ export async function performCampaign(
         search = record.search && record;
         if (search) return view.show(describeSearch(search));
         const { runId, verdict, failure, title, headline } = run;
-        // Only the first run with a cause: the summary counts the others.
+        // Announce only the first run with each cause. The summary counts the others.
         if (
           runId === undefined ||
           verdict === 'valid' ||

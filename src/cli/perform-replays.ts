@@ -17,8 +17,9 @@ import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
 /**
- * Replays a failed run that no seed repeats several times, side by side where the backend allows it. It shows one replay, with the
- * failure if any has it, and says how often that came back. Of the others, it keeps those that are not valid.
+ * Repeats a failed, non-deterministic run several times, concurrently if the backend allows it. Prints one replay (a
+ * failing one if there is any) and how often the failure recurred. The other replays are kept only if they are not
+ * valid.
  */
 export async function performReplays(
   options: RunOptions,

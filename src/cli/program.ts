@@ -47,7 +47,9 @@ export async function runCommandLine(args: readonly string[]): Promise<ExitCode>
   return session.exitCode;
 }
 
-/** Builds the program with the command that the words name. Of the others it has only what the help lists. */
+/**
+ * Builds the program, and loads only the command that `words` names. The other commands get only their help entries.
+ */
 async function buildProgram(words: readonly string[], session: Session): Promise<Command> {
   const program = new Command('assay')
     .description('Certifies consensus implementations: runs a cluster under faults and judges what happened.')
@@ -79,7 +81,7 @@ async function withSystemFlags(
   const { loadCatalogue } = await import('../run/catalogue/catalogue.js');
   const { addSystemFlags } = await import('./flags/system-flags.js');
   const { systems, broken = [] } = await loadCatalogue(session.folder);
-  // The flags of a broken system would be called unknown.
+  // Report a broken system now. Otherwise its flags would be reported as unknown.
   const meant = broken.find(({ kind, names }) => kind === 'systems' && names.includes(rest[0] ?? ''));
   if (meant) throw meant.error;
   return [name, ...addSystemFlags(command, systems.values(), rest)];

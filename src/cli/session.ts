@@ -54,7 +54,7 @@ export class Session {
     this.note(text);
   }
 
-  /** Says that something on the command line had no effect. */
+  /** Tells the user that something on the command line had no effect. */
   noteUnused(what: string, reason: string): void {
     this.note(notUsed(what, reason));
   }

@@ -33,7 +33,7 @@ export function writeNewFiles(folder: string, files: readonly NewFile[]): void {
   }
 }
 
-/** A link counts, also if it leads nowhere. */
+/** A link counts, even a dangling one. */
 function isTaken(path: string): boolean {
   try {
     lstatSync(path);
@@ -43,7 +43,7 @@ function isTaken(path: string): boolean {
   }
 }
 
-/** @param made gets the folder and the file as soon as they exist */
+/** @param made collects each folder and file as soon as it is created */
 function write(path: string, { text, executable }: NewFile, made: string[]): void {
   const newFolder = mkdirSync(dirname(path), { recursive: true });
   if (newFolder !== undefined) made.push(newFolder);

@@ -61,7 +61,7 @@ interface CertifyFlags extends LoadFlags, CampaignFlags {
 export function addCertify(program: Command, session: Session): void {
   const command = program
     .command('certify [system]')
-    // Only `--resume` needs no system.
+    // The system is required, except with `--resume`.
     .usage('[options] <system>')
     .optionsGroup('Runs:')
     .addOption(choiceFlag('profile', 'how many runs, and what they must reach', PROFILES).default('quick'))
@@ -154,7 +154,8 @@ async function optionsOf(
     throw new AssayError('bad-argument', 'the name of a system is missing', '`assay list` shows all systems.');
   }
   const system = find('system', systemName, catalogue.systems);
-  // Machines may differ in their usable backends, which matters only if the system has a choice.
+  // Shards need an explicit `--backend` if the system supports several, because machines may differ in their usable
+  // backends.
   requireSameShards(flags, nodeTraitsOf(system).backends.length > 1 ? { backend: flags.backend } : {});
   const backends = flags.backend
     ? namedBackends(flags.backend, catalogue)

@@ -19,7 +19,7 @@ import type { Session } from '../session.js';
 
 interface CheckFlags {
   readonly model?: ModelName;
-  /** In an object, because Commander turns null into the empty text. */
+  /** Wrapped in an object, because Commander turns null into an empty string. */
   readonly initial?: { readonly value: Value };
   readonly timeout: number;
   readonly budget?: number;
@@ -109,7 +109,7 @@ function modelFlag(): Option {
   });
 }
 
-/** Reads JSON. Any other text is a string, except Clojure's nil, which is null. */
+/** Parses JSON. Any other text is a string, except Clojure's nil, which is null. */
 function initialValue(text: string): { readonly value: Value } {
   if (text === 'nil') return { value: null };
   try {

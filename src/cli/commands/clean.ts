@@ -85,7 +85,7 @@ function printRemoved(removed: readonly string[], session: Session): void {
   session.printJson({ removed });
 }
 
-/** @throws AssayError `bad-argument` if the flags leave open what to delete */
+/** @throws AssayError `bad-argument` if the flags do not say what to delete */
 function cleansResults({ results, keep, olderThan, dryRun }: CleanFlags): boolean {
   const limits = keep !== undefined || olderThan !== undefined;
   if (results === undefined && !limits && dryRun === undefined) return false;

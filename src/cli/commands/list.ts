@@ -18,7 +18,7 @@ export function addList(program: Command, session: Session): void {
       const inventory = await takeInventory(catalogue);
       session.print(renderInventory(inventory));
       session.printJson(inventory);
-      // The list is incomplete.
+      // A broken plugin makes the list incomplete, so the command fails.
       if (inventory.broken.length > 0) session.exitCode = EXIT.badArguments;
     });
 }

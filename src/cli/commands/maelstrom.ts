@@ -64,7 +64,10 @@ async function runTests(command: TestCommand, session: Session): Promise<void> {
   }
 }
 
-/** `assay run` would demand more evidence, and could mean a system of the user's. */
+/**
+ * The replay command. It avoids `assay run`, which would demand more evidence and could resolve to a user's system of
+ * the same name.
+ */
 function replayOf({ given, args }: TestCommand, seed: number): string {
   const ofOneRun = [...given].filter(([flag]) => !['--seed', '--test-count', '--results', '--json'].includes(flag));
   const words = [...ofOneRun.flatMap(([, each]) => each), '--seed', String(seed), ...(args.length > 0 ? ['--'] : [])];

@@ -134,7 +134,7 @@ async function newServer(name: string, flags: NewFlags, session: Session): Promi
   newPlugin(template, 'system', name, session, { remarks, told });
 }
 
-/** @param more lines to print after the files, and the same for `--json` */
+/** @param more extra lines to print after the files, and their equivalent for `--json` */
 function newPlugin(
   template: Template,
   kind: Kind,
@@ -145,7 +145,7 @@ function newPlugin(
   const { folder, source, test, tryIt: command } = template;
   const surroundings = surroundingsOf(session.folder);
   const { runner, extension } = surroundings;
-  // A system and its specification often have one name.
+  // A system and its specification often share a name, so their tests need different ones.
   const testName = kind === 'spec' ? `${name}-spec` : name;
   const written = write(session, [
     { path: join(folder, `${name}${extension}`), text: source(name) },

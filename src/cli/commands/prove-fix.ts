@@ -25,7 +25,7 @@ interface ProveFixFlags extends CampaignFlags {
 export function addProveFix(program: Command, session: Session): void {
   const command = program
     .command('prove-fix [failed]')
-    // Only `--resume` needs no failure.
+    // The failure is required, except with `--resume`.
     .usage('[options] <failed>')
     .optionsGroup('Runs:')
     .addOption(failureRateFlag())
@@ -47,7 +47,8 @@ Examples:
     )
     .action(async (name: string | undefined, flags: ProveFixFlags) => {
       const store = new ResultsStore(flags.results);
-      // The failure may be named, because the proof finds it only if it lies in the same folder.
+      // `--resume` still accepts the failure as an argument, because a proof finds it by itself only in the same
+      // folder.
       if (flags.resume !== undefined) refuseOtherFlags(command, undefined);
       const earlier = flags.resume === undefined ? undefined : await openCampaign(store, flags.resume, 'prove-fix');
       const plan = earlier ? await earlierPlan(earlier, name) : await newPlan(store, name, flags);

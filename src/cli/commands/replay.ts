@@ -43,7 +43,7 @@ export function addReplay(program: Command, session: Session): void {
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: { results: string; times?: number; backend?: string }) => {
       const store = new ResultsStore(flags.results);
-      /** False unless several replays are the thing to do. */
+      /** Replays the run several times if that is called for. Returns false if a single replay will do. */
       const replayedOften = async (options: RunOptions, failure: Failure | undefined, catalogue: Catalogue) => {
         if (flags.backend !== undefined && flags.backend !== options.backend) {
           const { backend, times = TIMES_ELSEWHERE } = flags;
@@ -133,7 +133,10 @@ function failureToMove(
   );
 }
 
-/** A run that was cut off is replayed up to there if it has a violation by then. After a fix, only the whole run can be valid. */
+/**
+ * Where to cut off the replay. A run that was cut off is replayed to the same point if it still has a violation by
+ * then. Otherwise it is replayed in full, because only a whole run can be valid after a fix.
+ */
 async function cutToRepeat(
   { cutOff }: RunRecord,
   options: RunOptions,
@@ -147,12 +150,12 @@ async function cutToRepeat(
   return verdict === 'invalid' ? cutOff : undefined;
 }
 
-/** The record of the run in whose folder a schedule lies. The schedule can do without it. */
+/** The record of the run whose folder holds the schedule. It is optional: the schedule also works without it. */
 function recordBeside(file: string): Promise<Pick<RunRecord, 'workingFolder'>> {
   return new RunFolder(dirname(file)).readRecord().catch(() => ({}));
 }
 
-/** Any other file in a run's folder names that run. */
+/** Whether the name is a schedule file. Any other file in a run's folder stands for that run. */
 function isScheduleFile(name: string): boolean {
   if (!existsSync(name) || !statSync(name).isFile()) return false;
   return basename(name) === SCHEDULE_FILE || !existsSync(join(dirname(name), RUN_RECORD_FILE));
@@ -164,13 +167,13 @@ function noteMissingViolation({ options, story, error }: RunRecord, session: Ses
   session.print(`This schedule did not lead to ${rule}. Other timing still may: search again to confirm a fix.`);
 }
 
-/** For a replayable run without a hash of its events. */
+/** Explains why the events are not compared, for a replayable run that has no hash of them. */
 function whyNotCompared({ id, finished, error }: RunRecord): string {
   if (!finished || error) return `${id} did not finish, so the events are not compared.`;
   return `The seed of ${id} gave other events each time, so this replay does not refute it: its folder has what was seen. Nodes and clients must take time and chance from their context alone.`;
 }
 
-/** Undefined unless the guests' program has another hash now. */
+/** Reports that the hash of the guests' program has changed. Undefined if it has not. */
 function changeOfProgram(before: string | undefined, { facts: { programHash: now } }: RunRecord): string | undefined {
   if (!before || !now || before === now) return undefined;
   const short = (hashes: string) => hashes.replace(/\b([\da-f]{12})[\da-f]+/g, '$1');

@@ -42,7 +42,7 @@ export function addReport(program: Command, session: Session): void {
     });
 }
 
-/** @throws AssayError `not-found`; for the name of a campaign, with the place of its page */
+/** @throws AssayError `not-found`. If the name is a campaign's, the error says where its page is. */
 function openRun(store: ResultsStore, name: string): RunFolder {
   try {
     return store.open(name);

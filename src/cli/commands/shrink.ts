@@ -89,7 +89,7 @@ export function addShrink(program: Command, session: Session): void {
             const left = sizeOf(options);
             steps.push({ name: step, runs, left });
             const line = `${step} after ${count(runs, 'run')}: ${left}`;
-            // The simulator takes dozens of steps.
+            // In the simulator, shrinking takes dozens of steps, so show them on the progress line.
             if (traitsOf(options.backend, catalogue).virtualTime && steps.length > 1) view.show(line);
             else {
               view.clear();
@@ -102,7 +102,7 @@ export function addShrink(program: Command, session: Session): void {
         // The user chose the options of this run, so they stay.
         const told = await stored(await shrinkSchedule(found, environment), { ...environment, limits: {} });
         if (told && waits && steps.length > 1) {
-          // It was chosen because it failed, so only further runs show how often it does.
+          // This run was chosen because it failed, so only fresh runs give a fair failure rate.
           const { failing, runs } = await attemptAll(
             Array<RunOptions>(MOST_AT_ONCE).fill(told.options),
             told.failure,
@@ -116,7 +116,7 @@ export function addShrink(program: Command, session: Session): void {
         if (signal.aborted) throw new AssayError('harness', 'interrupted before anything was shrunk');
         return undefined;
       });
-      // Only a run with another violation may never come again.
+      // Delete the trials, except those with a different violation, which may never recur.
       for (const trial of trials) {
         if (trial !== smallest && sameFailure(found.failure, firstFailureOf(trial) ?? found.failure))
           deleteResult(store, trial.id);

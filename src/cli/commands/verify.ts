@@ -38,7 +38,7 @@ const HEADLINES = {
 const SEAL_ONLY = 'The certificate is unchanged. The results were not checked.';
 const COVERED_ONLY = 'What the certificate covers is unchanged. It does not cover every file here.';
 
-/** The most sentences of one kind that the terminal shows. */
+/** How many sentences of one kind the terminal shows at most. */
 const MAX_SENTENCES = 12;
 
 interface VerifyFlags {
@@ -94,13 +94,13 @@ Example:
     });
 }
 
-/** The JSON of the certificate that the user means: by that file, one of its pages, or its campaign. */
+/** Finds the certificate's JSON file. The user may name that file, one of its pages, or its campaign. */
 function certificateFile(name: string, store: ResultsStore, session: Session): string {
   if (existsSync(name) && statSync(name).isFile()) {
     return Object.hasOwn(CERTIFICATE_PAGES, basename(name)) ? join(dirname(name), CERTIFICATE_FILES.json) : name;
   }
   const named = namedCampaign(store, name);
-  // A damaged record is not passed over, or an older certificate would pass in its place.
+  // Do not skip a damaged record, or an older certificate would be verified instead.
   const mayHaveCertificate = ({ path, id }: RunFolder): boolean => {
     if (existsSync(join(path, CERTIFICATE_FILES.json))) return true;
     if (!existsSync(join(path, CAMPAIGN_FILES.json))) return false;

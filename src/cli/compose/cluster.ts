@@ -8,7 +8,7 @@ import type { Project } from './project.js';
 /** The containers that become the nodes `n1`, `n2`, … */
 export interface ComposedCluster {
   readonly members: readonly Member[];
-  /** What the files say and the adapter does not, one line each. */
+  /** Settings of the compose files that the adapter omits, one line each. */
   readonly leftOut: readonly string[];
 }
 
@@ -69,7 +69,9 @@ function servicesOf(members: readonly Member[]): string {
   return [...new Set(members.map(({ service }) => service))].join(', ');
 }
 
-/** Whether `docker compose up` starts it, and nobody waits for its end. */
+/**
+ * Whether the service is long-running: `docker compose up` starts it, and no other service waits for it to complete.
+ */
 function staysUp(name: string, { services }: Project): boolean {
   const awaited = [...services.values()].map(({ depends_on }) => depends_on?.[name]?.condition);
   return !services.get(name)?.profiles?.length && !awaited.includes('service_completed_successfully');
@@ -80,8 +82,8 @@ function needs(member: Member, other: Member, { services }: Project): boolean {
 }
 
 /**
- * Three or more services whose names differ only in a number or a last letter, with those of their image that they name. Otherwise
- * the most services of one image.
+ * Guesses the cluster: three or more services whose names differ only in a number or a last letter, plus the services
+ * with the same image that they mention. Otherwise, the largest group of services that share an image.
  */
 function likelyCluster(members: readonly Member[]): Member[] {
   const imageKey = ({ image }: Member) =>

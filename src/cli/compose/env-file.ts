@@ -9,7 +9,7 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', $
 /**
  * Reads `.env`, or a service's `env_file` (Compose specification, "Env_file format"). A value may use the variables above it.
  *
- * @param isRaw whether values count as they are written, with quotes and dollar signs
+ * @param isRaw whether values are taken literally, including quotes and dollar signs
  * @throws AssayError `bad-file`
  */
 export function readEnvFile(path: string, outer: Variables, isRaw = false): Record<string, string> {

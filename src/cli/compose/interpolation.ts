@@ -3,7 +3,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 /** The values of variables. */
 export interface Variables {
   get(name: string): string | undefined;
-  /** Called for a variable that has neither a value nor a default, and so becomes an empty text. */
+  /** Called for a variable that has neither a value nor a default, and so becomes an empty string. */
   onUnset(name: string): void;
 }
 

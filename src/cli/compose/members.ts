@@ -3,7 +3,7 @@ import { type Mounts, mountsOf } from './mounts.js';
 import type { Project } from './project.js';
 import { isRemote, type Service } from './service.js';
 
-/** One container of a service, in the words of an adapter. */
+/** One container of a service, in an adapter's terms. */
 export interface Member extends Mounts {
   readonly service: string;
   readonly hostNames: readonly string[];
@@ -18,7 +18,7 @@ export interface Member extends Mounts {
   readonly settings: string;
 }
 
-/** Attributes that a {@link Member} has, or that mean nothing to a test. */
+/** Service attributes that a {@link Member} covers, or that are irrelevant to a test. */
 const COVERED = new Set([
   ...['image', 'build', 'entrypoint', 'command', 'environment', 'ports', 'expose', 'volumes', 'configs', 'secrets'],
   ...[
@@ -42,7 +42,7 @@ const CONSEQUENCES: Readonly<Record<string, string>> = {
   network_mode: 'each node has an address of its own',
 };
 
-/** Names the data folder of a service without a volume. */
+/** Matches the option that sets the data folder, for a service without a volume. */
 const DATA_OPTION = /(?:data|store)[-_.]?dir\s*[=: ]\s*"?((?:\/[\w.-]+)+)/i;
 
 /** The containers of a service: one, unless it has replicas. */
@@ -70,7 +70,7 @@ export function membersOf(name: string, project: Project): Member[] {
   const replicas = service.deploy?.replicas ?? service.scale ?? 1;
   const names = hostNamesOf(name, project);
   return Array.from({ length: replicas }, (_, index) => {
-    // The name that Compose gives a container counts only where somebody may use it.
+    // The container name that Compose generates becomes a host name only if something may refer to it.
     const given = `${project.name}-${name}-${index + 1}`;
     const isUsed = JSON.stringify([...project.services.values()], (_key, value) =>
       typeof value === 'bigint' ? 0 : value,
@@ -92,7 +92,7 @@ function hostNamesOf(name: string, { services }: Project): string[] {
 
 function imageOf(name: string, { services, folder, name: project }: Project): NamedImage | undefined {
   const { image, entrypoint, user, working_dir, build: own } = services.get(name) ?? {};
-  // One service often builds the image that the others name.
+  // Often one service builds the image that the others refer to by name.
   const build = own ?? [...services.values()].find((other) => other.build && image && other.image === image)?.build;
   const start = {
     ...(entrypoint && { skipsEntrypoint: true }),

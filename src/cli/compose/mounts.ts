@@ -4,7 +4,10 @@ import { join, posix, relative } from 'node:path';
 import type { Project } from './project.js';
 import type { Mount, Service } from './service.js';
 
-/** A file that a node finds at its start. One with a `path` is read whenever the adapter is loaded. */
+/**
+ * A file that exists in a node's container at startup. If it has a `path`, it is read from there each time the adapter
+ * is loaded.
+ */
 export interface NodeFile {
   readonly text: string;
   readonly path?: string;
@@ -63,7 +66,7 @@ export function mountsOf(service: Service, project: Project): Mounts {
   return { files, dataFolder, leftOut };
 }
 
-/** Whether the server writes there, rather than finds files. */
+/** Whether the server stores its data in this mount, rather than reads given files from it. */
 function isForData({ type, source = '', target, read_only }: Mount): boolean {
   if (read_only) return false;
   if (type === 'volume') return true;
@@ -87,7 +90,7 @@ function entriesOf(folder: string): string[] {
   }
 }
 
-/** The texts of a file or a folder, or why they cannot be given to a node. */
+/** The contents of a file or of a folder's files, or the reason why they cannot be given to a node. */
 function textsAt(source: string, target: string): Record<string, NodeFile> | string {
   const texts: Record<string, NodeFile> = {};
   const open = [[source, target] as const];

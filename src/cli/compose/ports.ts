@@ -1,6 +1,6 @@
 import { hostPattern, type Member } from './members.js';
 
-/** The port and path that a health check asks over HTTP, with curl or wget. */
+/** The port and path that a health check requests over HTTP, with curl or wget. */
 export function healthRequestOf({ healthCheck = [], hostNames }: Member): { port: number; path: string } | undefined {
   const line = healthCheck.join(' ');
   if (!/\b(curl|wget)\b/.test(line) || line.includes('https:')) return undefined;
@@ -9,7 +9,7 @@ export function healthRequestOf({ healthCheck = [], hostNames }: Member): { port
   return found ? { port: Number(found[1] ?? 80), path: found[2] ?? '/' } : undefined;
 }
 
-/** The ports that stand behind the names of these hosts in a member's settings: `n2:2888:3888`. */
+/** The ports that follow the names of these hosts in a member's settings, as in `n2:2888:3888`. */
 export function portsNamedBy({ settings }: Member, hosts: readonly Member[]): number[] {
   return hosts
     .flatMap(({ hostNames }) => hostNames)

@@ -8,11 +8,11 @@ import type { Variables } from './interpolation.js';
 import { merged, pathSchema, type Service, serviceSchema } from './service.js';
 import { readYaml } from './yaml-file.js';
 
-/** What compose files say together. */
+/** The merged contents of compose files. */
 export interface Project {
   readonly name: string;
   readonly folder: string;
-  /** Their `environment` has the values of `env_file` too, and none that is null. */
+  /** Each service's `environment` includes the values from `env_file`, and has no null values. */
   readonly services: ReadonlyMap<string, Service>;
   readonly configs: Readonly<Record<string, Text>>;
   readonly secrets: Readonly<Record<string, Text>>;
@@ -22,7 +22,7 @@ export interface Project {
   readonly missingFiles: ReadonlyMap<string, readonly string[]>;
 }
 
-/** A config or a secret. It has neither field if it lies elsewhere. */
+/** A config or a secret. It has neither field if it is stored externally. */
 type Text = { readonly file?: string | undefined; readonly content?: string | undefined } | null;
 
 type Shell = Readonly<Record<string, string | undefined>>;
@@ -95,10 +95,10 @@ function filesAt(place: string): string[] {
 }
 
 interface Group {
-  /** Where relative paths begin. */
+  /** The base folder for relative paths. */
   readonly folder: string;
   readonly envFiles?: readonly string[] | undefined;
-  /** Of the file that includes these. They win over `envFiles`. */
+  /** The variables of the including file. They override `envFiles`. */
   readonly outer?: Variables;
   /** The files that include these. */
   readonly above?: readonly string[];
@@ -117,7 +117,7 @@ class Reader {
     this.#shell = shell;
   }
 
-  /** Files of which each overrides those before it. */
+  /** Reads files in order. Each overrides the earlier ones. */
   readGroup(files: readonly string[], group: Group): void {
     const { folder, above = [] } = group;
     const variables = this.variablesOf(group);

@@ -7,7 +7,10 @@ const text = z.union([z.string(), z.number(), z.bigint(), z.boolean()], 'must be
 const flag = text.transform((value) => /^(true|yes|on|y)$/i.test(value));
 const whole = text.transform(Number).pipe(z.int('must be a whole number').min(0).max(1000));
 
-/** A value that has a short and a long form. Unlike a union, it reports the mistake in the form that was used. */
+/**
+ * A schema for a value with a short and a long form. Unlike a union, it reports only the error of the form that was
+ * used.
+ */
 function forms<Short extends z.ZodType, Long extends z.ZodType>(
   isShort: (value: unknown) => boolean,
   short: Short,
@@ -23,7 +26,7 @@ const isScalar = (value: unknown) => typeof value !== 'object';
 const oneOrList = <Item extends z.ZodType>(item: Item) =>
   z.preprocess((value) => (Array.isArray(value) ? value : [value]), z.array(item));
 
-/** `[A=1, B]` or `{ A: 1, B: }`. Null stands for the value that the variable has outside. */
+/** `[A=1, B]` or `{ A: 1, B: }`. Null means that the value is inherited from outside. */
 const mapping = forms(
   Array.isArray,
   z.array(text).transform((pairs) => {
@@ -39,7 +42,7 @@ const words = forms(
   text.transform(shellWords).pipe(z.custom<Words>((value) => value !== undefined, 'has a quote that never ends')),
 );
 
-/** The ports inside the container, of `[[IP:]HOST:]PORT[-LAST][/PROTOCOL]` or the long form. Those of UDP are left out. */
+/** The container-side ports, from `[[IP:]HOST:]PORT[-LAST][/PROTOCOL]` or the long form. UDP ports are left out. */
 const ports = z
   .array(
     forms(
@@ -72,7 +75,7 @@ function shortMount(short: string): Mount {
   return { type, source: first, target, read_only: mode.split(',').includes('ro') };
 }
 
-/** Names as a list, or with settings. */
+/** A list of names, or a mapping from names to settings. */
 const named = <Settings extends z.ZodType>(settings: Settings) =>
   z.preprocess(
     (value) => (Array.isArray(value) ? Object.fromEntries(value.map((name) => [name, null])) : value),
@@ -86,14 +89,14 @@ const granted = z.array(
   ),
 );
 
-/** A path in a compose file of this folder. */
+/** A schema for a path in a compose file. Relative paths are resolved against `folder`. */
 export function pathSchema(folder: string) {
   return text.transform((path) => resolve(folder, path.replace(/^~(?=$|[\\/])/, homedir())));
 }
 
 /**
- * A service, in the long form of each attribute and with absolute paths. So two definitions merge as plain data. Attributes
- * that Assay does not read stay as they are.
+ * Normalizes a service to long-form attributes and absolute paths, so that two definitions merge as plain data.
+ * Attributes that Assay does not read stay as they are.
  */
 export function serviceSchema(folder: string) {
   const path = pathSchema(folder);

@@ -8,7 +8,7 @@ export interface Words {
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
 const PART = /\s+|(\\.)|'([^']*)'|"((?:\\.|[^"\\])*)"|([^\s\\'";&|<>]+)/sy;
 
-/** Splits a command that is given as one text. Undefined if a quote never ends. */
+/** Splits a command that is given as one string. Undefined if a quote is never closed. */
 export function shellWords(text: string): Words | undefined {
   const words: string[] = [];
   let isOpen = false;

@@ -7,13 +7,13 @@ import { interpolate, type Variables } from './interpolation.js';
 /** One compose file, with its anchors resolved and its variables replaced. */
 export interface YamlFile {
   readonly content: unknown;
-  /** The keys that are tagged `!reset` or `!override`: what earlier definitions have there does not count. */
+  /** The keys tagged `!reset` or `!override`, whose values from earlier definitions are discarded. */
   readonly cleared: readonly (readonly string[])[];
-  /** @throws AssayError `bad-file` with the line, if the part at these keys does not fit */
+  /** @throws AssayError `bad-file` with the line, if the value at these keys does not match the schema */
   parse<Schema extends z.ZodType>(schema: Schema, value: unknown, keys?: readonly string[]): z.output<Schema>;
 }
 
-/** Enough for every real file, and too few for one that grows without end through aliases of aliases. */
+/** Enough for any real file, but stops one that expands exponentially through nested aliases. */
 const MOST_ALIASES = 10_000;
 
 /** @throws AssayError `bad-file` */

@@ -7,7 +7,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { EXIT } from '../exit-codes.js';
 import type { Session } from '../session.js';
 
-/** Executes the command line anew, in a container. Never throws. */
+/** Executes the command line again inside a container. Never throws. */
 export async function runInContainer(args: readonly string[], lack: NeedsContainer, session: Session): Promise<void> {
   try {
     const relaunch = await findContainer(lack, (text) => session.note(text));
@@ -23,7 +23,7 @@ export async function runInContainer(args: readonly string[], lack: NeedsContain
   }
 }
 
-/** @throws AssayError with the lack, and with the reason why no container helps */
+/** @throws AssayError that says what this machine lacks, and why no container helps */
 export async function describeContainer(lack: NeedsContainer): Promise<string> {
   const { rights } = await findContainer(lack, () => {});
   return `they run in a container, ${rights.description}, because ${lack.message}`;

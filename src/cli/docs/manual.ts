@@ -54,11 +54,15 @@ export function topicName(words: string): string {
     .replace(/ +/g, '-');
 }
 
-/** The chapter of that name, or else all its sections and then its entries: `membership` is a nemesis and a check. */
+/**
+ * The chapter of that name, or else all sections and then all entries of that name. There may be several: `membership`
+ * is a nemesis and a check.
+ */
 export function findTopics(topics: readonly Topic[], words: string): Topic[] {
   const named = (name: string) => topics.filter(({ names }) => names.includes(name));
   const name = topicName(words);
-  // The check of a user's specification is `paxos-steps`, and `G0-realtime` is a kind of `G0`.
+  // Fall back to a general entry: `name-steps` for the check of a user's specification, such as `paxos-steps`, and `G0`
+  // for `G0-realtime`.
   const general = name.endsWith('-steps') ? 'name-steps' : name.replace(/-(realtime|process)$/, '');
   const found = named(name).length > 0 ? named(name) : named(general);
   const ofKind = (wanted: Topic['kind']) => found.filter(({ kind }) => kind === wanted);

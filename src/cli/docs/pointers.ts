@@ -5,19 +5,19 @@ import { findTopics, readManual } from './manual.js';
 /** The message of these errors already names the choices, or `--help`. */
 const SELF_EXPLAINING: readonly ErrorCode[] = ['bad-argument', 'bad-option', 'unknown-name', 'not-found'];
 
-/** The line that leads from an error to its entry in the manual. */
+/** The line that points from an error to its entry in the manual. */
 export function pointerOfError(code: ErrorCode): string | undefined {
   return SELF_EXPLAINING.includes(code) ? undefined : pointer([code]);
 }
 
-/** The line that leads from the checks that did not pass to their entries. */
+/** The line that points from the checks that did not pass to their entries in the manual. */
 export function pointerOfChecks(checks: readonly Pick<CheckResult, 'checker' | 'verdict'>[]): string | undefined {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const failed = invalid.length > 0 ? invalid : checks.filter(({ verdict }) => verdict === 'unknown');
   return pointerOfCheckers(failed.map(({ checker }) => checker));
 }
 
-/** The same for checks by their names. A user's own checkers have no entry. */
+/** Like {@link pointerOfChecks}, for names of checkers. A user's own checkers have no entry. */
 export function pointerOfCheckers(checkers: readonly string[]): string | undefined {
   if (checkers.length === 0) return undefined;
   const manual = readManual();

@@ -10,7 +10,7 @@ import { type Topic, topicName } from './manual.js';
 
 type Rules = Record<'actions' | 'handlers' | 'invariants' | 'stepInvariants', readonly Rule[]>;
 
-/** The rules of the built-in protocols, in the words of their code. */
+/** The rules of the built-in protocols, with the descriptions from their source code. */
 export function protocolRules(): Topic[] {
   const ofParallelRaft = Object.entries(PARALLEL_RAFT_SAFETY).map(([name, statement]) => ({ name, statement }));
   return [

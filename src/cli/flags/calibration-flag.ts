@@ -9,13 +9,13 @@ import { badValue } from './typed-flags.js';
 
 const EXAMPLE = 'start=40s,restart=20s,election=5s,answer=30ms,rate=800';
 
-/** Figures of a server that a campaign takes in the place of those that it would measure. */
+/** `--calibration`: figures of a server that a campaign uses instead of measuring them. */
 export function calibrationFlag(): Option {
   const description = `figures of a server in Docker, some or all: ${EXAMPLE} (default: measured)`;
   return new Option('--calibration <figures>', description).argParser(parseCalibration);
 }
 
-/** Says so if the campaign had no run that these flags could change. */
+/** Tells the user if these flags had no effect on any run of the campaign. */
 export function noteUnusedServerFlags(
   flags: { readonly calibration?: unknown; readonly startTimeout?: unknown; readonly nodeClients?: unknown },
   backends: readonly string[],

@@ -23,7 +23,7 @@ export interface CampaignFlags {
  * Adds the flags that every campaign has.
  *
  * @param noun what the command makes: `hunt`
- * @param ofBudget what else there is to say of `--budget`
+ * @param ofBudget extra text for the help of `--budget`
  */
 export function addCampaignFlags(command: Command, noun: string, ofBudget = ''): Command {
   return command
@@ -92,7 +92,7 @@ export function requireSameShards({ shard, resume, seed }: CampaignFlags, others
   );
 }
 
-/** Flags that a resumed campaign may have. Its record has all others. */
+/** Flags that are allowed with `--resume`. All other settings come from the campaign's record. */
 const WITH_RESUME: ReadonlySet<string> = new Set([
   'resume',
   'budget',

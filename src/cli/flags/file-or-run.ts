@@ -15,14 +15,14 @@ export async function filesOrRuns(
 }
 
 /**
- * The path of what the user named: a file or folder, or else the run of that name.
+ * Resolves a name to a path: a file or folder, or else the run of that name.
  *
  * @returns the path; if there is neither, the name itself, so that the reader reports it
- * @throws AssayError `not-found` if several runs begin with the name
+ * @throws AssayError `not-found` if the name is a prefix of several runs
  */
 async function fileOrRun(name: string, results: string): Promise<string> {
   if (name === '-' || existsSync(name)) return name;
-  // Imported only here, because a history of another tool does not need the store's schemas, which take long to load.
+  // Imported lazily: the store's schemas are slow to load, and another tool's history does not need them.
   const { ResultsStore } = await import('../../results/store/results.js');
   const store = new ResultsStore(results);
   return store.named(name).length === 0 ? name : store.open(name).path;

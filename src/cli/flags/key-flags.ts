@@ -4,12 +4,12 @@ import type { Campaign } from '../../campaign/campaign-files.js';
 import { readPrivateKey, readPublicKey } from '../../campaign/certificate/keys.js';
 import type { Session } from '../session.js';
 
-/** The key is read with the command line, so that a wrong file stops a campaign before it begins. */
+/** The key is read while the command line is parsed, so that a bad file stops a campaign before it begins. */
 export function signKeyFlag(): Option {
   return new Option('--sign-key <file>', 'Ed25519 private key that signs the certificate').argParser(readPrivateKey);
 }
 
-/** Only a whole campaign that has ended gets a certificate. */
+/** Tells the user if the key was not used. Only a finished campaign that is not a shard gets a certificate. */
 export function noteUnusedKey(key: KeyObject | undefined, { record }: Campaign, session: Session): void {
   if (key === undefined) return;
   if (!record.plan) session.noteUnused('--sign-key', 'only a certification has a certificate');

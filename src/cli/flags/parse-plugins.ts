@@ -8,8 +8,8 @@ export interface PluginSpec {
 }
 
 /**
- * Parses a list of plugins with options. Items are split by commas; an item with `=` and without `:` continues the
- * options of the item before it, so `partition:shape=bridge,interval=5s,kill` is two nemeses. `none` is the empty list.
+ * Parses a comma-separated list of plugins with options. An item with `=` and without `:` is another option of the
+ * previous plugin, so `partition:shape=bridge,interval=5s,kill` is two nemeses. `none` is the empty list.
  *
  * @throws AssayError `bad-argument`, naming the flag and the item
  */

@@ -35,7 +35,7 @@ export function addQuintFlags(command: Command): void {
 /**
  * The options for Quint, if `--spec` names a Quint file.
  *
- * @throws AssayError `bad-argument` if it does not, and an option needs one
+ * @throws AssayError `bad-argument` if an option for Quint is given without a Quint file
  */
 export function quintOptionsOf(command: Command): QuintTraceOptions | undefined {
   const { spec, invariant: invariants, const: constants, ...others } = command.opts<QuintFlags>();

@@ -11,13 +11,13 @@ import { randomSeed } from './load-flags.js';
 import { givenSystemOptions } from './system-flags.js';
 import { integerFlag } from './typed-flags.js';
 
-/** Duration of a search to which no flag sets a limit. */
+/** The duration of a search if no flag limits it. */
 const DEFAULT_BUDGET_MS = 5 * 60_000;
 
 export interface SearchFlags extends CampaignFlags {
   readonly runs?: number;
   readonly nodes?: number;
-  /** Of a hunt. */
+  /** Hunts only. */
   readonly backend?: string;
   readonly workload?: ChosenWorkload;
   readonly without?: readonly string[];
@@ -25,7 +25,7 @@ export interface SearchFlags extends CampaignFlags {
   readonly withoutTraces?: boolean;
   readonly calibration?: Calibration;
   readonly startTimeout?: number;
-  /** Of an exploration. */
+  /** Explorations only. */
   readonly faults?: number;
 }
 

@@ -19,7 +19,7 @@ const MOST_NODES = 9;
 /** Features that change the configuration. */
 const CHANGING = ['membership', 'joint-consensus', 'learners'] as const;
 
-/** Bounds that only some features have. One of the listed features must be on. */
+/** Bounds that apply only with certain features. One of the listed features must be on. */
 const OF_FEATURES: Partial<Record<keyof Bounds, readonly [string, ...string[]]>> = {
   reads: ['reads', 'leases'],
   retries: ['sessions'],
@@ -72,7 +72,7 @@ function number(bound: keyof Bounds, description: string, min: number, max: numb
   return integerFlag(bound, `${whose(bound)}${description}${defaultsOf(bound)}`, { min, max });
 }
 
-/** The protocols that have the bound: "raft: ", or nothing if all have it. */
+/** A help prefix that names the protocols with this bound, such as "raft: ". Empty if all have it. */
 function whose(bound: keyof Bounds): string {
   const having = [...PROTOCOLS].filter(([, protocol]) => boundsOf(protocol).includes(bound)).map(([name]) => name);
   return having.length === PROTOCOLS.size ? '' : `${having.join(', ')}: `;

@@ -15,7 +15,7 @@ class SystemFlag extends Option {
     readonly optionName: string,
     /** The option as each system describes it, by the system's name. */
     readonly descriptions: ReadonlyMap<string, OptionDescription>,
-    /** Whether the command has a flag of the same name. The parser then knows this one by another. */
+    /** Whether the command has a flag of the same name. If so, this flag is registered under an internal name. */
     isShared: boolean,
   ) {
     const types = new Set([...descriptions.values()].map(({ type }) => type));
@@ -38,8 +38,8 @@ class SystemFlag extends Option {
 }
 
 /**
- * Names that no system's option may have, because the commands in stored results use them. This list must never grow: any
- * other flag gives way to a system's option, so that a new flag breaks no adapter.
+ * Names that no system's option may have, because the commands in stored results use them. This list must never grow:
+ * any other flag yields to a system's option of the same name, so that a new flag breaks no adapter.
  */
 const RESERVED: ReadonlySet<string> = new Set([
   '--backend',
@@ -58,13 +58,14 @@ const RESERVED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Adds the options of every system as flags. Values stay texts, which the chosen system's schema parses later. `--help`
- * shows the flags of the system on the command line, or how to see them if there is none.
+ * Adds the options of every system as flags. Values stay strings, which the chosen system's schema parses later.
+ * `--help` shows the flags of the system on the command line or, if none is named, how to see them.
  *
- * If the chosen system and the command both have `--budget`, it is the system's. The command's is always `--assay-budget`, too.
+ * If the chosen system and the command share a flag such as `--budget`, it goes to the system. The command's flag is
+ * always also available as `--assay-budget`.
  *
  * @param words what follows the command's name on the command line
- * @returns the words to parse in their place
+ * @returns the words to parse instead of `words`
  * @throws AssayError `plugin` if an option of the chosen system has a reserved name
  */
 export function addSystemFlags(command: Command, systems: Iterable<System>, words: readonly string[]): string[] {
@@ -111,7 +112,7 @@ interface DescribedSystem {
   readonly options: readonly OptionDescription[];
 }
 
-/** The first system that the words name, other than as the value of a flag: `--results raft`. */
+/** The first system named on the command line. The value of a flag, as in `--results raft`, does not count. */
 function chosenSystem(
   systems: readonly DescribedSystem[],
   own: readonly Option[],
@@ -174,7 +175,7 @@ function explain({ description = '', choices, default: defaultValue }: OptionDes
 }
 
 /**
- * The system's options that the command line gives, as texts, by name.
+ * The system's options from the command line, as strings, by name.
  *
  * @throws AssayError `bad-option` for an option of another system
  */

@@ -1,7 +1,9 @@
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import type { Session } from '../session.js';
 
-/** Elle's models that Assay has no check for (`consistency_model.clj`), by the strongest of Assay's levels that they imply. */
+/**
+ * Elle's models that Assay cannot check (`consistency_model.clj`), keyed by the strongest Assay level that they imply.
+ */
 const IMPLYING: Readonly<Partial<Record<IsolationLevel, string>>> = {
   'read-uncommitted': 'strong-read-uncommitted strong-session-read-uncommitted strong-PL-1 strong-session-PL-1',
   'read-committed': `monotonic-atomic-view read-atomic cursor-stability monotonic-view monotonic-snapshot-read consistent-view
@@ -11,8 +13,8 @@ const IMPLYING: Readonly<Partial<Record<IsolationLevel, string>>> = {
 };
 
 /**
- * `--consistency-models` as the option `isolation` of a workload, which judges the names. A model without a check gives way to
- * a weaker one, and the user is told.
+ * Converts `--consistency-models` to the workload option `isolation`, which validates the names. A model that Assay
+ * cannot check falls back to a weaker one, and the user is told.
  */
 export function isolationFor(models: string, session: Pick<Session, 'noteUnused'>): string {
   const levels = models.split(/[\s,]+/).flatMap((model) => {

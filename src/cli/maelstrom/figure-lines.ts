@@ -1,6 +1,6 @@
 import type { RunRecord } from '../../results/store/run-record.js';
 
-/** Maelstrom's figures under its own names: each with its parts, and the facts of the checks that have them. */
+/** Maps Maelstrom's names for its figures and their parts to the facts of Assay's checks. */
 const FIGURES = {
   'msgs-per-op': { servers: 'msgsPerOp', all: 'allMsgsPerOp' },
   availability: { 'ok-fraction': 'okFraction' },

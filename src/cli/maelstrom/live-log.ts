@@ -7,10 +7,10 @@ import type { TestFlags } from './test-flags.js';
 
 type Listeners = Pick<RunEnvironment, 'onStderr' | 'onSave' | 'onEvent'>;
 
-/** A line of stderr is printed once it is this long, also without its end. */
+/** A line of stderr is printed once it is this long, even if it has no newline yet. */
 const LONGEST_LINE = 16_000;
 
-/** What one run must call to print the lines of `--log-stderr`, `--log-net-send` and `--log-net-recv`. */
+/** The callbacks through which one run prints the lines of `--log-stderr`, `--log-net-send` and `--log-net-recv`. */
 export function liveLog(
   flags: Pick<TestFlags, 'logStderr' | 'logNetSend' | 'logNetRecv'>,
   print: (line: string) => void,
@@ -35,7 +35,10 @@ function stderrLog(print: (line: string) => void): Listeners {
 }
 
 function messageLog(flags: Pick<TestFlags, 'logNetSend' | 'logNetRecv'>, print: (line: string) => void): Listeners {
-  /** The journal has only the id of a message that arrives. Its own limit bounds this map. */
+  /**
+   * Remember sent messages, because the journal records only the id of an arriving one. The journal's own limit bounds
+   * this map.
+   */
   const sent = new Map<number, string>();
   return {
     onSave(file, line) {

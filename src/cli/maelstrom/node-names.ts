@@ -10,7 +10,8 @@ export interface Nodes {
 }
 
 /**
- * The nodes that Maelstrom would start. Assay has no other names than `n0`, `n1`, …, so of others only the number counts.
+ * The nodes that Maelstrom would start. Assay always names them `n0`, `n1`, …, so other names only determine how many
+ * there are.
  *
  * @throws AssayError `bad-argument` or `bad-file`
  */

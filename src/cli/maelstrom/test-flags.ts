@@ -74,7 +74,10 @@ export class TestCommand extends Command {
     }
   }
 
-  /** Web pages turn hyphens into dashes: challenge 6c of Fly.io has `–-nemesis`. Maelstrom would hand that to the node. */
+  /**
+   * Repairs flags in which a web page turned a hyphen into a dash: Fly.io's challenge 6c has `–-nemesis`. Maelstrom
+   * would pass that to the node.
+   */
   override parseOptions(words: string[]) {
     const end = words.includes('--') ? words.indexOf('--') : words.length;
     const mended = words.map((word, index) => {

@@ -5,8 +5,8 @@ import { narrate } from '../../run/judge/narrative.js';
 type Check = RunRecord['checks'][number];
 
 /**
- * Maelstrom passes a run however little it tested, as long as requests succeed or none is sent. So if too little evidence is
- * the only doubt about such a run, it becomes a warning.
+ * Maelstrom passes a run however little it tested, as long as requests succeed or none is sent. To match that, too
+ * little evidence becomes a warning if it is the only reason for an unknown verdict.
  */
 export function excuseThinEvidence(record: RunRecord): RunRecord {
   const { ok, fail, info } = record.counts;

@@ -18,7 +18,7 @@ const NO_RATE = 1e-9;
 
 /** Elections of 2 to 4 s are common, and several may fail in a row. */
 const RECOVERY_MS = 30_000;
-/** Requests that clients must get to send in the time for recovery, so that a read and an update are among them. */
+/** The recovery time must allow for this many requests, so that they include a read and an update. */
 const RECOVERY_REQUESTS = 30;
 
 interface Context {
@@ -29,7 +29,7 @@ interface Context {
 }
 
 /**
- * The run of the system `maelstrom` that a parsed command line of Maelstrom's asks for.
+ * Translates a parsed Maelstrom command line into a run of the system `maelstrom`.
  *
  * @throws AssayError `bad-argument`, `bad-file` or `unknown-name`
  */
@@ -57,7 +57,8 @@ export function translate(command: TestCommand, catalogue: Catalogue, session: C
     workloadOptions: { ...workloadOptions(workload, context), ...spec.options },
     nemeses: nemeses(nodes, context),
     timeLimitMs: flags.timeLimit,
-    // The run waits for requests that show the recovery. Without any, it would wait to the end.
+    // The run waits for requests that prove the recovery. At rate 0 there are none, so it would wait out the whole
+    // time.
     recoveryMs: flags.rate === 0 ? 1 : Math.max(RECOVERY_MS, Math.round((1000 * RECOVERY_REQUESTS) / flags.rate)),
     concurrency: clients(flags.concurrency, nodes),
     rate: flags.rate || NO_RATE,
@@ -93,7 +94,7 @@ function workloadOptions({ name, options }: Workload, { flags, session, unused }
     ['--max-latency', 'maxLatency', withUnit(flags.maxLatency)],
   ] as const;
   const taken = wanted.flatMap(([flag, option, value]) => {
-    // `lin-kv` has `keys` and `uses` too, but Maelstrom's flags are not for it.
+    // `lin-kv` also has `keys` and `uses`, but Maelstrom's flags do not apply to it.
     if (has(option) && name !== 'lin-kv') return [[option, value]];
     unused(flag, `it means nothing for the workload ${name}`);
     return [];
@@ -104,12 +105,12 @@ function workloadOptions({ name, options }: Workload, { flags, session, unused }
 function nemeses(nodes: number, { flags, session, unused }: Context): RunOptions['nemeses'] {
   const specs = flags.nemesis === undefined ? [] : parsePluginSpecs('nemesis', flags.nemesis);
   if (specs.length === 0) unused('--nemesis-interval', 'there is no --nemesis');
-  // Our first fault comes after a pause, and Maelstrom's at once. A short run must have one too.
+  // Assay's first fault comes after a pause, Maelstrom's at once. Cap the pause, so that a short run gets a fault too.
   const pace = {
     interval: `${Math.min(flags.nemesisInterval, flags.timeLimit)}ms`,
     duration: `${flags.nemesisInterval}ms`,
   };
-  // The default target leaves a majority alone, which is all of one or two nodes.
+  // The default target spares a majority, which with one or two nodes is all of them.
   const victim = nodes <= 2 ? { target: 'one' } : {};
   const distinct = new Map(specs.map((spec) => [JSON.stringify(spec), spec]));
   return [...distinct.values()].flatMap(({ name, options }) => {
@@ -129,7 +130,7 @@ function clients(text: string, nodes: number): number {
   throw badValue('concurrency', text, `Give 1 to ${MOST_CLIENTS} clients: 10 in all, or 2n for two on each node.`);
 }
 
-/** The values that are there, as a command line would give them. */
+/** The defined values as strings, as a command line would give them. */
 function texts(values: Readonly<Record<string, unknown>>): Record<string, string> {
   const given = Object.entries(values).filter(([, value]) => value !== undefined);
   return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));

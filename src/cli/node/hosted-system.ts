@@ -5,7 +5,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 /**
  * The system `src/systems/NAME.ts`.
  *
- * @throws AssayError `unknown-name` if there is none, or if its nodes are servers of their own
+ * @throws AssayError `unknown-name` if there is none, or if its nodes are standalone servers
  */
 export async function hostedSystem(name: string): Promise<System> {
   const system = /^[a-z][a-z0-9-]*$/.test(name) ? await load(name) : undefined;

@@ -9,7 +9,7 @@ import { hostedSystem } from './hosted-system.js';
 
 const CONFIGURATION_ERRORS: readonly ErrorCode[] = ['bad-argument', 'bad-option', 'unknown-name'];
 
-/** Time after which a stop is cut short, because the sender of the signal is waiting. */
+/** The timeout for a graceful stop, because the sender of the signal is waiting. */
 const STOP_WITHIN_MS = 900;
 
 async function main(): Promise<void> {

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 
-/** Places in the shared numbers. `beats` changes whenever the main thread has written, and is negative at the end. */
+/** Indexes into the shared array. `beats` changes whenever the main thread has written, and is negative at the end. */
 const AT = { beats: 0, length: 1, quietMs: 2 } as const;
 
 const MOST_BYTES = 1024;
@@ -19,22 +19,25 @@ for (let beats = 0; beats >= 0; beats = Atomics.load(numbers, ${AT.beats})) {
   }
 }`;
 
-/** Repeats the latest line when nothing has been written for some time. It has a thread of its own: a checker or a guest may keep the main one for minutes. */
+/**
+ * Repeats the latest line when nothing has been written for some time. It runs on its own thread, because a checker or
+ * a guest may block the main thread for minutes.
+ */
 export class Heartbeat {
   private readonly numbers = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   private readonly bytes = new Uint8Array(new SharedArrayBuffer(MOST_BYTES));
 
-  /** @param file the descriptor to write to. Each line gets `end`. */
+  /** @param file the descriptor to write to. `end` is appended to each line. */
   constructor({ file, end }: { readonly file: number; readonly end: string }, line: string, quietMs: number) {
     const { numbers, bytes } = this;
     this.remember(line, quietMs);
     new Worker(PROGRAM, { eval: true, execArgv: [], workerData: { numbers, bytes, file, end } })
-      // A command does not fail for lack of a thread.
+      // The command must not fail just because this thread cannot start.
       .on('error', () => {})
       .unref();
   }
 
-  /** Something has been written. After `quietMs` without another call, `line` is written. */
+  /** Records that output was just written. If no further call comes within `quietMs`, the thread writes `line`. */
   beat(line: string, quietMs: number): void {
     this.remember(line, quietMs);
     Atomics.add(this.numbers, AT.beats, 1);

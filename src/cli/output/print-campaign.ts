@@ -35,13 +35,13 @@ import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
 
-/** The most of each that the terminal shows, so that all fits on about one screen. */
+/** How many of each the terminal shows at most, so that everything fits on about one screen. */
 const MOST = { causes: 4, failures: 6 } as const;
 
 interface Style {
-  /** Its options may have the names of the command's flags. */
+  /** Needed because the system's options may shadow the command's flags. */
   readonly system?: System | undefined;
-  /** Whether to print also what needs no action. The report has it either way. */
+  /** Whether to also print details that need no action. The report has them either way. */
   readonly verbose?: boolean | undefined;
 }
 
@@ -68,7 +68,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const changes = record.since && describeChanges(record.since);
   const certificate = `${folder}/${CERTIFICATE_FILES.json}`;
   const resume = resumeCommand(record, system);
-  // A search continues in a new folder. `assay merge` must find that of a shard where the earlier one is.
+  // A resumed search gets a new folder. For a shard, `assay merge` must find it next to the earlier one.
   const keepsResults = record.search && shard ? ` --results ${pathWord(results)}` : '';
   const untested = record.leftOut.filter((text) => verbose || namesWayToTest(text));
   const unsaid = record.leftOut.length - untested.length;
@@ -114,13 +114,16 @@ function namesWayToTest(leftOut: string): boolean {
   return /--(?!backend)[a-z]/.test(leftOut);
 }
 
-/** Whether the summary of the evidence is more than figures: it is a result, it gives the reason, or it limits the verdict. */
+/**
+ * Whether the summary of the evidence is worth printing: it states a result, explains the verdict or limits it, and is
+ * not just figures.
+ */
 function isEvidenceNews({ evidence, proof, exploration, hunt, budget }: CampaignRecord): boolean {
   const isLimited = hunt?.changedAfter !== undefined || (budget?.leftOut.length ?? 0) > 0;
   return evidence?.verdict !== 'valid' || proof !== undefined || exploration !== undefined || isLimited;
 }
 
-/** Warnings, and the checks that judged no run at all. It is usual that some runs have nothing for a check. */
+/** Warnings, and the checks that judged no run at all. A check that judged only some runs is normal. */
 function caveatLines({ runs, search }: CampaignRecord, { results, verbose }: Place): Line[] {
   return [
     ...caveatsOf(runs.filter((run) => !isInterrupted(run))).map(
@@ -151,7 +154,7 @@ function pathWord(path: string): string {
   return quote(shortPath(path) || '.');
 }
 
-/** How another command finds the run: by its id, unless `--results` put it elsewhere. */
+/** The argument that names the run in another command: its id, or its path if `--results` put it elsewhere. */
 function runWord(results: string, runId: string): string {
   return results === resolve(process.env.ASSAY_RESULTS ?? 'results') ? runId : pathWord(`${results}/${runId}`);
 }
@@ -215,7 +218,10 @@ function causeLines({ runs }: CampaignRecord, place: Place): Line[] {
   ];
 }
 
-/** The inconclusive runs that are not listed. Bad luck is worth a replay only if it decides the verdict of a search. */
+/**
+ * Lines for the inconclusive runs that are not listed elsewhere. Runs with too little evidence or a failed probe are
+ * shown only if the verdict of a search is unknown.
+ */
 function doubtLines(record: CampaignRecord, place: Place): Line[] {
   const showsAll = record.search !== undefined && decisiveVerdict(record) === 'unknown';
   return tallyOf(record).flatMap((row) => {

@@ -4,7 +4,7 @@ import { count } from '../../core/kernel/count.js';
 import type { Session } from '../session.js';
 import { printChecks } from './print-checks.js';
 
-/** Most needs that are named. `--json` has all. */
+/** How many needs are named at most. `--json` has all. */
 const MOST_NEEDS = 4;
 
 /** Prints the checks of a trace. For a partial trace, the verdict and the violations come first, and then its limits. */

@@ -89,7 +89,7 @@ function bar({ spentMs, leftMs }: TimeLeft): string {
   return `${'█'.repeat(full)}${'░'.repeat(BAR_COLUMNS - full)}`;
 }
 
-/** No more exact than an estimate is: "40 s", "7 min", "2 h 10 min". */
+/** Formats the time left, rounded because it is an estimate: "40 s", "7 min", "2 h 10 min". */
 export function describeLeft(ms: number): string {
   if (ms < 100_000) return `${ms < 20_000 ? Math.ceil(ms / 1000) : 5 * Math.ceil(ms / 5000)} s`;
   const minutes = Math.round(ms / 60_000);
@@ -108,7 +108,7 @@ export function describe(progress: Progress): string {
   return parts.join(' · ');
 }
 
-/** Only the load has a planned length. It may outlast it, while a fault or an operation does not end. */
+/** Only the load phase has a planned length. It may overrun while a fault or an operation is still in progress. */
 function describeTime({ phase, elapsedUs, totalUs, steps }: Progress): string {
   if (totalUs === 0 || elapsedUs === 0) return phase;
   if (phase !== 'load') return `${phase} at ${seconds(elapsedUs)}`;

@@ -3,7 +3,7 @@ import type { System } from '../../core/contracts/system.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import type { Session } from '../session.js';
 
-/** After a result in real containers, tells that the same adapter runs in the simulator. */
+/** After a result in real containers, tells the user that the same adapter also runs in the simulator. */
 export function suggestSimulator(system: System | undefined, backends: readonly string[], session: Session): void {
   const canSupervise = process.platform === 'linux' && process.arch === 'x64';
   if (!system || !nodeTraitsOf(system).image || !canSupervise) return;

@@ -2,7 +2,7 @@ import type { Session } from '../session.js';
 import { Heartbeat } from './heartbeat.js';
 import { ERASE_LINE, isLive, type ProgressView, progressView } from './progress.js';
 
-/** The longest silence: before the first word of a command, in a log, and on a terminal. */
+/** The longest time without output: before a command's first output, in a log, and on a terminal. */
 const QUIET_MS = { first: 1000, plain: 4500, live: 1000 } as const;
 
 /** Room for what the heartbeat adds to a line. */

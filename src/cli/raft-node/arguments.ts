@@ -37,7 +37,7 @@ export function readArguments(words: readonly string[]): Arguments {
   return { options: options.data, trace: values.trace === true, dataDir: values['data-dir'] as string | undefined };
 }
 
-/** To the schema, a plain number in a text is seconds. */
+/** Adds `ms` to a plain number, which the schema would take as seconds. */
 function withUnit(option: string, text: string): string {
   return option.endsWith('Ms') && /^[\d.]+$/.test(text) ? `${text}ms` : text;
 }

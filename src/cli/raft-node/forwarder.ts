@@ -6,7 +6,7 @@ import { usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { Body } from '../../systems/maelstrom/message.js';
 
-/** As long as any of Maelstrom's clients waits. */
+/** The longest timeout of any of Maelstrom's clients. */
 const PATIENCE_US = usFromMs(5000);
 
 type Session = NonNullable<ClientRequest['session']>;
@@ -42,7 +42,7 @@ export class Forwarder {
       }
       response = await this.forward(response.leader, request);
     }
-    // That node refused one copy of the request. It may have accepted another.
+    // The outcome is unknown: that node refused one copy of the request, but may have accepted a duplicate.
     if (response.type === 'redirect') return { type: 'info', error: 'the leader has changed' };
     // A session whose last outcome is unknown is not used again.
     if (session && response.type !== 'info') this.idle.push({ ...session, serial: session.serial + 1 });

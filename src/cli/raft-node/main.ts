@@ -55,7 +55,10 @@ function serve({ options, trace, dataDir }: Arguments): void {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => process.exit(EXIT.stopped));
 }
 
-/** Never the working directory: Maelstrom's nodes share theirs, also with those of earlier tests. */
+/**
+ * The node's data folder. It is never the working directory, which Maelstrom's nodes share with each other and with
+ * earlier tests.
+ */
 function folderOf(id: NodeId, dataDir: string | undefined): string {
   if (dataDir !== undefined) return join(dataDir, id);
   if (process.env.ASSAY_DATA_DIR) return process.env.ASSAY_DATA_DIR;

@@ -15,7 +15,7 @@ const initSchema = z
   .refine(({ node_id, node_ids }) => node_ids.includes(node_id));
 
 export interface MaelstromNodeOptions {
-  /** Differs between all processes of a node. */
+  /** Unique for each process of a node. */
   readonly incarnation: string;
   write(message: Message): void;
   /** Called at the first `init`. */
@@ -40,7 +40,7 @@ export class MaelstromNode {
       this.options.write({ src: dest, dest: src, body: { ...answer, in_reply_to: body.msg_id } });
     const { running } = this;
     if (body.type === 'init') reply(this.init(body));
-    // The sender may be a node that is ahead with its `init`.
+    // Drop messages that arrive before our `init`: the sender may have received its own `init` earlier.
     else if (running === undefined) return;
     else if (running.nodes.includes(src)) {
       if (!running.forwarder.receive(src, body)) this.toProtocol?.(src, body);

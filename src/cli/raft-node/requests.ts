@@ -20,7 +20,7 @@ export function errorBody(error: keyof typeof CODES, text: string): Body {
 type Execute = (operation: Operation) => Promise<Outcome>;
 type Handler = (body: Body, execute: Execute) => Promise<Body>;
 
-/** The keys of clients are stored as JSON, which these two are not. */
+/** Clients' keys are stored as JSON. These two internal keys are not valid JSON, so they cannot collide. */
 const IDS = 'ids';
 /** The one set or counter. A set's items are `[field, item]`, with the field in which `read_ok` returns them. */
 const SHARED = 'shared';
@@ -41,7 +41,8 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   cas: handler(z.object({ key: KEY, from: ANY, to: ANY }), async ({ key, from, to }, execute) => {
     const outcome = await execute({ f: 'cas', key, value: [from, to] });
     if (outcome.type !== 'fail' || outcome.error !== 'cas-mismatch') return answer(outcome, () => ({ type: 'cas_ok' }));
-    // The store does not say why. Nothing deletes a key, so one that is missing now was missing then.
+    // The store does not say why the CAS failed, so read the key. Keys are never deleted, so one that is missing now
+    // was missing then.
     const found = await execute({ f: 'read', key });
     return found.type === 'ok' && found.value === null
       ? errorBody('key-does-not-exist', 'not found')
@@ -96,7 +97,10 @@ function answer(outcome: Outcome, success: (value: Value) => Body): Body {
   return errorBody(outcome.error === 'no-leader' ? 'temporarily-unavailable' : 'abort', outcome.error);
 }
 
-/** Three workloads send the same `read` and expect different answers. Only what was added tells them apart. */
+/**
+ * Three workloads send the same `read` and expect different answers. Only the stored value shows which workload is
+ * running.
+ */
 function sharedBody(held: Value): Body {
   if (held === null) return errorBody('temporarily-unavailable', 'nothing was added yet');
   if (!Array.isArray(held)) return { type: 'read_ok', value: held };

@@ -3,8 +3,8 @@ import { writeSync } from 'node:fs';
 const NEVER_SIGNALLED = new Int32Array(new SharedArrayBuffer(4));
 
 /**
- * Writes the lines of one turn of the event loop together. Unlike `process.stdout`, it keeps nothing back when the pipe is
- * full: after `flush`, a SIGKILL loses no step of the trace.
+ * Batches the lines of one turn of the event loop. Unlike `process.stdout`, it buffers nothing when the pipe is full:
+ * after `flush`, a SIGKILL loses no step of the trace.
  */
 export class StandardOutput {
   private lines: string[] = [];
