@@ -3,32 +3,44 @@ import type { LagEvent } from '../../core/history/liveness-events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 
-/** Linux waits at most this long before it sends a TCP segment again (`TCP_RTO_MAX`). */
+/**
+ * Upper bound on how long a healed fault can still have an effect: Linux's longest TCP retransmission timeout
+ * (`TCP_RTO_MAX`).
+ */
 const LONGEST_AFTERMATH_US = usFromMs(120_000);
 
 /**
- * Knows which faults are in force, which nodes are unfit, and how much time the machine has lost. Every rule about progress reads
- * this tracker, which gets each event before the rules do.
+ * Tracks which faults are in force, which nodes are unhealthy, and how much time the machine has lost. Every liveness
+ * rule reads this tracker, which receives each event before the rules do.
  */
 export class Health {
-  /** By the id of each fault: its injection, or the heal that failed to add removed nodes again. */
+  /**
+   * Faults that still have an effect, by id: the injection event, or the heal event if it failed to add removed nodes
+   * back.
+   */
   private readonly lasting = new Map<number, FaultEvent>();
-  /** For each fault: since when the cluster has been disturbed without time to settle. */
+  /**
+   * For each fault: the start of the disturbance that it belongs to. Faults with no time to settle between them form
+   * one disturbance.
+   */
   private readonly disturbedUs = new Map<number, Micros>();
   private unsettled = { fromUs: 0, untilUs: 0 };
   private readonly lags: LagEvent[] = [];
-  /** The kinds of all faults so far, in their order. */
+  /** The kinds of all faults so far, in order of first occurrence. */
   readonly kinds = new Set<FaultEvent['fault']['kind']>();
   /** Nodes that have been traitors. What they report proves nothing. */
   readonly traitors = new Set<NodeId>();
-  /** Why the cluster may be unwell although no fault is in force: "n2 crashed". */
+  /** Why the cluster may be unhealthy although no fault is in force: "n2 crashed". */
   doubt: string | undefined;
   hasCrash = false;
-  /** Whether a probe did not confirm the end of a fault of the network. The harness is to blame for that, never the system. */
+  /**
+   * Whether a probe failed to confirm that a network fault was healed. That is always the harness's failure, never the
+   * system's.
+   */
   hasUnhealedLinks = false;
   /** When a fault last began or ended. */
   changedUs: Micros = 0;
-  /** The state before the latest event of a fault. */
+  /** The state just before the latest fault event. */
   before: { readonly changedUs: Micros; readonly wasCalm: boolean; readonly doubt: string | undefined } = {
     changedUs: 0,
     wasCalm: true,
@@ -49,7 +61,7 @@ export class Health {
     return [...this.lasting.values()].filter(({ phase }) => phase === 'inject');
   }
 
-  /** Those in force, and the removals after which the harness gave up adding the nodes again. */
+  /** The faults in force, plus the removals after which the harness gave up adding the nodes back. */
   unhealed(): FaultEvent[] {
     return [...this.lasting.values()];
   }
@@ -60,14 +72,16 @@ export class Health {
   }
 
   /**
-   * When healed faults can have no more effect on a real machine. A fault may be felt for as long again as it lasted, because TCP has
-   * doubled its pauses meanwhile and nodes must catch up.
+   * The time from which healed faults can no longer affect a real machine. After its heal, a fault may be felt for as
+   * long as it lasted, because TCP has backed off exponentially and nodes must catch up.
    */
   get settledUs(): Micros {
     return this.unsettled.untilUs;
   }
 
-  /** How much of this time the harness or a node spent waiting for the machine. Always 0 in virtual time. */
+  /**
+   * How much of this interval the harness or a node spent waiting for an overloaded machine. Always 0 in virtual time.
+   */
   lostUs(fromUs: Micros, toUs: Micros): Micros {
     let sumUs = 0;
     for (const { sinceUs, timeUs, lostUs } of this.lags) {
@@ -77,7 +91,7 @@ export class Health {
     return Math.round(sumUs);
   }
 
-  /** The part of this time that was not lost. */
+  /** The length of this interval minus {@link lostUs}. */
   usableUs(fromUs: Micros, toUs: Micros): Micros {
     return toUs - fromUs - this.lostUs(fromUs, toUs);
   }
@@ -103,7 +117,7 @@ export class Health {
   }
 }
 
-/** Whether the harness has given up adding removed nodes again. They do not count towards a quorum from then on. */
+/** Whether the harness has given up adding removed nodes back. Such "outsiders" no longer count towards a quorum. */
 export function leavesOutsiders({ phase, probe, fault }: FaultEvent): boolean {
   return phase === 'heal' && !probe.confirmed && fault.kind === 'remove-member';
 }

@@ -4,18 +4,24 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { serviceOf } from './availability.js';
 import type { Health } from './health.js';
 
-/** Bounds on a measured election. A first leader may be appointed, and a partition may prevent any. */
+/**
+ * Bounds for the measured election time. A measurement can be too short, because the first leader may be appointed
+ * without an election, or too long, because a partition may prevent any election.
+ */
 const MEASURED_US = { least: usFromMs(1000), most: usFromMs(10_000) } as const;
 
 /** A longer time between two successful updates is an outage. */
 const LONGEST_PAUSE_US = usFromMs(1000);
 
-/** Whether a node reports that it leads. A status without roles does so by naming the node itself. */
+/** Whether a node reports that it is the leader. If its status has no role, that means naming itself as `leader`. */
 export function leads(node: NodeId, { role, leader }: NodeStatus): boolean {
   return role === undefined ? leader === node : role === 'leader';
 }
 
-/** Follows who leads under load, by the nodes' status, and measures elections for a system that declares no time for them. */
+/**
+ * Tracks the leader under load, from the nodes' status reports. It also measures the election time for systems that
+ * declare none.
+ */
 export class Leaderships {
   private latest: { readonly node: NodeId; readonly term: number; readonly sinceUs: Micros } | undefined;
   private setUpUs: Micros = 0;
@@ -36,7 +42,10 @@ export class Leaderships {
     }
   }
 
-  /** How long a leader stayed on average under load. Faults and outages do not count: they also hold up a rotation of leaders. */
+  /**
+   * The mean tenure of a leader under load. Time under faults or in outages is excluded, because these also delay a
+   * protocol that rotates its leaders.
+   */
   get meanLeadUs(): Micros {
     return this.calm.servedUs / (this.calm.changes + 1);
   }
@@ -45,7 +54,10 @@ export class Leaderships {
     return this.latest !== undefined;
   }
 
-  /** Twice the first election or the median of the later ones, because timeouts are random. */
+  /**
+   * The estimated election time: the first election or the median of the later ones, whichever is longer, doubled
+   * because election timeouts are random.
+   */
   get electionUs(): Micros {
     const medianUs = this.failoversUs.toSorted((left, right) => left - right)[this.failoversUs.length >> 1] ?? 0;
     return Math.min(MEASURED_US.most, Math.max(MEASURED_US.least, 2 * this.firstUs, 2 * medianUs));

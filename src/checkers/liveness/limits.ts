@@ -2,7 +2,7 @@ import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { System } from '../../core/contracts/system.js';
 import { majority } from '../../core/kernel/ids.js';
 
-/** What a system promises about its progress, with these options. Undefined: no promise. */
+/** The liveness limits that a system promises under its current options. An undefined field means no promise. */
 export interface ProgressLimits {
   readonly steadiness: Steadiness | undefined;
   readonly catchUpMs: number | undefined;
@@ -10,14 +10,20 @@ export interface ProgressLimits {
   readonly atRestMs: number | undefined;
   /** The declared time of one election. Undefined: it is measured. */
   readonly electionMs: number | undefined;
-  /** False if the adapter withdraws its promises for these options, such as for heartbeats that are too rare. */
+  /**
+   * False if the adapter withdraws its promise of a stable leader for these options, for example because heartbeats are
+   * too rare.
+   */
   readonly keepsLeader: boolean;
 }
 
-/** The limits that follow from `electionMs`, in elections. */
+/** The default limits, as multiples of `electionMs`. */
 const ELECTIONS = { toleratedStall: 0.25, catchUp: 10, membershipChange: 5 } as const;
 
-/** A promise that the adapter spells out outranks the one that follows from its `electionMs`. */
+/**
+ * Derives a system's limits. A limit that the adapter states explicitly overrides the default derived from its
+ * `electionMs`.
+ */
 export function progressLimitsOf(system: System, options: Record<string, unknown>, nodes: number): ProgressLimits {
   const declaredMs = system.electionMs?.(options);
   const times = (elections: number) => declaredMs && elections * declaredMs;

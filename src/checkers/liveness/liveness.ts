@@ -29,37 +29,40 @@ export interface LivenessOptions {
   readonly timeLimitMs: number;
   readonly recoveryMs: number;
   readonly operationTimeoutMs: number;
-  /** Whether the nodes themselves say who leads. */
+  /** Whether the nodes themselves report who the leader is. */
   readonly reportsLeader: boolean;
   readonly judgesChanges: boolean;
   readonly hasUsersWorkload: boolean;
-  /** Whether the nodes report a counter of each term in place of a commit index. */
+  /** Whether the nodes report a counter that restarts in each term, instead of a commit index. */
   readonly reportsCounter: () => boolean;
 }
 
-/** A node may stay at one commit index for so many elections, unless its system says how long. */
+/** How many election times a node may stay at one commit index, unless its system declares `catchUpMs`. */
 const CATCH_UP_ELECTIONS = 10;
 
 /**
- * All that judges whether a cluster makes progress, for a run and for its stored files alike. It gets each event of the history
+ * Combines all liveness checks, for a live run and for its stored files alike. It receives each event of the history
  * before its {@link rules} do, and then the events of the last phase.
  */
 export class Liveness {
   readonly health = new Health();
   readonly limits: ProgressLimits;
-  /** They judge the history. */
+  /** The rules that judge the history. */
   readonly rules: readonly ProgressRule[];
-  /** The one of {@link rules} for which the run waits after its final reads. */
+  /** The catch-up rule, if it is among the {@link rules}. The run waits for it after the final reads. */
   readonly catchUp: CatchUp | undefined;
   readonly membership: MembershipChanges | undefined;
   /** Whether the run must measure the machine's disk for `steady-service`. */
   readonly needsSyncs: boolean;
-  /** Undefined until it has begun. */
+  /** Undefined until the last phase has begun. */
   lastPhase: LastPhase | undefined;
   /** Why the run has no last phase. */
   private skipped: string | undefined;
   private readonly availability: Availability;
-  /** For a run that does not wait for its nodes before the last phase. */
+  /**
+   * The catch-up rule of a run that does not wait for its nodes after the final reads. It is judged in the last phase
+   * instead.
+   */
   private readonly lateCatchUp: CatchUp | undefined;
   private readonly leaderships = new Leaderships(this.health);
   private readonly members = new Members();
@@ -79,7 +82,7 @@ export class Liveness {
     this.availability = new Availability(health, { recoveryMs, cluster, excuses: new Map(excuses) });
 
     const trustsStatus = !system.guessesRoles?.(systemOptions);
-    // A longer run makes a larger snapshot, and TCP backs off for longer.
+    // The limit grows with the run's length: a longer run produces a larger snapshot, and TCP backs off for longer.
     const patienceMs = Math.max(catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs + timeLimitMs);
     const catchUp = new CatchUp(health, nodes, patienceMs, options.reportsCounter);
     const isPromised = trustsStatus && catchUpMs !== undefined;
@@ -110,17 +113,20 @@ export class Liveness {
     else if (event.kind !== 'crash') this.lastPhase?.observe(event);
   }
 
-  /** The faults that keep the cluster from serving because the harness never healed them. */
+  /** Names the faults that the harness never healed, if they prevent the cluster from serving. */
   unhealed(): string | undefined {
     return this.availability.unhealed();
   }
 
-  /** Whether the history violates a rule about service. */
+  /** Whether the history violates one of the {@link SERVICE_CHECKS}. */
   wasSlow(): boolean {
     return this.rules.some((rule) => SERVICE_CHECKS.includes(rule.name) && rule.conclude().verdict === 'invalid');
   }
 
-  /** Whether a request that one node refuses must go to the next, because the system's clients do not do that themselves. */
+  /**
+   * Whether the harness must retry a refused request on the next node, because the system's clients do not fail over by
+   * themselves.
+   */
   get asksEachNode(): boolean {
     return this.options.system.stickyClients === true || this.unserved.areRefusedAtHome;
   }
@@ -130,7 +136,7 @@ export class Liveness {
     const { lastPhase, health, skipped } = this;
     const judged = [...checks, ...this.lateCatchUpResult()];
     const all = skipped === undefined ? withLastPhase(judged, lastPhase) : withoutLastPhase(judged, skipped);
-    // The new checks stand beside the other rules about progress.
+    // Move the added checks next to the other liveness checks.
     all.splice(
       checks.findIndex(({ checker }) => checker === AVAILABILITY) + 1 || checks.length,
       0,
@@ -143,7 +149,10 @@ export class Liveness {
     return this.limits.steadiness?.quorum ?? majority(this.options.nodes.length);
   }
 
-  /** On a real machine a system promises nothing unless it says which stalls it tolerates. */
+  /**
+   * Chooses the `steady-service` rule. On a real machine it applies only if the system declares how long a stall it
+   * tolerates.
+   */
   private steadyRule(): ProgressRule | undefined {
     const { system, nodes, virtualTime, operationTimeoutMs, reportsLeader } = this.options;
     const { steadiness } = this.limits;
@@ -189,7 +198,7 @@ export class Liveness {
     );
   }
 
-  /** Listed only for a system whose nodes report a commit index. */
+  /** The result of {@link lateCatchUp}. Empty unless the nodes report a commit index. */
   private lateCatchUpResult(): CheckResult[] {
     const { lateCatchUp: rule, lastPhase } = this;
     if (!rule?.applies) return [];
@@ -200,12 +209,15 @@ export class Liveness {
     return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [] }];
   }
 
-  /** Progress is the cluster's. It has recovered if a node serves at which no client of the load had stayed. */
+  /**
+   * Downgrades an `availability` violation to a warning if the load's clients were only stuck on nodes that do not
+   * serve. Liveness is a property of the cluster: it has recovered if another node served a new client.
+   */
   private servedElsewhere(check: CheckResult): CheckResult | undefined {
     const { lastPhase, unserved } = this;
     if (check.checker !== AVAILABILITY || check.verdict !== 'invalid' || !this.asksEachNode) return undefined;
     if (!lastPhase?.end || lastPhase.convergence.pending() || lastPhase.convergence.failure) return undefined;
-    // A client that can change its node has left this one for a reason.
+    // Clients that can fail over would have found the serving node, so timeouts suggest that they left it for a reason.
     if (lastPhase.hadTimeouts && !this.options.system.stickyClients) return undefined;
     const { nodes: failed } = unserved.failures;
     const unasked = [...lastPhase.serving].filter((node) => !failed.has(node));

@@ -8,13 +8,19 @@ import type { ProgressRule } from './progress-rule.js';
 
 export const MEMBERSHIP = 'membership';
 
-/** However short the timeouts, the limit spans so many requests for the nodes' status that it is known who is catching up. */
+/**
+ * Lower bound on the limit, however short the timeouts. It spans enough status polls to show which nodes are catching
+ * up.
+ */
 const LEAST_LIMIT_MS = 5000;
 
 /** Factor for the limit if the cluster has no lasting leader: several elections in a row may fail. */
 const WITHOUT_LEADER = 4;
 
-/** A node that receives a snapshot shows no progress until it has all of it. It gets this much time for each entry. */
+/**
+ * Extra time for each log entry if a node may need a snapshot. Such a node shows no progress until it has received the
+ * whole snapshot.
+ */
 const SNAPSHOT_US_PER_ENTRY = 20_000;
 
 interface Leadership {
@@ -23,31 +29,37 @@ interface Leadership {
   readonly sinceUs: Micros;
 }
 
-/** A time in which the cluster has had no excuse for leaving a change undone. */
+/** A period in which a membership change did not finish, although nothing excused the cluster. */
 interface Standstill {
   readonly fromUs: Micros;
-  /** When the limit passes. */
+  /** When the time limit for the change expires. */
   readonly overUs: Micros;
-  /** Who has led all the time. */
+  /** The leader throughout this period, if there was one. */
   readonly leadership?: Leadership;
 }
 
 /**
- * Checks that a healthy cluster carries out each change of its members. The time of a change counts only while no other fault is
- * in force and no node is catching up: a leader need not promote a learner that never gets level (thesis §4.2.1).
+ * Checks that a healthy cluster completes each membership change. The clock for a change runs only while no other fault
+ * is in force and no node is catching up: a leader need not promote a learner that never catches up (thesis §4.2.1).
  */
 export class MembershipChanges implements ProgressRule {
   readonly name = MEMBERSHIP;
   readonly reads = 'history';
   private readonly limitUs: Micros;
-  /** Each node's last index, and in how many answers in a row it was behind the leader. */
+  /** Each node's last log index, and the number of consecutive status reports in which it was behind the leader. */
   private readonly logs = new Map<NodeId, { readonly index: number; readonly behind: number }>();
-  /** The index that a node has unless it is behind, and the leader's latest last index. */
+  /**
+   * `index`: a node whose log ends before it counts as behind. `lastIndex`: the last log index in the leader's latest
+   * report.
+   */
   private level = { index: 0, lastIndex: 0 };
   private leadership: Leadership | undefined;
   /** When a node last reported that it leads. */
   private ledUs: Micros = 0;
-  /** Since when no fault has changed and nobody has been catching up, and the commit indexes that leaders have reported since. */
+  /**
+   * `calmUs`: since when no fault has begun or ended and no node has been catching up. `commits`: the commit indexes
+   * that leaders have reported since then.
+   */
   private calmUs: Micros = 0;
   private commits: { readonly timeUs: Micros; readonly index: number }[] = [];
   /** Why the cluster may not be healthy any more. */
@@ -58,7 +70,7 @@ export class MembershipChanges implements ProgressRule {
 
   /**
    * @param limitMs how long the system's timeouts may delay a change under one leader
-   * @param keepsLeader false if a removed node may depose one leader after the other (thesis §4.2.3)
+   * @param keepsLeader false if a removed node may keep deposing leaders (thesis §4.2.3)
    */
   constructor(
     private readonly health: Health,
@@ -74,7 +86,10 @@ export class MembershipChanges implements ProgressRule {
     else if (event.kind === 'crash') this.excuse ??= this.health.doubt;
   }
 
-  /** Whether to wait no longer for a change that has been asked for since `askedUs` without any fault: it is stuck, or an earlier one was. */
+  /**
+   * Whether the harness should stop waiting for a change that it has requested since `askedUs`, with no other fault in
+   * force. True if this change or an earlier one is stuck.
+   */
   isHopeless(askedUs: Micros, nowUs: Micros): boolean {
     return this.stuck.length > 0 || this.overdue(askedUs, nowUs) !== undefined;
   }
@@ -106,14 +121,16 @@ export class MembershipChanges implements ProgressRule {
       const before = this.logs.get(node) ?? { index, behind: 0 };
       const behind = index < this.level.index ? before.behind + 1 : 0;
       this.logs.set(node, { index, behind });
-      // One answer may fall between an entry's commit and its arrival.
+      // Being behind in a single report does not count as catching up: the report may fall between an entry's commit
+      // and its arrival at this node.
       if (index !== before.index && Math.max(behind, before.behind) > 1) this.beginAnew(timeUs);
     }
   }
 
   private observeFault(event: FaultEvent): void {
     const { fault, timeUs, beganUs = 0 } = event;
-    // The event of a fault comes only after its probe.
+    // A fault's event is recorded only after its probe. So withdraw the violations whose limit expired after the fault
+    // actually began.
     this.stuck = this.stuck.filter(({ overUs }) => overUs <= beganUs);
     if (fault.kind === 'remove-member') this.judge(fault.nodes, event);
     this.excuse ??= this.health.doubt;
@@ -133,7 +150,7 @@ export class MembershipChanges implements ProgressRule {
     this.excuse ??= 'a change did not finish, but faults, elections or nodes that were catching up may explain that';
   }
 
-  /** Undefined unless the limit has passed for a change that has been asked for since `askedUs`. */
+  /** The standstill, if a change requested since `askedUs` has exceeded its time limit. Otherwise undefined. */
   private overdue(askedUs: Micros, nowUs: Micros): Standstill | undefined {
     const { leadership, limitUs } = this;
     if (this.excuse !== undefined) return undefined;
@@ -146,7 +163,7 @@ export class MembershipChanges implements ProgressRule {
     return nowUs > laterUs ? { fromUs: withoutUs, overUs: laterUs } : undefined;
   }
 
-  /** The time for a snapshot that a leader began to send at `fromUs`, if any node may need one. */
+  /** The extra time allowed for a snapshot that a leader began to send at `fromUs`. 0 if no node is behind. */
   private snapshotUs(fromUs: Micros): Micros {
     if (![...this.logs.values()].some(({ behind }) => behind > 1)) return 0;
     return SNAPSHOT_US_PER_ENTRY * (this.commits.find(({ timeUs }) => timeUs >= fromUs) ?? this.level).index;
@@ -175,7 +192,7 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
     ],
     operations: [],
     nodes: [...new Set([...(leadership ? [leadership.node] : []), ...nodes])],
-    // A story ends where the standstill begins: nothing after that explains it.
+    // Dated at the start of the standstill, so that the story ends there: later events cannot explain it.
     fromUs,
     toUs: fromUs,
   };

@@ -9,7 +9,10 @@ const STOPS: ReadonlySet<FaultKind> = new Set(['kill', 'pause', 'power']);
 /** Enough nodes to serve clients. They run, and all links among them work. */
 interface Quorum {
   readonly nodes: readonly NodeId[];
-  /** Whether no message passes between them and the other nodes. False during a change of the members: a node may not know of it. */
+  /**
+   * Whether no message passes between these nodes and the others. False during a membership change, which some node may
+   * not know of.
+   */
   readonly isAlone: boolean;
 }
 
@@ -21,9 +24,12 @@ export interface QuorumRule {
   readonly outsidersStayDown?: boolean;
 }
 
-/** Undefined if there is none, or if a fault is in force that neither stops nodes, nor cuts links, nor keeps a node at a stage of a change. */
+/**
+ * Finds a quorum of running, connected nodes. Undefined if there is none, or if a fault is in force whose effect is not
+ * modelled. Modelled are faults that stop nodes, cut links, or hold a node at one stage of a membership change.
+ */
 export function healthyQuorum(health: Health, rule: QuorumRule): Quorum | undefined {
-  // Without a confirmation, nobody knows at which stage a change of the members is.
+  // If the probe did not confirm a membership change, its stage is unknown.
   const faults = health
     .unhealed()
     .map(({ fault, probe }) =>
@@ -32,7 +38,10 @@ export function healthyQuorum(health: Health, rule: QuorumRule): Quorum | undefi
   return quorumUnder(faults, rule);
 }
 
-/** "the cut fault of schedule": the faults that the harness has not healed, if they leave no quorum that could recover. */
+/**
+ * Names the faults that the harness has not healed, if they leave no quorum that could recover: "the cut fault of
+ * schedule".
+ */
 export function faultsWithoutQuorum(health: Health, rule: QuorumRule): string | undefined {
   const events = (rule.outsidersStayDown ? health.unhealed() : health.inForce()).filter(
     ({ fault }) => fault.kind === 'cut' || TAKES_AWAY[fault.kind],
@@ -54,7 +63,8 @@ function quorumUnder(faults: readonly Fault[], { nodes, quorum }: QuorumRule): Q
       (fault.staysAt === 'learner' ? learners : leaving).push(...fault.nodes);
     else return undefined;
   }
-  // Each further change ends a joint configuration, so of several leaving nodes any may be gone.
+  // Starting another change ends the previous joint configuration. So if several nodes are leaving, any of them may
+  // already be gone.
   if (leaving.length > 1) return undefined;
   const isChanging = learners.length + leaving.length > 0;
   const voters = nodes.filter((node) => !learners.includes(node));
@@ -71,7 +81,8 @@ function quorumUnder(faults: readonly Fault[], { nodes, quorum }: QuorumRule): Q
     for (const node of running)
       if (node !== first && group.every((inside) => works(inside, node) && works(node, inside))) group.push(node);
     const others = running.filter((node) => !group.includes(node));
-    // A learner never campaigns, so one that is cut off may send clients to a dead leader for ever.
+    // Skip a group that excludes a learner: a learner never campaigns, so if it is cut off, it may redirect clients to
+    // a dead leader for ever.
     if (!decides(group) || others.some((node) => learners.includes(node))) continue;
     const isAlone =
       !isChanging && group.every((inside) => others.every((out) => !works(inside, out) && !works(out, inside)));

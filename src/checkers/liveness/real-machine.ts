@@ -10,11 +10,15 @@ const POLL_US = usFromMs(250);
 const SHARE = 1 / 3;
 
 /**
- * Tells when a cluster on a real machine is itself to blame for bad service. That takes evidence: its nodes answered the
- * harness in time, the machine's disk synced in time, and no healed fault can still have an effect.
+ * Decides when bad service on a real machine can be blamed on the cluster, and not on the machine. That requires that
+ * the nodes answered the harness in time, that the disk synced in time, and that no healed fault can still have an
+ * effect.
  */
 export class RealMachine {
-  /** When each node answered last, and whether its latest status showed that it and the disk worked. */
+  /**
+   * For each node: the time of its last healthy status, and whether its latest status was healthy (node up, disk synced
+   * in time).
+   */
   private readonly answers = new Map<NodeId, { readonly timeUs: Micros; readonly works: boolean }>();
   private readonly lateUs: Micros;
   private readonly silenceUs: Micros;
@@ -27,7 +31,7 @@ export class RealMachine {
     this.silenceUs = Math.min(usFromMs(toleratedStallMs), POLL_US + this.lateUs);
   }
 
-  /** False if a stall that costs an election fits between two requests for a status. */
+  /** False if a stall long enough to cause an election could go unnoticed between two status polls. */
   get seesStalls(): boolean {
     return this.silenceUs > POLL_US;
   }
@@ -37,12 +41,15 @@ export class RealMachine {
     this.answers.set(node, { works, timeUs: works ? timeUs : (this.answers.get(node)?.timeUs ?? 0) });
   }
 
-  /** Whether these nodes have no excuse now. */
+  /** Whether neither a stall nor a recently healed fault can excuse bad service by these nodes now. */
   vouchesFor(nodes: readonly NodeId[], nowUs: Micros): boolean {
     return this.seesStalls && nowUs >= this.health.settledUs && this.stalledSince(nodes, nowUs) === undefined;
   }
 
-  /** Since when one of these nodes, the disk or the harness may have stood still. Undefined if all of them work. */
+  /**
+   * The time since which one of these nodes, the disk or the harness may have been stalled. Undefined if all are
+   * responsive.
+   */
   stalledSince(nodes: readonly NodeId[], nowUs: Micros): Micros | undefined {
     const late = nodes
       .map((node) => this.answers.get(node) ?? { timeUs: 0, works: false })

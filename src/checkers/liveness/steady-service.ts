@@ -22,15 +22,16 @@ export interface SteadyServiceOptions extends Steadiness {
 }
 
 /**
- * The limits, in elections. Correct protocols stay far below them: in two hours of undisturbed time, no leader that had served
- * clients for half an election was replaced, and two leader changes in a row were the most.
+ * The limits, mostly as multiples of the election time. Correct protocols stay far below them: in two hours of
+ * undisturbed time, no leader was replaced after serving clients for half an election, and there were never more than
+ * two leader changes in a row.
  */
 const ELECTIONS = {
   /** Time for which a leader must have served clients without a pause before its replacement counts as needless. */
   served: 2,
-  /** Number of leader changes between two changes of the faults. */
+  /** This many leader changes within one {@link CalmPeriod} are a violation. */
   inARow: 5,
-  /** Time until clients are served again, besides the time limit of one operation. */
+  /** Time until clients must be served again, in addition to the timeout of one operation. */
   outage: 3,
 } as const;
 
@@ -38,7 +39,7 @@ const ELECTIONS = {
 const REAL = {
   /** Factor for the longest outage. */
   outage: 2,
-  /** Number of needless leader changes between two changes of the faults. */
+  /** This many needless leader changes within one {@link CalmPeriod} are a violation. */
   needless: 3,
 } as const;
 
@@ -48,7 +49,7 @@ const REAL = {
  */
 const KNOWN_AFTER_US = usFromMs(600);
 
-/** Time that a client gives a node that does not answer, before it asks the next one. It may meet all silent nodes twice. */
+/** How long a client waits for a silent node before it tries the next one. It may run into every silent node twice. */
 const SILENT_NODE_MS = 200;
 
 /** A kind of operation for which clients wait: `read`, or in a sharded system also `read of k3`. */
@@ -64,9 +65,12 @@ interface Attempts {
 interface CalmPeriod {
   readonly fromUs: Micros;
   readonly quorum: readonly NodeId[];
-  /** False if other nodes still reach the quorum. One of them may then depose its leader. */
+  /**
+   * Whether the leader must stay. False if other nodes can still reach the quorum, because one of them may then depose
+   * its leader.
+   */
   readonly keepsLeader: boolean;
-  /** Since when clients have been served without a pause, and when they were served last. */
+  /** The start of the current stretch of uninterrupted service, and the time at which a client was last served. */
   servedFromUs: Micros;
   servedUs: Micros;
   /** False as long as earlier faults may still delay the next election. */
@@ -75,20 +79,20 @@ interface CalmPeriod {
   needlessChanges: number;
   /** For each kind of operation: the latest invocation that the quorum left unserved. Only on a real machine. */
   readonly unservedUs: Map<Service, Micros>;
-  /** For each kind of operation: the first invocation since one last succeeded. */
+  /** For each kind of operation: the time of the first invocation since its last success. */
   readonly waitingUs: Map<Service, Micros>;
 }
 
 /**
- * Checks what clients get while a minority is down or cut off: the others must serve them and keep their leader. It judges
- * only while no fault begins or ends, because every such change may cost an election. On a real machine it also
- * needs evidence that the machine kept up: see {@link RealMachine}.
+ * Checks the service while a minority is down or cut off: the remaining nodes must serve clients and keep their leader.
+ * It judges only periods in which no fault begins or ends, because each such event may cost an election. On a real
+ * machine it also needs evidence that the machine kept up: see {@link RealMachine}.
  */
 export function steadyService(health: Health, options: SteadyServiceOptions): ProgressRule {
   return new SteadyServiceChecker(health, options);
 }
 
-/** The longest time for which a healthy majority of so many nodes may serve no read, or no update. */
+/** The longest time for which a healthy majority of a cluster of this size may serve no read, or no update. */
 export function longestOutageMs(
   {
     electionMs,
@@ -113,24 +117,27 @@ class SteadyServiceChecker implements ProgressRule {
   private readonly backsOff: boolean;
   private readonly isSharded: boolean;
   private readonly judgesPartialPartitions: boolean;
-  /** Whether one operation is too short to find the leader of its key, which a client may have to do for each. */
+  /**
+   * Whether the operation timeout is too short for a client to find a key's leader. In a sharded system, it may have to
+   * search for every operation.
+   */
   private readonly isTooHasty: boolean;
   private readonly operationTimeoutUs: Micros;
   /** Undefined in the simulator. */
   private readonly machine: RealMachine | undefined;
   private readonly elections: ElectionTimes | undefined;
-  /** When a stall ended a period. */
+  /** The times at which a stall ended a calm period. */
   private stallsUs: Micros[] = [];
   private readonly invokedUs = new Map<ProcessId, Micros>();
   private readonly attempts = new Map<Service, Attempts>();
   private period: CalmPeriod | undefined;
-  /** Whether clients work and no node has crashed. */
+  /** Whether the load is running and no node has crashed. */
   private judging = false;
   /** Whether the load has ended, and with it all faults. */
   private hasEnded = false;
   /** When clients were served last, also while nothing was judged. */
   private servedUs: Micros = 0;
-  /** Violations, unless it turns out that a fault had begun by then. */
+  /** Provisional violations. One is withdrawn if it turns out that a fault had already begun. */
   private anomalies: Anomaly[] = [];
   /** The periods that have ended. */
   private judged: { readonly fromUs: Micros; readonly untilUs: Micros; readonly period: CalmPeriod }[] = [];
@@ -144,7 +151,7 @@ class SteadyServiceChecker implements ProgressRule {
     this.rule = { nodes, quorum };
     this.words = words;
     this.electionUs = usFromMs(electionMs);
-    // Clients with a short time limit give up during stalls that the cluster tolerates.
+    // Capped, because clients with a short timeout would give up during stalls that the cluster itself tolerates.
     const toleratedStallMs = Math.min(options.toleratedStallMs ?? 0, operationTimeoutMs / 2);
     this.toleratedStallUs = usFromMs(toleratedStallMs);
     this.machine = options.isReal ? new RealMachine(health, toleratedStallMs) : undefined;
@@ -174,7 +181,7 @@ class SteadyServiceChecker implements ProgressRule {
         this.judging = false;
         break;
       case 'fault':
-        // Histories of older versions do not say when the fault began, so what was before it does not count.
+        // Histories of older versions do not record when a fault began. Everything before the fault is then discarded.
         this.endPeriod(event.beganUs ?? 0);
         if (this.health.hasUnhealedLinks) this.judging = false;
         this.forgetSince(event.beganUs ?? 0);
@@ -217,7 +224,7 @@ class SteadyServiceChecker implements ProgressRule {
     };
     const base = { checker: this.name, facts, anomalies };
     if (first && !this.hasEnded) {
-      // The event of a fault comes late, so a fault may have been the cause.
+      // A fault is recorded only after its probe, so an interrupted run may lack the fault that caused this.
       const summary =
         'The run was interrupted, so it is not known whether a fault had begun when clients were not served well.';
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
@@ -288,8 +295,9 @@ class SteadyServiceChecker implements ProgressRule {
   }
 
   /**
-   * A node that refuses an operation, such as a cas of another value, serves its client too. The clients of real servers also
-   * name a node when they have waited for it in vain, or when it has no leader. Only a failed read tells that from a refusal.
+   * Whether a failure is a deliberate refusal, such as a `cas` that found another value. A refusal counts as service.
+   * But clients of real servers also name a node when they timed out on it, or when it has no leader. A read is never
+   * refused, so only a failed read reveals those cases.
    */
   private isRefusal({ kind, f, node, process, timeUs }: CompletionEvent): boolean {
     if (this.machine && f === 'read') return false;
@@ -301,13 +309,14 @@ class SteadyServiceChecker implements ProgressRule {
     const { period } = this;
     const invokedUs = this.invokedUs.get(process);
     if (!period || invokedUs === undefined) return;
-    // The harness gives up a client after twice its time limit, such as one that holds a lock and asks nobody.
+    // An operation that names no node counts only if it ended within twice its timeout. After that the harness abandons
+    // the client, which may have been holding a lock without contacting any node.
     const askedQuorum =
       node === undefined ? timeUs - invokedUs < 2 * this.operationTimeoutUs : period.quorum.includes(node);
     if (askedQuorum) period.unservedUs.set(service, Math.max(invokedUs, period.unservedUs.get(service) ?? 0));
   }
 
-  /** @param disturbedUs when the change began with which the period begins */
+  /** @param disturbedUs when the injection or heal that starts this period began */
   private beginPeriod(fromUs: Micros, disturbedUs = fromUs): void {
     const found = this.judging ? healthyQuorum(this.health, this.rule) : undefined;
     if (!found || !(found.isAlone || this.judgesPartialPartitions)) return;
@@ -339,7 +348,10 @@ class SteadyServiceChecker implements ProgressRule {
     this.judged.push({ fromUs: period.fromUs, untilUs, period });
   }
 
-  /** Takes back what was found after a fault began. Its event comes only once a probe has confirmed the fault, which may take long. */
+  /**
+   * Withdraws everything found since a fault began. Needed because a fault is recorded only once its probe has
+   * confirmed it, which may take long.
+   */
   private forgetSince(beganUs: Micros): void {
     this.anomalies = this.anomalies.filter(({ toUs = 0 }) => toUs <= beganUs);
     this.judged = this.judged
@@ -361,7 +373,8 @@ class SteadyServiceChecker implements ProgressRule {
   private observeInvocation(service: Service, timeUs: Micros): void {
     const { period } = this;
     const attempts = this.attemptsOf(service);
-    // Without an attempt, nobody knows whether the cluster would have served it. So the wait begins anew.
+    // While no client tried, it is unknown whether the cluster would have served. So the wait restarts after such a
+    // pause.
     const hasPaused = attempts.open === 0 && timeUs - attempts.endedUs > this.electionUs;
     attempts.open++;
     if (!period?.countsOutages) return;
@@ -386,7 +399,8 @@ class SteadyServiceChecker implements ProgressRule {
     const waitUs = untilUs - sinceUs;
     this.longestWaitUs = Math.max(this.longestWaitUs, waitUs);
     if (waitUs <= this.outageUs) return;
-    // A few clients may spend all that time with nodes that are cut off.
+    // With few clients, all may have spent that time on nodes that are cut off. So require that the quorum itself left
+    // a late request unserved.
     if (this.machine && (period.unservedUs.get(service) ?? 0) < sinceUs + this.outageUs / REAL.outage) return;
     this.anomalies.push({
       kind: 'outage',
@@ -458,7 +472,7 @@ class SteadyServiceChecker implements ProgressRule {
     };
   }
 
-  /** On a real machine, one stall for each leader change would explain them. */
+  /** On a real machine, records how much lost time would excuse the leader changes: one tolerated stall for each. */
   private stallsFor({ fromUs, changes }: CalmPeriod, toUs: Micros): Pick<Anomaly, 'late'> {
     return this.machine ? { late: { fromUs, toUs, byUs: changes.length * this.toleratedStallUs } } : {};
   }

@@ -67,8 +67,8 @@ export function orderOf({ value, timeUs }: InvokeEvent): TransferOrder {
 }
 
 /**
- * The balances that a transfer returned for its two accounts. Empty for Jepsen, where a transfer returns its order
- * instead.
+ * The balances that a transfer returned for its two accounts. Empty for Jepsen, where a transfer's result only echoes
+ * its request.
  */
 function balancesAfter({ from, to }: TransferOrder, answer: Value): Balances {
   const balances = balancesOf(answer) ?? {};

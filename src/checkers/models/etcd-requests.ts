@@ -34,7 +34,7 @@ export type EtcdRequest =
       readonly asOf: number;
     }
   | { readonly f: 'lease-grant' | 'lease-revoke'; readonly lease: string }
-  /** Discards what was overwritten before this revision. */
+  /** Discards the versions that were overwritten before this revision. */
   | { readonly f: 'compact'; readonly revision: number }
   | { readonly f: 'defragment' };
 
@@ -117,7 +117,7 @@ export function readRequest(value: Value | undefined, onUnsupported: OnUnsupport
   }
 }
 
-/** @param onUnused called with each field of the response that is set, but says nothing to the model */
+/** @param onUnused called with each field of the response that is set, but that the model does not use */
 export function readResponse(
   value: Value | undefined,
   request: EtcdRequest,
@@ -125,7 +125,7 @@ export function readResponse(
 ): EtcdResponse {
   const response = fields(value);
   for (const field of unsupportedFields(response, RESPONSE)) onUnused(field);
-  // One member answers these by itself, so its revision may be an old one.
+  // A single member answers these requests without consensus, so the revision in its answer may be stale.
   if (request.f === 'compact' || request.f === 'defragment') return { revision: 0 };
   const persisted = response.Persisted === true;
   const revision = Math.max(0, number(persisted ? response.PersistedRevision : response.Revision));
@@ -158,7 +158,7 @@ const RESPONSE = [...REQUEST, 'Revision', 'Persisted', 'PersistedRevision', 'Par
 const RESULT = ['KVs', 'Count', 'Deleted'];
 const FOUND = ['Key', 'Value', 'ModRevision', 'Version'];
 
-/** Names of unsupported fields that are set. Go also writes fields that are not. */
+/** Names of the unsupported fields that have a non-zero value. Go also serializes unset fields, as zero values. */
 export function unsupportedFields(given: { readonly [key: string]: Value }, known: readonly string[]): string[] {
   return Object.keys(given).filter((name) => !known.includes(name) && isSet(given[name]));
 }

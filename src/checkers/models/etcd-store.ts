@@ -106,10 +106,10 @@ function stepOf(
 }
 
 /**
- * Executes a request: changes the state in place.
+ * Executes a request, modifying the state in place.
  *
- * @param mayExist whether a lease that the state lacks may exist nevertheless
- * @returns false if the request cannot have had this response. The state is then of no use.
+ * @param mayExist whether a lease may exist even though the state does not have it
+ * @returns false if the request cannot have had this response. The state must then be discarded.
  */
 export function execute(
   state: EtcdState,
@@ -230,7 +230,7 @@ export function isWellFormed(range: EtcdRange, { found, count }: EtcdResult): bo
   return found.every(({ key }, at) => includes(range, key) && (at === 0 || (found[at - 1] as EtcdFound).key < key));
 }
 
-/** Whether a range can have returned this. Adds keys that were unknown to the state. */
+/** Whether the range can have returned this result. Also adds newly revealed keys to the state. */
 export function finds(state: EtcdState, range: EtcdRange, result: EtcdResult): boolean {
   const { start, end, wants } = range;
   if (wants === 'unclear') return true;

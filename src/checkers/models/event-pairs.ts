@@ -34,8 +34,8 @@ export function operationOf<Input, Output>(
 }
 
 /**
- * The value that an update writes. As in Knossos, a request may leave it open: the client then chooses it, and the answer
- * has it. `true` and "OK" only acknowledge.
+ * The value that an update writes. As in Knossos, the invocation may omit it: the client then chooses the value, and
+ * the completion reports it. An answer of `true` or "OK" is only an acknowledgement, not a value.
  */
 export function argumentOf({ invoke, completion }: PairedOperation): Value {
   if (invoke.value !== undefined || completion?.kind !== 'ok') return invoke.value ?? null;
@@ -96,7 +96,10 @@ export function unknownOperation({ invoke }: PairedOperation, object: string, op
   return unreadable(invoke.timeUs, `${object} has no operation "${invoke.f}", only ${operations}`);
 }
 
-/** An operation that does not fit its model. It has only a time: the caller finds the line in the file. */
+/**
+ * The error for an operation that does not fit its model. It carries only the time, from which the caller finds the
+ * line in the file.
+ */
 export class UnreadableOperation extends AssayError {
   constructor(
     /** Time of its invocation. */

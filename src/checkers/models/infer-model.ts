@@ -25,8 +25,9 @@ export interface InferredModel {
 }
 
 /**
- * Models whose operations also occur with weaker guarantees, each with those guarantees. Jepsen and Maelstrom test queues
- * without an order, sets with stale reads, and counters of which only the final reads must be right.
+ * For each model whose operations are also used with weaker guarantees, the list of possible guarantees. Jepsen and
+ * Maelstrom test queues without an order, sets with stale reads, and counters of which only the final reads must be
+ * right.
  */
 export const UNSTATED: Partial<Readonly<Record<ModelName, UnstatedGuarantees<ModelName>>>> = {
   'fifo-queue': {

@@ -212,7 +212,10 @@ function lockFunction(pair: PairedOperation, object: string): 'acquire' | 'relea
   }
 }
 
-/** The lock's owner, from `{:client "n1-3"}`, `{:owner 3}` or a text. Otherwise the client: a plain number is a token. */
+/**
+ * The lock's owner, from `{:client "n1-3"}`, `{:owner 3}` or a string. Otherwise it is the invoking process; a plain
+ * number is a fencing token, not an owner.
+ */
 function ownerOf({ invoke }: PairedOperation): Scalar {
   const { value } = invoke;
   if (typeof value === 'string') return value;
@@ -233,8 +236,8 @@ export function tokenOf(value: Value | undefined): number | undefined {
 const done = (): boolean => true;
 
 /**
- * The output of a compare-and-set. Some clients report one that found another value as `ok` with the answer `false`. If
- * `false` is one of its values, the answer may be that value.
+ * The output of a compare-and-set. Some clients report a mismatch as `ok` with the answer `false`. But if `false` is
+ * the expected or the new value, that answer may just echo the value, and counts as success.
  */
 function swapped(pair: PairedOperation): (answer: Value, mismatch: boolean) => boolean {
   return (answer, mismatch) => !mismatch && (answer !== false || Object.values(expectedAndNew(pair)).includes(false));

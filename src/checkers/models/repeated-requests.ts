@@ -6,11 +6,14 @@ import { showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
 import { argumentOf } from './event-pairs.js';
 
-/** Updates whose answers have no meaning of their own in any tool that we know. */
+/** Updates whose answers carry no information of their own in any tool that we know. */
 const WRITES = ['write', 'put', 'cas', 'transfer'];
 /** Updates whose answers may also be a sum, a length or the new content. */
 const ADDITIONS = ['add', 'broadcast', 'append', 'enqueue', 'push', 'remove'];
-/** So many equal answers, and no other, only acknowledge, like the 1 of "1 row changed". */
+/**
+ * If a function has at least this many answers and all are equal, they are mere acknowledgements, like the 1 of "1 row
+ * changed".
+ */
 const ALWAYS_THE_SAME = 3;
 
 interface Answers {
@@ -20,15 +23,16 @@ interface Answers {
   readonly distinct: Set<string>;
   /** Requests without a value whose outcome is unknown. */
   unknownValues: number;
-  /** Whether an answer gave the value that its request left open. */
+  /** Whether any answer supplied a value that its request had omitted. */
   givesValues: boolean;
   first?: { readonly invoke: InvokeEvent; readonly ok: CompletionEvent };
 }
 
 /**
- * Compares the answers of updates with their requests. The models judge an update by its request. In Jepsen's histories
- * the answer repeats it, so one that has another value casts doubt on what was written. If most answers of a function
- * differ, or all are the same, they mean something else, such as a revision, the previous value or a number of rows.
+ * Compares the answers of updates with their requests. The models take an update's value from its request. In Jepsen's
+ * histories the answer echoes the request, so an answer with another value casts doubt on what was written. But if most
+ * answers of a function differ from their requests, or all answers are equal, they mean something else, such as a
+ * revision, the previous value or a row count.
  */
 export class RepeatedRequests {
   private readonly latest = new Map<ProcessId, InvokeEvent>();
@@ -69,8 +73,8 @@ export class RepeatedRequests {
   }
 
   /**
-   * Withdraws a violation that may rest on a wrong guess about requests that left their value open: one of them has no
-   * answer that gives it, or the answers of its function mean something else.
+   * Turns `invalid` into `unknown` if the violation may come from guessing the values of requests that omitted theirs.
+   * The guess is unsafe if such a request never got an answer, or if the answers of its function mean something else.
    */
   qualified(result: CheckResult): CheckResult {
     const [f] =
@@ -82,7 +86,10 @@ export class RepeatedRequests {
     return { ...result, verdict: 'unknown', summary, anomalies: [] };
   }
 
-  /** A result if single answers contradict their requests, and notes on the functions whose answers mean something else. */
+  /**
+   * Returns an `unknown` result if a few answers contradict their requests, and notes on the functions whose answers
+   * mean something else.
+   */
   conclude(): { readonly check?: CheckResult; readonly notes: readonly string[] } {
     const notes: string[] = [];
     const doubts: string[] = [];
@@ -111,13 +118,13 @@ export class RepeatedRequests {
   }
 }
 
-/** An append to a text may answer with the whole text. */
+/** Whether the answer echoes the request. An append to a string may also answer with the whole string. */
 function repeats(f: string, asked: Value, answer: Value): boolean {
   if (f === 'append' && typeof answer === 'string') return answer.endsWith(asked as string);
   return asked === answer || canonicalJson(asked) === canonicalJson(answer);
 }
 
-/** Whether the answer can be a repeated request. `true` and "OK" only acknowledge. */
+/** Whether the answer has the shape of an echoed request. `true` and "OK" are only acknowledgements. */
 function haveSameShape(asked: Value, answer: Value): boolean {
   if (asked === null || answer === null || typeof asked !== typeof answer || typeof answer === 'boolean') return false;
   if (typeof answer === 'string') return answer === asked || !/^:?(ok)?$/i.test(answer);

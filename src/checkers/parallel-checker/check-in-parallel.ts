@@ -19,7 +19,7 @@ import { startWorker } from './start-worker.js';
 import { WorkerPool } from './worker-pool.js';
 
 export interface ParallelCheckOptions extends Omit<CheckOptions, 'now'> {
-  /** Tells workers how to make the model. Default: the model of this package with the same name. */
+  /** Tells workers how to construct the model. Default: the model of this package with the same name. */
   readonly source?: ModelSource;
   /** Number of threads. The main thread is one of them, except with a user's model. Default: the number of cores. */
   readonly workers?: number;
@@ -29,7 +29,10 @@ const MEBIBYTE = 2 ** 20;
 /** What a worker's heap needs besides the searches: memory for its code, and for each of its operations. */
 const CODE_MEBIBYTES = 128;
 const OPERATION_BYTES = 512;
-/** Space for short-lived objects of a search. With Node's default, the garbage collector would run too often. */
+/**
+ * Size of the young generation, for a search's short-lived objects. With Node's default, the garbage collector would
+ * run too often.
+ */
 const YOUNG_MEBIBYTES = 128;
 /** A partition counts as hard if the main thread does not decide it within this many configurations. */
 const FIRST_CONFIGURATIONS = 5000;
@@ -90,7 +93,8 @@ export async function checkInParallel<State, Input, Output>(
   );
   const size = Math.max(1, Math.min(options.workers ?? availableParallelism(), jobs.length));
   const share = memoryBytes / size;
-  // If the main thread does not search, it needs no memory for searches.
+  // The main thread keeps only its own share of the memory limit. With a user's model it does not search, so its limit
+  // does not matter.
   if (!usersModel && Number.isFinite(share)) memory.giveAway(memoryBytes - share);
   const settings: WorkerSettings = {
     source: { ...source, ...(source.module !== undefined && { module: String(source.module) }) },
@@ -120,7 +124,7 @@ export async function checkInParallel<State, Input, Output>(
   return resultOf(settled, operations.length, monotonicMs() - beganMs);
 }
 
-/** A container often sees all memory of its host, but may use less. */
+/** The memory available to this process. A container often sees all memory of its host, but is limited to less. */
 function machineBytes(): number {
   return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }

@@ -4,7 +4,7 @@ import type { Goal, Lack, Pending } from './pending.js';
 /** Goes through the goals of the last phase, one at a time, and says what is still pending. */
 export class Convergence {
   private place = 0;
-  /** The goals whose time was up. The first that is more than a warning ends the phase. */
+  /** The goals that timed out. The first one that is more than a warning ends the phase. */
   readonly lacks: Lack[] = [];
 
   constructor(private readonly goals: readonly Goal[]) {

@@ -15,10 +15,16 @@ import { Settled, type SettledOptions } from './settled.js';
 import { Statuses } from './statuses.js';
 import { UNCONDITIONAL, type Unserved } from './unserved.js';
 
-/** How long a correct cluster may need in virtual time to serve again, once it is left alone and has worked off its backlog. */
+/**
+ * How long a correct cluster may need in virtual time to serve again, once faults and load have ended and it has
+ * drained its backlog.
+ */
 const VIRTUAL = {
   leastUs: usFromMs(300_000),
-  /** A timeout that doubles may have grown as long as the run, and may expire several times. */
+  /**
+   * In lengths of the run. With exponential backoff, a timeout may have grown as long as the run, and it may expire
+   * several times.
+   */
   runs: 4,
   mostBacklogUs: usFromMs(6 * 3_600_000),
 } as const;
@@ -36,15 +42,21 @@ export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' |
   readonly health: Health;
   readonly unserved: Unserved;
   readonly members: Members;
-  /** Whether a rule about progress is violated already. The phase then only tells stuck from slow. */
+  /**
+   * Whether a liveness rule is already violated. The phase then only determines whether the cluster is stuck or merely
+   * slow.
+   */
   readonly wasSlow: boolean;
-  /** False for a user's workload, which may ask for what a correct cluster never does, such as a write to a key that is read-only. */
+  /**
+   * False for a user's workload, whose operations a correct cluster may always refuse, such as a write to a read-only
+   * key.
+   */
   readonly knowsOperations: boolean;
   /** Whether the history shows that the cluster recovered. */
   readonly hasRecovered: boolean;
   /** Why the nodes cannot be expected to agree. */
   readonly excuse: string | undefined;
-  /** `waited`: the run has waited for the nodes already. */
+  /** `waited` is true if the run already waited for the nodes to catch up before this phase. */
   readonly catchUp: { readonly rule: CatchUp; readonly waited: boolean } | undefined;
 }
 
@@ -57,7 +69,7 @@ export class LastPhase {
   readonly settled: Settled | undefined;
   /** The nodes that served an update. */
   readonly serving = new Set<NodeId>();
-  /** When the last operation was invoked that got no success. */
+  /** When the latest unsuccessful operation was invoked. */
   unservedUs: Micros = 0;
   /** Whether an operation had an unknown outcome, as on a node that is overloaded. */
   hadTimeouts = false;
@@ -90,7 +102,8 @@ export class LastPhase {
   private goals(): Goal[] {
     const { unserved, virtualTime, knowsOperations, hasRecovered, catchUp, electionUs } = this.run;
     const { settled, statuses, patience, mayStillRecover } = this;
-    // A real server may refuse the copy of an operation, such as a row with a key that it has.
+    // Repeat operations only in the simulator: a real server may rightly refuse a duplicate, such as a row whose key
+    // already exists.
     const repeats = virtualTime && (knowsOperations || !hasRecovered);
     const operations = repeats ? unserved.operations().filter(({ f }) => UNCONDITIONAL.has(f)) : [];
     return [
@@ -109,7 +122,8 @@ export class LastPhase {
     const { statuses, patience } = this;
     const rule = catchUp?.waited ? catchUp.rule : undefined;
     return [
-      // New updates would hide that a node stays behind as long as there are none.
+      // Check this before any new update is sent: an update would hide a node that catches up only when there is new
+      // traffic.
       ...(rule?.leftBehind().length ? [caughtUpLate(rule, statuses, patience)] : []),
       ...unserved.operations().map((operation) => repeated(operation, patience)),
       ...(unserved.hadUpdates ? [anyUpdate(patience)] : []),
@@ -123,7 +137,10 @@ export class LastPhase {
     return health.usableUs(unserved.recoveryUs, nowUs) < usFromMs(recoveryMs);
   };
 
-  /** Virtual time is cheap. In real time, the cluster gets as much more as the machine has lost. */
+  /**
+   * Decides when to stop waiting. Virtual time is cheap, so the limit is generous. In real time, the limit is extended
+   * by the time that the machine has lost.
+   */
   private readonly patience: Patience = (sinceUs, nowUs) => {
     const { nodes, virtualTime, unserved, health, recoveryMs, operationTimeoutMs, wasSlow } = this.run;
     if (virtualTime) {
@@ -131,7 +148,7 @@ export class LastPhase {
       return nowUs >= Math.max(sinceUs, drainedUs) + Math.max(VIRTUAL.leastUs, VIRTUAL.runs * this.startUs);
     }
     const isPastLimit = !wasSlow || health.usableUs(unserved.recoveryUs, this.unservedUs) > 1.1 * usFromMs(recoveryMs);
-    // Each follower may keep the client waiting until its timeout.
+    // The client may run into its timeout at each follower before it finds the leader.
     const askingUs = (this.hadTimeouts && !wasSlow ? nodes.length + 1 : 2) * usFromMs(operationTimeoutMs);
     return (isPastLimit && health.usableUs(sinceUs, nowUs) >= askingUs) || nowUs - sinceUs >= MOST_REAL_US + askingUs;
   };

@@ -5,7 +5,10 @@ import { excerpt } from '../../../core/reading/malformed.js';
 import type { Statuses } from './statuses.js';
 import { nameOf } from './unserved.js';
 
-/** A late request of the load, or a timer from before, may spoil one try. */
+/**
+ * Number of consecutive tries that must fail. A single try may be spoiled by a late request from the load, or by an old
+ * timer.
+ */
 export const TRIES = 3;
 
 export interface Problem {
@@ -20,34 +23,34 @@ export interface Problem {
 }
 
 export interface LoneRequestsOptions {
-  /** How many nodes the cluster can do without. */
+  /** How many nodes may fail before the cluster loses its quorum. */
   readonly spareNodes: number;
   /** Whether every node must answer every request and name the leader. Otherwise it is enough that the client is served. */
   readonly promisesEachAnswer: boolean;
 }
 
-/** One try of an exam. It begins when all nodes agree. */
+/** One attempt at an {@link Exam}. It begins when all nodes agree. */
 interface Try {
   readonly exam: Exam;
   readonly leader: NodeId | undefined;
   readonly term: number | undefined;
   /** The first answer to each read. */
   readonly reads: Map<string, Asked>;
-  /** A transfer whose target has not been seen to lead. */
+  /** A leadership transfer whose target has not yet been seen as the leader. */
   transfer?: Extract<RestEvent, { kind: 'transfer' }> | undefined;
-  /** The nodes that left a request unanswered which other nodes got too. */
+  /** The nodes that did not answer a request that was sent to several nodes. */
   readonly silent: Set<NodeId>;
   unanswered?: Problem;
   found?: Problem | undefined;
 }
 
 /**
- * Judges what a healthy cluster does when it is asked for one thing at a time. Under load, the next request or a retry hides that a
- * request was forgotten, and faults excuse an operator's request that fails.
+ * Judges how a healthy, idle cluster handles one request at a time. Load hides such bugs: the next request or a retry
+ * covers up a dropped request, and faults excuse a failed operator request.
  */
 export class LoneRequests {
   private current: Try | undefined;
-  /** Those of the latest tries, if they failed in a row. */
+  /** The problems of the latest consecutive failed tries. */
   problems: Problem[] = [];
   readonly passed = new Set<Exam>();
   /** Nodes that did not answer, while enough others served the client. */
@@ -125,7 +128,7 @@ export class LoneRequests {
     return { rule: 'wrong-leader-named', said };
   }
 
-  /** What held: "It answered lone requests at the first try …". */
+  /** The sentence for a passed check: "It answered lone requests at the first try …". */
   get held(): string {
     return `It answered lone requests at the first try (${count(this.passed.size, 'test')}: ${[...this.passed].join(', ')}).`;
   }

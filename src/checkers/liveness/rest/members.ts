@@ -3,7 +3,10 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { leads } from '../leaderships.js';
 
 interface Signs {
-  /** The node itself, and all that are linked to it because one has named another as its leader. They share this set. */
+  /**
+   * The node's connected component, where a node is linked to every node that it has named as its leader. All members
+   * share this set.
+   */
   group: Set<NodeId>;
   hasServed: boolean;
   /** The roles that it has reported. */
@@ -17,7 +20,7 @@ interface Signs {
 /** Collects, over a whole run, the signs that each node belongs to the cluster. Clients do not notice servers that never joined it. */
 export class Members {
   private readonly signs = new Map<NodeId, Signs>();
-  /** Whether the adapter reports whom a node takes for the leader. */
+  /** Whether the adapter reports which node each node believes to be the leader. */
   private namesLeaders = false;
 
   observe(event: RunEvent): void {
@@ -41,9 +44,10 @@ export class Members {
   hasJoined(node: NodeId, leader: NodeId): boolean {
     const [own, leaders] = [this.of(node), this.of(leader)];
     if (own.group.has(leader)) return true;
-    // Its group is a cluster of its own, unless the status names leaders by something other than a node's name.
+    // The node's group is a separate cluster if one of its members has led. If none has, the status probably identifies
+    // leaders by something other than node names.
     if (own.group.size > 1) return ![...own.group].some((other) => this.of(other).hasLed);
-    // It has led from the start, so it may be a cluster of its own.
+    // The node has led but never followed, so it may be a single-node cluster of its own.
     if (own.hasLed && !own.hasFollowed) return !this.namesLeaders;
     if (own.commitIndex !== undefined && (leaders.commitIndex ?? 0) > 0) return own.commitIndex > 0;
     if (own.hasLed || own.hasServed) return true;

@@ -8,7 +8,7 @@ import type { Statuses } from './statuses.js';
 
 const POLL_US = usFromMs(1000);
 
-/** Nodes that the run left behind get more time, without load. */
+/** The goal for nodes that were left behind during the run: they get more time to catch up, now without load. */
 export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: Patience): Goal {
   let waited: { readonly sinceUs: Micros; readonly untilUs: Micros } | undefined;
   const lack: Goal['lack'] = () => {
@@ -32,8 +32,8 @@ export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: Pat
 }
 
 /**
- * For a run that did not wait for its nodes: each must catch up now. A system need not tell idle followers of a commit, so a node is
- * stuck only if it stands still while new updates succeed.
+ * The goal for a run that did not wait for its nodes: each must catch up now. A leader need not tell idle followers
+ * about a commit, so a node counts as stuck only if it makes no progress while new updates succeed.
  */
 export function caughtUp(catchUp: CatchUp, statuses: Statuses): Goal {
   let polls = 0;
@@ -58,7 +58,10 @@ export function caughtUp(catchUp: CatchUp, statuses: Statuses): Goal {
   };
 }
 
-/** The leader is asked again and again to add a node, until that is a member or has made progress. */
+/**
+ * The goal for a node that was not added back: the harness keeps asking the leader to add it, until the node is a
+ * member or has made progress.
+ */
 export function added(node: NodeId, statuses: Statuses, patience: Patience): Goal {
   let first: { readonly timeUs: Micros; readonly commitIndex: number | undefined } | undefined;
   let lastUs: Micros = 0;
@@ -76,7 +79,7 @@ export function added(node: NodeId, statuses: Statuses, patience: Patience): Goa
       const { up, commitIndex } = statuses.of(node);
       first ??= { timeUs: event.timeUs, commitIndex };
       lastUs = event.timeUs;
-      // A node that the harness has left down cannot show anything.
+      // A node that the harness has left down cannot make progress, so the goal counts as met.
       isMet ||= !up || commitIndex !== first.commitIndex;
     },
     pending: () => (isMet || lack() ? undefined : { kind: 'member', node }),

@@ -7,10 +7,12 @@ import { NEVER_SUCCEEDED, STUCK } from './service-goals.js';
 
 export const AT_REST = 'at-rest';
 
-/** A fact of {@link AT_REST}: how long the last phase took. Runs that did not record that phase lack it. */
+/**
+ * The name of a fact of {@link AT_REST}: how long the last phase took. Absent in runs that did not record that phase.
+ */
 export const RESTED_MS = 'restedMs';
 
-/** The checks whose violations say that the cluster was slow, unless the last phase finds that it is stuck. */
+/** The checks whose violations mean that the cluster was slow, unless the last phase finds that it is stuck. */
 export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY, 'steady-service', 'catch-up'];
 
 /** The checks of a run that had no last phase, with the reason. */
@@ -41,13 +43,13 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
   const revised = checks.map((check): CheckResult => {
     const { checker, facts } = check;
     if (checker !== owner) return check;
-    // The checker of the nodes tells its own story.
+    // If that check is already invalid, keep its own story, as `catch-up` provides.
     return check.verdict === 'invalid' ? check : { checker, verdict: 'invalid', summary, anomalies, facts };
   });
   return [...revised, notJudged(`${owner} failed first`, tookUs)];
 }
 
-/** The checks that report these rules. `at-rest` reports the others. */
+/** For each of these rules, the check that reports its violation. `at-rest` reports all other rules. */
 const OWNERS: Readonly<Record<string, string>> = {
   [STUCK]: AVAILABILITY,
   [NEVER_SUCCEEDED]: AVAILABILITY,
@@ -69,7 +71,7 @@ function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): Chec
       `The cluster was slow, not stuck: without load, it had done what was missing ${formatDuration(tookUs)} after the run.`,
     );
   }
-  // Real time is too dear for a wait that would prove more.
+  // In real time, waiting long enough to prove that the cluster is stuck would cost too much.
   if (!run.virtualTime) return adding(`Without load, ${failure.said}.`);
   const story = [`${showTime(startUs + tookUs)}: ${failure.said}.`];
   const stuck = {
@@ -79,7 +81,9 @@ function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): Chec
   return { ...check, summary: `${summary} The cluster was stuck, not slow.`, anomalies: [stuck, ...anomalies] };
 }
 
-/** By how much the recovery missed its limit, as far as the operations that went unserved show. */
+/**
+ * Adds to the anomaly by how much the recovery missed its limit, estimated from the operations that were not served.
+ */
 function withLateness(anomaly: Anomaly, { run, unservedUs }: LastPhase): Anomaly {
   if (run.virtualTime) return anomaly;
   const { recoveryUs: fromUs, failures } = run.unserved;
@@ -135,7 +139,7 @@ function notJudged(reason: string, tookUs: Micros): CheckResult {
   };
 }
 
-/** It stands at the end of the history, so that what broke earlier is told as its cause. */
+/** The anomaly is dated at the end of the history, so that the story presents earlier failures as its cause. */
 function anomalyOf(kind: string, title: string, story: readonly string[], { startUs }: LastPhase): Anomaly {
   const ended = `${showTime(startUs)}: all faults were healed, and the load had ended. liveness.ndjson has what followed.`;
   return { kind, title, story: [ended, ...story], operations: [], fromUs: startUs, toUs: startUs };

@@ -13,16 +13,19 @@ export const NEVER_SUCCEEDED = 'never-succeeded';
 /** Whether a cluster that has been asked for something since `sinceUs` has had enough time at `nowUs`. */
 export type Patience = (sinceUs: Micros, nowUs: Micros) => boolean;
 
-/** A correct cluster refuses an operation that must succeed only while it elects a leader, or at its followers. */
+/**
+ * An operation that must succeed counts as refused for good after this many refusals over this many election times. A
+ * correct cluster refuses it only during an election, or at a follower.
+ */
 const REFUSED = { times: 60, elections: 3 } as const;
 
-/** A kind of operation that failed less often may have been unlucky. */
+/** Minimum number of tries for a warning that a kind of operation never succeeded. Fewer failures may be bad luck. */
 export const NOTABLE_TRIES = 20;
 
 interface KindLimits {
   readonly patience: Patience;
   readonly electionUs: Micros;
-  /** False for a user's workload, which may ask for what a correct cluster never does. */
+  /** False for a user's workload, whose operations a correct cluster may always refuse. */
   readonly knowsOperations: boolean;
 }
 
@@ -41,7 +44,7 @@ interface Attempts {
   readonly error: string | undefined;
 }
 
-/** A lone client asks for something until it is served. */
+/** A goal for which a single client retries a request until it is served. */
 class ServiceGoal implements Goal {
   private attempts: Attempts | undefined;
   private isMet = false;
@@ -70,7 +73,10 @@ class ServiceGoal implements Goal {
   }
 }
 
-/** The cluster must now serve an operation that it left unserved. If it may rightly refuse that, a refusal will do. */
+/**
+ * The goal that the cluster now serves an operation that it left unserved. If it may rightly refuse that operation, a
+ * refusal counts as served.
+ */
 export function repeated(operation: Operation, patience: Patience): Goal {
   const { f, key } = operation;
   const name = nameOf(operation);
@@ -82,7 +88,10 @@ export function repeated(operation: Operation, patience: Patience): Goal {
   });
 }
 
-/** Some new update must succeed. A repeated one that is refused proves nothing, because a broken cluster refuses it too. */
+/**
+ * The goal that some new update succeeds. The refusal of a repeated update proves nothing, because a broken cluster
+ * would refuse it too.
+ */
 export function anyUpdate(patience: Patience): Goal {
   return new ServiceGoal({
     pending: { kind: 'update' },
@@ -92,7 +101,10 @@ export function anyUpdate(patience: Patience): Goal {
   });
 }
 
-/** The history counts every transaction as an update, so it passes a cluster that has become read-only. */
+/**
+ * The goal that a writing transaction succeeds. `availability` counts every transaction as an update, so it would pass
+ * a cluster that has become read-only.
+ */
 export function writingTransaction(patience: Patience): Goal {
   return new ServiceGoal({
     pending: { kind: 'update' },
@@ -111,8 +123,9 @@ function stuckAfter(patience: Patience, what: string): Demand['lack'] {
 }
 
 /**
- * Each kind of operation must succeed once, as in Maelstrom: a node that refuses every `cas` is linearizable, and useless. The cluster
- * is asked for one that must succeed. If there is no such operation, the lack is only a warning.
+ * Each kind of operation must succeed at least once, as in Maelstrom: a node that refuses every `cas` is linearizable,
+ * but useless. For each kind that never succeeded, the harness sends an operation that must succeed. If it cannot
+ * construct one, the failure is only a warning.
  */
 export function everyKind(
   kinds: ReadonlyMap<string, Kind>,

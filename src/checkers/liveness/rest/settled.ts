@@ -10,16 +10,19 @@ import type { Members } from './members.js';
 import type { Goal, Lack, Pending } from './pending.js';
 import type { Statuses } from './statuses.js';
 
-/** In elections. */
+/** All limits are multiples of the election time. */
 const LIMITS = {
-  /** A needless election begins within one election of the last request. */
+  /** How long one leader must stay. A needless election would begin within one election time of the last request. */
   quiet: 1.25,
   /** Time until the nodes must agree. */
   patience: 10,
   poll: 0.25,
 } as const;
 
-/** So many leaders in a row, each followed by the other nodes, must be replaced before that is a violation. */
+/**
+ * Number of consecutive leaders that must be replaced, each after other nodes had followed it, before that is a
+ * violation.
+ */
 const NEEDLESS = 5;
 
 const NO_FOLLOWERS: Lack = { rule: 'not-following', weight: 'warning', said: 'the nodes had not settled' };
@@ -28,13 +31,16 @@ export interface SettledOptions {
   readonly nodes: readonly NodeId[];
   readonly words: NodeWords;
   readonly electionUs: Micros;
-  /** `none`: the nodes report no leader. `any`: leaders may come and go. `lasting`: one must stay. `promised`: the adapter says so. */
+  /**
+   * What is expected of the leader. `none`: the nodes report no leader. `any`: leaders may come and go. `lasting`: one
+   * leader must stay. `promised`: like `lasting`, and the adapter promises it.
+   */
   readonly leader: 'none' | 'any' | 'lasting' | 'promised';
   /** How long a leader stayed on average under load. */
   readonly meanLeadUs: Micros;
 }
 
-/** Without load and faults, every node must answer and belong to the cluster, and one leader must stay. */
+/** The goal that, without load and faults, every node answers and belongs to the cluster, and one leader stays. */
 export class Settled implements Goal {
   /** The latest answer of each node. On a busy machine, a node may miss a poll. */
   private readonly answers = new Map<NodeId, NodeStatus>();
@@ -85,7 +91,7 @@ export class Settled implements Goal {
     const { polls, health, options } = this;
     if (this.isMet || !polls) return undefined;
     if (this.replaced >= NEEDLESS && options.leader !== 'any') return this.restless(polls.lastUs - polls.firstUs);
-    // Each new leader gets the whole time.
+    // The time limit restarts with each new leader.
     const fromUs = Math.max(polls.firstUs, this.replaced < NEEDLESS ? (this.lead?.sinceUs ?? 0) : 0);
     const limitUs = LIMITS.patience * options.electionUs;
     const isOver = health.usableUs(fromUs, polls.lastUs) >= limitUs || polls.lastUs - fromUs >= 5 * limitUs;
@@ -93,7 +99,7 @@ export class Settled implements Goal {
     return missing && { ...missing, said: `after ${formatDuration(polls.lastUs - polls.firstUs)}, ${missing.said}` };
   }
 
-  /** What held, once the goal is met: "all 3 nodes were up, and n1 stayed the leader". */
+  /** Describes the met goal: "all 3 nodes were up, and n1 stayed the leader". */
   get held(): string {
     const { nodes, leader, words } = this.options;
     const all = nodes.length === 1 ? 'the node was up' : `all ${nodes.length} nodes were up`;
@@ -122,7 +128,10 @@ export class Settled implements Goal {
     return dissenters.length > 0 ? { rule: 'not-following', weight: 'warning', said } : undefined;
   }
 
-  /** Some protocols pass the leadership on by design. They do so under load too. */
+  /**
+   * The failure for too many leader changes. It is only a warning if the protocol seems to rotate leaders by design,
+   * which it would then also do under load.
+   */
   private restless(tookUs: Micros): Lack {
     const { leader, words, meanLeadUs } = this.options;
     const terms =
@@ -142,7 +151,7 @@ export class Settled implements Goal {
       .map(([node]) => node);
   }
 
-  /** The nodes whose status contradicts that this node leads. */
+  /** The nodes whose status shows that they do not follow `leader`. */
   private dissenters(leader: NodeId): NodeId[] {
     return this.options.nodes.filter((node) => {
       const { role = 'follower', leader: named = leader } = this.answers.get(node) ?? {};

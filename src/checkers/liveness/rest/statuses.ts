@@ -3,11 +3,11 @@ import type { NodeStatus } from '../../../core/history/events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 
-/** One leader, whom all other nodes follow with its term and its commit index. */
+/** A state in which there is one leader, and all other nodes are followers with the same term and commit index. */
 export interface Agreement {
   readonly leader: NodeId;
   readonly followers: readonly NodeId[];
-  /** Changes with the term and the commit index. */
+  /** The term and the commit index as one string, for detecting changes. */
   readonly state: string;
 }
 
@@ -40,7 +40,7 @@ export class Statuses {
       : undefined;
   }
 
-  /** Hands them to a checker as the events of a poll. */
+  /** Passes the statuses to a checker as `status` events. */
   tell(checker: Pick<Checker, 'observe'>, timeUs: Micros): void {
     for (const node of this.nodes) checker.observe({ kind: 'status', timeUs, node, status: this.of(node) });
   }

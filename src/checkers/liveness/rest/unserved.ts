@@ -7,17 +7,17 @@ import { serviceOf } from '../availability.js';
 /** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas`, an `enqueue` or a transaction across shards. */
 export const UNCONDITIONAL: ReadonlySet<string> = new Set(['read', 'write', 'append', 'add', 'increment', 'generate']);
 
-/** The time in which a correct cluster works off what one operation left behind. */
+/** How long a correct cluster may need to drain the backlog that one operation caused. */
 const BACKLOG_US = {
   /** The client gave up, but the cluster may still work on it. */
   givenUp: usFromMs(2000),
-  /** A node that is behind must receive its effect, perhaps in a snapshot of tiny pieces. */
+  /** A lagging node must still receive the operation's effect, perhaps through a snapshot sent in tiny chunks. */
   answered: usFromMs(500),
 } as const;
 
 const MOST_REPEATED = 200;
 
-/** The operations with one `f`. */
+/** Statistics of the operations with the same `f`. */
 export interface Kind {
   tries: number;
   /** The latest that failed, with its error. */
@@ -26,23 +26,28 @@ export interface Kind {
   served?: CompletionEvent;
 }
 
-/** What the cluster did not do for the clients of a run. */
+/** Tracks the operations that the cluster did not serve during a run, so that the last phase can repeat them. */
 export class Unserved {
   private readonly invoked = new Map<ProcessId, InvokeEvent>();
-  /** The latest of each kind on each key, unless a later one succeeded. A transaction has no key. */
+  /** The latest unserved operation for each `f` and key, unless a later one succeeded. A transaction has no key. */
   private readonly latest = new Map<string, { readonly operation: Operation; readonly endUs: Micros }>();
   readonly kinds = new Map<string, Kind>();
-  /** Time in which a correct cluster works off what these operations left behind. */
+  /** How long a correct cluster may need to drain the backlog of all operations so far. */
   backlogUs: Micros = 0;
   /** When the faults were healed. */
   recoveryUs: Micros = Number.POSITIVE_INFINITY;
-  /** From then on: the nodes that failed a client, whether each failure was a prompt refusal, and the latest invocation that failed. */
+  /**
+   * Failures since {@link recoveryUs}: the nodes on which operations failed, whether every failure was a prompt
+   * refusal, and the time of the latest failed invocation.
+   */
   readonly failures = { nodes: new Set<NodeId | undefined>(), areRefusals: true, lastUs: 0 };
 
   /** Of the transactions that write: whether the latest failed, and whether one has succeeded since the faults were healed. */
   private readonly writes = { hasFailed: false, hasRecovered: false };
 
-  /** The node of each process, until one has been answered by two. */
+  /**
+   * The node that answers each process. Becomes undefined as soon as some process is answered by two different nodes.
+   */
   private nodeOf: Map<ProcessId, NodeId | undefined> | undefined = new Map();
 
   constructor(private readonly operationTimeoutMs: number) {}
@@ -57,7 +62,9 @@ export class Unserved {
     return [...this.latest.values()].slice(-MOST_REPEATED).map(({ operation }) => operation);
   }
 
-  /** Whether each client has stayed with one node, and after the faults only refusals have failed it. */
+  /**
+   * Whether each client has stuck to one node, and there were failures after the faults, all of them prompt refusals.
+   */
   get areRefusedAtHome(): boolean {
     return this.nodeOf !== undefined && this.failures.nodes.size > 0 && this.failures.areRefusals;
   }
