@@ -5,7 +5,7 @@ import { libraryNode, sourceOption } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 
-/** After many failures, a leader waits so long before it tries a follower again. */
+/** After many failures, a leader backs off this long before it retries a follower. */
 const BACKOFF_MS = 10_000;
 
 export default defineSystem({

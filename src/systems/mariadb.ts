@@ -7,13 +7,19 @@ const DATA = '/var/lib/mysql';
 /** Reads from InnoDB's log which transactions the node has, as Debian's service does. The other nodes then send the rest. */
 const START = 'exec mariadbd $(galera_recovery)';
 const DEBIAN = { packages: ['mariadb-server', 'galera-4', 'rsync'], run: [`chown -R 10001:10001 ${DATA}`] };
-/** The user's image may have no database yet. Everybody may write the files that Assay puts into it, and MariaDB ignores such settings. */
+/**
+ * The user's image may have no database yet. The settings are copied, because Assay's files in such an image are
+ * world-writable and MariaDB ignores world-writable settings.
+ */
 const START_OF_IMAGE = `set -e
 install -m 644 /assay/data/settings $MYSQL_HOME/my.cnf
 [ -d ${DATA}/mysql ] || mariadb-install-db --no-defaults --datadir=${DATA} --innodb-log-file-size=8M
 [ "$(id -u)" != 0 ] || chown -R mysql ${DATA}
 ${START} --user=mysql`;
-/** The others exclude a silent node after 2 s instead of 5 s. A node that starts without a majority waits for one. */
+/**
+ * Galera evicts a silent node after 2 s instead of the default 5 s. A node that starts without a majority waits for
+ * one.
+ */
 const PROVIDER = 'evs.keepalive_period=PT0.5S;evs.suspect_timeout=PT2S;pc.wait_prim_timeout=PT1H;gcache.size=16M';
 const SETTINGS = `[mysqld]
 bind-address=0.0.0.0
@@ -31,8 +37,8 @@ wsrep_provider_options="${PROVIDER}"
 `;
 
 /**
- * The files in which a node remembers its cluster. With them, all nodes form the cluster together, as after a power failure
- * of all: no node starts first, and none copies the whole database.
+ * The files in which a node remembers its cluster. With them, all nodes form the cluster together, as after a
+ * cluster-wide power failure: no node has to bootstrap it, and none copies the whole database.
  */
 function clusterFiles(id: string, nodes: readonly string[]) {
   const uuid = (index: number) => `a55a0000-0000-11f0-8000-${String(index).padStart(12, '0')}`;

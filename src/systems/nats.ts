@@ -16,8 +16,8 @@ async function connectTo({ host, port }: Address) {
 
 /**
  * NATS promises linearizable writes, but a deposed leader answers reads until it notices. So with `confirms`, a read
- * writes the value that it found back, on the condition that its revision is still the latest. This confirms that the
- * value was not stale. A compare-and-set that finds another value does the same.
+ * writes back the value that it found, on the condition that its revision is still the latest. This confirms that the
+ * value was not stale. A compare-and-set that finds a different value does the same.
  */
 async function execute(bucket: KV, { f, key = '', value = null }: Operation, confirms: boolean) {
   if (f === 'write') {
@@ -66,7 +66,7 @@ export default defineSystem({
       const storage = ['--jetstream', '--store_dir', '/assay/data', '--http_port', '8222'];
       const cluster = ['--name', id, '--cluster_name', 'assay', '--cluster', 'nats://0.0.0.0:6222'];
       const routes = nodes.map((node) => `nats://${node}:6222`).join(',');
-      // Only debug logs tell the elections of the Raft groups.
+      // The elections of the Raft groups appear only in debug logs.
       return { command: ['nats-server', '--debug', ...storage, ...cluster, '--routes', routes] };
     },
     clientPort: 8222,

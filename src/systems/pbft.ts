@@ -112,7 +112,8 @@ export default defineSystem({
       const patch = patchOf(PBFT_MUTANTS, mutant);
       const core = patched({ createPbft, createReplica }, 'src/consensus/pbft/index.ts', patch);
       const context = { id, nodes, keys, random, options: { ...defaults, ...chosen } };
-      // Only the effects in the honest replica count, not those in what a traitor makes up.
+      // Apply the bug only to the honest replica, so that its effects are not counted in messages that a traitor
+      // fabricates.
       return core.createReplica(context, (honest) => withBug(core.createPbft(honest), patch));
     },
   },
@@ -146,10 +147,10 @@ export default defineSystem({
         toleratedStallMs: viewChangeTimeoutMs / 2,
       };
     },
-    // A replica asks for what it lacks with each status message, and needs dozens of them to fetch a state.
+    // A replica requests missing data once per status message, and needs dozens of those to fetch a state.
     catchUpMs: ({ statusMs }) => 100 * statusMs,
     atRestMs({ authentication, faultyClients, lateDuplicates, viewChangeTimeoutMs, batchIntervalMs }) {
-      // Replicas ignore the copy of a request once they have executed a later one.
+      // A late duplicate may never be answered: replicas ignore it once they have executed a later request.
       if (lateDuplicates || (faultyClients && authentication === 'macs')) return undefined;
       // A request waits for the next batch, and that takes up to 30 ms to commit.
       return viewChangeTimeoutMs < 2 * (batchIntervalMs + 30) ? undefined : viewChangeTimeoutMs;
@@ -172,7 +173,7 @@ export default defineSystem({
       return electionTimeoutUnfit('viewChangeTimeoutMs', viewChangeTimeoutMs, run);
     },
     intolerable: () => [],
-    // More would drop each other's sessions before they are used.
+    // More clients would evict each other's sessions before they are used.
     mostClients: ({ maxSessions }) => maxSessions,
     takesAnyJson: true,
     // A batch takes up to 30 ms to commit.

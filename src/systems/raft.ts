@@ -111,10 +111,11 @@ export default defineSystem({
   }),
   promises: {
     consistency: 'linearizable',
-    // A roaming client may spend one operation after the other with a node that is paused.
+    // A roaming client may waste one operation after another on a paused node.
     steadiness: (chosen, nodes) => (chosen.roaming ? undefined : raftSteadiness(chosen, nodes)),
     catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
-    // A learner gets its vote after a round of replication within an election timeout, which must be well above a round trip.
+    // A learner is promoted once a replication round completes within an election timeout, so that timeout must be well
+    // above a round trip.
     membershipChangeMs: ({ electionTimeoutMs }) => (electionTimeoutMs < 50 ? undefined : 10 * electionTimeoutMs),
     atRestMs: ({ electionTimeoutMs, heartbeatMs }) =>
       electionTimeoutMs < Math.max(50, 3 * heartbeatMs) ? undefined : 2 * electionTimeoutMs,
@@ -134,7 +135,7 @@ export default defineSystem({
       // The nemesis `clock` lets one clock run up to four times as fast as another.
       return reads === 'lease' && clockDriftBound < 4 ? ['clock-rate'] : [];
     },
-    // More would drop each other's sessions before they are used.
+    // More clients would evict each other's sessions before they are used.
     mostClients: ({ maxSessions }) => maxSessions,
     takesAnyJson: true,
   },

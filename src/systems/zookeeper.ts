@@ -11,7 +11,7 @@ const JAVA_FLAGS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 /** Where `--bin` goes. */
 const RELEASE = '/opt/zookeeper';
 const SETTINGS = 'dataDir=/assay/data\nclientPort=2181\ntickTime=500\ninitLimit=10\nsyncLimit=4\n';
-/** The library's connection. No option of the library stops it from reconnecting for ever. */
+/** The library's internal connection, which we need because no option stops it from reconnecting forever. */
 type Connection = { state: number; socket: { destroy(): void }; connect(): void; once: Client['once'] };
 const connectionOf = (client: Client) => (client as unknown as { connectionManager: Connection }).connectionManager;
 const CONNECTED = 2;

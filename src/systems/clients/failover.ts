@@ -35,7 +35,7 @@ export type AskNode = (node: NodeId, operation: Operation, deadlines: Deadlines)
  * A client for servers whose operations take several requests to the same node, such as a read and then a conditional
  * write. {@link httpClient} and {@link connectedClient} are simpler, and choose nodes in the same way.
  *
- * @param ask sends the requests, and tells what the node did with the whole operation
+ * @param ask sends the requests, and reports what the node did with the whole operation
  *
  * @example
  * client: (context) =>

@@ -23,8 +23,8 @@ export interface HttpClientOptions {
 export type HttpRequest = Pick<Request, 'path' | 'body' | 'rawBody' | 'headers'> & Partial<Pick<Request, 'method'>>;
 
 /**
- * A client for servers that speak HTTP. It chooses nodes and sorts errors as {@link connectedClient} does, and also works in
- * the simulator.
+ * A client for servers that speak HTTP. It chooses nodes and classifies errors as {@link connectedClient} does, and
+ * also works in the simulator.
  *
  * @example
  * client: (context) =>

@@ -37,17 +37,17 @@ const messageSchema = z.object({ result: z.unknown() });
 
 export type TxnAnswer = z.output<typeof txnSchema>;
 
-/** A transaction of etcd: executes `success` if all comparisons hold, and `failure` otherwise. */
+/** An etcd transaction: executes `success` if all comparisons hold, and `failure` otherwise. */
 export interface Txn {
   readonly compare: readonly unknown[];
   readonly success: readonly unknown[];
-  /** Must only read: an operation whose comparison failed counts as not executed. */
+  /** Must contain only reads, because an operation whose comparison failed counts as not executed. */
   readonly failure?: readonly unknown[];
 }
 
 /**
- * Sends the requests of one operation to one member, as JSON over HTTP. It remembers whether one of them may have taken
- * effect, so that {@link replyTo} can tell what became of the whole operation.
+ * Sends the requests of one operation to one member, as JSON over HTTP. It tracks whether any of them may have taken
+ * effect, so that {@link replyTo} can report the outcome of the whole operation.
  */
 export class Member {
   /** Whether a request changed something, or may have done so. */
@@ -67,7 +67,7 @@ export class Member {
     return this.context.clock.nowUs() >= this.deadlines.operationUs;
   }
 
-  /** Sends a request that changes nothing: if it fails, the operation can begin again at another member. */
+  /** Sends a read-only request. If it fails, the operation can be retried on another member. */
   read<Schema extends z.ZodType>(path: string, body: unknown, schema: Schema): Promise<z.output<Schema>> {
     return this.send(path, body, schema, this.context.clock.nowUs() + this.shareUs);
   }
@@ -115,7 +115,7 @@ export class Member {
   /**
    * What the member did with the operation, if one of its requests ended with this error.
    *
-   * @throws the error, if a plugin is wrong
+   * @throws the error itself if it is an `AssayError`, which points to a mistake in a plugin
    */
   replyTo(error: unknown): NodeReply {
     if (error instanceof AssayError) throw error;
@@ -185,7 +185,7 @@ const errorSchema = z.union([
   z.object({ message: z.string() }).transform(({ message }) => message),
 ]);
 
-/** The error in an answer with another status than 200. */
+/** The error text of a response whose status is not 200. */
 export function errorOf(status: number, body: unknown): string {
   const parsed = errorSchema.safeParse(body);
   return parsed.success ? parsed.data : `status ${status}: ${JSON.stringify(body)}`;
@@ -197,7 +197,7 @@ function errorIn(status: number, body: unknown): RequestError {
   return new RequestError(surelyNot ? 'elsewhere' : 'unknown', text);
 }
 
-// Keys and values are base64 of UTF-8, without Node's Buffer, because systems must run anywhere.
+// Encodes a key or value as base64 of UTF-8. It avoids Node's Buffer, because adapters must run anywhere.
 
 export function encodeText(text: string): string {
   return btoa(String.fromCharCode(...new TextEncoder().encode(text)));

@@ -43,7 +43,8 @@ export function etcdClient(context: EtcdContext): Client {
     async invoke(operation) {
       wasLost = false;
       const answer = await client.invoke(operation);
-      // A renewal goes from member to member like a read, but one whose answer was lost may have prolonged the lease.
+      // A renewal is retried on other members like a read. But if an answer was lost, it may have extended the lease,
+      // so the outcome is unknown.
       return operation.f === 'renew' && wasLost && answer.type === 'fail' ? { ...answer, type: 'info' } : answer;
     },
   };

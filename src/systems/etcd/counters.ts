@@ -15,7 +15,7 @@ export function counters(): Operations {
         }
         return { writes: new Map([[key, held + by]]), outcome: outcomes.ok() };
       }),
-    /** Every write has a revision of its own, which makes it an id. */
+    /** Every write gets a unique revision, which serves as the id. */
     async generate(member, { key }) {
       const { path, body } = assignment(key, '');
       const { header } = await member.write(path, body, doneSchema);

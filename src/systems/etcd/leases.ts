@@ -2,13 +2,13 @@ import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeText, doneSchema, encodeText, encodeValue, type Member, prefixRange, rangeSchema } from './api.js';
 import type { EtcdContext, Operations } from './operations.js';
 
-// 64-bit numbers are texts in JSON. Fields that are zero are absent.
+// 64-bit numbers are strings in JSON. Fields that are zero are omitted.
 const leaseSchema = z.object({ ID: z.string(), TTL: z.coerce.number().default(0) });
 const renewedSchema = z.object({ result: z.object({ TTL: z.coerce.number().default(0) }) });
 const registeredSchema = z.object({ instance: z.string(), ttlMs: z.number() });
 const heldSchema = z.object({ lease: z.string() });
 
-/** Instances of services: keys that belong to a lease. The service's name is the beginning of the key. */
+/** Service instances: keys attached to a lease, with the service's name as their prefix. */
 export function instances({ options }: EtcdContext): Operations {
   return {
     async register(member, { key: service, value }) {
@@ -20,7 +20,7 @@ export function instances({ options }: EtcdContext): Operations {
     },
     async renew(member, { value }) {
       const body = { ID: heldSchema.parse(value).lease };
-      // A renewal can be repeated at any member, as etcd's own client does.
+      // A renewal can be retried on any member, as etcd's own client does.
       const { result } = await member.read('/v3/lease/keepalive', body, renewedSchema);
       return outcomes.ok({ ttlMs: result.TTL * 1000 });
     },
@@ -35,8 +35,8 @@ export function instances({ options }: EtcdContext): Operations {
 }
 
 /**
- * Creates a lease. Its time to live is in whole seconds, and at least 1.5 election timeouts: etcd prolongs a shorter one. If
- * the answer is lost, a lease without keys remains, which no client notices. So the request can be repeated.
+ * Creates a lease. Its TTL is in whole seconds, and etcd raises it to at least 1.5 election timeouts. The request is
+ * safe to retry: a lost answer only leaves a lease without keys, which no client notices.
  */
 export async function grantLease(
   member: Member,
@@ -51,7 +51,7 @@ export async function revokeLease(member: Member, value: Value | undefined) {
   try {
     await member.write('/v3/lease/revoke', { ID: heldSchema.parse(value).lease }, doneSchema);
   } catch (error) {
-    // The lease has ended by itself, and its keys are gone.
+    // The lease has already expired, and its keys are gone.
     if (!(error instanceof Error && error.message.includes('requested lease not found'))) throw error;
   }
   return outcomes.ok();

@@ -26,7 +26,7 @@ export function ledgers(): Operations {
         ],
         failure: [{ request_range: { key: encodeText(key) } }],
       });
-      // An open ledger stays as it is.
+      // Opening a ledger that is already open changes nothing.
       const [held] = responses[0]?.response_range?.kvs ?? [];
       return succeeded || isLedger(held?.value) ? outcomes.ok() : outcomes.fail('not-a-ledger');
     },

@@ -11,15 +11,15 @@ const acquiredSchema = z.object({
 });
 
 /**
- * Locks: a key that exists while somebody holds the lock, and belongs to the holder's lease. Its revision is the token. Only
- * one client can create the key.
+ * Locks: a key that exists while the lock is held, attached to the holder's lease. Its revision is the fencing token.
+ * Only one client can create the key.
  */
 export function locks({ clock }: EtcdContext): Operations {
   return {
     async acquire(member, { key: name, value }) {
       const { ttlMs } = acquireSchema.parse(value);
       const key = encodeText(name);
-      // Saves a lease for each attempt that would fail anyway.
+      // Check first, to avoid creating a lease for an attempt that would fail anyway.
       const { kvs } = await member.read('/v3/kv/range', { key, keys_only: true }, rangeSchema);
       if (kvs.length > 0) return outcomes.fail(HELD);
       const lease = await grantLease(member, ttlMs);

@@ -6,9 +6,9 @@ export interface LogEnd {
   readonly lastTerm: number;
 }
 
-/** What a line of etcd's log tells about Raft. */
+/** What one line of etcd's log says about Raft. */
 export type LogMessage =
-  /** A process begins to start. What it logs until `started` describes no step. */
+  /** A process is starting. The lines that it logs before `started` are not Raft steps. */
   | { readonly is: 'starting' }
   /** The state from the disk. The last entry's term may be later than `term`, which etcd writes after the entries. */
   | ({ readonly is: 'started'; readonly term: number; readonly commitIndex: number } & LogEnd)
@@ -23,7 +23,7 @@ export type LogMessage =
       /** The node's own term, which it may have entered because of the request. */
       readonly term: number;
       readonly vote: NodeId | null | undefined;
-      /** Undefined if the node may have lost the end in a crash. */
+      /** Undefined if the node may have lost the end of its log in a crash. */
       readonly end: LogEnd | undefined;
     }
   | { readonly is: 'asks'; readonly voter: NodeId | undefined; readonly term: number; readonly end: LogEnd | undefined }
@@ -38,7 +38,7 @@ const id = (name: string) => `(?<${name}>[0-9a-f]+)`;
 const OWN_END = String.raw`logterm: (?<ownTerm>\d+), index: (?<ownIndex>\d+)`;
 const TERM = String.raw`at term (?<term>\d+)`;
 
-/** The messages by their texts in etcd 3.4. `names` has the nodes by member id. */
+/** Patterns for the log messages of etcd 3.4, each with its parser. `names` maps member ids to nodes. */
 const MESSAGES: readonly (readonly [RegExp, (groups: Groups, names: ReadonlyMap<string, NodeId>) => LogMessage])[] = [
   [/^starting an etcd server$/, () => ({ is: 'starting' })],
   [
@@ -123,8 +123,8 @@ export function readLogLine(line: string, names: ReadonlyMap<string, NodeId>): L
 }
 
 /**
- * Whether a server returned to its cluster with an empty disk, and so as another member. Its log and its votes are then those
- * of two members.
+ * Whether a server rejoined with an empty disk, and so under a new member id. Its log and its votes then belong to two
+ * members.
  */
 export function hasNewMembers(logs: ReadonlyMap<NodeId, readonly string[]>): boolean {
   return [...logs.values()].some((lines) => new Set(lines.flatMap((line) => memberIdIn(line) ?? [])).size > 1);
@@ -134,7 +134,7 @@ function memberIdIn(line: string): string | undefined {
   return /"local-member-id":"([0-9a-f]+)"/.exec(line)?.[1];
 }
 
-/** The nodes by the member ids with which etcd's logs name them. */
+/** Maps the member ids in etcd's logs to nodes. */
 export function memberNames(logs: ReadonlyMap<NodeId, readonly string[]>): Map<string, NodeId> {
   const names = new Map<string, NodeId>();
   for (const [node, lines] of logs) {

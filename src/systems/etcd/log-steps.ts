@@ -19,14 +19,14 @@ const ROLES = new Map<string, 'BecomeFollower' | 'BecomePreCandidate' | 'BecomeC
 const OF_LEADERS: readonly string[] = ['MsgApp', 'MsgHeartbeat', 'MsgSnap'];
 
 /**
- * Reads the steps of Raft from the logs of etcd 3.4: JSON lines of level `info`. They tell every start, change of role and
- * vote, but neither entries nor heartbeats. The members' write-ahead logs add the entries and commit indexes.
+ * Reads Raft steps from the logs of etcd 3.4, which are JSON lines of level `info`. They show every start, role change
+ * and vote, but no entries or heartbeats. Entries and commit indexes come from the members' write-ahead logs.
  */
 export function readLogSteps(
   logs: ReadonlyMap<NodeId, readonly string[]>,
   { nodes, files }: { readonly nodes: readonly NodeId[]; readonly files: ReadonlyMap<NodeId, readonly DataFile[]> },
 ): LogSteps {
-  // The specification that the steps are checked against has a fixed set of members, none of which forgets its votes.
+  // Record nothing: the specification assumes a fixed set of members, none of which forgets its votes.
   if (hasNewMembers(logs)) return { recorded: [], steps: [] };
   const names = memberNames(logs);
   const named = new Set(names.values());
@@ -94,7 +94,10 @@ function sentVotes(logs: ReadonlyMap<NodeId, readonly Line[]>): ReadonlySet<stri
   return sent;
 }
 
-/** Whether the candidate campaigned in `term`. If the node ignored the request, only its own term is known. */
+/**
+ * Whether this is a real vote request in `term`. An ignored request does not count, because then only the receiver's
+ * own term is known.
+ */
 function isVoteRequest({ request, does }: LogMessage & { readonly is: 'asked' }): boolean {
   return request === 'MsgVote' && does !== 'ignored';
 }
@@ -112,7 +115,8 @@ function stepsOf(
   sent: ReadonlySet<string>,
   wal: WalSteps | undefined,
 ): LogStep[] {
-  // A node that ends before its sync may cast the same vote again after its restart. Only the last one is surely durable.
+  // A node that crashes before its sync may cast the same vote again after its restart. Only the last one is certainly
+  // durable.
   const lastCast = new Map<string, number>();
   for (const { number, message } of lines) {
     const vote = votesFor(node, message);
@@ -123,7 +127,7 @@ function stepsOf(
   for (const [place, { number: line, message }] of lines.entries()) {
     if (message.is === 'starting') isStarting = true;
     if (message.is === 'started') isStarting = false;
-    // A starting process says that it became a follower before it says in which state it starts.
+    // A starting process logs "became follower" before it logs the state that it recovered.
     if (isStarting) continue;
     const at = { node, line };
     if (wal === undefined) {

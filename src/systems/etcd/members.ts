@@ -25,7 +25,7 @@ export async function listMembers(requests: Requests, node: NodeId): Promise<rea
   return (await askForMembers(requests, node)) ?? [];
 }
 
-/** The same, but undefined if it does not answer. Empty if it refuses. */
+/** Like {@link listMembers}, but undefined if the node does not answer. Empty if it refuses. */
 export async function askForMembers(requests: Requests, node: NodeId): Promise<readonly EtcdMember[] | undefined> {
   const reply = await requests.request(node, {
     method: 'POST',

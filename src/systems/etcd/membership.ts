@@ -2,7 +2,7 @@ import type { MembershipChange, MembershipReply, NodeId, Requests } from 'assay/
 import { errorOf } from './api.js';
 import { type EtcdMember, listMembers, peerUrl } from './members.js';
 
-/** A change is committed before etcd answers. */
+/** Allows time for a commit, because etcd answers only after it has committed the change. */
 const TIMEOUT_MS = 5000;
 
 /** The file from which a server without data learns its cluster. etcd ignores both settings once it has data. */

@@ -16,7 +16,7 @@ export type Operations = Readonly<Record<string, Perform>>;
 /**
  * The operation's value, parsed.
  *
- * @throws AssayError `plugin` if the workload passed another one
+ * @throws AssayError `plugin` if the workload passed a value that does not match the schema
  */
 export function valueIn<Schema extends z.ZodType>({ f, value }: Operation, schema: Schema): z.output<Schema> {
   const parsed = schema.safeParse(value);

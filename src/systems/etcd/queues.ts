@@ -4,8 +4,8 @@ import type { EtcdContext, Operations } from './operations.js';
 import { assignment, unchangedSince } from './updates.js';
 
 /**
- * Queues as in etcd's recipes (contrib/recipes/queue.go): each value has a key of its own below the queue's, and the one that
- * was created first is the next to come out.
+ * Queues as in etcd's recipes (contrib/recipes/queue.go): each value has its own key under the queue's prefix, and the
+ * oldest key is dequeued first.
  */
 export function queues({ id }: EtcdContext): Operations {
   let enqueued = 0;

@@ -7,8 +7,8 @@ import { assignment } from './updates.js';
 const casSchema = z.tuple([z.json(), z.json()]);
 
 /**
- * Registers: a key with a JSON value. A missing key reads as null, and writing null deletes a key. `read` also returns lists,
- * sets and counters, which are such values too, and ledgers.
+ * Registers: a key with a JSON value. A missing key reads as null, and writing null deletes a key. `read` also serves
+ * lists, sets and counters, which are stored the same way, and ledgers.
  */
 export function registers({ options }: EtcdContext): Operations {
   return {

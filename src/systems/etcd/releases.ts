@@ -1,11 +1,11 @@
 import type { NodeId, OptionValues, Requests, ServerImage } from 'assay/plugin';
 
-/** The Debian release of Assay's own images. Its etcd is part of them. */
+/** The Debian release of Assay's own images, which already include that release's etcd. */
 export const OWN_RELEASE = 'bookworm';
-/** The stable releases by the version that a member reports. Later releases have other versions of 3.5. */
+/** Maps the version that a member reports to a stable Debian release. Later releases ship other 3.5 versions. */
 const RELEASES: Readonly<Record<string, string>> = { '3.4.23': OWN_RELEASE, '3.5.16': 'trixie' };
 
-/** The program of a release's etcd in an image of {@link etcdImage}. */
+/** The path of a release's etcd binary in an image built by {@link etcdImage}. */
 export function programOf(release: string): string {
   return release === OWN_RELEASE ? 'etcd' : `/opt/etcd-${release}/usr/bin/etcd`;
 }
@@ -16,7 +16,7 @@ export function etcdImage(releases: readonly string[]): ServerImage {
   return others.length === 0 ? { target: 'etcd' } : { packages: ['etcd-server'], run: others.map(installation) };
 }
 
-/** Unpacks the package of another release beside that of the image's own. Both are linked to the same C library. */
+/** Unpacks another release's etcd package next to the image's own. Both link to the same C library. */
 function installation(release: string): string {
   return [
     'list=/etc/apt/sources.list.d/other-release.list',

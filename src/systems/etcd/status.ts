@@ -12,13 +12,16 @@ const statusSchema = z.object({
   raftIndex: z.coerce.number().optional(),
 });
 
-/** Node ids by etcd's member ids, which no two members share. etcd reports its leader by member id, and a learner lists no members. */
+/**
+ * Maps etcd's member ids, which are unique, to node ids. The map is kept because etcd reports its leader by member id,
+ * and a learner does not list the members.
+ */
 const memberNames = new WeakMap<Requests, Map<string, NodeId>>();
 
 export async function readStatus(requests: Requests, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus> {
   const members = await askForMembers(requests, node);
   if (members === undefined) return { up: false };
-  // A removed member runs on for a second. If it is asked for its status then, it panics (etcd-io/etcd 21966).
+  // A removed member keeps running for a second, and panics if asked for its status in that time (etcd-io/etcd 21966).
   const names = members.map(({ name }) => name);
   if (names.some((name) => nodes.includes(name)) && !names.includes(node)) return { up: true };
   const reply = await requests.request(node, {

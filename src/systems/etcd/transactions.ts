@@ -34,7 +34,10 @@ interface Result {
   readonly writes: Values;
 }
 
-/** Executes the steps in order, so that a read sees the writes before it. Undefined if one appends to no list. */
+/**
+ * Executes the steps in order, so that a read sees earlier writes. Undefined if a step appends to a value that is not a
+ * list.
+ */
 function execute(steps: readonly Step[], before: Values): Result | undefined {
   const writes = new Map<string, Value>();
   const done: Value[] = [];

@@ -4,8 +4,8 @@ import { listMembers } from './members.js';
 import { readStatus } from './status.js';
 
 /**
- * Longer than a transfer takes with the default options. etcd gives up after an election timeout, but then its answer
- * never comes.
+ * Longer than a transfer takes with the default options. etcd abandons a transfer after an election timeout, but then
+ * never answers.
  */
 const TIMEOUT_MS = 3000;
 
@@ -28,7 +28,7 @@ export async function moveLeader(requests: Requests, leader: NodeId, target: Nod
     case 'refused':
       return { confirmed: false, detail: `${leader}: ${reply.error}` };
     case 'lost': {
-      // A leader rejects a request at once. If it is silent but up, it waits for the target.
+      // A leader that rejects the request does so at once. So a leader that is up but silent is waiting for the target.
       const { up } = await readStatus(requests, leader, [leader, target]);
       return up
         ? { confirmed: true, detail: `${leader} was asked, but ${target} did not take over` }

@@ -12,8 +12,9 @@ export interface Change {
 }
 
 /**
- * Reads keys at one revision and then writes what `change` makes of them, unless another client has changed one of them in
- * between. In that case nothing was written, so it begins again with the new values, as long as the operation has time.
+ * An optimistic read-modify-write: reads keys at one revision, then writes the result of `change` unless another client
+ * has changed one of the keys meanwhile. On such a conflict nothing is written, and it retries with the new values
+ * until the operation times out.
  */
 export async function update(
   member: Member,

@@ -2,12 +2,12 @@ import type { LogStep, NodeId } from 'assay/plugin';
 import type { LogEnd, LogMessage } from './log-messages.js';
 import type { WalRecord } from './write-ahead-log.js';
 
-/** What a start finds on the disk. */
+/** The state that a starting process recovers from the disk. */
 type Recovered = LogEnd & { readonly term: number; readonly commitIndex: number };
 
 /**
- * Places the records of a member's write-ahead log between the messages of its log. Neither has a common clock, so each
- * message is placed by what it says: by the state that a start recovered, by the end of the log and by the term.
+ * Merges the records of a member's write-ahead log with the messages of its text log. The two share no clock, so each
+ * message is positioned by its content: the state recovered at a start, the end of the Raft log, and the term.
  */
 export class WalSteps {
   /** The state on the disk before each record, and after the last one. */
@@ -31,8 +31,8 @@ export class WalSteps {
   }
 
   /**
-   * Whether the log tells every start since the first one, and each recovered a state that the disk had. If not, parts of
-   * the log or of the write-ahead log are missing, and the records cannot be placed.
+   * Whether the text log shows every start from the first one on, and each start recovered a state that the disk once
+   * had. If not, parts of one of the two logs are missing, and the records cannot be placed.
    */
   get isWhole(): boolean {
     if (this.records.length === 0 || this.starts[0]?.lastIndex !== 0) return false;
@@ -44,7 +44,7 @@ export class WalSteps {
     return true;
   }
 
-  /** The records before the next start, and whether the process starts with a shorter log. */
+  /** Returns the records that precede this start, and whether the process recovered a shorter log than they contain. */
   start(recovered: Recovered): { before: LogStep[]; lost: boolean } {
     const before = this.upTo(this.until);
     this.started++;
@@ -74,8 +74,9 @@ export class WalSteps {
   }
 
   /**
-   * The first place with the recovered state. If a start did not find the whole log, no place has its end; the last place
-   * with its term and commit index then shows what is missing.
+   * The first position whose state equals the recovered one. If the start recovered only part of the log, no position
+   * matches its log end. The last position with the same term and commit index is then returned, which shows what is
+   * missing.
    */
   private placeOf(recovered: Recovered | undefined, from: number): number | undefined {
     if (recovered === undefined) return undefined;

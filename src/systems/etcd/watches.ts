@@ -27,7 +27,7 @@ const messageSchema = z.object({
   events: z.array(eventSchema).default([]),
 });
 
-/** Topics: groups of keys with the topic's name as their beginning, which clients change in transactions and watch. */
+/** Topics: groups of keys with the topic's name as their prefix, which clients change in transactions and watch. */
 export function topics(): Operations {
   return {
     async publish(member, { key: topic, value }) {

@@ -1,4 +1,4 @@
-/** A record of etcd's write-ahead log that tells about Raft. The log's other records are left out. */
+/** A Raft-related record of etcd's write-ahead log. Other records are skipped. */
 export type WalRecord = { readonly number: number } & (
   | { readonly is: 'entry'; readonly index: number; readonly term: number; readonly digest: number }
   /** The hard state: etcd syncs it before it answers. `vote` is a member's id in hexadecimal; `0` is none. */
@@ -82,7 +82,7 @@ function* framesOf(file: Uint8Array): Generator<Uint8Array> {
   }
 }
 
-/** Reads a protobuf message without groups and floats. Undefined if it is none. */
+/** Parses a protobuf message that has no groups or floats. Undefined if it is malformed. */
 function parseMessage(bytes: Uint8Array): Message | undefined {
   const fields = new Map<number, bigint | Uint8Array>();
   let at = 0;

@@ -21,7 +21,7 @@ export const administration: Administration<unknown> = {
     const files = { '/assay/data/joined': answer.fields.id ?? '' };
     return { confirmed: true, detail: `${leader} ${DONE[change]} ${node}`, files };
   },
-  // A server that has lost its disk must get a new id, and only one with an empty disk can take it.
+  // A server that has lost its disk needs a new id, and a new id can be given only to a server with an empty disk.
   returnsEmpty: true,
 };
 

@@ -3,15 +3,15 @@ import type { Order } from '../maelstrom/exchange.js';
 
 export const OFFERS = ['read', 'write', 'cas', 'append'];
 
-/** Errors after which the request is in no log. */
+/** Errors which guarantee that the request was not appended to any log. */
 const REFUSED = /^temporarily-unavailable|is not running$/;
 
 /** The wait after all nodes have refused. It doubles each time. */
 const FIRST_PAUSE_US = 100_000;
 
 /**
- * Stays with a node until that refuses, and then tries the others, for half of its time. It never repeats a request that may
- * have had an effect.
+ * Sticks to one node until it refuses, then tries the others for up to half of the operation's timeout. It never
+ * retries a request that may have had an effect.
  */
 export function libraryClient({ id, nodes, requests, clock, timeoutMs }: ClientContext<unknown>): Client {
   let place = Number(id.slice(1));

@@ -5,7 +5,7 @@ import { optionsSchema } from '../maelstrom/options.js';
 import type { Mapping } from '../maelstrom/raft/mapping.js';
 import { raftObserver } from '../maelstrom/raft/observer.js';
 
-/** The messages have the names of Maelstrom's tutorial. */
+/** The nodes' messages use the names from Maelstrom's tutorial. */
 const MAPPING: Mapping = { entry: { command: ['command'] }, firstIndex: 1 };
 
 /** The option that names a user's checkout of the library. */
@@ -34,20 +34,20 @@ export function libraryNode(folder: string, versions?: Omit<NonNullable<Program[
   };
 }
 
-/** A node in JavaScript in this folder, likewise. Its messages are the library's own, and are not judged. */
+/** Like {@link libraryNode}, for a node in JavaScript. Its messages are the library's own, and are not checked. */
 export function scriptNode(script: string): ProgramNode {
   const speech = optionsSchema.parse({ status: true });
   return { ...libraryNode(script), protocol: () => ({ connect: (wires) => new LibraryExchange(wires, speech, []) }) };
 }
 
 class LibraryExchange extends MaelstromExchange {
-  /** Maelstrom's figures would count each node that a client tries as a failed operation. */
+  /** Drops the check `figures`, which would count every node that a client tries as a failed operation. */
   override conclude(): CheckResult[] {
     return super.conclude().filter(({ checker }) => checker !== 'figures');
   }
 }
 
-/** What the check of Raft's messages must know besides them. */
+/** Derives the membership steps that the check of Raft's messages needs, but cannot see in those messages. */
 function membershipSteps(nodes: readonly NodeId[]): (message: Envelope) => PartialStep | undefined {
   const ids = new Map<NodeId, unknown>();
   const neverRemoved = new Set<unknown>(nodes);
@@ -56,7 +56,7 @@ function membershipSteps(nodes: readonly NodeId[]): (message: Envelope) => Parti
       return { name: 'State', voters: [nodes.filter((node) => neverRemoved.has(node))] };
     if (body.type !== 'init_ok' || (ids.has(src) && ids.get(src) === body.joined)) return undefined;
     ids.set(src, body.joined);
-    // All founders begin with the same first entry, which names them.
+    // All founding members start with the same first entry, which lists them.
     return { name: 'InitState', ...(body.joined ? { joinedIndex: 0 } : { snapshotIndex: 1, snapshotTerm: 1 }) };
   };
 }

@@ -3,7 +3,7 @@ import type { Answered } from './dialect.js';
 import type { Body } from './message.js';
 import { quoted } from './violations.js';
 
-/** Errors after which an operation certainly has no effect. After any other, nobody knows. */
+/** Errors after which an operation definitely has no effect. After any other error, its outcome is unknown. */
 const DEFINITE: ReadonlyMap<unknown, string> = new Map([
   [1, 'node-not-found'],
   [10, 'not-supported'],
@@ -21,13 +21,13 @@ const INDEFINITE: ReadonlyMap<unknown, string> = new Map([
   [13, 'crash'],
 ]);
 
-/** An answer that the protocol does not allow. `problem` continues "answered `read` with …". */
+/** An answer that the protocol does not allow. `problem` completes the sentence "answered `read` with …". */
 export interface Malformed {
   readonly type: 'malformed';
   readonly problem: string;
 }
 
-/** What the answer to a request of the type `asked` means. */
+/** Interprets the answer to a request of type `asked`. */
 export function readAnswer<Fields>(asked: string, body: Body, schema: z.ZodType<Fields>): Answered<Fields> | Malformed {
   const { type, msg_id: _id, in_reply_to: _request, ...fields } = body;
   if (type === 'error') return errorOf(body);

@@ -1,7 +1,7 @@
 import type { Clock, Micros, NodeId } from 'assay/plugin';
 import type { Body, Envelope, Message } from './message.js';
 
-/** Above the ids of the run's own clients. */
+/** The harness's own clients are numbered from here, above the ids of the workload's clients. */
 const FIRST_OWN_CLIENT = 1_000_000;
 
 interface OpenCall {

@@ -42,7 +42,7 @@ export class Clients {
       },
     };
     const outcome = await perform(operation, conversation);
-    // The run never uses such a client again.
+    // The run never reuses a client after an unknown outcome.
     if (outcome.type === 'info') this.performers.delete(client);
     return { ...outcome, node };
   }

@@ -2,14 +2,14 @@ import type { NodeId, Operation, Outcome, Random, Workload, z } from 'assay/plug
 import type { Body } from './message.js';
 
 /**
- * What came of a request. An error has its `code`, if the node sent one, and is `fail` or `info` as the protocol defines it.
- * A timeout is `info`. So is a malformed answer, which also makes the run invalid.
+ * The result of a request. An error carries its `code` if the node sent one, and is `fail` or `info` as the protocol
+ * defines. A timeout is `info`. So is a malformed answer, which also makes the run invalid.
  */
 export type Answered<Fields> =
   | { readonly type: 'ok'; readonly fields: Fields }
   | { readonly type: 'fail' | 'info'; readonly error: string; readonly code?: number };
 
-/** One client's line to its node, during one operation. */
+/** One client's connection to its node during one operation. */
 export interface Conversation {
   /**
    * Sends a request and waits for its answer. It never retries.
@@ -24,7 +24,7 @@ export type Perform = (operation: Operation, conversation: Conversation) => Prom
 
 /** One of Maelstrom's workloads: the operations and checkers, and the messages that the operations become. */
 export interface Dialect {
-  /** Has Maelstrom's name. */
+  /** Named like the workload in Maelstrom. */
   readonly workload: Workload;
   /** Called once for each client, which may keep state between its operations. */
   client(context: { readonly node: NodeId; readonly random: Random }): Perform;

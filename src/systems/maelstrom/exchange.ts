@@ -35,7 +35,10 @@ export interface Order {
   readonly operation: Operation;
 }
 
-/** The path at which an adapter asks a node something that is no operation. The body of the reply is an `Answered`. */
+/**
+ * The path at which an adapter sends a node a request that is not a workload operation. The reply's body is an
+ * `Answered`.
+ */
 export const ASK = '/ask';
 export type Question = Body & { readonly type: string };
 
@@ -96,7 +99,8 @@ export class MaelstromExchange implements Exchange {
       isClient: (name) => calls.isClient(name),
       withheld: () => router.withheld,
     });
-    // In the simulator, candidates count too: another guess would change the events of every stored seed.
+    // In the simulator, the guess also counts candidates' messages. Changing that would change the events of every
+    // stored seed.
     this.guess =
       options.status || dialect?.workload.leaderless
         ? undefined

@@ -10,16 +10,16 @@ export const FIGURES = 'figures';
 interface Context {
   readonly limits: Pick<Options, 'maxMsgsPerOp' | 'availability'>;
   readonly isClient: (name: string) => boolean;
-  /** How many duplicates of forwarded requests the nodes were spared. */
+  /** How many duplicates of forwarded requests were withheld from the nodes. */
   readonly withheld: () => number;
 }
 
-/** Counts messages and operations as Maelstrom does, and holds them against the user's limits. */
+/** Counts messages and operations as Maelstrom does, and compares the counts with the user's limits. */
 export class Figures implements Observer {
   private readonly clients = { sent: 0, delivered: 0 };
   private readonly servers = { sent: 0, delivered: 0 };
   private readonly outcomes = { ok: 0, fail: 0, info: 0 };
-  /** A machine that lost half of its time may explain it. */
+  /** The last timeout. It may be excused if the test machine was stalled for half of that time. */
   private lastTimeout: Anomaly['late'];
 
   constructor(private readonly context: Context) {}

@@ -6,23 +6,29 @@ import type { Observer } from './observer.js';
 /** A request may be wrapped twice: `{ type: 'forward', request: { src, body } }`. */
 const WRAPPINGS = 2;
 
-/** Beyond so many forms, fields are named by data. Further forms are told apart by their type alone, and then not at all. */
+/**
+ * A form is a message type with its field names. More forms than this mean that field names contain data. Further forms
+ * are then distinguished by type alone, and eventually not at all.
+ */
 const MOST_FORMS = 500;
 
 /** After this time, a node has given up a request that nobody answered. */
 const OPEN_FOR_US = 10_000_000;
 
-/** Why nodes have sent the messages of one form. Those that fit neither count, such as a retry, say nothing. */
+/** Counts why nodes sent the messages of one form. A message that fits neither count, such as a retry, is ignored. */
 interface Causes {
   /** Messages that were the first of this form after a client's request. */
   prompted: number;
-  /** Messages that no request explains: their writer had none open, or had just sent the like to another node. */
+  /**
+   * Messages that no request explains: their sender had no open request, or had just sent the same form to another
+   * node.
+   */
   unprompted: number;
-  /** By writer: where its latest message of this form went, and how many requests it had got by then. */
+  /** By sender: where its latest message of this form went, and how many client requests it had received by then. */
   readonly latest: Map<NodeId, { readonly dest: string; readonly requests: number }>;
 }
 
-/** What a node has been given. */
+/** What a node has received. */
 interface Input {
   requests: number;
   /** By client: when it sent the request that is still open. The oldest is first. */
@@ -32,8 +38,9 @@ interface Input {
 }
 
 /**
- * Recognises the requests of clients when nodes pass them on, in whatever form. It goes by cause and effect: a forwarded request
- * follows a client's request and goes to one node. Heartbeats, votes and entries also come without a request, or go to several.
+ * Recognises client requests that nodes forward, in any format. It relies on cause and effect: a forwarded request
+ * follows a client's request and goes to one node. Heartbeats, votes and entries are also sent without a request, or go
+ * to several nodes.
  */
 export class ForwardedRequests implements Observer {
   private readonly inputs: ReadonlyMap<NodeId, Input>;
@@ -69,7 +76,7 @@ export class ForwardedRequests implements Observer {
     if (input && this.inputs.has(writer)) input.peer = writer;
   }
 
-  /** Whether this message between nodes passes on a client's request, by what has been seen so far. */
+  /** Whether this message between nodes forwards a client's request, judging by the traffic so far. */
   isForwarded({ src, body }: Message): boolean {
     if (body.in_reply_to) return false;
     if (this.isClient(src) || this.types.has(body.type)) return true;
@@ -78,14 +85,17 @@ export class ForwardedRequests implements Observer {
   }
 
   /**
-   * Whether a duplicate might make a correct node execute a request twice. Maelstrom's network never duplicates, so such a node
-   * need not protect a request that it passes on, be it to one node or to all.
+   * Whether duplicating this message might make a correct node execute a request twice. Maelstrom's network never
+   * duplicates, so nodes need not deduplicate a request that is forwarded, whether to one node or to all.
    */
   isUnsafeTwice(message: Message): boolean {
     return this.isForwarded(message) || (!message.body.in_reply_to && this.namesRequest(message.body));
   }
 
-  /** Requests in a list, such as the entries of a log, are not passed on: they are replicated. */
+  /**
+   * Whether the body contains a client request. Requests inside a list, such as log entries, do not count: they are
+   * replicated, not forwarded.
+   */
   private namesRequest(body: Body, wrappings = WRAPPINGS): boolean {
     return Object.values(body).some(
       (value) => this.types.has(value) || (wrappings > 0 && isObject(value) && this.namesRequest(value, wrappings - 1)),
@@ -100,7 +110,7 @@ export class ForwardedRequests implements Observer {
     const causes = this.causesOf(body);
     const latest = causes.latest.get(writer);
     if (open.size === 0 || (latest?.requests === requests && latest.dest !== dest)) causes.unprompted++;
-    // What goes to the node that has just written may be an answer without `in_reply_to`.
+    // A message to the node that sent the latest input may be a reply without `in_reply_to`, so it does not count.
     else if (latest?.requests !== requests && dest !== peer) causes.prompted++;
     causes.latest.set(writer, { dest, requests });
     this.causes.set(body, causes);

@@ -33,7 +33,7 @@ export class Greeting {
     void this.greet();
   }
 
-  /** The process has ended. */
+  /** Call when the process has ended. */
   abandon(): void {
     this.end(false, 'ended before it was ready');
   }

@@ -1,13 +1,13 @@
 import type { Envelope } from './message.js';
 
-/** Characters that wait for a node before it gets them although it is not ready. */
+/** Once this many characters are queued for a node, they are delivered even if it is not ready. */
 const MAX_HELD = 2 ** 20;
 
 type Write = (message: Envelope, line: string) => void;
 
 /**
- * The messages from other nodes to one process. They wait until it is ready, because few nodes expect a message while they
- * handle `init`.
+ * The messages from other nodes to one process. They are queued until it is ready, because few nodes expect a message
+ * while they handle `init`.
  */
 export class Inbox {
   private held: [Envelope, string][] | undefined = [];

@@ -5,7 +5,7 @@ import type { Observer } from './observer.js';
 /** The file in the run's folder. */
 export const JOURNAL_FILE = 'messages.ndjson';
 
-/** Characters after which the journal ends. A run of 10,000 messages a second would fill the disk. */
+/** The journal stops after this many characters. Otherwise a run with 10,000 messages a second would fill the disk. */
 const MAX_SIZE = 32 * 2 ** 20;
 
 /** Saves the run's messages: a line when one is sent, and a short one whenever it arrives. */
@@ -20,7 +20,7 @@ export class Journal implements Observer {
     try {
       this.save(JSON.stringify({ ...fields, body }));
     } catch {
-      // Between nodes, a body may be nested too deep for `stringify`.
+      // Save it without the body: a message between nodes may be nested too deeply for `stringify`.
       this.save(JSON.stringify(fields));
     }
   }

@@ -3,27 +3,30 @@ import type { ForwardedRequests } from './forwarded-requests.js';
 import type { Envelope } from './message.js';
 import type { Observer } from './observer.js';
 
-/** After this time, a sign of leadership counts half. Heartbeats come about once a second, or more often. */
+/** The half-life of a sign of leadership. Heartbeats come about once a second, or more often. */
 const HALF_LIFE_US = 700_000;
 
-/** A request that another node gets counts 1 in all. A leader that is cut off still sends, but reaches nobody. */
+/**
+ * A request that is both sent and delivered scores 1. Delivery weighs more, because a partitioned leader still sends
+ * but reaches nobody.
+ */
 const WEIGHTS = { sent: 0.35, reached: 0.65, served: 0.3 } as const;
 
-/** How much more another node must show before it replaces the guessed leader. */
+/** How much higher another node must score to replace the guessed leader. */
 const MARGIN = 0.2;
 
 /** Most candidates are silent for longer than this after a lost election. A leader is not. */
 const SILENCE_US = 1_500_000;
 
-/** When a node last gave each sign of leading. */
+/** When a node last showed each sign of leadership. */
 interface Signs {
-  /** By the other node: it sent one a message of its own accord. */
+  /** By receiver: when the node last sent it a message on its own initiative. */
   readonly sent: Map<NodeId, Micros>;
-  /** By the other node: such a message arrived. */
+  /** By receiver: when such a message last arrived. */
   readonly reached: Map<NodeId, Micros>;
-  /** The same, but also if it was the first after a silence. */
+  /** Like `reached`, but also counting the first message after a silence. */
   readonly heard: Map<NodeId, Micros>;
-  /** It told a client that a request succeeded. */
+  /** When it last told a client that a request succeeded. */
   servedUs: Micros;
 }
 
@@ -32,7 +35,7 @@ export class LeaderGuess implements Observer {
   private readonly signs = new Map<NodeId, Signs>();
   private guess: NodeId | undefined;
 
-  /** @param skipsFirst whether a message counts only if one has arrived shortly before it, so that most candidates do not */
+  /** @param skipsFirst whether to ignore a node's first message after a silence, which excludes most candidates */
   constructor(
     private readonly nodes: readonly NodeId[],
     private readonly forwarded: Pick<ForwardedRequests, 'isForwarded'>,
@@ -67,7 +70,9 @@ export class LeaderGuess implements Observer {
     signs.heard.set(dest, timeUs);
   }
 
-  /** Undefined until a node has given a sign. The guess stays while no other node shows more. */
+  /**
+   * Undefined until some node has shown a sign of leadership. The guess changes only when another node scores higher.
+   */
   leader(nowUs: Micros): NodeId | undefined {
     let best = this.guess === undefined ? 0 : this.score(this.guess, nowUs) + MARGIN;
     for (const node of this.nodes) {
@@ -84,7 +89,10 @@ export class LeaderGuess implements Observer {
     return heardUs !== undefined && nowUs - heardUs <= SILENCE_US ? heardUs : undefined;
   }
 
-  /** Whether a node sends this to another node, and neither as an answer nor for a client. */
+  /**
+   * Whether a node sends this to another node on its own initiative: neither as a reply nor to forward a client's
+   * request.
+   */
   private isOwnAccord(message: Envelope): boolean {
     const { writer, dest, body } = message;
     return !body.in_reply_to && dest !== writer && this.nodes.includes(dest) && !this.forwarded.isForwarded(message);

@@ -44,15 +44,18 @@ export function withId(text: string, id: number): string {
   return `{"id":${id},${text.slice(1)}`;
 }
 
-/** Marks a string that stands for a whole number. No text has it by chance: the character is for private use. */
+/**
+ * Marks a string that stands for an integer. It cannot occur by accident, because it starts with a private-use
+ * character.
+ */
 export const NUMBER_MARK = '\uE000#';
 
 const MARKED_NUMBER = /"\uE000#(-?\d+)"/g;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /**
- * The body of a message, with each whole number that JavaScript would round as a string of `mark` and its digits. Ids and
- * timestamps of 64 bits are common, and would otherwise look equal.
+ * The body of a message, in which each integer that JavaScript would round is replaced by a string: `mark` plus its
+ * digits. 64-bit ids and timestamps are common, and different ones would otherwise look equal.
  */
 export function exactBody(text: string, body: Body, mark: string): Body {
   if (!/\d{16}/.test(text)) return body;

@@ -2,8 +2,9 @@ import type { CheckResult, Micros, NodeId } from 'assay/plugin';
 import type { Envelope } from './message.js';
 
 /**
- * Watches the messages of a run. It sees each node's output in the order of writing, and its input in the order in which the
- * node can read it. It cannot see when the node reads: a message may be written before an earlier delivery was handled.
+ * Watches the messages of a run. It sees each node's output in the order written, and its input in the order in which
+ * the node can read it. It cannot see when the node actually reads, so a node may write a message before it has handled
+ * an earlier delivery.
  */
 export interface Observer {
   /** A process of the node has started. */
@@ -12,9 +13,9 @@ export interface Observer {
   ended?(timeUs: Micros, node: NodeId): void;
   /** A node, a client or a service wrote the message. */
   sent?(timeUs: Micros, message: Envelope): void;
-  /** The message reached `dest`. Faults can make that happen never, or several times. */
+  /** The message reached `dest`. Under faults, a message may arrive several times or never. */
   delivered?(timeUs: Micros, message: Envelope): void;
-  /** A node wrote a line with `"kind": "trace"`, which is a step of its own trace and no message. */
+  /** A node wrote a line with `"kind": "trace"`, which is a step of its own trace, not a message. */
   traced?(timeUs: Micros, node: NodeId, step: Readonly<Record<string, unknown>>): void;
   /** Called once, after the last message. Undefined if there is nothing to say. */
   conclude?(): CheckResult | undefined;

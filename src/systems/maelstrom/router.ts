@@ -11,16 +11,19 @@ import { createServices, type Service } from './services/index.js';
 /** The deepest nesting in a message that a client or a service reads. */
 const MAX_DEPTH = 500;
 
-/** Takes each message to its node, client or service. Only messages between two nodes meet the backend's faults. */
+/**
+ * Routes each message to its node, client or service. Only messages between two nodes are subject to the backend's
+ * faults.
+ */
 export class Router {
   readonly calls: Calls;
-  /** Must observe the messages, before any observer that asks it. */
+  /** Must see each message before any observer that queries it. */
   readonly forwarded: ForwardedRequests;
   /** Duplicates of forwarded requests that were withheld. */
   withheld = 0;
   private readonly nodes: ReadonlySet<NodeId>;
   private readonly services: ReadonlyMap<string, Service>;
-  /** By node. One that is down has none. What is under way to a process never reaches its successor. */
+  /** The inbox of each node that is up. Messages in flight to a process never reach its successor. */
   private readonly inboxes = new Map<NodeId, Inbox>();
   private readonly latencies: Random;
   private nextId = 0;
@@ -54,7 +57,7 @@ export class Router {
     this.inboxes.delete(node);
   }
 
-  /** Why nobody can deliver this message, if that is so: "is addressed to …". */
+  /** Why this message cannot be delivered, if it cannot: "is addressed to …". */
   problemOf({ src, dest, body }: Message): string | undefined {
     if (!this.knows(src)) return 'has a `src` that is no node, client or service';
     if (!this.knows(dest)) return 'has a `dest` that is no node, client or service';
@@ -103,7 +106,7 @@ export class Router {
 
   private toNode(message: Envelope, line: string): void {
     const { writer, src, dest, body } = message;
-    // A node that asks another one while it handles `init` needs the answer.
+    // Mark the sender as ready: a node that sends a request while it handles `init` needs the response.
     this.ready(writer);
     const inbox = this.inboxes.get(dest);
     const writers = this.inboxes.get(writer);
@@ -117,7 +120,8 @@ export class Router {
       if (arrivals++ > 0 && !this.options.duplicateRequests && this.forwarded.isUnsafeTwice(message)) this.withheld++;
       else if (this.isCurrent(dest, inbox)) put(inbox);
     };
-    // A new process would take an answer for that to a request of its own with the same number.
+    // Responses are never delivered late: a new process would mistake one for the response to its own request with the
+    // same id.
     const arriveLate = isAnswer(body)
       ? undefined
       : () => isMissed && this.isCurrent(writer, writers) && put(this.inboxes.get(dest));
@@ -142,7 +146,7 @@ export class Router {
     else this.wires.clock.setTimer(latencyUs, arrive);
   }
 
-  /** Messages under a client's name have none, as in Maelstrom. */
+  /** Messages with a client's name as `src` have no latency, as in Maelstrom. */
   private latencyUs(src: string): Micros {
     const meanUs = usFromMs(this.options.latency);
     if (meanUs === 0 || this.calls.isClient(src)) return 0;

@@ -28,7 +28,10 @@ function each(kinds: readonly FaultKind[], weakness: Weakness): Partial<Record<F
   return Object.fromEntries(kinds.map((kind) => [kind, weakness]));
 }
 
-/** The faults under which a node may fail that is correct for Maelstrom, whose network only delays and cuts. */
+/**
+ * The faults under which a node may fail even though it is correct for Maelstrom, whose network only delays messages
+ * and cuts links.
+ */
 export function weaknessesOf({ durable, availability }: Options): Partial<Record<FaultKind, Weakness>> {
   return {
     'clock-jump': WAITS,

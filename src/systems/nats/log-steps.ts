@@ -15,7 +15,7 @@ const VOTE_REQUEST =
 const ANSWER = /^Sending a voteResponse &\{.* granted:(true|false)\}/;
 const RECEIVED_ANSWER = /^Received a voteResponse &\{.* peer:(\w+) granted:true\}/;
 
-/** What a candidate logs when its term may change before it has left its role. */
+/** Log messages after which a candidate's term may have changed while it is still a candidate. */
 const CHANGES_TERM = /^(Received append entry in candidate state|Stepping down from|Term higher than ours)/;
 
 /** The group in which the servers place streams. Its quorum grows with the servers that have been found. */
@@ -27,8 +27,8 @@ const META_GROUP = '_meta_';
  *
  * - It writes its term and vote to the disk after it has answered, and it goes back to the term of its last entry when a
  *   leader's entries do not fit its log. After either, the term is unknown, as for a node that starts.
- * - An answer to a request for votes names the voter's term before it voted. The voter's own log tells for which election
- *   it voted.
+ * - An answer to a request for votes names the voter's term before it voted. The voter's own log shows for which
+ *   election it voted.
  * - Followers accept entries from leaders of earlier terms, so a new leader says nothing about the term.
  */
 export function readLogSteps(logs: ReadonlyMap<NodeId, readonly string[]>): LogSteps[] {
@@ -36,7 +36,7 @@ export function readLogSteps(logs: ReadonlyMap<NodeId, readonly string[]>): LogS
   return [...groups].map(([group, log]) => {
     const nodes = [...log.keys()];
     const votes = votesIn(log, names);
-    // Without the log of a voter, it is unknown for which election its votes count.
+    // Without a voter's log, we cannot know which election its votes belong to.
     const isWhole = group !== META_GROUP && nodes.length > 1;
     return {
       group,
@@ -47,7 +47,7 @@ export function readLogSteps(logs: ReadonlyMap<NodeId, readonly string[]>): LogS
   });
 }
 
-/** The lines of each group, and the nodes by the ids with which the groups name them. */
+/** The log lines of each group, and a map from the ids in those lines to nodes. */
 function groupsIn(logs: ReadonlyMap<NodeId, readonly string[]>) {
   const groups = new Map<string, Map<NodeId, Line[]>>();
   const names = new Map<string, NodeId>();

@@ -47,7 +47,7 @@ interface Session {
 interface Sent {
   readonly body: { readonly operation: Operation; readonly session: { client: string; serial: number } };
   readonly request: ClientExtra;
-  /** The request as it is sent at first. Only that of a faulty client differs. */
+  /** The request as first sent. It differs from `request` only for a faulty client. */
   readonly firstRequest: ClientExtra;
   readonly timestamp: number;
   readonly needed: number;
@@ -58,17 +58,20 @@ interface Sent {
   readonly deadlineUs: number;
 }
 
-/** The accepted outcome of a request; without one, whether any replica may have received the request. */
+/** The accepted outcome of a request or, if there is none, whether any replica may have received the request. */
 type Result = Vouched | { readonly arrived: boolean };
 
 const AWAIT: ClientExtra = { kind: 'await' };
 
-/** Share of the answers after which a client leaves its session behind, if the replicas keep few. Their table then overflows. */
+/**
+ * If the replicas keep few sessions: the fraction of answers after which a client abandons its session, so that their
+ * session table overflows.
+ */
 const LEAVES = 0.25;
 
 /**
- * The generation of the replicas' table of sessions, as far as the clients of a cluster have heard of it. They share it, or the
- * first request of each new client would be refused.
+ * The latest generation of the replicas' session table that any client of a cluster has seen. Clients share it, because
+ * otherwise each new client's first request would be refused.
  */
 const generations = new WeakMap<Identities, number>();
 
@@ -111,7 +114,8 @@ export class PbftClient implements Client {
     if (this.session.timestamp === 0 && generationOf(this.session.keys.owner) < this.generation)
       this.session = this.newSession();
     const primary = nodes[this.view % nodes.length] as NodeId;
-    // A read that a quorum answers at once must include an honest replica that executed this update.
+    // With read-only reads, an update waits for a quorum, so that every later read quorum includes an honest replica
+    // that executed it.
     const needed = options.reads === 'read-only' ? quorum : weak;
     const result = await this.send(this.session, operation, {
       readOnly: false,
@@ -140,7 +144,7 @@ export class PbftClient implements Client {
       : { type: 'info', error: 'timeout' };
   }
 
-  /** Sometimes sends the answered request again, to all replicas. They may keep silent if they have executed a later one. */
+  /** Sometimes resends the answered request to all replicas. They may stay silent if they have executed a later one. */
   private repeat(
     session: Session,
     operation: Operation,

@@ -42,7 +42,8 @@ export class Vouchers {
       this.views.set(text, views);
     }
     views.set(node, voucher.view);
-    // A replica refuses an expired name at once, with the generation that it has reached. If these differ, it is asked again.
+    // A replica refuses an expired client name at once, with its own generation. The generations may differ between
+    // replicas, so a refusal does not count as heard, and the replica is asked again.
     if (outcome.type !== 'info') this.heard.add(node);
     return views.size < this.needed ? undefined : { outcome, view: Math.min(...views.values()) };
   }

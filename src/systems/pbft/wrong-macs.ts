@@ -2,10 +2,11 @@ import type { NodeId } from 'assay/plugin';
 import { type Authentication, quorumsOf } from '../../consensus/pbft/index.js';
 
 /**
- * The authenticator of a faulty client (Clement et al., NSDI '09): it convinces the `receivers`, but not the last f
- * replicas. A signature stays as it is, because it convinces all replicas or none.
+ * The authenticator of a faulty client (Clement et al., NSDI '09): it is valid for the `receivers`, except the last f
+ * replicas. A signature is left unchanged, because it is valid for all replicas or none.
  *
- * All clients choose the same replicas. If a batch had wrong MACs for more than f, even a correct PBFT could not order it.
+ * All clients choose the same replicas. If a batch had wrong MACs for more than f replicas, even a correct PBFT could
+ * not order it.
  */
 export function withWrongMacs(
   auth: Authentication,

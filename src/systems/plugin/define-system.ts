@@ -14,7 +14,10 @@ import {
 } from './named-specification.js';
 import { ofWrittenSteps } from './written-trace.js';
 
-/** A system as its adapter writes it. An optional field stands in its group, or where {@link System} has it. */
+/**
+ * A system as an adapter defines it. An optional field may be given inside its group, or at the top level as in {@link
+ * System}.
+ */
 export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
   extends Omit<Fields<Schema>, 'traceCheckers'> {
   /**
@@ -31,15 +34,15 @@ export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
  * complete example of 90 lines.
  *
  * @throws AssayError `plugin` if a group has a field that is not its own, or that is also given outside it; if
- * `specification` is none
+ * `specification` is not a valid specification
  */
 export function defineSystem<Schema extends OptionsSchema>(definition: SystemDefinition<Schema>): System<Schema> {
   return withSpecification(checkedSystem(definition as Fields<Schema>));
 }
 
 /**
- * For each `traceCheckers` that was made here, the one that the adapter gave. If an adapter spreads another system and names a
- * specification, that one then replaces the other's.
+ * Maps each `traceCheckers` generated here to the one that the adapter originally gave. So if an adapter spreads
+ * another system and names its own specification, that specification replaces the inherited one.
  */
 const GIVEN = new WeakMap<object, System['traceCheckers'] | undefined>();
 

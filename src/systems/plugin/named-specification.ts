@@ -51,8 +51,8 @@ type BuiltIn = z.output<typeof builtInSchema>;
 type Settings<Name> = Omit<Extract<BuiltIn, { readonly name: Name }>, 'name'>;
 
 /**
- * A built-in specification by its name, perhaps with settings; or a user's own: as `defineProtocol` of `assay/spec` gives it, or
- * a file in Quint.
+ * A built-in specification by name, optionally with settings, or a user's own: either the result of `defineProtocol`
+ * from `assay/spec`, or a Quint file.
  */
 export type NamedSpecification = Exclude<BuiltIn['name'], 'multiraft'> | Readonly<BuiltIn> | AnyProtocol | QuintFile;
 
@@ -64,7 +64,7 @@ export function checkersOf(named: NamedSpecification, context: Context, system: 
   return isOwn(named) ? [ownChecker(named, context)] : builtInCheckers(parseBuiltIn(named, system), context);
 }
 
-/** What results call it. */
+/** The specification's name in results. */
 export function specificationName(named: NamedSpecification): string {
   if (isQuint(named)) return titleOf(named);
   return isOwn(named) ? nameOf(named) : typeof named === 'string' ? named : named.name;
@@ -78,9 +78,10 @@ export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
 }
 
 /**
- * Adapters are loaded without a check of their types, and a setting that Assay overlooked could change a verdict.
+ * Validates a specification's settings. Adapters are loaded without type checking, and a silently ignored setting could
+ * change a verdict.
  *
- * @throws AssayError `plugin` if `named` is no specification, or has an unknown or wrong setting
+ * @throws AssayError `plugin` if `named` is not a specification, or has an unknown or wrong setting
  */
 export function requireSpecification(named: NamedSpecification, system: string): void {
   if (isQuint(named)) parseQuint(named, system);
@@ -114,7 +115,7 @@ function parseBuiltIn(named: NamedSpecification, system: string): BuiltIn {
   );
 }
 
-/** That of Assay's reference. */
+/** The look-behind of Assay's reference ParallelRaft. */
 const LOOK_BEHIND = 256;
 
 /** Unless the adapter promises a complete trace, a survey of the trace decides what can be checked. */
@@ -167,7 +168,8 @@ function ownChecker(protocol: AnyProtocol, { nodes, inOrder }: Context): Checker
         const needs = 'A Send needs `to`, a Receive `from`, and both a `message` with a `type`.';
         return { doubt: `${count(unread, 'message')} of the trace (${consumed}) could not be read. ${needs}` };
       }
-      // Traces that arrive independently may each lack their end, and a node that restarts may have lost a part of its own.
+      // Look for a sender that certainly left steps unrecorded. Other gaps are normal: traces that arrive independently
+      // may each lack their end, and a restarted node may have lost part of its trace.
       const sender = sent
         .unsent()
         .map(({ message }) => followed[message.from])

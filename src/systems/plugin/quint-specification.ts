@@ -19,11 +19,13 @@ const quintSchema = z.strictObject({
 });
 type QuintSettings = z.output<typeof quintSchema>;
 
-/** A file in Quint, perhaps with the options of `assay spec trace`. A path begins in the current folder. */
+/**
+ * A Quint file, optionally with the options of `assay spec trace`. A relative path is resolved from the current folder.
+ */
 export type QuintFile = `${string}.qnt` | URL | Readonly<QuintSettings>;
 
 const CHECKER = 'quint-steps';
-/** A story tells so many steps: the last ones. */
+/** A story shows at most this many of the last steps. */
 const MOST_TOLD = 20;
 const LONGEST_TOLD = 160;
 
@@ -51,13 +53,13 @@ export function titleOf(named: QuintFile): string {
 
 /** Keeps the trace, and has Quint judge it at the end. */
 export function quintChecker(settings: QuintSettings, inOrder: boolean): Checker {
-  /** As text, because a node may change a list after it has recorded it. */
+  /** Serialized at once, because a node may mutate a list after recording it. */
   const lines: string[] = [];
   return {
     name: CHECKER,
     reads: 'trace',
     isSafety: true,
-    // Judging the run so far, again and again, would cost more than to finish it.
+    // Never stops a run early: checking the partial run again and again would cost more than finishing it.
     hasViolation: () => false,
     observe: (event) => void lines.push(JSON.stringify(event)),
     async conclude() {

@@ -2,9 +2,9 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 
 /**
- * Words that a complete trace has, always or if it has one of `given`. A word is a step (`Vote`), a message that was sent or
- * received (`Send Commit`), a field of either (`Commit.view`), a flag (`RequestVote.preVote=true`), or a broken rule
- * (`refused SendAgain`).
+ * Words that a complete trace must contain: always or, with `given`, if it contains one of those words. A word is a
+ * step (`Vote`), a sent or received message (`Send Commit`), a field of either (`Commit.view`), a flag
+ * (`RequestVote.preVote=true`), or a broken rule (`refused SendAgain`).
  */
 interface Expected {
   readonly given?: readonly string[];
@@ -16,7 +16,7 @@ const message = (type: string, fields = ''): string[] => [
   ...fields.split(' ').flatMap((field) => (field === '' ? [] : `${type}.${field}`)),
 ];
 
-/** Of a part of the protocol that not every run reaches. */
+/** Words of a protocol part that not every run reaches: if one of them occurs, all must. */
 const together = (...words: string[]): Expected => ({ given: words, words });
 
 const ROLES = ['UpdateTerm', 'BecomeFollower', 'BecomeCandidate', 'BecomeLeader'];
@@ -71,7 +71,10 @@ const EXPECTED = {
 } satisfies Record<string, readonly Expected[]>;
 export type SurveyedProtocol = keyof typeof EXPECTED;
 
-/** The kinds of steps, messages and fields that occur in a trace. Nodes may never record those that do not. */
+/**
+ * The kinds of steps, messages and fields that occur in a trace. A kind that never occurs may be one that the nodes do
+ * not record.
+ */
 export class RecordedWords {
   private readonly seen = new Set<string>();
 
@@ -85,7 +88,7 @@ export class RecordedWords {
     }
   }
 
-  /** What a complete trace would have too. It may explain these anomalies. */
+  /** The words that a complete trace would contain but this one lacks. Their absence may explain these anomalies. */
   missing(protocol: SurveyedProtocol, anomalies: CheckResult['anomalies']): string[] {
     const has = (word: string) => this.seen.has(word) || anomalies.some(({ kind }) => word === `refused ${kind}`);
     const expected: readonly Expected[] = EXPECTED[protocol];

@@ -7,7 +7,7 @@ import { UnknownWords } from '../../core/history/trace-vocabulary.js';
 import { ETCD_FORMAT } from '../../core/history/written-steps.js';
 import { RecordedWords, type SurveyedProtocol } from './recorded-words.js';
 
-/** Finds out what a trace records, and chooses its judge. */
+/** Finds out what a trace records, and chooses the checkers for it. */
 export interface Survey {
   /** @param line the event's line in the run's trace */
   note(event: TraceEvent, line: number): void;
@@ -27,17 +27,21 @@ export const RUN_TRACE = 'trace.ndjson';
 export const EMPTY = 'The trace is empty, so no step was checked.';
 
 /**
- * Checks the trace of a user's implementation of a built-in protocol. The checkers of complete traces would take a step that
- * is not recorded for one that was not taken. So this one keeps the trace until its end shows what the nodes record. A
- * refusal counts only if no kind of step, message or field that could explain it is absent from the whole trace.
- * Steps that the protocol does not have are the user's own: they are left out, and named in the summary.
+ * Checks the trace of a user's implementation of a built-in protocol. The checkers for complete traces would mistake an
+ * unrecorded step for one that was never taken. So this checker buffers the trace until the end, when it is clear what
+ * the nodes record. A refused step counts as a violation only if every kind of step, message or field that could
+ * explain it occurs somewhere in the trace. Steps that the protocol does not define are the user's own: they are
+ * skipped, and named in the summary.
  */
 export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Checker {
   const name = `${protocol}-steps`;
   const unknown = new UnknownWords(protocol);
   const own = new Ignored();
   const words = new RecordedWords();
-  /** As text, because a node may change a list after it has recorded it. Undefined for a step of the user's own. */
+  /**
+   * Serialized at once, because a node may mutate a list after recording it. Undefined for a step that the protocol
+   * does not define.
+   */
   const lines: (string | undefined)[] = [];
   const faults: FaultEvent[] = [];
   function* events(): Generator<NumberedEvent> {
@@ -126,7 +130,8 @@ async function checkComplete(
     summary: [...new Set(worst.map(({ summary }) => summary))].join(' '),
     anomalies: worst.flatMap(({ anomalies }) => anomalies),
     facts: Object.assign({}, ...results.map(({ facts }) => facts)),
-    // A certification must not require snapshots or transfers of an implementation that has none.
+    // Drop the rarity, so that certification does not require snapshots or leadership transfers from an implementation
+    // that has none.
     coverage: results.flatMap(({ coverage = [] }) => coverage.map(({ rarity: _, ...reached }) => reached)),
   };
 }

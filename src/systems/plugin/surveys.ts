@@ -32,7 +32,7 @@ export function raftSurvey(
   const unreadable = new Ignored();
   const doubtful = new Set<NodeId>();
   const lacking = new Set<string>();
-  /** What the trace has, and a complete one has not. */
+  /** What this trace has that a complete trace would not have. */
   const surplus = new Set(recorded === undefined ? [] : ['the setting `recorded`']);
   let hidesMessages = false;
   let isOfEtcd = false;
@@ -61,7 +61,8 @@ export function raftSurvey(
     },
     finish() {
       const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
-      // Snapshots that arrive in no recorded message show that the nodes do not record all that they receive.
+      // A snapshot that is installed without a recorded message shows that the nodes do not record everything they
+      // receive.
       const hidesSnapshots =
         recorded === undefined &&
         steps.has('InstallSnapshot') &&
@@ -95,15 +96,16 @@ export function raftSurvey(
 
 const ROUNDS = '`round` in AppendEntries and its answers';
 
-/** Of a step of Raft that is not whole. If it has all its fields, its entries lack some. */
+/** What an incomplete Raft step lacks. If it has all its own fields, the missing ones are in its entries. */
 function lackedBy(event: TraceEvent): string[] {
   const fields = lackingFields(event);
   return fields.length > 0 ? fields.map((field) => `${event.name}.${field}`) : ['the term or digest of entries'];
 }
 
 /**
- * The checkers of complete traces match each answer to its request by the round that it echoes, and expect a node to pace its
- * messages as Assay's reference does. Figure 2 of the paper asks for neither, so a correct Raft without rounds could be refused.
+ * The checkers for complete traces match each response to its request by the `round` that it echoes, and expect a node
+ * to pace its messages as Assay's reference does. Figure 2 of the paper requires neither, so they could reject a
+ * correct Raft that has no rounds.
  */
 function isAsInReference(event: TraceEvent): boolean {
   const { type = '', round } = Object(Object(event).message);
@@ -115,7 +117,10 @@ function hasForeignMessage(event: TraceEvent): boolean {
   return !RAFT_MESSAGE_TYPES.includes(Object(event.message).type);
 }
 
-/** The step, or what is wrong with it. Of a message that Raft does not have, only the term counts; undefined if it has none. */
+/**
+ * Parses a step, or returns what is wrong with it. For a non-Raft message only the term is kept; undefined if it has no
+ * term.
+ */
 function partialStep(event: TraceEvent, line: number): PartialTraceEvent | string | undefined {
   const isForeign = hasForeignMessage(event);
   const { term } = Object(Object(event).message);

@@ -9,7 +9,7 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 
-/** A story tells at most so many steps: the last ones. */
+/** A story shows at most this many of the last steps. */
 const MOST_TOLD = 40;
 
 interface Taken {
@@ -19,7 +19,7 @@ interface Taken {
   readonly timeUs: Micros;
 }
 
-/** Takes the steps of a trace in a user's specification, and tells them in the words of its rules. */
+/** Replays a trace in a user's specification, and describes each step in terms of its rules. */
 export class TakenSteps implements StepTeller {
   private readonly taken: Taken[] = [];
   private readonly engine: Engine<unknown, Addressed, unknown>;
@@ -33,7 +33,8 @@ export class TakenSteps implements StepTeller {
     this.engine = new Engine({
       ...{ nodes, mapping: { ...mapping, specification }, inOrder: true },
       onStep: (rule, input, step, timeUs) => {
-        // The engine goes on after a refusal, but what it then takes is no step of the specification.
+        // The engine continues after it refuses a step, but that node's later steps are not valid steps of the
+        // specification.
         if (!this.engine.refusals.nodes.has(step.self)) this.taken.push({ rule, input, step, timeUs });
       },
     });

@@ -2,8 +2,8 @@ import { type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/
 import { STEPS_VARIABLE, UNREADABLE } from '../../core/history/written-steps.js';
 
 /**
- * The checker for steps that nodes wrote to a file. What follows a line that is no step is not checked: that line may have
- * explained it.
+ * The checker for steps that nodes wrote to a file. Checking stops at the first line that is not a valid step, because
+ * that line might have explained the steps after it.
  *
  * @param title the specification's name
  */

@@ -35,14 +35,17 @@ type Attempt =
   | { readonly kind: 'unsent'; readonly error: string; readonly leader: NodeId | null }
   | { readonly kind: 'unknown'; readonly error: string };
 
-/** Answers of the state machine that no retry changes. */
+/** State machine errors that a retry cannot change. */
 const EXPIRED = 'session-expired';
 const REFUSALS: readonly string[] = [EXPIRED, 'stale-serial'];
 
-/** If the nodes keep few sessions: share of the commands after which the client leaves its session behind. */
+/** If the nodes keep few sessions: the fraction of commands after which the client abandons its session. */
 const ABANDONED = 0.25;
 
-/** With `lateDuplicates`: so many answered commands are kept, and this share of the commands is preceded by a copy of one. */
+/**
+ * With `lateDuplicates`: how many answered commands are kept, and the fraction of new commands that are preceded by a
+ * duplicate of one of them.
+ */
 const COPIES = { kept: 16, share: 0.2 } as const;
 
 /**
@@ -54,10 +57,13 @@ export class RaftClient implements Client {
   private target: NodeId;
   private attached: NodeId;
   private sessions = 0;
-  /** The next command's. Undefined if that begins a new session. */
+  /** The session of the next command. Undefined if that command starts a new session. */
   private session: ClientRequest['session'];
   private readonly hasFewSessions: boolean;
-  /** Whether the cluster names the sessions. That is needed if a copy of a command may arrive after its session was dropped. */
+  /**
+   * Whether the cluster assigns session ids. That is needed if a duplicate command may arrive after its session was
+   * evicted.
+   */
   private readonly registers: boolean;
   private answered: ClientRequest[] = [];
 
@@ -79,7 +85,10 @@ export class RaftClient implements Client {
     return this.send({ operation, session: this.session }, deadlineUs);
   }
 
-  /** Registers a session if the client has none, and another if that has expired before the command could be executed. */
+  /**
+   * Registers a session if the client has none, and registers again if the session expires before the command is
+   * executed.
+   */
   private async updateRegistered(operation: Operation, deadlineUs: number): Promise<Answer> {
     const { random, options: chosen } = this.context;
     for (;;) {
@@ -100,7 +109,10 @@ export class RaftClient implements Client {
     }
   }
 
-  /** Sometimes sends this answered command again, and sometimes a much earlier one. Neither may be executed. */
+  /**
+   * Sometimes resends this answered command, and sometimes a much earlier one. The cluster must not execute either
+   * again.
+   */
   private repeat(
     operation: Operation,
     session: NonNullable<ClientRequest['session']>,
@@ -126,11 +138,11 @@ export class RaftClient implements Client {
     return afterLateDuplicate(first, { serial: session.serial, sendNext, sendAgain }, context, deadlineUs);
   }
 
-  /** Asks one node after the other, until one tells the outcome or the time is up. */
+  /** Tries one node after another, until one reports the outcome or the operation times out. */
   private async send(body: ClientRequest, deadlineUs: number): Promise<Answer> {
     const { clock, requests, options: chosen, timeoutMs, home } = this.context;
     const isRead = body.operation.f === 'read';
-    // A copy of an earlier command does not move the session.
+    // A duplicate of an earlier command does not advance the session.
     const latest = body.session === this.session ? body.session : undefined;
     let unknown: string | undefined;
     let error = 'timeout';
@@ -197,7 +209,7 @@ function answerOf(outcome: Outcome, node: NodeId): Answer {
   return outcome.value === undefined ? { type: 'ok', node } : { type: 'ok', value: outcome.value, node };
 }
 
-/** Whether a node has told the outcome. Otherwise the client has concluded it from its attempts. */
+/** Whether a node reported the outcome. Otherwise the client inferred it from its attempts. */
 function isTold({ node }: Answer): boolean {
   return node !== undefined;
 }

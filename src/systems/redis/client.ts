@@ -11,8 +11,8 @@ import type { Redis } from 'ioredis';
 import { clientLibrary } from '../shared/client-library.js';
 
 /**
- * One operation on the master. A replica refuses the script even for a read, because the script does not say that it never
- * writes.
+ * Runs one operation on the master. A replica refuses the script even for a read, because the script is not flagged
+ * `no-writes`.
  */
 const SCRIPT = `#!lua
 local function held()
@@ -63,7 +63,7 @@ async function perform(redis: Redis, { f, key = '', value = null }: Operation, w
   if (f === 'read') return outcomes.ok(JSON.parse(String(result)));
   if (result === 'mismatch') return outcomes.casMismatch();
   if (wait === 0) return outcomes.ok();
-  // The update has been executed, so no refusal of WAIT means that it failed.
+  // The update has already been executed, so an error from WAIT never means that it failed.
   return attempt(async () => {
     const copies = await redis.wait(wait, 1000);
     return copies < wait ? outcomes.unknown(`only ${copies} replicas have it`) : outcomes.ok();

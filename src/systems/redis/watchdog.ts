@@ -1,6 +1,6 @@
 /**
- * A naive failover, as a script that runs beside each server. It promotes its own node if it reaches no master, and asks
- * nobody for a vote. If it reaches several masters, its node follows the first of them and drops what it has itself.
+ * A naive failover script that runs next to each server. If it reaches no master, it promotes its own node without any
+ * vote. If it reaches several masters, its node follows the first and discards its own data.
  *
  * Arguments: its own node, then all nodes.
  */

@@ -1,12 +1,12 @@
 import type { MembershipChange, MembershipReply, NodeId, Requests } from 'assay/plugin';
 import { JOINED_FILE, joinedText } from '../../consensus/joined.js';
 
-/** A leader that cannot commit the change gives up its leadership within this time. A new member may need longer. */
+/** A leader that cannot commit the change steps down within this time. Adding a new member may take longer. */
 const TIMEOUT_MS = 5000;
 
 const DONE = { remove: 'removed', add: 'added', promote: 'gave a vote to' } as const;
 
-/** Asks a hosted node, which leads, to change the membership. */
+/** Asks a hosted leader to change the membership. */
 export async function hostedMembership(
   requests: Requests,
   leader: NodeId,

@@ -6,7 +6,10 @@ const SHARE = 0.15;
 /** Commands that change nothing: one succeeds, and one fails. */
 const FILLERS: readonly Operation[] = [{ f: 'txn', value: [] }, { f: 'nothing' }];
 
-/** The last values of small integers. A session's numbers need only rise, so they may jump there. */
+/**
+ * The maximum values of small integer types. A session's serials only have to increase, so they may jump to these
+ * boundaries.
+ */
 const LAST_SERIALS = [2 ** 8 - 1, 2 ** 16 - 1, 2 ** 31 - 1, 2 ** 32 - 1];
 
 /** The session of a command that has just been answered. */
@@ -14,13 +17,14 @@ export interface AnsweredSession<Answer extends Outcome> {
   readonly serial: number;
   /** Sends a further command, and waits for its outcome. */
   sendNext(operation: Operation, serial: number): Promise<unknown>;
-  /** Sends the answered command again. Undefined if the cluster does not tell its outcome. */
+  /** Resends the answered command. Undefined if the cluster does not report its outcome. */
   sendAgain(): Promise<Answer | undefined>;
 }
 
 /**
- * Now and then, acts as if an answer had been lost: waits, perhaps goes on with the session, and sends the command again. The cluster
- * may refuse to say what became of it. But if it does say, that is the answer which the history gets and the checkers judge.
+ * Occasionally pretends that an answer was lost: waits, perhaps sends more commands in the session, and then resends
+ * the command. The cluster may refuse to report its outcome. But if it does report one, that answer goes into the
+ * history and is checked.
  */
 export async function afterLateDuplicate<Answer extends Outcome>(
   first: Answer,

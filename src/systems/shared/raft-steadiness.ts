@@ -10,13 +10,13 @@ interface Timeouts {
 }
 
 /**
- * What Raft keeps to. Undefined if its heartbeats are so rare that two late ones cost a correct leader its office, or if a
- * leader that is cut off keeps its clients waiting because it does not step down.
+ * The liveness bounds that Raft meets with these timeouts. Undefined if heartbeats are so rare that two late ones
+ * depose a correct leader, or if a partitioned leader never steps down and so keeps its clients waiting.
  */
 export function raftSteadiness(timeouts: Timeouts, nodes: number): Steadiness | undefined {
   const { checkQuorum = true, preVote = false, electionTimeoutMs, heartbeatMs } = timeouts;
   if (!checkQuorum || 3 * heartbeatMs > electionTimeoutMs) return undefined;
-  // An election timeout is random, up to twice the least one.
+  // An election timeout is random, up to twice the minimum.
   return {
     quorum: majority(nodes),
     electionMs: 2 * electionTimeoutMs,

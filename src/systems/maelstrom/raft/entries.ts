@@ -20,8 +20,8 @@ export class SentEntries {
   ) {}
 
   /**
-   * Leaders send the same long suffix again and again, until it is acknowledged. This leaves out the entries at the beginning
-   * that were sent before, if the first and the last of them are unchanged.
+   * Returns only the new entries, because leaders resend the same long suffix until it is acknowledged. Leading entries
+   * that were sent before are skipped, provided that the first and the last of them are unchanged.
    *
    * @param first index of the first entry
    */
@@ -41,7 +41,7 @@ export class SentEntries {
   private read(entry: unknown): Entry {
     const { names } = this;
     const fields = fieldsOf(entry);
-    // A pair such as [term, command] has one number.
+    // An entry may be a list such as [term, command], whose only number is the term.
     const numbers = Array.isArray(entry) ? entry.filter((part) => typeof part === 'number') : [];
     const term = names.get(fields, 'entry', 'term') ?? (numbers.length === 1 ? numbers[0] : undefined);
     const isNamed = names.mapping.entry?.command !== undefined;
@@ -57,13 +57,13 @@ export class SentEntries {
 }
 
 /**
- * What a client of `lin-kv` asked for. Nodes add to an entry, and change it when they answer: who waits for it, whether it is
- * committed, what a read found. None of that makes it another command.
+ * Extracts the `lin-kv` request from an entry. Nodes add fields to an entry and change them later: who is waiting for
+ * it, whether it is committed, what a read found. None of that makes it a different command.
  */
 function requestIn(fields: Fields, depth: number): unknown[] | undefined {
   if (fields.has('key')) {
     const writes = [...fields.values()].some((value) => typeof value === 'string' && /^write/i.test(value));
-    // Go leaves out a zero.
+    // Go omits fields that are zero.
     return ['key', 'from', 'to', ...(writes ? ['value'] : [])].map((name) => fields.get(name) || 0);
   }
   for (const value of depth > 0 ? fields.values() : []) {

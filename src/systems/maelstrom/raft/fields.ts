@@ -1,11 +1,11 @@
 import { isObject } from '../lines.js';
 import { type FieldOf, KINDS, type Kind, type Mapping, type Part, TUTORIAL_NAMES } from './mapping.js';
 
-/** Most names whose plain form is kept. */
+/** The size of the cache of normalized names. */
 const MOST_NAMES = 1000;
 const plainNames = new Map<string, string>();
 
-/** `prev_log_index`, `prevLogIndex` and `Prev-Log-Index` are the same name. */
+/** Normalizes a name, so that `prev_log_index`, `prevLogIndex` and `Prev-Log-Index` are equal. */
 export function plain(name: string): string {
   let found = plainNames.get(name);
   if (found === undefined) {
@@ -32,14 +32,15 @@ const WRAPPERS = ['payload', 'args', 'data', 'params'];
 const OF_ENVELOPES = /^(type|term|msgid|inreplyto|src|dest|from|to|id|(candidate|leader|node|sender)(id)?)$|time/;
 
 function isEnvelope(fields: Fields): boolean {
-  // Some nodes give each message all fields that any has, and leave the others empty.
+  // Some nodes use one struct for all messages, and leave the unused fields empty.
   return [...fields].every(([name, value]) => !value || WRAPPERS.includes(name) || OF_ENVELOPES.test(name));
 }
 
 /** The fields of a message's body, with those in a wrapper. */
 export function unwrapped(body: unknown): Fields {
   const fields = fieldsOf(body);
-  // Beside Raft's own fields, such an object holds something else, for example a command.
+  // If Raft's own fields are at the top level, an object such as `data` is not a wrapper but something else, for
+  // example a command.
   const wraps = (inner: unknown) => isObject(inner) && (!fields.has('term') || isEnvelope(fields));
   const wrapper = WRAPPERS.find((name) => wraps(fields.get(name)));
   return wrapper === undefined ? fields : new Map([...fieldsOf(fields.get(wrapper)), ...fields]);
@@ -47,7 +48,7 @@ export function unwrapped(body: unknown): Fields {
 
 /** Finds Raft's types and fields in a node's messages. */
 export class Names {
-  /** The user's names that no message has had so far: "AppendEntries.leaderCommit". */
+  /** The fields in the user's mapping that have not occurred in any message so far: "AppendEntries.leaderCommit". */
   readonly unused = new Set<string>();
   private readonly kinds = new Map<string, Kind[]>();
   private readonly paths = new Map<Part, Map<string, readonly (readonly string[])[]>>();
@@ -63,12 +64,12 @@ export class Names {
       );
       this.paths.set(part, new Map(paths));
       this.known.set(part, new Set(paths.flatMap(([, all]) => all.flat())));
-      // A run need not have a pre-vote.
+      // `preVote` is never reported as unused, because a run may have no pre-vote.
       for (const field in given) if (field !== 'type' && field !== 'preVote') this.unused.add(`${part}.${field}`);
     }
   }
 
-  /** The messages that have this type. A request and its answer may have the same. */
+  /** The kinds of Raft message that this type may stand for. A request and its response may share a type. */
   kindsOf(type: unknown): readonly Kind[] {
     return (typeof type === 'string' && this.kinds.get(plain(type))) || [];
   }
@@ -85,7 +86,7 @@ export class Names {
     return undefined;
   }
 
-  /** Whether the field with this plain name has one of Raft's, or wraps them. */
+  /** Whether this normalized name is one of Raft's fields, or a wrapper around them. */
   knows(part: Part, name: string): boolean {
     return this.known.get(part)?.has(name) === true || WRAPPERS.includes(name);
   }

@@ -1,10 +1,13 @@
-/** What a field may be for an empty log: -1 if entries begin at 0, and 1 if the log begins with a dummy entry. */
+/**
+ * Whether an index field can have this value for an empty log: usually 0, but -1 if entries start at 0, and 1 if the
+ * log starts with a dummy entry.
+ */
 const isBase = (value: number | undefined): value is number => value !== undefined && value >= -1 && value <= 1;
 
 /**
- * Turns a node's indexes into those of a trace. Nodes count from -1, 0 or 1, and some send a length in one field and an index
- * in another. All logs are empty when a run begins, so the first messages show each field's base: its value for an empty log.
- * The trace has the node's own indexes unless they begin at -1, or the fields disagree.
+ * Converts a node's log indexes to those of a trace. Nodes count from -1, 0 or 1, and some send a length in one field
+ * and an index in another. All logs are empty when a run begins, so the first messages reveal each field's base: its
+ * value for an empty log. The trace keeps the node's own indexes, unless they start at -1 or the fields disagree.
  */
 export class Indexes {
   /** The index of an empty log in the trace. */
@@ -12,7 +15,7 @@ export class Indexes {
   private readonly bases: { last?: number; previous?: number; heartbeat?: number; commit?: number; match?: number } =
     {};
 
-  /** @param firstIndex of the first real entry, if the user has given it */
+  /** @param firstIndex the index of the first real entry, if the user has given it */
   constructor(firstIndex?: number) {
     if (firstIndex === undefined) return;
     const base = firstIndex - 1;
@@ -43,12 +46,12 @@ export class Indexes {
     const { bases } = this;
     if (bases.previous === undefined) {
       const isEmpty = (prevLogTerm ?? 0) <= 0;
-      // Some heartbeats have a constant here.
+      // Some nodes put a constant in this field of their heartbeats.
       if (isEmpty && !message.hasEntries && isBase(value)) {
         bases.heartbeat = value;
         return this.empty;
       }
-      // The first leader may name the no-op that it has appended.
+      // The first leader's `prevLogIndex` may already point to the no-op that it appended.
       const base = isEmpty
         ? value
         : (bases.heartbeat ?? (prevLogTerm === message.term && value > 0 ? value - 1 : undefined));
@@ -57,7 +60,10 @@ export class Indexes {
     return this.counted(value, bases.previous);
   }
 
-  /** A commit index may begin below the log, as in the tutorial. If it begins above, it counts entries. */
+  /**
+   * A commit index may start below the log's base, as in Maelstrom's tutorial. If it starts above, it is a count of
+   * entries.
+   */
   leaderCommit(value: number | undefined): number | undefined {
     const { bases } = this;
     bases.commit ??= Math.min(1, value ?? 0);
@@ -66,7 +72,7 @@ export class Indexes {
     return value <= base ? 0 : this.counted(value, base);
   }
 
-  /** @param end of the entries that are acknowledged, if the request is known and has any */
+  /** @param end the last index that is acknowledged, if the request is known and has entries */
   matchIndex(value: number, end: number | undefined): number | undefined {
     const { bases } = this;
     const base = bases.previous === undefined ? value : end === undefined ? undefined : value - (end - this.empty);

@@ -6,9 +6,9 @@ import { raftObserver } from './observer.js';
 import { OwnSteps } from './own-steps.js';
 
 /**
- * Returns a function that makes the observers which hold one run against Raft's specification.
+ * Returns a function that creates the observers that check one run against Raft's specification.
  *
- * @throws AssayError if `mapping` names a file that is missing or no mapping
+ * @throws AssayError if `mapping` names a file that is missing or is not a valid mapping
  */
 export function raftJudges(
   { mapping: option, durable }: Pick<Options, 'mapping' | 'durable'>,

@@ -29,7 +29,7 @@ const mappingSchema = z.strictObject({
   firstIndex: z.int('give the index of the first real entry: 0, 1 or 2').min(0).max(2).optional(),
 });
 
-/** What a node calls the types and fields of Raft's messages, as far as that differs from {@link TUTORIAL_NAMES}. */
+/** A node's names for the types and fields of Raft's messages, where they differ from {@link TUTORIAL_NAMES}. */
 export type Mapping = z.output<typeof mappingSchema>;
 export type Part = Kind | 'entry';
 export type FieldOf<Name extends Part> = Name extends Part ? keyof NonNullable<Mapping[Name]> : never;

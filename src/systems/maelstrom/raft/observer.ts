@@ -11,19 +11,25 @@ import { verdictOnMessages } from './verdict.js';
 /** The file in the run's folder. */
 const MESSAGE_TRACE = 'raft-messages.ndjson';
 
-/** The checker remembers each term and each entry. After so many, no more messages are judged. */
+/** The checker remembers every term and entry. Beyond these limits, further messages are not checked. */
 const MOST = { terms: 20_000, entries: 500_000 };
 
 export interface RaftContext {
   readonly nodes: readonly NodeId[];
-  /** `auto`: the tutorial's, if messages match it. Then only a broken safety property makes the run invalid. */
+  /**
+   * `auto` uses the mapping of Maelstrom's tutorial if the messages match it. In that mode, only a broken safety
+   * property makes the run invalid.
+   */
   readonly mapping: Mapping | 'auto';
   readonly save: Wires['save'];
   /** Whether the nodes are meant to keep their state in a restart. */
   readonly durable?: boolean;
   /** The name of the run's workload. */
   readonly workload?: string | undefined;
-  /** What a message between a node and a client shows of that node: with what it has started, or who may vote. */
+  /**
+   * Derives a step from a message between a node and a client, such as the state that the node started with or the set
+   * of voters.
+   */
   readonly implied?: (message: Envelope) => PartialStep | undefined;
 }
 
@@ -38,9 +44,9 @@ class MessageTrace implements Observer {
   private readonly file: TraceFile;
   private readonly checker: PartialTraceChecker;
   private readonly tally = new Tally();
-  /** What each message under way is in the trace. */
+  /** The trace form of each message in flight. */
   private readonly underWay = new WeakMap<Body, PartialMessage>();
-  /** Each node's latest start before the first message of Raft. A run without one has no trace. */
+  /** Each node's latest start, held back until the first Raft message. A run without any Raft message has no trace. */
   private waiting: Map<NodeId, Micros> | undefined = new Map();
   private readonly hasStarted = new Set<NodeId>();
   private readonly terms = new Set<number>();
@@ -89,7 +95,7 @@ class MessageTrace implements Observer {
       this.underWay.set(body, message);
       return;
     }
-    // The receipt of a message need not repeat its entries.
+    // The receive event need not repeat the message's entries.
     const { type, term, prevLogIndex, prevLogTerm, leaderCommit, rpcNumber, entries, lastEntries } = message;
     const entryCount = message.entryCount ?? entries?.length;
     this.entries += (entries ?? lastEntries)?.length ?? 0;

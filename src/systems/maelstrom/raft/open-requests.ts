@@ -2,12 +2,15 @@ import type { PartialMessage } from 'assay/plugin';
 
 export type Request = Extract<PartialMessage, { readonly type: 'RequestVote' | 'AppendEntries' }>;
 
-/** Requests that are remembered, at least. */
+/** At least this many requests are remembered. */
 const MOST = 4096;
 
-/** The requests that were delivered to one process, by what their answers will say about them. */
+/** The requests delivered to one process, keyed by what identifies them in a response. */
 export class OpenRequests {
-  /** `request` is undefined while several with the same key wait: a restarted node uses its `msg_id`s again. */
+  /**
+   * `request` is undefined while several open requests share a key, which happens because a restarted node reuses its
+   * `msg_id`s.
+   */
   private readonly byKey = new Map<string, { request: Request | undefined; waiting: number }>();
 
   delivered(key: string, request: Request): void {
@@ -21,7 +24,7 @@ export class OpenRequests {
     for (const old of [...this.byKey.keys()].slice(0, MOST)) this.byKey.delete(old);
   }
 
-  /** The request that an answer with this key would be to, if that is certain. */
+  /** The request that a response with this key would answer, if that is unambiguous. */
   peek(key: string): Request | undefined {
     return this.byKey.get(key)?.request;
   }

@@ -4,18 +4,18 @@ import type { Kind } from './mapping.js';
 /** Plain names of fields that do not change what a message means. */
 const HARMLESS =
   /^(type|msgid|inreplyto|src|dest|from|to|id|(candidate|leader|node|voter|follower|sender)(id)?)$|^sent|time|^trace/;
-/** The same in an acknowledgement: hints for a rejection, and what confirms a leader. */
+/** Further harmless fields in an AppendEntries response: conflict hints, and round numbers that confirm a leader. */
 const HARMLESS_IN_ACKNOWLEDGEMENT = /conflict|hint|^x(term|index|len)$|round|seq/;
-/** Such a field tells several instances of Raft apart, whose terms have nothing in common. */
+/** Field names that distinguish several Raft instances, whose terms are unrelated. */
 const INSTANCE = /^(raft)?(group|shard|partition|range|region|instance|slot|key)(id)?$/;
 
-/** Watches the fields that the mapping does not know, because they may change what the others mean. */
+/** Watches the fields that the mapping does not know, because they may change the meaning of the known fields. */
 export class OtherFields {
-  /** The first one that differs between requests for votes. It may mark a pre-vote. */
+  /** The first unknown field whose value differs between vote requests. It may mark a pre-vote. */
   inVotes: string | undefined;
-  /** The first one that differs between requests, and has the name of an instance of Raft. */
+  /** The first unknown field whose value differs between requests and whose name suggests a Raft instance. */
   ofInstance: string | undefined;
-  /** Those of the first request of each kind. Some nodes give each message all fields that any has. */
+  /** The unknown fields of the first request of each kind. Some nodes use one struct for all messages. */
   private readonly first = new Map<Kind, ReadonlyMap<string, unknown>>();
 
   constructor(private readonly names: Names) {}
@@ -30,12 +30,12 @@ export class OtherFields {
     if (kind === 'RequestVote') this.inVotes ??= differing[0];
   }
 
-  /** Whether one of them has a value of this type, so that it may be a field of Raft under another name. */
+  /** Whether an unknown field has a value of this type, and so may be a Raft field under another name. */
   hasAny(fields: Fields, kind: Kind, type: 'number' | 'object'): boolean {
     return [...this.of(fields, kind).values()].some((value) => typeof value === type);
   }
 
-  /** Without those that are zero, false or empty. */
+  /** The unknown fields of a message, except those that are zero, false or empty. */
   private of(fields: Fields, kind: Kind): Map<string, unknown> {
     const others = new Map<string, unknown>();
     for (const [name, value] of fields) {

@@ -24,8 +24,8 @@ const MAX_DEPTH = 100;
 const SHOWN_CHARACTERS = 200;
 
 /**
- * Checks the steps that nodes write to stdout. What a trace records completely is known only at its end, so the steps are kept
- * until then: as many as fit the file.
+ * Checks the steps that nodes write to stdout. Which kinds of step a trace records completely is known only at its end,
+ * so the steps are buffered until then, up to the file's size limit.
  */
 export class OwnSteps implements Observer {
   private readonly file: TraceFile;
@@ -58,7 +58,8 @@ export class OwnSteps implements Observer {
       if (!this.malformed.has(node)) this.malformed.set(node, malformedStep(timeUs, node, step, written));
       return;
     }
-    // Without its start, all that a restart sets back would have to be excused.
+    // Add the start of the process. Without it, the checker would have to excuse every change that a restart could
+    // cause.
     const startedUs = this.starts.get(node);
     this.starts.delete(node);
     if (startedUs !== undefined && step.name !== 'InitState')
@@ -89,13 +90,13 @@ export class OwnSteps implements Observer {
         : []),
     ].join(' ');
     const described = { ...result, summary, facts: { trace: file.name, ...result.facts } };
-    // The run's other checks need no steps.
+    // An undecided trace does not make the run unknown, because its other checks do not depend on steps.
     if (result.verdict === 'unknown') return { ...described, verdict: 'valid', caveat: 'not-judged' };
     return result.verdict === 'valid' && this.late > 0 ? { ...described, caveat: 'warning' } : described;
   }
 }
 
-/** The step, or what is wrong with it. The harness knows node and time. */
+/** Parses a step, or returns what is wrong with it. The harness supplies the node and the time. */
 function stepOf(node: NodeId, written: Readonly<Record<string, unknown>>): PartialStep | string {
   if (written.node !== undefined && written.node !== node) return `node: it may be left out, or be "${node}"`;
   const parsed = parseTraceLine({ ...written, node, timeUs: 0 });

@@ -2,14 +2,17 @@ import type { PartialMessage } from 'assay/plugin';
 import type { Envelope } from '../message.js';
 import type { Kind } from './mapping.js';
 
-/** Most types of other messages that are named. */
+/** The most non-Raft message types that the report names. */
 const MOST_TYPES = 8;
 
 const typeOf = ({ body: { type } }: Envelope) => (typeof type === 'string' ? type.slice(0, 40) : 'no type');
 
-/** What became of the messages between nodes. */
+/** Counts how the messages between nodes were classified. */
 export class Tally {
-  /** Whether voters send lists, as Paxos sends its accepted entries. A new leader may then give them its own term. */
+  /**
+   * Whether votes carry lists, as in Paxos, where acceptors send their accepted entries. A new leader may then assign
+   * its own term to those entries.
+   */
   votesCarryLists = false;
   /** Number of messages of each of Raft's kinds that occurs. */
   readonly read = new Map<Kind, number>();
@@ -22,7 +25,7 @@ export class Tally {
   firstUnreadable = '';
   /** Messages that came after the checker was full. */
   late = 0;
-  /** When a node first started again after messages of Raft. */
+  /** The time of the first node restart after Raft messages were seen. */
   firstRestartUs: number | undefined;
 
   get judged(): number {

@@ -1,10 +1,10 @@
 import type { Micros, NodeId, Wires } from 'assay/plugin';
 import { type PartialStep, type PartialTraceEvent, TRACE_FORMAT, type TraceHeader } from 'assay/plugin';
 
-/** Characters after which a file ends. */
+/** The maximum size of a file, in characters. */
 const MAX_SIZE = 32 * 2 ** 20;
 
-/** A trace in the run's folder, which `assay spec trace` reads. It gives each step its line. */
+/** A trace file in the run's folder, which `assay spec trace` can read. It assigns each step its line number. */
 export class TraceFile {
   readonly header: TraceHeader;
   /** The last line that was saved, once the file is full. */

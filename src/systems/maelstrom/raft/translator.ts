@@ -9,17 +9,23 @@ import { OtherFields } from './other-fields.js';
 
 const ANSWER_TO = { RequestVote: 'RequestVoteResponse', AppendEntries: 'AppendEntriesResponse' } as const;
 
-/** A field of a message has no value that Raft can have there. */
+/** Thrown if a message field has a value that is impossible in Raft. */
 export class Unreadable extends Error {}
 
-/** Turns the messages between the nodes of one run into those of a trace. It claims only what a message says for certain. */
+/**
+ * Translates the messages between the nodes of one run into trace messages. It claims only what a message says for
+ * certain.
+ */
 export class Translator {
   readonly names: Names;
   readonly indexes: Indexes;
   readonly others: OtherFields;
   private readonly open = new Map<NodeId, OpenRequests>();
   private readonly entries = new Map<NodeId, SentEntries>();
-  /** What some message has had. Go leaves out a field that is zero or false, so it is missing in others. */
+  /**
+   * The fields seen in any message so far. Go omits fields that are zero or false, so once a field has been seen, its
+   * absence means zero or false.
+   */
   private readonly seen = { lastLogIndex: false, granted: false, success: false, matchIndex: false };
   /** How pre-votes have differed from votes so far: by a field, by the type of requests, by the type of answers. */
   private readonly preVotes = { marked: false, requests: false, answers: false };
@@ -73,7 +79,7 @@ export class Translator {
       return answer && body.type !== 'error' && names.get(fields, answer, 'term') !== undefined ? answer : undefined;
     }
     if (kind !== 'RequestVote' && kind !== 'AppendEntries') return kind;
-    // An answer may have the type of its request, and so may a client's request that a follower passes on.
+    // A response may have the same type as its request, and so may a client's request that a follower forwards.
     const isVote = kind === 'RequestVote';
     const outcome = isVote
       ? names.get(fields, 'RequestVoteResponse', 'granted')
@@ -89,7 +95,10 @@ export class Translator {
     return isVote || mayAsk || fields.has('leaderid') ? kind : undefined;
   }
 
-  /** A message with a term, such as a snapshot, may explain what a node knows. A pre-vote explains nothing. */
+  /**
+   * Translates any other message. One with a term, such as a snapshot, may explain what its receiver knows. A pre-vote
+   * explains nothing.
+   */
   private other({ body }: Envelope, fields: Fields): PartialMessage | undefined {
     if (typeof body.type === 'string' && plain(body.type).includes('prevote')) {
       const isAnswer = body.in_reply_to || this.names.get(fields, 'RequestVoteResponse', 'granted');
@@ -121,7 +130,7 @@ export class Translator {
     const previousTerm = this.number(fields, 'AppendEntries', 'prevLogTerm');
     const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
     const hasEntries = listed !== undefined && listed.length > 0;
-    // A field that the mapping does not know may have the index, or the entries.
+    // The index or the entries may be in a field that the mapping does not know.
     const mayHide = (type: 'number' | 'object') => this.others.hasAny(fields, 'AppendEntries', type);
     const previous =
       this.number(fields, 'AppendEntries', 'prevLogIndex') ?? (hasEntries && !mayHide('number') ? 0 : undefined);
@@ -169,7 +178,8 @@ export class Translator {
     const { prevLogIndex, entries, entryCount = entries?.length } = request?.type === 'AppendEntries' ? request : {};
     if (success === false) return { ...answer, prevLogIndex };
     const end = prevLogIndex === undefined || entryCount === undefined ? undefined : prevLogIndex + entryCount;
-    // Some nodes send a field that they never set.
+    // Trust `matchIndex` only once it has been non-zero or is in the mapping: some nodes send the field but never set
+    // it.
     if (given !== undefined && this.seen.matchIndex) {
       return { ...answer, matchIndex: this.indexes.matchIndex(given, entryCount ? end : undefined) };
     }
@@ -178,7 +188,7 @@ export class Translator {
     return isElsewhere ? answer : { ...answer, matchIndex: end };
   }
 
-  /** The term of an answer, and its request if that is certain. */
+  /** The term of a response, and its request if that is unambiguous. */
   private answered(
     { writer, dest, body }: Envelope,
     fields: Fields,
@@ -190,12 +200,12 @@ export class Translator {
     const only = open?.answered(`${dest} ${type}`);
     const request = isId(body.in_reply_to) ? open?.answered(`${dest} #${body.in_reply_to}`) : undefined;
     if (request?.type === type) {
-      // A node may read its term before it enters that of the request.
+      // A node may fill in the response's term before it adopts the request's term.
       const term = agrees === false ? (given ?? request.term) : Math.max(given ?? 0, request.term);
       return { term: Math.max(0, term), request };
     }
     const term = this.term(fields, ANSWER_TO[type]);
-    // A node whose answers have an index need not send one for each request.
+    // A node whose responses carry a match index need not respond to every request.
     const answersEach = !isId(body.in_reply_to) && (type === 'RequestVote' || !this.seen.matchIndex);
     return answersEach && only?.term === term ? { term, request: only } : { term };
   }

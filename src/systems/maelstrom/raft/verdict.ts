@@ -7,7 +7,7 @@ import type { Translator } from './translator.js';
 
 /** No variant of Raft may break these. */
 const SAFETY: ReadonlySet<string> = new Set(['ElectionSafety', 'VoteOnce', 'LeaderCompleteness', 'LogMatching']);
-/** The rules that count answers. An answer that was not read would explain a violation. */
+/** The rules that count responses. A response that could not be parsed might explain an apparent violation of them. */
 const COUNTED: Readonly<Record<string, Kind>> = {
   BecomeLeader: 'RequestVoteResponse',
   AdvanceCommitIndex: 'AppendEntriesResponse',
@@ -27,7 +27,7 @@ interface Evidence {
   readonly checked: CheckResult;
 }
 
-/** Undefined if no message matched, and nobody would expect one to. */
+/** Undefined if no message matched Raft's and none was expected to. */
 export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   const { mapping, workload, tally, translator, checked } = evidence;
   const isAsked = mapping !== 'auto';
@@ -55,7 +55,8 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
 
   const proven = checked.anomalies.filter((anomaly) => isProven(anomaly, evidence));
   if (proven.length > 0) {
-    // A broken property comes first. The broken rules that led to it follow, but no property that is in doubt.
+    // List a broken safety property first, then the broken rules that led to it. Leave out properties whose violation
+    // is not proven.
     const worst = proven.find(({ kind }) => SAFETY.has(kind)) ?? (proven[0] as Anomaly);
     const isShown = (anomaly: Anomaly) => proven.includes(anomaly) || (!isAsked && !SAFETY.has(anomaly.kind));
     const anomalies = [worst, ...checked.anomalies.filter((anomaly) => anomaly !== worst && isShown(anomaly))];
@@ -117,7 +118,7 @@ function isProven(anomaly: Anomaly, { mapping, tally, translator, checked: { ano
   if (mapping !== 'auto') return !mayBeUnread;
   if (kind === 'VoteOnce') return translator.others.inVotes === undefined;
   if (kind === 'ElectionSafety') return true;
-  // If a leader seems to replace its own entries, the nodes' indexes or terms may mean something else than Raft's.
+  // If a leader appears to overwrite its own entries, the nodes' indexes or terms may not mean what they do in Raft.
   const isMisread = anomalies
     .slice(0, anomalies.indexOf(anomaly))
     .some((earlier) => earlier.kind === 'LeaderAppendOnly');
@@ -131,7 +132,7 @@ function whyNotInvalid(suspect: readonly Anomaly[], { others }: Translator): str
   return `${why}; with --mapping tutorial, a broken rule is invalid.`;
 }
 
-/** Sentences about the steps that something legal would explain. */
+/** Describes the steps that were excused because legal behaviour could explain them. */
 export function excusedIn({ facts }: CheckResult): string[] {
   const excused = Object.entries(facts).filter(([fact]) => fact.startsWith('excused: '));
   return excused.map(([fact, what]) => `Possible violation of ${fact.slice('excused: '.length)}: ${what}.`);
@@ -155,7 +156,8 @@ function factsOf({ tally, file, checked }: Evidence): Record<string, number | st
   const { judged, others, unreadable, late } = tally;
   const counts = { judged, 'other messages': others, unreadable, ...(late > 0 && { 'not judged': late }) };
   if (judged === 0) return counts;
-  // What the nodes would have to record is no help here: they record nothing.
+  // Omit the facts about what the nodes should record: here they record nothing, since the trace comes from their
+  // messages.
   const ofRules = Object.entries(checked.facts).filter(([fact]) => /^(checked |in part: |excused: |[A-Z])/.test(fact));
   const trace = file.endsAt === undefined ? file.name : `${file.name}, up to line ${file.endsAt}`;
   return { ...counts, trace, ...Object.fromEntries(ofRules) };

@@ -20,7 +20,7 @@ export interface Effect {
 const KEY_DOES_NOT_EXIST = 20;
 const PRECONDITION_FAILED = 22;
 
-/** A service that understands `read`, `write` and `cas`. `serve` chooses the state that a request meets. */
+/** A service that understands `read`, `write` and `cas`. `serve` chooses the state against which a request runs. */
 export function keyValueService(serve: (request: KeyValueRequest, src: string) => Body): Service {
   return {
     answer(src, body) {

@@ -1,7 +1,7 @@
 import { effectOf, type Json, keyValueService } from './key-value.js';
 import type { Service } from './service.js';
 
-/** A linearizable store: every request meets the newest state. */
+/** A linearizable store: every request runs against the newest state. */
 export function linKv(): Service {
   const values = new Map<Json, Json>();
   return keyValueService((request) => {

@@ -3,8 +3,8 @@ import { effectOf, type Json, keyValueService } from './key-value.js';
 import type { Service } from './service.js';
 
 /**
- * Maelstrom's manual promises that the replicas merge. Its source computes each merge and drops it, so nodes meet replicas
- * that disagree for long. Rare merges give both.
+ * Maelstrom's manual promises that the replicas merge, but its code computes each merge and then discards it, so its
+ * replicas disagree for a long time. Merging rarely gives both: long disagreement and eventual convergence.
  */
 const MERGE_CHANCE = 1 / 100;
 
@@ -15,7 +15,7 @@ interface Replica {
   readonly writes: Map<Json, { readonly value: Json; readonly stamp: number }>;
 }
 
-/** A store in which the last write wins. Each request meets one of two replicas, chosen at random. */
+/** A last-write-wins store. Each request goes to one of two replicas, chosen at random. */
 export function lwwKv(random: Random): Service {
   const merged = new Map<Json, Json>();
   const first: Replica = { clock: 0, writes: new Map() };

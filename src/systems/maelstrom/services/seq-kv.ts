@@ -5,12 +5,12 @@ import type { Service } from './service.js';
 const KEPT_STATES = 32;
 
 /**
- * A sequentially consistent store. A request is tried on a random state that is not older than its sender's last. If it
- * changes nothing there, that is its answer. Otherwise it is applied to the newest state.
+ * A sequentially consistent store. A request is first tried on a random state that is no older than the last one its
+ * sender saw. If it changes nothing there, that result is returned. Otherwise it is applied to the newest state.
  */
 export function seqKv(random: Random): Service {
   const values = new Map<Json, Json>();
-  /** The steps between the kept states, oldest first, each with the value that its key had before. */
+  /** The undo log between the retained states, oldest first: each step has its key's previous value. */
   const steps: { readonly key: Json; readonly before: Json | undefined }[] = [];
   const lastStates = new Map<string, number>();
   let newest = 0;

@@ -15,8 +15,8 @@ const ALIASES: Readonly<Record<string, IsolationLevel>> = {
 const LEVELS = new Map([...ISOLATION_LEVELS.map((level) => [level, level] as const), ...Object.entries(ALIASES)]);
 
 /**
- * Takes what Maelstrom's `--consistency-models` takes: one model, or several that must all hold. It is a text, not a
- * choice, so a hunt never draws a level that the nodes do not promise.
+ * Accepts the same values as Maelstrom's `--consistency-models`: one model, or several that must all hold. It is a
+ * string rather than an enum, so that a hunt never draws a level that the nodes do not promise.
  */
 export const ISOLATION = z
   .string()
@@ -30,7 +30,7 @@ export const ISOLATION = z
   .default('strict-serializable')
   .describe(`the level that transactions must keep: ${ISOLATION_LEVELS.join(', ')}`);
 
-/** The level that forbids what any of these forbids. */
+/** The isolation level that forbids every anomaly that any of these levels forbids. */
 function together(levels: readonly IsolationLevel[]): IsolationLevel {
   const strongest = ISOLATION_LEVELS.findLast((level) => levels.includes(level)) as IsolationLevel;
   return strongest === 'snapshot-isolation' && levels.includes('repeatable-read') ? 'serializable' : strongest;

@@ -6,7 +6,7 @@ const NEVER = Number.NEGATIVE_INFINITY;
 interface Timeline {
   /** When its add was acknowledged or a read returned it, whichever came first. */
   knownUs?: Micros;
-  /** When the last read with it, and the last without it, began. */
+  /** The start times of the last read that contained the element, and of the last read that lacked it. */
   presentUs: Micros;
   absentUs: Micros;
   isDuplicated: boolean;
@@ -17,11 +17,14 @@ export interface SetFigures {
   readonly attempted: number;
   /** Elements that were known, and that the last read or any final read lacks. */
   readonly lost: number;
-  /** Elements that no read showed to be there or lost. */
+  /** Elements that no read showed to be either present or lost. */
   readonly neverRead: number;
   /** Elements that one read returned twice. */
   readonly duplicated: number;
-  /** For each stable element, shortest first: from when it was known until the last read without it began. */
+  /**
+   * The latency of each stable element, shortest first: the time from when it was known to the start of the last read
+   * that lacked it.
+   */
   readonly stable: readonly { readonly element: Value; readonly knownUs: Micros; readonly latencyMs: number }[];
 }
 

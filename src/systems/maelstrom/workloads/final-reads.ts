@@ -13,21 +13,21 @@ import {
   type WorkloadRun,
 } from 'assay/plugin';
 
-/** A hunt must not draw this option: with less rest, correct nodes have not converged. */
+/** A hunt must not vary this option: after a shorter quiet period, even correct nodes may not have converged. */
 export const REST = durationMs(10_000)
   .meta({ unit: 'ms', drawn: false })
   .describe('time without requests before the final reads');
 
-/** What final reads show of nodes that have not converged. */
+/** The anomalies that final reads show if the nodes have not converged. */
 const UNCONVERGED: readonly string[] = ['lost-element', 'impossible-sum'];
 
-/** With this share of their rest, nodes have no excuse. */
+/** If the nodes got at least this fraction of the quiet period, a failure to converge is not excused. */
 const LEAST_REST = 0.8;
 
 /**
- * How a workload ends whose nodes only have to converge: with rest, and then a read on every node.
+ * The ending of a workload that requires only convergence: a quiet period, and then a read on every node.
  *
- * @param newChecker its checker sees these reads as final reads
+ * @param newChecker creates the checker, which sees these reads as final reads
  */
 export function converging(
   restMs: number,
@@ -41,7 +41,10 @@ export function converging(
   };
 }
 
-/** Its result names the node of a wrong final read, and is valid only if all nodes answered theirs. */
+/**
+ * Wraps a checker so that its result names the node of a wrong final read, and is valid only if every node answered its
+ * final read.
+ */
 class OnEveryNode implements Checker {
   readonly name: string;
   readonly reads = 'history';
@@ -91,7 +94,10 @@ class OnEveryNode implements Checker {
     return { ...result, summary: `The ${wrong}: ${result.summary}`, anomalies: [named, ...others] };
   }
 
-  /** An update may still be on its way if the machine lost so much time that the nodes got less rest than they are due. */
+  /**
+   * An update may still be in flight if the test machine stalled so long that the nodes got too little of their quiet
+   * period.
+   */
   private withLateness(anomaly: Anomaly): Anomaly {
     const { fromUs, toUs } = this.rest;
     if (!UNCONVERGED.includes(anomaly.kind) || !this.isFinal) return anomaly;

@@ -18,11 +18,11 @@ import { REST } from './final-reads.js';
 import { keyInRequest, MOST_KEYS } from './keys.js';
 
 const SHARE_OF_ASSIGNS = 1 / 8;
-/** A client is assigned the keys of so many recent sends. */
+/** A client is assigned the keys of this many recent sends. */
 const ASSIGNED_KEYS = 2;
 /** Bounds the time that the final polls take if a node does not answer. */
 const FINAL_POLLS_PER_NODE = 16;
-/** A final poll gives up after so many answers in a row without news. */
+/** A final poll gives up after this many consecutive answers without new messages. */
 const PATIENCE = 20;
 
 type Offsets = Readonly<Record<string, number>>;
@@ -96,7 +96,7 @@ function highestIn(msgs: Messages): Offsets {
   );
 }
 
-/** Reads logs as Maelstrom's client does. Reading changes nothing, so a read without an answer has failed. */
+/** Reads logs as Maelstrom's client does. Reads have no effect, so a read without an answer counts as failed. */
 class Consumer {
   /** For each assigned key, the offset to ask for next. */
   private next = new Map<string, number>();

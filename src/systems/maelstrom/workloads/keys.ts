@@ -1,4 +1,4 @@
-/** Largest number of keys in use at a time whose names become integers. */
+/** The most keys that may be in use at once for {@link keyInRequest} to map their names to integers. */
 export const MOST_KEYS = 999;
 
 /**

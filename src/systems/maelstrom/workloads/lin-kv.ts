@@ -61,7 +61,10 @@ export const read: Perform = async ({ key }, conversation) => {
 export const write: Perform = async ({ key, value = null }, conversation) =>
   outcomeOf(await conversation.ask({ type: 'write', key: keyInRequest(key), value }, NO_FIELDS));
 
-/** Nodes mix up the errors 20 and 22, so both count only for what they have in common: the key did not hold `from`. */
+/**
+ * Nodes confuse errors 20 (key does not exist) and 22 (precondition failed), so both are taken to mean only that the
+ * key did not hold `from`.
+ */
 export const cas: Perform = async (operation, conversation) => {
   const [from = null, to = null] = operation.value as readonly Value[];
   if (from === null) return casOfMissingKey(await read(operation, conversation));
@@ -70,7 +73,10 @@ export const cas: Perform = async (operation, conversation) => {
   return code === KEY_DOES_NOT_EXIST || code === PRECONDITION_FAILED ? outcomes.casMismatch() : outcomeOf(answered);
 };
 
-/** Other workloads may expect a missing key, which the protocol cannot say. A read can still show that it is there. */
+/**
+ * Other workloads may issue a cas that expects a missing key, which Maelstrom's protocol cannot express. A read is sent
+ * instead, and can still show that the key exists.
+ */
 function casOfMissingKey(found: Outcome): Outcome {
   if (found.type !== 'ok') return outcomes.fail(found.error);
   return found.value === null ? outcomes.fail('a cas cannot create a key') : outcomes.casMismatch();

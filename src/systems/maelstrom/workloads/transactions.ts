@@ -33,7 +33,7 @@ function workloadOf(model: Model, description: string): Workload {
       const generator = new RandomTransactions(random, { ...sizes, write, reads: 0.5, keysAsInElle: true });
       return {
         next: () => generator.next(),
-        // Only the level judges these reads. Weak ones do not demand that nodes converge.
+        // These reads are judged only by the isolation level, because weak levels do not require nodes to converge.
         finalReads: () => generator.finalReads(),
         checkers: () => [transactions({ model, isolation, exactAnswers: true, ...assumptionsOf(isolation) })],
       };
@@ -41,7 +41,7 @@ function workloadOf(model: Model, description: string): Workload {
   });
 }
 
-/** What a level implies for registers, which reveals the order of more writes. */
+/** What an isolation level lets the checker assume about registers. The assumptions reveal the order of more writes. */
 function assumptionsOf(isolation: IsolationLevel) {
   const isStrict = isolation === 'strict-serializable';
   return {

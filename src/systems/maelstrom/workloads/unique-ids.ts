@@ -10,7 +10,7 @@ const workload = defineWorkload({
   leaderless: true,
   create: ({ nodes = [] }) => ({
     next: () => ({ f: 'generate' }),
-    // A node that was restarted may begin with its first id again.
+    // Ask every node once more, because a restarted node may start again from its first id.
     finalReads: () => nodes.map((node) => ({ f: 'generate', node })),
     checkers: () => [noTwoEqual()],
   }),
