@@ -16,8 +16,8 @@ import { SlowWrites } from './slow-writes.js';
 const DURABLE_AFTER_US = 1_000_000;
 
 /**
- * A server may read its role and its term at different moments. A node leads in a term if it reported both for this long,
- * in microseconds.
+ * A node counts as the leader of a term only after reporting that role and term for this long, in microseconds. A
+ * single report is not enough, because a server may read its role and its term at different moments.
  */
 const STEADY_AFTER_US = 2_000_000;
 
@@ -27,7 +27,7 @@ const MAX_LISTED = 20;
 const APPLIED_TERM =
   "If the adapter's `term` is that of the last applied entry, this is no violation: set `reportedTerm: 'applied'`.";
 
-/** Whether the nodes of such a fault restart. */
+/** The kinds of faults that restart their nodes. */
 const RESTARTS: Readonly<Partial<Record<FaultKind, true>>> = {
   kill: true,
   power: true,
@@ -44,19 +44,21 @@ interface Leadership {
   toUs: Micros;
 }
 
-/** What a node reported although it never should. */
+/** A decrease in a node's reported term or commit index. */
 interface Fall {
   readonly kind: 'commit-index-fell' | 'term-fell';
   readonly node: NodeId;
   readonly timeUs: Micros;
   readonly story: readonly string[];
-  /** Whether it is no violation if the process restarted. */
+  /** Whether a restart of the process would excuse this fall. */
   readonly mayRestart: boolean;
-  /** When the node reported the term, if nothing else shows that the term was on its disk. */
+  /**
+   * The period in which the node reported the higher term, if that is the only evidence that the term was on its disk.
+   */
   readonly reported?: { readonly fromUs: Micros; readonly toUs: Micros };
   /** Whether the process is known to have restarted. */
   restarted?: boolean;
-  /** How a commit index fell, in case it is a counter that restarts with each term. */
+  /** Details of a commit index's fall, used to decide whether it is really a counter that restarts with each term. */
   readonly drop?: Drop | undefined;
   /** Whether the node reported 0 and no leader. An adapter may report that in place of a number that it does not know. */
   readonly isBlank: boolean;
@@ -65,7 +67,10 @@ interface Fall {
 /** The latest reports of one node. */
 interface Reports {
   term: { readonly value: number; readonly fromUs: Micros; toUs: Micros; led: boolean } | undefined;
-  /** A report of a lower term. It counts once a second report confirms it: a server may not have read its disk before. */
+  /**
+   * A report of a lower term. It counts only once a second report confirms it, because a server that is starting may
+   * not have read its disk yet.
+   */
   lower: { readonly value: number; readonly restarted: boolean } | undefined;
   progress: number | undefined;
   leadership: Leadership | undefined;
@@ -73,13 +78,16 @@ interface Reports {
   leads: boolean;
   /** Whether it has ever reported a role or a leader. */
   hadRole: boolean;
-  /** Whether the process may be another one than at the last report. */
+  /** Whether the process may have restarted since the last report. */
   restarted: boolean;
   /** Faults in force that end the process. */
   readonly ended: Set<number>;
   /** Faults in force that removed the node from the cluster. */
   readonly removed: Set<number>;
-  /** The latest fall of each kind. A fault that has restarted the process may explain it: that event comes afterwards. */
+  /**
+   * The latest fall of each kind. It is provisional, because the event of a fault that restarted the process is
+   * recorded later and may explain it.
+   */
   readonly doubtful: Map<Fall['kind'], Fall>;
 }
 
@@ -93,7 +101,7 @@ interface Reports {
  *
  * A node that is removed from the cluster may return as a new one, which has neither its term nor its commit index.
  *
- * Two habits of adapters are warnings, not violations: a `commitIndex` that restarts with each term on all nodes, and 0 in
+ * Two adapter quirks are warnings, not violations: a `commitIndex` that restarts with each term on all nodes, and 0 in
  * place of a term or commit index while a node has no leader.
  *
  * @param reportedTerm see `reportedTerm` of a system
@@ -110,26 +118,26 @@ class StatusChecker implements Checker {
   readonly reads = 'history';
   readonly isSafety = true;
   private readonly nodes = new Map<NodeId, Reports>();
-  /** Traitors report what they like. */
+  /** Byzantine nodes. Their reports are ignored, because they may lie. */
   private readonly traitors = new Set<NodeId>();
   private readonly leaders = new Map<number, Map<NodeId, Micros>>();
   private readonly terms = new Set<number>();
   private readonly falls: Fall[] = [];
   private readonly slowWrites = new SlowWrites();
   private readonly counter = new RestartingCounter();
-  /** Stands in for the terms of a system that reports none. */
+  /** Number of elections seen. It substitutes for the term in a system that reports none. */
   private elections = 0;
-  /** The first node that reported to lead in each term, however briefly. */
+  /** For each term, the first node that reported being its leader, however briefly. */
   private readonly firstLeaders = new Map<number, NodeId>();
-  /** Fields that a running node without a leader reported as 0, after it had reported more. */
+  /** Fields that a running node without a leader reported as 0, after it had reported a higher value. */
   private readonly blanks = new Set<'term' | 'commitIndex'>();
-  /** What the reports have shown, so that the summary claims no more. */
+  /** What the reports have shown, so that the summary claims only what was tested. */
   private readonly seen = { term: false, progress: false, fallAtRestart: false, sharedTerm: false };
   private firstTerm: number | undefined;
-  /** Whether the reported term has ever changed. A constant is no term. */
+  /** Whether the reported term has ever changed. A value that never changes is not treated as a term. */
   private hasTerms = false;
   private reports = 0;
-  /** For each number of nodes that led at the same time, the longest such time. */
+  /** For each number of simultaneous leaders: the longest period with that many, and the nodes. */
   private readonly together = new Map<number, { readonly nodes: readonly NodeId[]; readonly us: Micros }>();
 
   constructor(
@@ -185,7 +193,7 @@ class StatusChecker implements Checker {
     return { ...base, verdict: 'valid', ...this.whatHeld() };
   }
 
-  /** The falls that only show that the adapter reports a counter of each term. */
+  /** The falls that only show that the adapter's `commitIndex` is a counter that restarts with each term. */
   private counterRestarts(falls: readonly Fall[]): Set<Fall> {
     if (!this.counter.explains(falls.flatMap(({ drop }) => drop ?? []))) return new Set();
     // Without terms, an election between two reports may go unseen.
@@ -195,9 +203,9 @@ class StatusChecker implements Checker {
   private warnings(counterRestarts: number): string[] {
     const { term, leader, progress } = this.words;
     const warnings: string[] = [];
-    // As many leaders as there ever were at the same time.
+    // The entry for the largest number of simultaneous leaders.
     const most = this.together.get(this.together.size + 1);
-    // Without terms, nothing tells which of several leaders is the old one.
+    // Without terms, there is no way to tell which of several leaders is the deposed one.
     if (most && this.checksTerms && this.terms.size < 2) {
       const all = `${enumerated(most.nodes)} ${most.nodes.length === 2 ? 'both' : 'all'}`;
       warnings.push(
@@ -218,11 +226,11 @@ class StatusChecker implements Checker {
     return warnings;
   }
 
-  /** Names only the rules that the reports put to the test. */
+  /** The summary of a valid result. It names only the rules that the reports actually tested. */
   private whatHeld(): Pick<CheckResult, 'summary' | 'caveat'> {
     const { term, leader, progress } = this.words;
     const { seen } = this;
-    // "executed" is no noun.
+    // A word such as "executed" is not a noun, so it becomes "executed index".
     const index = progress.endsWith('ed') ? `${progress} index` : progress;
     const steady = [...(seen.term ? [term] : []), ...(seen.progress ? [index] : [])];
     const lacking = [
@@ -267,7 +275,10 @@ class StatusChecker implements Checker {
     }
   }
 
-  /** A learner has returned as a new node before the event of its fault. */
+  /**
+   * Forgets the falls of these nodes since `sinceUs`. A node that is re-added as a learner returns empty, and may
+   * report that before the fault's event is recorded.
+   */
   private forgetFalls(nodes: readonly NodeId[], sinceUs: Micros): void {
     const isExplained = ({ node, timeUs }: Fall) => nodes.includes(node) && timeUs >= sinceUs;
     this.falls.splice(0, this.falls.length, ...this.falls.filter((fall) => !isExplained(fall)));
@@ -300,7 +311,8 @@ class StatusChecker implements Checker {
     if (commitIndex !== undefined && isMember) this.observeProgress(node, reports, commitIndex, term, timeUs);
     reports.hadRole ||= status.role !== undefined || status.leader !== undefined;
     this.observeLeadership(node, reports, status, timeUs);
-    // A report of the old process can still arrive while a fault keeps the node down. A new one may not know all at once.
+    // Clear `restarted` only once no fault keeps the node down, because a report of the old process can still arrive
+    // until then. Also wait for a complete report: a new process may not know all its fields at once.
     const isWhole =
       (term !== undefined || !reports.term) && (commitIndex !== undefined || reports.progress === undefined);
     if (reports.ended.size === 0 && isWhole) reports.restarted = false;
@@ -314,7 +326,9 @@ class StatusChecker implements Checker {
     reports.leads = leads;
   }
 
-  /** Leaves out a 0 that stands for "not known". A restarted node with a role may really believe in its 0. */
+  /**
+   * Drops a 0 that only means "unknown". But a restarted node that reports a role may really be at 0, so its 0 is kept.
+   */
   private withoutBlanks(reports: Reports, status: NodeStatus): Record<'term' | 'commitIndex', number | undefined> {
     const mayBeBlank = lacksLeader(reports, status) && (!reports.restarted || status.role === undefined);
     const known = (field: 'term' | 'commitIndex', before = 0) => {
@@ -322,7 +336,7 @@ class StatusChecker implements Checker {
       this.blanks.add(field);
       return undefined;
     };
-    // A second report of a term that fell at a restart confirms the first.
+    // If the term fell at a restart, keep the next report even if it is 0, so that it can confirm the fall.
     const term = reports.lower?.restarted ? status.term : known('term', reports.term?.value);
     return { term, commitIndex: known('commitIndex', reports.progress) };
   }
@@ -416,13 +430,13 @@ class StatusChecker implements Checker {
     this.observeTogether(leadership);
   }
 
-  /** Notes how long this node has led at the same time as one other, as two others, and so on. */
+  /** Records how long this node has been the leader together with one other node, with two others, and so on. */
   private observeTogether(leadership: Leadership): void {
     const others = [...this.nodes.values()].flatMap(({ leadership: other }) =>
       other && other.node !== leadership.node && other.toUs > leadership.fromUs ? [other] : [],
     );
     if (others.length === 0) return;
-    // The nodes that have led for the longest time also lead together for the longest time.
+    // Add the longest-serving leaders first, because they overlap with this node for the longest time.
     const leading = [leadership];
     for (const other of others.sort((left, right) => left.fromUs - right.fromUs)) {
       leading.push(other);
@@ -432,14 +446,20 @@ class StatusChecker implements Checker {
     }
   }
 
-  /** Keeps a fall until the next one of its kind: a restart causes one of each kind at most. */
+  /**
+   * Keeps a fall as provisional until the next one of its kind, which makes it final: one restart explains at most one
+   * fall of each kind.
+   */
   private doubt({ doubtful }: Reports, fall: Fall): void {
     const earlier = doubtful.get(fall.kind);
     if (earlier) this.falls.push(earlier);
     doubtful.set(fall.kind, fall);
   }
 
-  /** Known only at the end: the event of a slow disk comes after its probe, which is slow too. */
+  /**
+   * Whether delayed writes may explain that a restart lost the reported term. Known only at the end, because a slow
+   * disk's event is recorded only after its probe, which is slow too.
+   */
   private wasStillWriting({ node, reported, restarted }: Fall): boolean {
     if (!restarted || !reported) return false;
     return this.slowWrites.longestFreeUs(node, reported.fromUs, reported.toUs) < DURABLE_AFTER_US;

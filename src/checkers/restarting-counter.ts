@@ -2,20 +2,29 @@ import type { RunEvent } from '../core/history/events.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 
-/** After this many rises a node has arrived in its term, and a drop no longer comes with that term. */
+/**
+ * After this many increases, a node counts as settled in its term, and a later drop is no longer attributed to the term
+ * change.
+ */
 const SETTLED_RISES = 8;
 
-/** So many rises in a new term may still be the last entries of the old one. */
+/** The first this many increases in a new term may still be the last entries of the old term. */
 const OLD_RISES = 2;
 
-/** How much faster than on average a counter may grow right after an election. */
+/** The factor by which a counter may grow faster than its average right after an election. */
 const BURST = 2;
 
-/** One report in which a node's counter is lower than in the report before. */
+/** A report in which a node's counter is lower than in its previous report. */
 export interface Drop {
-  /** Whether it may be the counter's restart in a new term. A later report can set this: a term may be reported late. */
+  /**
+   * Whether the drop may be the counter's restart in a new term. This can be set later, because the new term may be
+   * reported after the drop.
+   */
   withTerm: boolean;
-  /** Whether it may be a restart in an old term, because a new process replays its log. That is no sign of such restarts. */
+  /**
+   * Whether the drop may come from a restarted process that replays old terms from its log. Such a drop is not evidence
+   * for a restarting counter.
+   */
   readonly inReplay: boolean;
   /** Whether the new value is small enough to have been counted from zero. */
   readonly isLow: boolean;
@@ -32,41 +41,53 @@ interface Counter {
   value: number;
   term: number;
   seen: Moment;
-  /** Its latest change, and its latest one before the last report. */
+  /** When the counter last changed, and what {@link changed} was before the latest report. */
   changed: Moment;
   changedBefore: Moment;
   /** The earliest possible start of the node's term. A node may report a term's first entries before it reports the term. */
   began: Moment;
-  /** Rises since the last new term or drop. */
+  /** Number of increases since the last new term or drop. */
   rises: number;
-  /** Terms in which the counter may still restart. A node that lags goes through each term that it has missed. */
+  /**
+   * Number of term changes for which a drop may still come. A lagging node goes through each term that it has missed.
+   */
   owed: number;
-  /** Whether the process has restarted, and entered no new term since. */
+  /** Whether the process has restarted and has entered no new term since. */
   replays: boolean;
-  /** The latest drop, until the counter has risen twice. */
+  /** The latest drop. Cleared once the counter has increased twice. */
   fresh: Drop | undefined;
-  /** The highest value of any node when this one entered its term. Undefined once it has dropped, or passed that value. */
+  /**
+   * The highest value of any node when this node entered its term. Undefined once the counter has dropped or passed
+   * that value.
+   */
   ceiling: number | undefined;
-  /** Whether it has entered a new term and cannot have restarted since. */
+  /** Whether the node has entered a new term, and its counter is too high to have restarted from zero since. */
   kept: boolean;
-  /** Whether it has also passed the ceiling, which speaks against restarts unless it still drops in this term. */
+  /**
+   * Whether the counter was {@link kept} and has also passed the {@link ceiling}. That is evidence against a restarting
+   * counter, unless it still drops in this term.
+   */
   wentOn: boolean;
 }
 
 /**
- * Tells a commit index from a counter that restarts with each term, such as the lower half of a ZooKeeper zxid, which an
- * adapter may report in its place.
+ * Distinguishes a real commit index from a counter that restarts with each term. An adapter may report such a counter
+ * by mistake, for example the lower half of a ZooKeeper zxid.
  *
- * Not every restart shows as a drop: a node may be down during the election, or pass its old value between two reports. So
- * only a counter that provably went on in a new term speaks against restarts.
+ * Not every restart is visible as a drop: a node may be down during the election, or its counter may pass its old value
+ * between two reports. So the only evidence against a restarting counter is a counter that provably kept counting in a
+ * new term.
  */
 export class RestartingCounter {
   private readonly counters = new Map<NodeId, Counter>();
   private readonly dropped = new Set<NodeId>();
-  /** Whether a counter went on through a whole term. */
+  /** Whether any counter kept counting through a whole term, without a restart. */
   private wentOn = false;
   private newestTerm = 0;
-  /** Sums over all pairs of reports between which a counter rose. */
+  /**
+   * Totals over all intervals between two reports in which a counter increased: the increase, the time, and the
+   * operations that ended.
+   */
   private readonly risen = { by: 0, us: 0, ended: 0 };
   private readonly operations = { begun: 0, ended: 0 };
 
@@ -77,7 +98,8 @@ export class RestartingCounter {
 
   /**
    * @param term any number that grows with each new leader
-   * @param isNewProcess a new process may replay its log, and so go through all terms again
+   * @param isNewProcess whether the node has restarted. A new process may replay its log, and so pass through all terms
+   *   again.
    */
   observe(node: NodeId, value: number, term: number, timeUs: Micros, isNewProcess: boolean): Drop | undefined {
     const now = { us: timeUs, ended: this.operations.ended };
@@ -112,7 +134,9 @@ export class RestartingCounter {
     return drop;
   }
 
-  /** Whether these drops, with all else that the nodes reported, look like restarts in each term on all nodes. */
+  /**
+   * Whether these drops, together with all other reports, look like a counter that restarts in each term on all nodes.
+   */
   explains(drops: readonly Drop[]): boolean {
     const steadfast = [...this.counters].filter(
       ([node, { kept, value }]) => kept && value > 0 && !this.dropped.has(node),
@@ -132,7 +156,7 @@ export class RestartingCounter {
     counter.began = counter.changedBefore;
     counter.rises = 0;
     counter.ceiling = Math.max(...[...this.counters.values()].map(({ value }) => value));
-    // A drop just before may have been the restart of this term.
+    // A drop just before the term change may already have been this term's restart.
     counter.kept = counter.fresh === undefined && counter.value > this.countable(counter.began, now);
   }
 
@@ -162,7 +186,10 @@ export class RestartingCounter {
     this.risen.ended += now.ended - counter.seen.ended;
   }
 
-  /** The most that a counter can count in this time, by the clients' operations or, without any, by its pace so far. */
+  /**
+   * An upper bound on how far a counter can advance in this time. It is estimated from the clients' operations or,
+   * without any, from the counter's rate so far.
+   */
   private countable(from: Moment, to: Moment): number {
     const { by, us, ended } = this.risen;
     if (ended > 0) return BURST * Math.max(1, by / ended) * (this.operations.begun - from.ended + 1);

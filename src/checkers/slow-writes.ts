@@ -8,7 +8,7 @@ interface Delay {
   untilUs: Micros;
 }
 
-/** The times in which a slow disk or a pause may have kept a node from finishing its writes. */
+/** Tracks the periods in which a slow disk or a pause may have kept a node from finishing its writes. */
 export class SlowWrites {
   private readonly delays = new Map<number, Delay>();
 
@@ -16,7 +16,7 @@ export class SlowWrites {
     if (fault.kind !== 'disk-slow' && fault.kind !== 'pause') return;
     const delay = this.delays.get(id) ?? { nodes: fault.nodes, fromUs: beganUs, untilUs: Number.POSITIVE_INFINITY };
     this.delays.set(id, delay);
-    // A sync that has begun stays slow.
+    // A sync that began before the heal still takes the full delay.
     if (phase === 'heal') delay.untilUs = timeUs + (fault.kind === 'disk-slow' ? usFromMs(fault.byMs) : 0);
   }
 

@@ -9,7 +9,7 @@ export interface Columns {
   readonly returns: Float64Array;
 }
 
-/** Leaves out the processes, because only the checks of weaker models need them. */
+/** Converts operations to columns. Leaves out the processes, because only the checks of weaker models need them. */
 export function columnsOf(operations: readonly Operation<unknown, unknown>[], members: Int32Array): Columns {
   const inputs: unknown[] = [];
   const outputs: unknown[] = [];

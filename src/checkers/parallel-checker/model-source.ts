@@ -2,14 +2,16 @@ import type { Model } from '../linearizability-checker/index.js';
 import * as checker from '../linearizability-checker/index.js';
 import { importModule } from './import-module.js';
 
-/** Tells a worker how to make the model. The model itself cannot be sent, because it has functions. */
+/**
+ * Tells a worker how to construct the model. The model itself cannot be sent, because functions cannot be serialized.
+ */
 export interface ModelSource {
   /**
    * A module's URL, absolute path or package name. Its code then runs only in workers. Default:
    * `assay/linearizability-checker`.
    */
   readonly module?: string | URL;
-  /** Name of the exported function that makes the model. */
+  /** Name of the exported function that constructs the model. */
   readonly factory: string;
   /** The function's arguments. They must be values that a structured clone can copy. */
   readonly arguments?: readonly unknown[];
@@ -18,7 +20,7 @@ export interface ModelSource {
 /** A model whose types do not matter. */
 export type AnyModel = Model<unknown, unknown, unknown>;
 
-/** Models that can be made again from their name and their initial state. */
+/** Models that can be reconstructed from their name and their initial state. */
 const BUILT_IN: Readonly<Record<string, (init: unknown) => ModelSource>> = {
   'append-list': () => ({ factory: 'appendList' }),
   bank: (initial) => ({ factory: 'bank', arguments: [initial] }),
@@ -33,9 +35,9 @@ const BUILT_IN: Readonly<Record<string, (init: unknown) => ModelSource>> = {
 };
 
 /**
- * Tells how to make a model of this package again.
+ * The source from which a worker can reconstruct a model of this package.
  *
- * @throws TypeError if the model is not from this package, or has options that its name does not tell
+ * @throws TypeError if the model is not from this package, or has options that cannot be derived from its name
  */
 export function builtInSource<State, Input, Output>(model: Model<State, Input, Output>): ModelSource {
   const source = knownSource(model);
@@ -53,7 +55,7 @@ export function isBuiltIn<State, Input, Output>(model: Model<State, Input, Outpu
 
 function knownSource<State, Input, Output>(model: Model<State, Input, Output>): ModelSource | undefined {
   const source = Object.hasOwn(BUILT_IN, model.name) ? BUILT_IN[model.name]?.(model.init) : undefined;
-  // A user's model may have the same name as one of this package.
+  // Compares the code of `step` too, because a user's model may have the same name as a built-in one.
   return source && String(builtIn(source).step) === String(model.step) ? source : undefined;
 }
 

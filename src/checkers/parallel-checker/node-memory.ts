@@ -6,14 +6,17 @@ import { type HostMemory, hostMemory, useHostMemory } from '../linearizability-c
 const MEBIBYTE = 2 ** 20;
 /** The part of Node's default heap that is reserved for new objects. */
 const YOUNG_MEBIBYTES = 48;
-/** The heap is full if a collection leaves this share in use. */
+/** The heap counts as full if this share is still in use after a garbage collection. */
 const FULL = 0.75;
-/** Share at which a collection is forced. The distance to {@link FULL} keeps collections rare. */
+/** Heap usage at which a garbage collection is forced. The margin above {@link FULL} keeps forced collections rare. */
 const COLLECT = 0.8;
 
 let collect: (() => void) | undefined;
 
-/** Tells the checkers of this thread how full Node's heap is, because an exhausted heap ends the process at once. */
+/**
+ * Lets the checkers of this thread see how full Node's heap is, so that they can stop in time: an exhausted heap kills
+ * the process at once.
+ */
 export function watchNodeMemory(): HostMemory {
   if (Number.isFinite(hostMemory().limitBytes)) return hostMemory();
   const limitBytes = oldSpaceMebibytes() * MEBIBYTE;
@@ -21,7 +24,7 @@ export function watchNodeMemory(): HostMemory {
     limitBytes,
     isFull() {
       if (usedBytes() < COLLECT * limitBytes) return false;
-      // Most of it may be garbage, for example of the previous check.
+      // Collect before deciding: most of the heap may be garbage, for example from the previous check.
       if (collect === undefined) setFlagsFromString('--expose-gc');
       collect ??= runInNewContext('gc') as () => void;
       collect();
@@ -38,7 +41,9 @@ function oldSpaceMebibytes(): number {
   return given || Math.round(getHeapStatistics().heap_size_limit / MEBIBYTE - young);
 }
 
-/** New objects count too: one collection may move 16 MB of them to the old space, which is a quarter of a small heap. */
+/**
+ * Includes the young generation: one collection may promote 16 MB to the old space, which is a quarter of a small heap.
+ */
 function usedBytes(): number {
   return getHeapStatistics().used_heap_size;
 }

@@ -16,7 +16,10 @@ export interface Job {
   /** A worker's latest result. Its numbers are indices into the operations of the partition. */
   result?: PartitionResult;
   ended: boolean;
-  /** For each thread that has begun it and can continue: the number of rounds so far. Rounds get longer and longer. */
+  /**
+   * For each thread that has begun the job and can continue it: the number of rounds that it has done. Each round is
+   * longer than the last.
+   */
   readonly rounds: Map<PoolThread, number>;
   outOfMemory?: boolean;
 }
@@ -31,9 +34,9 @@ export interface PoolThread {
 /** As in `check`, each round of a partition has this many times the budget of the previous one. */
 const GROWTH = 4;
 /**
- * If no thread has done more than a first round of a job, the job counts as if this thread had done this many rounds of
- * it. The second value applies if another thread did the first round. So a thread prefers jobs that it has begun, until
- * their rounds get long.
+ * Priorities of a job that is not yet claimed (see {@link isClaimed}), as a fictitious number of rounds; the job with
+ * the fewest goes first. The first value applies if this thread did the job's first round, the second if it would have
+ * to start the job over. So a thread prefers the jobs that it has claimed, until their rounds get long.
  */
 const NEW_JOB_ROUNDS = 3.5;
 const RESTARTED_JOB_ROUNDS = 3.6;
@@ -44,7 +47,7 @@ export function largestJob(jobs: readonly Job[]): Job | undefined {
   );
 }
 
-/** The job that this thread has tried least. Of several, the largest. */
+/** The job on which this thread has spent the fewest rounds. Ties go to the largest job. */
 export function leastTriedJob(thread: PoolThread, jobs: readonly Job[]): Job | undefined {
   const tried = (job: Job) =>
     isClaimed(job) ? roundsOf(thread, job) : roundsOf(thread, job) > 0 ? NEW_JOB_ROUNDS : RESTARTED_JOB_ROUNDS;
@@ -52,7 +55,7 @@ export function leastTriedJob(thread: PoolThread, jobs: readonly Job[]): Job | u
   return largestJob(jobs.filter((job) => tried(job) === least));
 }
 
-/** Whether any thread has done more than a first round. */
+/** Whether any thread has done more than one round of this job. */
 export function isClaimed({ rounds }: Job): boolean {
   return [...rounds.values()].some((count) => count > 1);
 }

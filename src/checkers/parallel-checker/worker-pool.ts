@@ -4,7 +4,7 @@ import type { Turn } from '../linearizability-checker/resumable-check.js';
 import { type Answer, monotonicMs, type Request } from './messages.js';
 import { budgetOf, isClaimed, type Job, largestJob, leastTriedJob, type PoolThread, roundsOf } from './schedule.js';
 
-/** The same work as a worker's, on the main thread and without messages. */
+/** The interface through which the main thread does a worker's job, by direct calls instead of messages. */
 export interface MainThreadWork {
   readonly overdue: boolean;
   allow(partition: number, configurations: number): void;
@@ -145,10 +145,11 @@ export class WorkerPool {
   }
 
   /**
-   * Every job gets a short first round early, on any free thread, so that an easy violation is found soon. The thread
-   * that does a second round then keeps the job. A thread begins a new job only after a few rounds of its own jobs. So
-   * fast threads take more jobs, and little work is done twice. A thread without other work continues a job that
-   * another thread has taken over, or takes over one that another thread has paused.
+   * Chooses a thread's next job. Every job gets a short first round early, on any free thread, so that an easy
+   * violation is found soon. The thread that does a second round then keeps the job. A thread begins a new job only
+   * after a few rounds of its own jobs, so fast threads take more jobs, and little work is done twice. An otherwise
+   * idle thread resumes a job that another thread has taken over from it, or steals a job that another thread has
+   * paused.
    */
   private chooseJob(thread: PoolThread): Job | undefined {
     const running = new Set([...this.threads].map(({ job }) => job));
@@ -166,7 +167,7 @@ export class WorkerPool {
     );
   }
 
-  /** Ends the thread's round of a job. The job may go on later unless it has `ended`. */
+  /** Ends the thread's round of a job. The job may be resumed later unless it has `ended`. */
   private pause(thread: PoolThread, job: Job, ended: boolean): void {
     thread.job = undefined;
     job.rounds.set(thread, roundsOf(thread, job) + 1);
@@ -220,7 +221,7 @@ export class WorkerPool {
       return;
     }
     if (job?.result?.verdict === 'illegal') {
-      // The worker was explaining the violation. The verdict does not need that.
+      // The worker ran out of memory while explaining a violation. The verdict stands without the explanation.
       this.finish();
       return;
     }
@@ -239,7 +240,7 @@ export class WorkerPool {
     this.finish(new Error(`${what}: ${message}`, { cause: error }));
   }
 
-  /** An exception in a listener would end the process. */
+  /** Catches exceptions, which would end the process if they escaped from an event listener. */
   private guard(act: () => void): void {
     try {
       act();

@@ -54,12 +54,15 @@ function forget(partition: number): void {
   tasks.delete(partition);
 }
 
-/** The main thread has already split the history into partitions. */
+/** Removes the model's `partition`, because the main thread has already split the history. */
 function withoutPartitions(made: AnyModel): AnyModel {
   return Object.create(made, { partition: { value: undefined } }) as AnyModel;
 }
 
-/** Leaves out the state, because it may have any type. The main thread can compute it. */
+/**
+ * The result without `prefixState`, which may have any type and so may not be serializable. The main thread recomputes
+ * it.
+ */
 function resultOf(checking: ResumableCheck<unknown, unknown, unknown>, explanations: number): PartitionResult {
   const result = checking.result(explanations).partitions[0] as PartitionResult;
   if (result.violation === undefined) return result;
@@ -71,7 +74,7 @@ function answer(message: Answer): void {
   parentPort?.postMessage(message);
 }
 
-/** A user's error may have properties that cannot be sent. */
+/** Makes an error safe to post: a user's error may have properties that cannot be cloned. */
 function sendable(error: unknown): unknown {
   try {
     return structuredClone(error);

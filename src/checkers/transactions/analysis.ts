@@ -44,7 +44,7 @@ export interface TransactionsResult {
   readonly isolation: IsolationLevel;
   /** The first few anomalies of each kind, worst first, including those that the level allows. */
   readonly anomalies: readonly TransactionAnomaly[];
-  /** Number of anomalies of each kind. Of cycles, only the described ones are counted. */
+  /** Number of anomalies of each kind. For cycles, only those that are described are counted. */
   readonly found: Readonly<Record<string, number>>;
   /** Levels that the anomalies violate, weakest first. */
   readonly excluded: readonly IsolationLevel[];
@@ -123,7 +123,8 @@ function dependencies(
   pulse: Pulse,
 ): Dependencies | undefined {
   const accesses = keyAccessesOf(log, pulse);
-  // Each transaction has up to three real-time edges and one of its process; most micro-operations have two at most.
+  // Expected edges: up to three real-time edges and one process edge for each transaction, and rarely more than two for
+  // each micro-operation.
   const newGraph = () => new GraphBuilder(log.transactions, 1024 + 4 * log.transactions + 2 * log.operations);
   let graph: GraphBuilder;
   let open: UnorderedPairs;
@@ -161,7 +162,8 @@ function reportCycles(log: TransactionLog, cycles: readonly Cycle[], findings: F
   for (const cycle of cycles) {
     findings.add(cycle.kind, () => ({
       ...describeCycle(log, cycle),
-      // Read uncommitted allows reads of aborted writes, so a transaction with an unknown outcome may have aborted.
+      // A transaction with an unknown outcome on this cycle may have aborted. Read uncommitted allows reads of aborted
+      // writes, so the cycle does not violate that level.
       ...(cycle.kind === 'G0' && !isCertain(cycle) && { excludes: levelsExcludedBy('G1c') }),
     }));
   }

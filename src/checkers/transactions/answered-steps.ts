@@ -12,9 +12,8 @@ const LONGEST_TEXT = 200;
 
 /**
  * Compares each acknowledged transaction with its request. The answer must have the same steps in the same order, with
- * the results of the reads. Three habits of Jepsen's clients are allowed: a request may leave a key, a value or all
- * steps open (`nil`, `[]`), an answer may leave out written values, and a transaction that only reads may list its reads in
- * any order.
+ * the results of the reads. Three quirks of Jepsen's clients are allowed: a request may omit a key, a value or all
+ * steps (`nil`, `[]`), an answer may omit written values, and a read-only transaction may list its reads in any order.
  */
 export class AnsweredSteps {
   private readonly anomalies: Anomaly[] = [];
@@ -26,7 +25,8 @@ export class AnsweredSteps {
   constructor(private readonly isExact = false) {}
 
   /**
-   * The steps by which to judge the transaction. If its answer is wrong or missing, these are the writes that it asked for.
+   * The steps by which to judge the transaction. If its answer is wrong or missing, these are only the requested
+   * writes.
    *
    * @throws AssayError `bad-file` if request or answer is not a list of micro-operations
    */
@@ -51,7 +51,7 @@ export class AnsweredSteps {
     return asked.filter((step) => !isRead(step));
   }
 
-  /** Adds what the comparisons found to the result of a check of these steps. */
+  /** Merges the findings of these comparisons into the result of the checker that judged the steps. */
   addedTo(result: CheckResult): CheckResult {
     const [first] = this.anomalies;
     if (first !== undefined) {
@@ -112,7 +112,7 @@ function firstDifference(
   return asked.length === answered.length ? undefined : shared;
 }
 
-/** On its way through JSON or SQL, a number or a keyword may become a text. */
+/** Compares loosely, because a number or a keyword may become a string on its way through JSON or SQL. */
 function isSame(one: Value, other: Value): boolean {
   return one === other || textOf(one) === textOf(other);
 }

@@ -36,7 +36,8 @@ export function checkTransactions(
   const log = new TransactionLog(options.model, options.initial);
   let count = 0;
   for (const transaction of transactions) {
-    // The analysis then reports that time ran out: the missing transactions could explain any anomaly.
+    // After this break, the analysis only reports that time ran out, because the missing transactions could explain any
+    // anomaly.
     if ((++count & CHECK_TIME) === 0 && deadline.passed()) break;
     log.add(transaction);
   }

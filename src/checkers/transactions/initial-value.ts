@@ -1,9 +1,10 @@
 import type { Value } from '../../core/history/events.js';
 
-/** What a key holds at first, given the value of every key or a map with the value of each. */
+/** The initial value of a key. `initial` is either one value for all keys, or a map from keys to values. */
 export function initialOf(initial: Value, key: string): Value {
   if (typeof initial !== 'object' || initial === null || Array.isArray(initial)) return initial;
-  // "x" also stands for :x, because JSON has no keywords, and for 3/:x, which is :x within the independent key 3.
+  // The map's entry "x" also matches the key :x, because JSON has no keywords, and the key 3/:x, which is :x within the
+  // independent key 3.
   const inner = key.replace(/^[^/]*\//, '');
   const name = [key, key.replace(/^:/, ''), inner, inner.replace(/^:/, '')].find((each) =>
     Object.hasOwn(initial, each),

@@ -63,12 +63,12 @@ const EXCLUDED_BY: Readonly<Record<AnomalyKind, readonly IsolationLevel[]>> = {
   'G-single-realtime': STRICT,
   'G-nonadjacent-realtime': STRICT,
   'G2-item-realtime': STRICT,
-  // The same levels as for the cycle that every order of the writes would close.
+  // Every order of the writes would close a cycle, so these kinds violate the same levels as that cycle.
   'no-order-nonadjacent': SNAPSHOT,
   'no-order': SERIALIZABLE,
   'no-order-process': SESSION,
   'no-order-realtime': STRICT,
-  // The anomaly overrides this, depending on the assumption.
+  // Only a default: each anomaly sets its own levels, depending on the violated assumption.
   'cyclic-versions': STRICT,
 };
 

@@ -207,7 +207,7 @@ function findReversed(
   const at = positions[second] as number;
   const before = positions[first] as number;
   if (at === -1 || at >= (certain[key] as number) || (before !== -1 && before <= at)) return;
-  // If other transactions appended the same value, it may be theirs.
+  // If other transactions appended the same value, the element in the list may be theirs.
   if (isAmbiguous(log, first) || isAmbiguous(log, second)) return;
   findings.add('incompatible-order', () => {
     const { name, longestReader } = log.key(key);

@@ -114,7 +114,7 @@ function findInternal(
 
 type Assumption = CyclicVersions['assumption'];
 
-/** What puts the versions of a register into an order under each assumption. */
+/** For each assumption: what determines the order of a register's versions, in the words of the story. */
 const SOURCE_OF_ORDER: Readonly<Record<Assumption, string>> = {
   'writes-follow-reads': 'what transactions read before they wrote',
   sequential: 'the order in each process',

@@ -7,7 +7,10 @@ import { type KeyAccesses, keyAccessesOf, previousWrite } from '../log/key-acces
 import type { TransactionLog } from '../log/transaction-log.js';
 import { describeCycle } from '../stories/cycle.js';
 
-/** A transaction read another's value and then wrote the same register. `read` and `write` are micro-operations. */
+/**
+ * Transaction `to` read a value of transaction `from` and then wrote the same register. `read` and `write` are its
+ * micro-operations.
+ */
 interface Overwrite {
   readonly from: number;
   readonly to: number;
@@ -16,11 +19,11 @@ interface Overwrite {
 }
 
 /**
- * Finds committed transactions that overwrite each other's values of registers (G0).
- *
- * As in Elle with `wfr-keys?`, a transaction that first reads another's last value and then writes the register writes
- * the later version. After any other read, that needs evidence, because a store that orders writes by timestamps drops
- * a write that comes too late: one of the two transactions must have read the new value.
+ * Finds committed transactions that overwrite each other's register values (G0). As in Elle with `wfr-keys?`: if a
+ * transaction's first access to a register reads another transaction's final value, and it then writes the register,
+ * its write is the later version. After any other read, this order needs more evidence, because a store that orders
+ * writes by timestamp drops a write that comes too late. The evidence is that one of the two transactions read the new
+ * value.
  *
  * @throws OutOfBudget
  */
@@ -63,7 +66,10 @@ function* overwrites(log: TransactionLog, pulse: Pulse): Generator<Overwrite> {
   }
 }
 
-/** The versions that are the last of their transactions, and who read which version after a write of its own to that key. */
+/**
+ * Collects `installed`, the versions that are a transaction's final write of a key, and `readAfterWriting`, the
+ * (transaction, version) pairs of reads that follow the transaction's own write of that key.
+ */
 function survey(log: TransactionLog, accesses: KeyAccesses, pulse: Pulse) {
   const installed = new Set<number>();
   const readAfterWriting = new Set<string>();

@@ -21,7 +21,10 @@ export interface FoundCycles {
   readonly complete: boolean;
 }
 
-/** Orders that a search uses in addition to the dependencies (`extra`), and the kind of edge that its cycles must have. */
+/**
+ * The variants of the search. `extra`: the orders that it follows in addition to the dependencies. `required`: the kind
+ * of edge that its cycles must contain.
+ */
 const VARIANTS = [
   { extra: 0, required: 0 },
   { extra: PROCESS, required: PROCESS },

@@ -34,13 +34,15 @@ export function haveSerializationPoints(
 
 class SerializationPoints {
   /**
-   * The earliest possible point of each transaction. Its whole part is a number of invocations, so points follow real
-   * time.
+   * The earliest possible serialization point of each transaction. Its integer part is the number of invocations before
+   * it, so points respect real time.
    */
   private readonly points: Float64Array;
   /** For each transaction, the first point that is too late. */
   private readonly ends: Float64Array;
-  /** Transactions invoked in the same microsecond in which the previous one of their process completed. */
+  /**
+   * For each transaction: the next ones of its process that were invoked in the very microsecond in which it completed.
+   */
   private readonly successors = new Map<number, number[]>();
   private readonly isWaiting: Uint8Array;
   private waiting: number[] = [];
@@ -141,7 +143,10 @@ class SerializationPoints {
     return (this.points[transaction] as number) + STEP;
   }
 
-  /** Moves a transaction to this point if it is earlier now, and schedules its keys for another visit. */
+  /**
+   * Moves a transaction forward to this point, unless it is already there or later, and schedules its keys for another
+   * visit.
+   */
   private moveTo(transaction: number, point: number): void {
     if (point <= (this.points[transaction] as number)) return;
     this.points[transaction] = point;
@@ -150,7 +155,8 @@ class SerializationPoints {
     let here = 0;
     for (let operation = log.start(transaction); operation < log.start(transaction + 1); operation++) {
       const key = log.keyAt(operation);
-      // The current visit covers the rest of its key anyway.
+      // The current key need not be scheduled if the transaction touches it only once: this visit still covers the rest
+      // of that key.
       if (key !== this.current || ++here > 1) this.schedule(key);
     }
     const successors = this.successors.size === 0 ? undefined : this.successors.get(transaction);

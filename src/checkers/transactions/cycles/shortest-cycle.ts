@@ -133,7 +133,7 @@ export function withSimplestEdges(graph: Graph, steps: readonly Step[], mask: nu
 
 function rank(kind: number): number {
   const index = SIMPLEST_FIRST.indexOf(kind);
-  // An anti-dependency and the order in real time count as equally simple.
+  // An anti-dependency and a real-time edge count as equally simple.
   if (index !== -1) return Math.min(index, 3);
   return (kind & REALTIME) === 0 ? 4 : 5;
 }

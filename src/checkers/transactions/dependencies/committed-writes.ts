@@ -4,9 +4,9 @@ import type { ListOrder } from '../version-order/list-order.js';
 import { GraphBuilder, WW } from './graph.js';
 
 /**
- * The graph for PL-1: only write dependencies between transactions that certainly committed. PL-1 allows reads of aborted
- * writes, so a read does not prove that a transaction with an unknown outcome committed. The elements on which all reads
- * agree come first, then all others.
+ * The graph for PL-1: only write dependencies between transactions that certainly committed. PL-1 allows reads of
+ * aborted writes, so a read does not prove that a transaction with an unknown outcome committed. In each list, the
+ * elements on which all reads agree are ordered before all other elements.
  */
 export function committedWrites(log: TransactionLog, { offsets, elements, certain }: ListOrder, pulse: Pulse) {
   const graph = new GraphBuilder(log.transactions, log.operations);

@@ -28,7 +28,8 @@ export function addListDependencies(
     const appenders = appendersOf(log, order, key);
     const length = appenders.length;
     const certain = order.certain[key] as number;
-    // For each position, the next element with a writer, and the next one with another writer. `length` if there is none.
+    // For each position: the next element that has a writer (`next`), and the next one with a different writer
+    // (`following`). `length` if there is none.
     const next = new Int32Array(length + 1).fill(length);
     const following = new Int32Array(length + 1).fill(length);
     for (let position = certain - 1; position >= 0; position--) {

@@ -84,8 +84,8 @@ export function addRegisterDependencies(
       }
       const known = certain.get(key) ?? [];
       const initial = versions + key;
-      // The initial state comes before every version. Only an edge to the initial state can contradict that, so only such
-      // edges get an edge in the opposite direction.
+      // The initial state precedes every version. Only an edge into the initial state can contradict that, so the
+      // implied edge out of it is added only for the sources of such edges.
       const back = edges.filter(({ to }) => to === initial).map(({ from }) => ({ from: initial, to: from }));
       const cycle = cycleOfVersions([...known, ...edges, ...back], pulse);
       if (cycle) {
@@ -99,7 +99,7 @@ export function addRegisterDependencies(
   return { cyclic, inRealTime };
 }
 
-/** A state that transactions read and then overwrote. */
+/** The transactions that read one state and then overwrote it, with the versions that they wrote. */
 interface Updaters {
   readonly key: number;
   readonly state: number;
@@ -159,9 +159,13 @@ function addVersionEdges(
     const after = successors.get(from) ?? new Set();
     successors.set(from, after.add(writer));
   }
-  // An order that depends on reads must not lead to G0, which is about writes alone. So the edge counts as RW.
+  // An order that is inferred from reads must not produce G0, which is about writes alone. So such an edge counts as
+  // RW.
   const overwrites = order === 0 ? WW : RW | order;
-  /** Whether the graph already has an edge for this pair because of the order itself. */
+  /**
+   * Whether the process order or the real-time order already puts `before` ahead of `after`, so that no further edge is
+   * needed.
+   */
   const isKnown = (before: number, after: number) =>
     order === REALTIME
       ? log.completeUs(before) < log.invokeUs(after)

@@ -17,7 +17,10 @@ export function addProcessOrder(log: TransactionLog, graph: GraphBuilder, pulse:
   }
 }
 
-/** Finds the previous items of the same process. Two items can have the same times, so there may be several. */
+/**
+ * Finds each item's direct predecessors in its process. There may be several, because two items can have the same
+ * times.
+ */
 export class Sessions<Item> {
   private readonly recent = new Map<number, Item[]>();
 

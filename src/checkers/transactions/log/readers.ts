@@ -2,7 +2,7 @@ import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budge
 import type { KeyAccesses } from './key-accesses.js';
 import type { TransactionLog } from './transaction-log.js';
 
-/** Numbers all states in which reads can find the keys. */
+/** A numbering of all states in which a read can find a key. */
 export interface States {
   readonly count: number;
   /** The state that this read found, or -1 if it is unknown or ambiguous. */

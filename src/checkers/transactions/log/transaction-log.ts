@@ -10,8 +10,8 @@ export const UNKNOWN = -1;
 /** The value of a register's read that returned the initial value. */
 export const INITIAL = -2;
 /**
- * This value and all lower ones stand for reads of lists that are not a prefix of the key's longest list. These are
- * kept as lists.
+ * This value and all lower ones stand for list reads that are not a prefix of the key's longest list. Such reads are
+ * stored in full, in `divergentReads`.
  */
 export const DIVERGENT = -3;
 
@@ -34,7 +34,7 @@ export interface KeyRecord {
   agreed: number;
   /** What the register holds at first. */
   readonly initial: Scalar;
-  /** What the list holds at first. Its reads are kept without these elements. */
+  /** The list's initial elements. Reads are stored without this prefix. */
   readonly initialList: readonly Scalar[];
   /** Whether a transaction wrote the initial value to the register. Reads of that value are then ambiguous. */
   initialWritten: boolean;
@@ -68,7 +68,7 @@ export class TransactionLog {
   readonly versionWriters = new Column();
   readonly keys: KeyRecord[] = [];
   private readonly divergentReads: (readonly Scalar[])[] = [];
-  /** These reads are not among the micro-operations. */
+  /** Reads that lack the initial elements. They are not stored among the micro-operations. */
   readonly readsWithoutInitial: ReadWithoutInitial[] = [];
   private byKey: number[][] | undefined;
   private readonly keyIndices = new Map<Scalar, number>();

@@ -111,7 +111,10 @@ function registerSentence(log: TransactionLog, names: TransactionNames, step: St
   return `${from} read ${key} = ${state}, and ${reason}`;
 }
 
-/** Two transactions that show, by their order in a process or in real time, that one value came before the other. */
+/**
+ * Explains why one value came before another, by naming two transactions whose process order or real-time order proves
+ * it.
+ */
 function versionSentence(log: TransactionLog, names: TransactionNames, step: Step, key: string): string {
   const isBefore = (one: number, other: number) =>
     (step.kind & REALTIME) === 0

@@ -11,7 +11,10 @@ import type { UnorderedPairs } from './unordered-writes.js';
 
 const DEPENDENCIES = WW | WR | RW;
 
-/** For each kind of anomaly, what an order must respect. Strongest first: an order for one also works for the next. */
+/**
+ * For each kind of anomaly, the edges that an order must respect. Strictest first: an order that satisfies one entry
+ * also satisfies those after it.
+ */
 const ORDER_RULES = [
   { kind: 'no-order-realtime', mask: DEPENDENCIES | PROCESS | REALTIME, adjacent: 'excluded' },
   { kind: 'no-order-process', mask: DEPENDENCIES | PROCESS, adjacent: 'excluded' },

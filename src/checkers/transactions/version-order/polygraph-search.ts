@@ -38,9 +38,9 @@ const MAX_TRIALS = 5000;
 const MAX_STEPS = 1_000_000;
 
 /**
- * Searches for an order of the writes whose order is unknown, such that the dependency graph has no cycle
- * (Papadimitriou, JACM 1979: a polygraph is acyclic if such an order exists). Elle does not do this. The graph is split
- * into parts that cannot have a common cycle. Most are small, and each is searched separately.
+ * Searches for an order of the unordered writes that leaves the dependency graph without a cycle (Papadimitriou, JACM
+ * 1979: a polygraph is acyclic if such an order exists). Elle does not do this. The graph is split into parts such that
+ * no cycle can span two of them. Most parts are small, and each is searched separately.
  */
 export function searchOrders(
   graph: Graph,
@@ -71,7 +71,7 @@ interface Part {
   readonly orders: readonly UnorderedPair[];
 }
 
-/** The edges that follow if one of two writes came first. Its readers then come before the other write too. */
+/** The edges that follow if `writes[first]` precedes the other write. Its readers then precede the other write too. */
 function consequences({ writes }: UnorderedPair, first: 0 | 1): Edge[] {
   const { writer, readers } = writes[first];
   const to = writes[1 - first]?.writer as number;
@@ -155,8 +155,9 @@ export interface Polygraph {
 }
 
 /**
- * If cycles with adjacent anti-dependencies are allowed, each vertex becomes two nodes: anti-dependencies lead to the
- * second, and only other edges leave it. Then every remaining cycle is forbidden.
+ * Builds a part's polygraph. If cycles with adjacent anti-dependencies are allowed, each vertex becomes two nodes:
+ * anti-dependencies lead into the second node, and no anti-dependency leaves it. Every cycle that remains is then a
+ * forbidden one.
  */
 function polygraphOf({ vertices, edges, orders }: Part, { adjacent }: OrderRules): Polygraph {
   const nodes = new Map(vertices.map((vertex, node) => [vertex, node]));
@@ -250,7 +251,9 @@ function propagate(reached: Reachability, choices: readonly Choice[], pulse: Pul
   return waiting;
 }
 
-/** Removes transactions, first many at once and then fewer, as long as the others still have no order. */
+/**
+ * Shrinks a contradiction: removes ever smaller groups of transactions as long as the rest still has no valid order.
+ */
 function minimize(part: Part, graph: Graph, rules: OrderRules, deadline: Deadline): Contradiction {
   let left = part;
   const transactions = ({ vertices }: Part) => vertices.filter((vertex) => vertex < graph.transactions);

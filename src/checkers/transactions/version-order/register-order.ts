@@ -7,8 +7,8 @@ import { INITIAL, NOBODY, SEVERAL, type TransactionLog } from '../log/transactio
 /** Assumptions about each register that reveal more of its version order. */
 export interface RegisterAssumptions {
   /**
-   * If a transaction reads a version and then writes the register, it writes a later version. Default: true. From read
-   * committed upwards this is no assumption, because the opposite is a dependency cycle (G1c). For read uncommitted,
+   * If a transaction reads a version and then writes the register, it writes a later version. Default: true. At read
+   * committed and above this always holds, because the opposite is a dependency cycle (G1c). For read uncommitted,
    * nothing is concluded from it.
    */
   readonly writesFollowReads?: boolean;
@@ -24,7 +24,7 @@ export interface RegisterAssumptions {
   readonly linearizableKeys?: boolean;
 }
 
-/** Numbers the states: v for version v, and the number of versions + k for the initial state of key k. */
+/** Numbers the states: version v is state v, and the initial state of key k is state (number of versions + k). */
 export function registerStates(log: TransactionLog): States {
   const versions = log.versionValues.length;
   const foundBy = (operation: number) => {
@@ -36,7 +36,7 @@ export function registerStates(log: TransactionLog): States {
   return { count: versions + log.keys.length, foundBy };
 }
 
-/** The first state came before the second. */
+/** State `from` came before state `to`. */
 export interface VersionEdge {
   readonly from: number;
   readonly to: number;
@@ -50,9 +50,9 @@ interface Visit {
 }
 
 /**
- * The order of each key's states under an assumption about the keys. The last state of a transaction does not come after
- * the first state of the next transaction on this key, in the same process (`sequential`) or in real time
- * (`linearizable`). Transactions with an unknown outcome have no successors.
+ * The order of each key's states under an assumption about the keys. A transaction's last state on a key precedes or
+ * equals the first state of the next transaction on that key. "Next" means in the same process (`sequential`) or in
+ * real time (`linearizable`). Transactions with an unknown outcome have no successors.
  */
 export function assumedOrder(
   log: TransactionLog,

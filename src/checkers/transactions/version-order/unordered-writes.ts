@@ -54,7 +54,9 @@ export function unorderedWrites(
   return { all: pairs(written, pulse), inRealTime: concurrentPairs(log, written, isKnown, pulse) };
 }
 
-/** The pairs of appends that no read contains. They came after all others, in an unknown order. */
+/**
+ * The pairs of appends that no read contains. Such appends came after all appends that were read, in an unknown order.
+ */
 export function unorderedAppends(
   log: TransactionLog,
   accesses: KeyAccesses,
