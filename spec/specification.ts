@@ -3,8 +3,8 @@
  * its parameters or one message. So the same steps serve to explore the states of a whole cluster (`search/`) and to
  * check the trace of a single node (`mapping.ts`).
  *
- * All values are immutable and plain: numbers, strings, `null`, arrays, logs and objects of these. Two values are equal if
- * their JSON texts are. Nodes are numbered from 0, and shown as n1, n2, …
+ * All values are immutable and plain: numbers, strings, `null`, arrays, logs and objects of these. Two values are equal
+ * if their JSON texts are. Nodes are numbered from 0, and shown as n1, n2, …
  *
  * @typeParam Node variables of one node
  * @typeParam Message messages between nodes

@@ -29,7 +29,8 @@ export default defineWorkload({
       finalReads: () => generator.finalReads(),
       checkers() {
         const isolated = transactions({ model: 'list-append', isolation });
-        // Weaker levels allow stale reads, so they do not forbid that an acknowledged append is lost.
+        // Weaker levels allow stale reads, so they do not rule out losing an acknowledged append. A second check covers
+        // that.
         if (isolation === 'strict-serializable') return [isolated];
         return [isolated, afterFinalReads(guarantee('set-full', { transactions: 'steps' }))];
       },

@@ -4,7 +4,7 @@ import { defineWorkload, durationMs, leasedLocks, numberOption, type Operation, 
 interface Holding {
   readonly lock: string;
   readonly lease: string;
-  /** Whether the client has stood still, if the workload asks for that. */
+  /** Whether the client has already stalled while holding the lock, as the option `hold` asks. */
   hasStood: boolean;
 }
 
@@ -31,7 +31,7 @@ export default defineWorkload({
   ignores: ({ hold }) => ({ renewals: hold > 0 && 'with hold, no lock is renewed' }),
   create({ options, random }) {
     const locks = Array.from({ length: Math.ceil(options.locks) }, (_, index) => `lock${index + 1}`);
-    /** The holder that acted last is at the end. */
+    /** A queue: the holder that acted last is at the end. */
     const held: Holding[] = [];
     const acquire = (): Operation => ({ f: 'acquire', key: random.pick(locks), value: { ttlMs: options.ttl } });
     return {
@@ -41,14 +41,14 @@ export default defineWorkload({
         const { lock: key, lease } = holding;
         const value = { lease };
         if (options.hold > 0 && !holding.hasStood) {
-          // `learn` puts it back once the client moves again.
+          // `learn` puts the holding back in the queue once the client resumes.
           return { f: 'hold', key, value: { ...value, forMs: options.hold } };
         }
         if (options.hold === 0 && !random.chance(1 / options.renewals)) {
           held.push(holding);
           return { f: 'renew', key, value };
         }
-        // A holder that crashes does not release its lock.
+        // Sometimes skip the release, like a holder that crashes.
         return options.hold > 0 || random.chance(0.5) ? { f: 'release', key, value } : acquire();
       },
       learn({ f, key: lock = '', value }, outcome) {

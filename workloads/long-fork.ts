@@ -15,7 +15,7 @@ import {
 
 const FORKS_ALLOWED: readonly IsolationLevel[] = ['read-uncommitted', 'read-committed'];
 
-/** A group of a burst waits for its writes for at most so many times its `uses`. */
+/** While a burst's writes are still pending, its group is used for up to this many times the usual `uses`. */
 const PATIENCE = 10;
 
 export default defineWorkload({
@@ -42,7 +42,7 @@ export default defineWorkload({
       f: 'txn',
       value: random.shuffle(registers(group)).map((key) => ['r', key, null]),
     });
-    /** The group of the burst, with the writes that have not ended. */
+    /** The current burst: its group, and the registers whose writes have not completed. */
     let burst: { readonly group: string; readonly open: Set<unknown>; uses: number } | undefined;
     const groupOfBurst = (): string => {
       if (!burst || burst.uses >= (burst.open.size > 0 ? PATIENCE * uses : uses)) {
@@ -57,7 +57,7 @@ export default defineWorkload({
         const group = bursts ? groupOfBurst() : groups.next();
         const left = unwritten.get(group) ?? registers(group);
         unwritten.set(group, left);
-        // Half of the transactions write at first, so that the writes of a group run at the same time.
+        // At first, half of a group's transactions are writes, so that its writes run concurrently.
         const key = bursts || random.chance(0.5) ? left.pop() : undefined;
         return key === undefined ? read(group) : { f: 'txn', value: [['w', key, 1]] };
       },

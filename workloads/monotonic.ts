@@ -10,7 +10,10 @@ import {
   z,
 } from 'assay/plugin';
 
-/** The order of reads in which no counter may shrink. Absent: the level promises none. */
+/**
+ * For each isolation level, the order of reads along which a counter must never decrease. A level that is absent
+ * promises none.
+ */
 const ORDERS: Readonly<Partial<Record<IsolationLevel, 'any' | 'session' | 'real-time'>>> = {
   'repeatable-read': 'any',
   'snapshot-isolation': 'any',

@@ -16,7 +16,7 @@ export default defineWorkload({
   onlyTogether: true,
   create({ options, random, promise = 'linearizable' }) {
     const keys = new RotatingKeys(random.fork('keys'), options.keys, options.uses);
-    /** The number of values that each queue may still hold. */
+    /** An upper bound on the number of values left in each queue. */
     const held = new Map<string, number>();
     const change = (key: string, by: number) => held.set(key, (held.get(key) ?? 0) + by);
     let enqueued = 0;

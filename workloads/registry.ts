@@ -27,9 +27,9 @@ export default defineWorkload({
   onlyTogether: true,
   create({ options, random }) {
     const services = Array.from({ length: Math.ceil(options.services) }, (_, index) => `service${index + 1}`);
-    /** The instance that was renewed last is at the end. */
+    /** A queue: the instance that was renewed last is at the end. */
     const alive: Instance[] = [];
-    /** Registrations without an outcome yet, and instances whose lease is kept alive, by service. */
+    /** For each service: the number of pending registrations, plus the instances whose lease is kept alive. */
     const used = new Map(services.map((service) => [service, 0]));
     const use = (service: string, by: number) => used.set(service, (used.get(service) ?? 0) + by);
     let registered = 0;
@@ -50,7 +50,7 @@ export default defineWorkload({
             return { f: 'renew', key, value: { instance, lease } };
           }
           use(key, -1);
-          // Half of the instances crash: nobody renews their lease any more.
+          // Half of the instances crash instead of unregistering: their lease is simply no longer renewed.
           return random.chance(0.5) ? { f: 'unregister', key, value: { instance, lease } } : { f: 'discover', key };
         };
         return mix(random, [

@@ -31,7 +31,7 @@ export default defineWorkload({
         const isolated = transactions({
           model: 'rw-register',
           isolation,
-          // These levels imply the assumptions, which reveal the order of more writes.
+          // These isolation levels justify assumptions that let the checker infer the order of more writes.
           linearizableKeys: strict,
           sequentialKeys: strict || isolation === 'strong-session-serializable',
         });

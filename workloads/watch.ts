@@ -7,14 +7,14 @@ const fromSchema = z.object({ from: z.number() });
 /** A group of items that clients change and watch. */
 interface Topic {
   readonly name: string;
-  /** Where each watcher continues. */
+  /** For each watcher, the revision from which it continues. */
   readonly positions: number[];
   /** Recent revisions in which the topic changed. */
   readonly revisions: number[];
   latest: number;
 }
 
-/** Recent revisions of a topic from which watchers start again, and which a compaction may choose. */
+/** How many recent revisions of a topic are remembered. Watchers restart from them, and compactions pick among them. */
 const REMEMBERED = 100;
 
 export default defineWorkload({
@@ -89,7 +89,7 @@ export default defineWorkload({
         const { watcher } = fromSchema.extend({ watcher: z.number() }).parse(value);
         topic.positions[watcher] = watchedSchema.parse(outcome.value).next;
       },
-      // Each ends once it has received the last change.
+      // Each final watch ends once it has received the last change.
       finalReads: () =>
         topics.flatMap(({ name, positions, latest }) =>
           positions.map((position, watcher) => {

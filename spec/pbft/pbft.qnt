@@ -75,7 +75,7 @@ module pbft {
     ),
   }
 
-  /// Disabled: the message has another type than the handler expects.
+  /// A step that is never enabled, for a message whose type the handler does not expect.
   action never = all { false, nodes' = nodes, messages' = messages }
 
   // §4.2: votes. The traitor's vote always counts, because the traitor can send any vote at any time.

@@ -87,7 +87,7 @@ module raft {
     shared' = shared,
   }
 
-  /// Disabled: the message has another type than the handler expects.
+  /// A step that is never enabled, for a message whose type the handler does not expect.
   action never = all { false, nodes' = nodes, messages' = messages, shared' = shared }
 
   // Steps that a server can take without a message.

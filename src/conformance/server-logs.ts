@@ -12,7 +12,7 @@ import { raftTraceSpecification } from './raft/trace-specification.js';
 /** The name of the check in a run's record. */
 export const SERVER_LOGS = 'server-logs';
 
-/** The fact that names the nodes whose logs lack their beginning. */
+/** The key of the fact that lists the nodes whose logs lack their beginning. */
 export const CUT_OFF = 'logs without their beginning';
 
 interface LogCheck {
@@ -24,7 +24,7 @@ interface LogCheck {
 }
 
 /**
- * Checks whether the steps in the servers' logs agree with Raft's specification. If the logs tell too little, the
+ * Checks whether the steps in the servers' logs agree with Raft's specification. If the logs show too little, the
  * result is valid but not judged, because the run's other checks do not need logs. Undefined if the
  * system's adapter does not read logs, or if there are none.
  *
@@ -46,7 +46,7 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   const results = groups.map(({ read, steps }) => {
     const members = read.nodes ?? nodes;
     const events = [
-      // If the beginning of a log is missing, an event without fields replaces it. Otherwise the next start in the log
+      // If the beginning of a log is missing, insert an empty event in its place. Otherwise the next start in the log
       // would count as the node's first.
       ...cutOff
         .filter((node) => members.includes(node))
@@ -84,7 +84,7 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   return { ...common, verdict, summary, ...(excused.length > 0 && { caveat: 'warning' }), facts };
 }
 
-/** The facts whose names begin with `prefix`, by the rest of their names. */
+/** The facts whose names begin with `prefix`, with that prefix removed. */
 function factsNamed(prefix: string, facts: CheckResult['facts']): [name: string, value: string][] {
   const found = Object.entries(facts).filter(([fact]) => fact.startsWith(prefix));
   return found.map(([fact, value]) => [fact.slice(prefix.length), `${value}`]);

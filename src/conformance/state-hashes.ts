@@ -1,10 +1,10 @@
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 
-/** Number of latest indexes whose states are kept: a power of two. */
+/** For how many of the latest indexes states are kept. Must be a power of two. */
 const KEPT = 1 << 14;
 
-/** How a node came to a state: it applied entries, or it took, installed or, after a restart, recovered a snapshot. */
+/** How a node reached a state: it applied entries, took a snapshot, installed one, or recovered one after a restart. */
 export type StateOrigin = 'applied' | 'took' | 'installed' | 'recovered';
 
 /** Hash of a node's state machine after an index, as the node recorded it. */
@@ -17,8 +17,8 @@ export interface RecordedState {
 }
 
 /**
- * The first state that any node recorded after each index. Memory is constant, because nodes record several states for
- * each operation.
+ * The first state that any node recorded after each index. It uses constant memory, because nodes record several states
+ * per operation and a long run would otherwise need too much.
  */
 export class StateHashes {
   /** Each of these arrays holds one field of the states. The position of a state is its index modulo {@link KEPT}. */
@@ -29,7 +29,7 @@ export class StateHashes {
   private readonly origins: StateOrigin[] = [];
   /** Number of states that were compared with another of the same index. */
   compared = 0;
-  /** Number of states that were not compared, because the one of the same index was no longer kept. */
+  /** Number of states that were not compared, because the earlier state for the same index had been evicted. */
   forgotten = 0;
 
   /** Returns the known state after the same index if its hash differs. */

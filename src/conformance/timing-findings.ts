@@ -3,16 +3,22 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../core/kernel/units.js';
 import type { FaultKind } from '../core/ports/faults.js';
 
-/** Faults under which a node's timers do not keep the run's time. An upgrade may change its timeouts. */
+/**
+ * Faults that make a node's timers deviate from the run's time. An upgrade is one, because it may change the node's
+ * timeouts.
+ */
 const SPOILS_TIMERS: ReadonlySet<FaultKind> = new Set(['pause', 'clock-rate', 'upgrade']);
 
-/** The event of a change of a clock's rate comes this much later, at most. An interrupted run may lack the last one. */
+/**
+ * A change of clock rate is recorded at most this long after it happens. An interrupted run may lack the record of the
+ * last change.
+ */
 const PROBE_US = usFromMs(20);
 
-/** The most findings that are kept. */
+/** Maximum number of findings that are kept. */
 const KEPT = 1000;
 
-/** A time that these nodes have measured with their own clocks. */
+/** A time span that these nodes measured with their own clocks. */
 export interface Span {
   readonly nodes: readonly NodeId[];
   readonly fromUs: Micros;
@@ -26,8 +32,9 @@ interface Disturbance {
 }
 
 /**
- * Timers that seem to have fired early or late, in virtual time. That is no violation if a fault paused the node or changed its
- * clock's rate meanwhile. The event of a fault comes only after its probe, so the findings are held until the trace has ended.
+ * Timers that seem to have fired early or late, in virtual time. That is not a violation if a fault paused the node or
+ * changed its clock rate in the meantime. A fault is recorded only after its probe has run, so the findings are held
+ * until the trace ends.
  */
 export class TimingFindings<Finding> {
   /** Number of findings that a fault explains. */

@@ -3,18 +3,18 @@ import type { TraceEvent } from '../core/history/trace.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 
-/** Stands for the place of a node that is not in the cluster, and for a number that a message lacks. */
+/** Sentinel for the index of a node that is not in the cluster, and for a number that a message lacks. */
 export const NONE = -1;
 
 /**
- * Reads each event once for all checkers that share the reader. Events and messages have many shapes, so reading one of
- * their fields costs many times what it costs to read a field of this object.
+ * Parses each event once for all checkers that share the reader. Events and messages have many object shapes, so
+ * reading their fields is many times slower than reading this object's.
  */
 export class TraceReader {
   name = '';
-  /** Place in the cluster of the node that recorded the event. */
+  /** Index in the cluster of the node that recorded the event. */
   node = NONE;
-  /** Place of the node at the other end of the message, if the event is a `Send` or a `Receive`. */
+  /** Index of the node at the other end of the message, if the event is a `Send` or a `Receive`. */
   peer = NONE;
   /** The message, as the event has it. */
   content: unknown;

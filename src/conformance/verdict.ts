@@ -14,7 +14,9 @@ interface Findings {
   readonly ifInvalid: string;
   /** Reasons why a trace without violations proves little, the most important first; false if one does not apply. */
   readonly doubts: readonly (string | false)[];
-  /** A last doubt that hides no bug: the run could not have shown more. */
+  /**
+   * The lowest-priority doubt, reported as thin evidence. It hides no bug: the run simply did too little to show more.
+   */
   readonly tooLittle?: string | false;
   /** The summary of a valid trace. */
   readonly ifValid: string;
@@ -22,7 +24,7 @@ interface Findings {
   readonly remark?: string;
 }
 
-/** A violation makes the trace invalid. Without one, a doubt makes the verdict unknown. */
+/** A violation makes the trace invalid. Otherwise any doubt makes the verdict unknown. */
 export function verdictOnTrace(findings: Findings): CheckResult {
   const { checker, facts, coverage, violations, ifInvalid, doubts, tooLittle, ifValid, remark = '' } = findings;
   const base = { checker, facts, ...(coverage && { coverage }) };

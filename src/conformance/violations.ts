@@ -1,17 +1,20 @@
 import type { Anomaly } from '../core/contracts/checker.js';
 import type { TraceEvent } from '../core/history/trace.js';
 
-/** Violations of one rule that are described. Further ones are only counted. */
+/** How many violations of one rule are described. Further ones are only counted. */
 const DESCRIBED = 2;
 
-/** The violations that a checker found: how many of each rule, and a description of the first of each. */
+/** The violations that a checker found: a count for each rule, and descriptions of its first few violations. */
 export class Violations<Rule extends string = string> {
-  /** The step that is being checked. A violation at its time has it as its place. */
+  /** The step that is being checked. A violation with the same time gets its `place` from this step. */
   step: TraceEvent | undefined;
   private readonly described: Anomaly[] = [];
   private readonly counts = new Map<Rule, number>();
 
-  /** @param worstFirst the order in which rules and anomalies are listed; by default that of their first violations */
+  /**
+   * @param worstFirst the order in which rules and anomalies are listed; default: the order of each rule's first
+   *   violation
+   */
   constructor(private readonly worstFirst?: readonly Rule[]) {}
 
   /** @param describe returns the anomaly, with the rule as its kind; called only for the first violations of a rule */

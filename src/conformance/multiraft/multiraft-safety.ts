@@ -32,10 +32,10 @@ interface Claim {
 }
 
 /**
- * Checks that at most one group at a time may answer for a key. This holds if each group answers only for its own ranges,
- * and takes a range only after the previous owner has released it. Takes and releases are commands in the groups' logs,
- * so the rules compare log positions, not times: a late answer from a replica that has not yet applied the release is
- * correct.
+ * Checks that at most one group at a time may answer for a key. This holds if each group answers only for its own
+ * ranges, and takes a range only after the previous owner has released it. Takes and releases are commands in the
+ * groups' logs, so the rules compare log positions, not times: a late answer from a replica that has not yet applied
+ * the release is correct.
  *
  * @param inOrder whether the events of all nodes come in the order in which they happened. Otherwise, a release may be read
  *   after the take that depends on it, and the rules about two groups are checked at the end.

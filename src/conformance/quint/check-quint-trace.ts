@@ -53,9 +53,7 @@ export async function checkQuintTrace(
   return { file: names.join(', '), verdict: check.verdict, nodes, events, checks: [check], notes };
 }
 
-/**
- * Checks a converted trace. Anything that could not be converted goes unchecked, so the verdict is then never valid.
- */
+/** Checks a converted trace. If the conversion stopped early, the rest is unchecked, so the verdict cannot be valid. */
 export function checkConverted(converted: Converted, options: QuintTraceOptions, notes: string[]): CheckResult {
   const { events, constants, read, used, end } = converted;
   let specification: QuintSpecification;

@@ -15,12 +15,14 @@ import type { Value } from './values.js';
 type Result = ReturnType<EvalFunction>;
 
 export interface Variable {
-  /** As in ITF: a variable of an instance has the names of modules before its own, `main::ring::token`. */
+  /**
+   * The qualified name, as in ITF. A variable of a module instance is prefixed with module names: `main::ring::token`.
+   */
   readonly name: string;
   readonly type: QuintType;
 }
 
-/** Where one combination of choices leads. */
+/** The result of one combination of choices. */
 export type Outcome =
   /** `after` lacks the variables that were not assigned. */
   | { readonly kind: 'taken'; readonly after: readonly (Value | undefined)[]; readonly called: ReadonlySet<string> }
@@ -31,8 +33,8 @@ export type Outcome =
 const COMPARISONS = ['eq', 'neq', 'ilt', 'ilte', 'igt', 'igte', 'in', 'contains', 'subseteq'];
 
 /**
- * Quint's evaluator, with the operators replaced that choose at random or hide why they are false: `any`, `nondet`, `all`
- * and `and`. Quint computes all values.
+ * Wraps Quint's evaluator. It replaces the operators that choose at random or hide why they are false: `any`, `nondet`,
+ * `all` and `and`. Quint itself still computes all values.
  */
 export class Evaluator {
   readonly variables: readonly Variable[];
@@ -78,7 +80,7 @@ export class Evaluator {
     this.variables = sorted.map(([, { name }], place) => ({ name, type: specification.typeOf(ids[place] as bigint) }));
   }
 
-  /** Takes an action once for each combination of its choices, of which a `nondet` may have at most `most`. */
+  /** Evaluates an action once for each combination of its choices. A `nondet` may have at most `most` options. */
   *outcomes(state: State, { definition, args }: Call, guide: Guide, most: number): Generator<Outcome> {
     const action = this.build(definition);
     const choices = new Choices(guide, most);
@@ -132,7 +134,7 @@ export class Evaluator {
     return choices.failure;
   }
 
-  /** How to evaluate an expression, if not as Quint does. */
+  /** Assay's replacement for Quint's evaluation of an expression; undefined to use Quint's. */
   private replacement(id: bigint): EvalFunction | undefined {
     const ex = this.specification.expressions.get(id);
     if (ex?.kind === 'let') return ex.opdef.qualifier === 'nondet' ? this.nondet(ex) : undefined;
@@ -144,7 +146,7 @@ export class Evaluator {
     // Without assignments, `any` is a plain disjunction, which may also be negated.
     if (ex.opcode === 'actionAny' && this.syntax.isAction(ex)) return this.any(ex);
 
-    // It would print to stdout.
+    // Skip `q::debug`, which would print to stdout.
     if (ex.opcode === 'q::debug') return this.expression(ex.args.at(-1) as QuintEx);
     return shortcut(ex, this.specification.quint, (operand) => this.expression(operand));
   }
@@ -174,7 +176,7 @@ export class Evaluator {
     };
   }
 
-  /** Evaluates a condition, and blames it if it is false. */
+  /** Evaluates a condition, and records it as the cause of failure if it is false. */
   private guard(ex: QuintEx, withOperands: boolean): EvalFunction {
     const holds = this.expression(ex);
     const passesOn = this.syntax.passesOn(ex);
@@ -219,7 +221,7 @@ export class Evaluator {
       });
   }
 
-  /** Quint's own call of an action, of which the choices are told. */
+  /** Calls an action as Quint does, and reports the call to {@link Choices}. */
   private call(ex: QuintApp | QuintName, definition: LookupDefinition): EvalFunction {
     const taken = this.expression(ex);
     const name = ex.kind === 'app' ? ex.opcode : ex.name;
@@ -230,7 +232,10 @@ export class Evaluator {
     };
   }
 
-  /** The calls of the guide's action within `ex`, if the step has no other, so that it must make one of these. */
+  /**
+   * The calls of the guide's action within `ex`, provided that the step has none outside `ex` and so must make one of
+   * these. Otherwise empty.
+   */
   private requiredCalls(ex: QuintEx): readonly QuintEx[] {
     const { call } = this.choices.guide;
     if (call === undefined || this.action === undefined) return [];
@@ -238,14 +243,17 @@ export class Evaluator {
     return calls.length === this.syntax.callsOf(call.definition, this.action).length ? calls : [];
   }
 
-  /** The place of a variable in a state, unless several instances have it. */
+  /** A variable's index in a state; undefined if several instances have the variable. */
   private placeOf(id: bigint): number | undefined {
     const place = this.registers.findIndex((register) => register.id === id);
     return place >= 0 && place === this.registers.findLastIndex((register) => register.id === id) ? place : undefined;
   }
 }
 
-/** Quint's builder asks its memo before it builds anything. This one first asks `make`. */
+/**
+ * A memo that injects our replacements. Quint's builder looks in its memo before it builds anything, and this memo
+ * tries `make` first.
+ */
 class Memo<Built> extends Map<bigint, Built> {
   private readonly asked = new Set<bigint>();
 
@@ -254,7 +262,7 @@ class Memo<Built> extends Map<bigint, Built> {
   }
 
   override has(id: bigint): boolean {
-    // `make` may have Quint build the same id.
+    // Call `make` only once per id, because it may ask Quint to build the same id.
     if (!this.asked.has(id)) {
       this.asked.add(id);
       const made = this.make(id);

@@ -27,13 +27,13 @@ const EVENT = z.object({
 export type QuintEvent = z.output<typeof EVENT> & {
   /** "n1.ndjson, line 4" */
   readonly place: string;
-  /** Of a state in ITF: the name of an action that the step called. */
+  /** For an ITF state: the name of an action that the step called. */
   readonly label?: string | undefined;
-  /** Whether it is a state in ITF. Quint may record picks there that it has dropped again. */
+  /** Whether the event is an ITF state. Quint may record picks there that it later discarded. */
   readonly isItf?: true;
 };
 
-/** A line of a file, or an element of the array that the file is. */
+/** A line of a file, or an element if the file is one JSON array. */
 export interface Recorded {
   readonly json: unknown;
   readonly line: number;
@@ -71,7 +71,7 @@ export async function readRecords(file: string, notes: string[]): Promise<Record
 }
 
 /**
- * @param notes gets a note on the fields that have no meaning
+ * @param notes gets a note about the fields that are ignored
  * @throws AssayError `bad-file`
  */
 export function eventsOf(file: string, records: readonly Recorded[], notes: string[]): QuintEvent[] {

@@ -8,9 +8,9 @@ import type { Value, Values } from './values.js';
 /** A state in which the specification may be after the events so far. */
 export interface Candidate {
   readonly state: State;
-  /** Whether some way to this state satisfies all invariants. */
+  /** Whether some path to this state satisfies all invariants. */
   readonly isClean: boolean;
-  /** The first violation on some way to this state. */
+  /** The first violation on some path to this state. */
   readonly violation?: Violation | undefined;
 }
 
@@ -22,7 +22,7 @@ export interface Violation {
   readonly state: State;
 }
 
-/** Why one combination of choices in the state `before` is not the event's step. */
+/** Why one combination of choices, starting in the state `before`, does not match the event. */
 export type Reason = { readonly before: State } & (
   | { readonly kind: 'failed'; readonly failure: Failure }
   | { readonly kind: 'differs'; readonly differences: readonly Difference[] }
@@ -41,7 +41,7 @@ export interface Difference {
 export type Stop =
   | Violation
   | { readonly kind: 'refused'; readonly step: Step; readonly reasons: readonly Reason[]; readonly from: number }
-  /** Without a reason, the step has too many choices or results. */
+  /** If `reason` is absent, the step has too many choices or results. */
   | {
       readonly kind: 'undecided';
       readonly step: Step;
@@ -52,21 +52,26 @@ export type Stop =
 
 export interface Rules {
   readonly invariants: ReadonlyMap<string, LookupDefinition>;
-  /** The specification's action for all steps, if it has one. */
+  /** The specification's top-level action that covers all steps, if it has one. */
   readonly step: Call | undefined;
-  /** Whether each event is taken through `step`. Otherwise only those are that cannot be taken alone. */
+  /**
+   * Whether every event is taken through `step`. Otherwise `step` is used only for events whose action cannot be taken
+   * directly.
+   */
   readonly alwaysThroughStep: boolean;
   readonly maxStates: number;
 }
 
-/** Combinations of choices that one event may have, for each state that may be kept. */
+/** One event may have this many combinations of choices for each state that `maxStates` allows. */
 const CHOICES_PER_STATE = 20;
 const MOST_REASONS = 200;
-/** Codes of Quint's errors for what has no value, such as a missing key or a division by zero, and for `assert`. */
+/**
+ * Quint's error codes for undefined results, such as a missing key or a division by zero, and for a failed `assert`.
+ */
 const UNDEFINED = ['QNT503', 'QNT505', 'QNT506', 'QNT507', 'QNT508', 'QNT510'];
 const NOT_SET = 'QNT502';
 
-/** Takes the steps of a trace in the specification, from all states in which it may be. */
+/** Replays the steps of a trace in the specification, from every state that the specification may be in. */
 export class Follower {
   /** Largest number of candidates so far. */
   mostCandidates = 1;
@@ -74,7 +79,10 @@ export class Follower {
   evaluations = 0;
   /** Steps of ITF that are possible, but not with the recorded picks. */
   readonly withOtherPicks = new Set<Step>();
-  /** Actions that do not assign all variables, in a specification without `step`. The others kept their values. */
+  /**
+   * Actions that do not assign all variables, in a specification without `step`. The unassigned variables kept their
+   * values.
+   */
   readonly partialActions = new Set<string>();
 
   constructor(
@@ -102,7 +110,7 @@ export class Follower {
     return this.rules.invariants.size === 0 ? found : this.judge(found, step);
   }
 
-  /** @param mustBeWhole whether to return undefined if the action turns out to be only a part of a step */
+  /** @param mustBeWhole whether to return undefined if the action turns out to be only part of a step */
   private search(
     from: readonly Candidate[],
     step: Step,
@@ -115,7 +123,7 @@ export class Follower {
       (_, place) =>
         step.observed.find(({ variable, selectors }) => variable === place && selectors.length === 0)?.value,
     );
-    // If the event gives all variables, one way to their values is enough.
+    // If the event gives all variables, one combination of choices that yields their values is enough.
     const isComplete = !after.includes(undefined);
     const found = new Candidates();
     const reasons: Reason[] = [];
@@ -161,7 +169,7 @@ export class Follower {
     return differences.length === 0 ? undefined : { kind: 'differs', differences, before };
   }
 
-  /** An invariant is violated only if it is on every way that fits the events. */
+  /** An invariant counts as violated only if it is violated on every path that fits the events. */
   private judge(candidates: readonly Candidate[], step: Step): readonly Candidate[] | Stop {
     const judged: Candidate[] = [];
     for (const candidate of candidates) {

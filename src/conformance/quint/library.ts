@@ -11,10 +11,10 @@ import type * as Values from '@informalsystems/quint/dist/src/runtime/impl/runti
 import type * as Trace from '@informalsystems/quint/dist/src/runtime/trace.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 
-/** Quint does not export its evaluator, so another version may have other files. */
+/** Pinned, because Quint does not export its evaluator: Assay loads internal files, which another version may move. */
 export const QUINT_VERSION = '0.33.1';
 const PACKAGE = '@informalsystems/quint';
-/** Quint's range of this dependency also matches 0.5.0-dev, which cannot be loaded. */
+/** Pinned, because Quint's version range for this dependency also matches 0.5.0-dev, which cannot be loaded. */
 const ANTLR_VERSION = '0.5.0-alpha.4';
 const INSTALL = `npm install --save-dev --save-exact ${PACKAGE}@${QUINT_VERSION} antlr4ts@${ANTLR_VERSION}`;
 
@@ -42,7 +42,7 @@ const FILES = [
 ];
 
 /**
- * Loads Quint, as the first of `importers` would that finds the right version.
+ * Loads Quint, resolved from the first of `importers` that finds the right version.
  *
  * @param importers paths or URLs of files, which need not exist
  * @throws AssayError `plugin` if Quint is missing, has another version, or cannot be loaded
@@ -79,7 +79,7 @@ export function loadQuint(importers: readonly string[]): Quint {
   }
 }
 
-/** Where Quint may be installed: for the specification, for the working directory, or for Assay. */
+/** The files from which Quint is resolved: the specification, the working directory's package, and Assay itself. */
 export function importersFor(specification: string): string[] {
   return [resolve(specification), resolve('package.json'), import.meta.url];
 }

@@ -9,13 +9,13 @@ export type Followed =
       readonly kind: 'stopped';
       /** Largest number of steps that any order has taken. */
       readonly taken: number;
-      /** What stopped the next step of each file there. */
+      /** What blocked the next step of each file at that point. */
       readonly stops: readonly Stop[];
       /** Why another order may still fit. */
       readonly doubt?: Stop | 'too-many-orders' | undefined;
     };
 
-/** A point of the search: how many steps of each file are taken, and to which candidates they led. */
+/** A node of the search: how many steps of each file have been taken, and the candidates that they led to. */
 interface Point {
   readonly cursors: readonly number[];
   readonly candidates: readonly Candidate[];
@@ -25,10 +25,11 @@ interface Point {
 }
 
 /**
- * Looks for an order of the steps of all files that the specification allows, depth first. It keeps the order within
- * each file, and that of `order`. With one file, there is nothing to search, and no earlier state is kept.
+ * Searches depth first for an interleaving of all files' steps that the specification allows. It respects the order
+ * within each file, and the events' `order` fields. With one file there is nothing to search, and no earlier state is
+ * kept.
  *
- * @param maxDeadEnds number of points from which no step leads on, after which it gives up unless it has come further
+ * @param maxDeadEnds the search gives up after this many dead ends without getting any further
  */
 export function follow(
   follower: Follower,
@@ -83,7 +84,10 @@ function takenAt({ cursors }: Point): number {
   return cursors.reduce((sum, cursor) => sum + cursor, 0);
 }
 
-/** The files whose step may come next. The last is tried first: the one that has come least far. */
+/**
+ * The files whose step may come next, in reverse order of trial. The file with the smallest share of its steps taken is
+ * tried first.
+ */
 function nextFiles(files: readonly (readonly Step[])[], cursors: readonly number[]): number[] {
   const waiting = files.flatMap((steps, file) => {
     const cursor = cursors[file] as number;
@@ -100,7 +104,7 @@ function nextFiles(files: readonly (readonly Step[])[], cursors: readonly number
     .map(({ file }) => file);
 }
 
-/** Different orders often lead to the same point. */
+/** Whether this point has not been visited yet. Different orders often lead to the same point. */
 function isNew(
   seen: Map<string, (readonly Candidate[])[]>,
   cursors: readonly number[],

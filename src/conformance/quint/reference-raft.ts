@@ -6,9 +6,9 @@ import { isObject } from './values.js';
 /** A trace of Assay's Raft as steps of `spec/raft/raft.qnt`. */
 export interface Converted {
   readonly events: readonly QuintEvent[];
-  /** Bounds of the specification that are large enough. */
+  /** Bounds for the specification that are large enough for this trace. */
   readonly constants: Readonly<Record<string, string>>;
-  /** Number of the trace's events that were read, and of those among them that became steps. */
+  /** How many of the trace's events were read, and how many of those became steps. */
   readonly read: number;
   readonly used: number;
   /** The first event that the specification cannot express, and why. Nothing from there on is converted. */
@@ -34,7 +34,7 @@ interface Entry {
   readonly value: number;
 }
 
-/** What a server has in the specification, as far as the arguments of later steps depend on it. */
+/** A server's state in the specification, as far as the arguments of later steps depend on it. */
 interface Server {
   readonly name: string;
   readonly self: number;
@@ -196,7 +196,7 @@ class Conversion {
     return undefined;
   }
 
-  /** Also for a node that steps down within its term, for which the specification has no other step. */
+  /** Also used for a node that steps down within its term, because the specification has no other step for that. */
   private restart(server: Server, after = {}): void {
     this.emit('Restart', server, [server.self], after);
     Object.assign(server, { role: 'follower', commitIndex: 0 });
@@ -247,7 +247,7 @@ class Conversion {
     return undefined;
   }
 
-  /** Exchanges of one entry each, by which the leader goes back to `index`, and the follower accepts that entry. */
+  /** Emits exchanges of one entry each, in which the leader moves to `index` and the follower accepts that entry. */
   private replicate(leader: Server, follower: Server, index: number, after: Readonly<Record<string, unknown>>): void {
     for (let next = leader.nextIndex[follower.self] ?? index; ; next += next < index ? 1 : -1) {
       const success = next <= index;
@@ -273,7 +273,10 @@ class Conversion {
     leader.matchIndex[follower.self] = index;
   }
 
-  /** In the specification, the leader hears of each accepted entry at once. So it may commit more than the node. */
+  /**
+   * In the specification, the leader learns of each accepted entry immediately, so it may commit further than the real
+   * node did.
+   */
   private commit(leader: Server, index: number): void {
     if (index <= leader.commitIndex) return;
     const matched = leader.matchIndex.with(leader.self, leader.log.length).sort((one, other) => other - one);
@@ -281,7 +284,7 @@ class Conversion {
     this.emit('AdvanceCommitIndex', leader, [leader.self], { commitIndex: leader.commitIndex });
   }
 
-  /** A step on the message that the server received last. */
+  /** Emits a step that handles the server's last received message. */
   private handle(action: string, server: Server, body: object, after = {}): void {
     const { from, message } = receivedBy(server);
     this.emit(action, server, [{ from: from.self, to: server.self, term: specified(message.term), body }], after);

@@ -3,13 +3,13 @@ import type { EvalFunction } from '@informalsystems/quint/dist/src/runtime/impl/
 import type { Quint } from './library.js';
 import type { Value } from './values.js';
 
-/** Smaller sets are copied as Quint does, which keeps the order in which it folds them. */
+/** Sets smaller than this are copied as Quint does it, which preserves the order in which Quint folds them. */
 const LARGE = 32;
 
 /**
- * Quint copies a whole set for `set.union(few)`, `set.exclude(few)` and `map.keys().contains(key)`. Specifications do
- * this in each step with all messages so far, which would make the time quadratic. These give the same values without
- * a copy.
+ * Quint copies the whole set for `set.union(few)`, `set.exclude(few)` and `map.keys().contains(key)`. Specifications do
+ * this to the set of all messages in every step, which would take quadratic time. These shortcuts give the same values
+ * without copying.
  */
 export function shortcut(
   { opcode, args }: QuintApp,

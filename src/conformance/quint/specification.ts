@@ -36,7 +36,9 @@ export class QuintSpecification {
   private readonly ids: ReturnType<Quint['newIdGenerator']>;
   private places: SourceMap = new Map();
 
-  /** @throws AssayError `not-found`; `bad-file` with Quint's errors; `unknown-name` or `bad-argument` for the choice */
+  /**
+   * @throws AssayError `not-found`; `bad-file` with Quint's errors; `unknown-name` or `bad-argument` for a wrong option
+   */
   constructor(
     readonly file: string,
     { main, constants = {} }: ModuleChoice = {},
@@ -173,7 +175,7 @@ export class QuintSpecification {
   }
 }
 
-/** The way out for a name that the specification does not have. */
+/** The hint for the error about a name that the specification does not have. */
 export function nearest(name: string, names: Iterable<string>): string {
   return didYouMean(name, names).replace(/; `assay list` shows all \d+/, '');
 }
@@ -188,12 +190,12 @@ function readSource(file: string): string {
   }
 }
 
-/** Without a byte order mark and carriage returns. */
+/** Strips a byte order mark and carriage returns. */
 function withoutMarks(text: string): string {
   return text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
 }
 
-/** After some syntax errors, Quint's parser writes to stdout, where only results belong. */
+/** Silences Quint's parser. After some syntax errors it writes to stdout, which is reserved for results. */
 function quietly<Result>(parse: () => Result): Result {
   const { debug } = console;
   console.debug = () => {};
@@ -213,7 +215,7 @@ function mainModule(file: string, own: QuintModule[], all: QuintModule[], main: 
   throw new AssayError('bad-argument', `${file} has the modules ${enumerated(names)}`, 'Choose one with --main.');
 }
 
-/** The module and those that it imports. `all` has each module after those that it imports. */
+/** The main module and the modules that it imports. In `all`, each module comes after its imports. */
 function neededBy(main: QuintModule, all: readonly QuintModule[]): QuintModule[] {
   const needed = new Set([main.name]);
   for (const { name, declarations } of all.toReversed()) {

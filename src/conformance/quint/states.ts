@@ -11,14 +11,14 @@ interface TreeNode {
 }
 type Entry = readonly [Value, Value];
 
-/** What Quint's values have inside, by their kind. */
+/** The internal fields of Quint's values, for each kind of value. */
 interface Inside {
   readonly set?: { readonly _map?: { readonly _root?: TreeNode } };
   readonly map?: { readonly _root?: TreeNode; values(): Iterable<Value> };
   readonly list?: { readonly size: number; takeLast(elements: number): Iterable<Value> };
 }
 
-/** Of a longer list, only so many of the last elements are hashed. */
+/** Only this many elements at the end of a list are hashed. */
 const LIST_END = 32;
 const known = new WeakMap<object, number>();
 
@@ -26,7 +26,10 @@ export function isSameState(one: State, other: State): boolean {
   return one.every((value, place) => value === other[place] || value.equals(other[place]));
 }
 
-/** Costs what has changed since the state before. Quint's own hash costs the size of each changed set or map. */
+/**
+ * Takes time proportional to what changed since the previous state. Quint's own hash takes time proportional to the
+ * size of each changed set or map.
+ */
 export function hashOf(values: Iterable<Value>): number {
   let hash = 0;
   for (const value of values) hash = mixed(hash, hashOfValue(value));
@@ -41,7 +44,7 @@ function hashOfValue(value: Value): number {
   return map === undefined ? value.hashCode() : hashOf(map.values());
 }
 
-/** A sum, so that the shape of the tree does not matter. */
+/** Sums the entries' hashes, so that the shape of the tree does not matter. */
 function hashOfNode(node: TreeNode): number {
   let hash = known.get(node);
   if (hash !== undefined) return hash;

@@ -9,7 +9,7 @@ import type { QuintEvent } from './events.js';
 import { nearest, type QuintSpecification } from './specification.js';
 import { fieldsOf, Misfit, type Value, type Values } from './values.js';
 
-/** An event whose names and values are those of the specification. */
+/** An event with its names and values resolved against the specification. */
 export interface Step {
   readonly event: QuintEvent;
   readonly call: Call;
@@ -29,7 +29,7 @@ interface Part {
   readonly path: string;
   /** The variable's place in a state. */
   readonly variable: number;
-  /** From the variable down to the part. Each gives undefined if there is no such element. */
+  /** The accessors that lead from the variable down to the part. Each returns undefined if there is no such element. */
   readonly selectors: readonly ((whole: Value) => Value | undefined)[];
   readonly type: QuintType;
 }
@@ -185,7 +185,7 @@ export class Steps {
   }
 }
 
-/** For each variable, the shortest name that no other has. */
+/** For each variable, the shortest suffix of its qualified name that is unique. */
 export function shortNames(variables: readonly Variable[]): string[] {
   return variables.map(({ name }) => {
     const endings = name.split('::').map((_, from, parts) => parts.slice(from).join('::'));

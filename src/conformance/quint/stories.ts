@@ -9,14 +9,14 @@ import type { Step } from './steps.js';
 import type { Value, Values } from './values.js';
 
 const MOST_REASONS = 6;
-/** Characters of a line on the terminal. `--json` has whole lines. */
+/** Maximum length of a line on the terminal, in characters. `--json` does not truncate. */
 const LONGEST_LINE = 500;
 
-/** Says in words why a trace cannot be followed. */
+/** Explains why a trace cannot be followed. */
 export class Stories {
   /**
-   * @param variables their names, in the order of a state
-   * @param stepName of the specification's action for all steps
+   * @param variables the variables' names, in the order in which a state has them
+   * @param stepName name of the specification's top-level action
    */
   constructor(
     private readonly specification: QuintSpecification,
@@ -60,7 +60,7 @@ export class Stories {
   }
 
   /**
-   * Why a step could be neither taken nor refused, and the way out.
+   * Explains why a step could be neither taken nor refused, and what the user can do about it.
    *
    * @param progress how far the trace was followed: "3 of 9 steps"
    * @param first the step that gives the first state

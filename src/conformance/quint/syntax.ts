@@ -1,7 +1,7 @@
 import type { QuintEx } from '@informalsystems/quint/dist/src/ir/quintIr.js';
 import type { LookupDefinition, LookupTable } from '@informalsystems/quint/dist/src/names/base.js';
 
-/** What an expression does in every state, as its text shows. */
+/** Static analysis of expressions: what they do in every state, judging by their syntax. */
 export class Syntax {
   private readonly actions = new Map<bigint, boolean>();
   private readonly calls = new Map<string, readonly QuintEx[]>();
@@ -19,7 +19,10 @@ export class Syntax {
     return result;
   }
 
-  /** Whether the expression is false because one of its own conditions is, which then tells more. */
+  /**
+   * Whether the expression is false only when one of its inner conditions is. That condition is then the more specific
+   * cause to report.
+   */
   passesOn(ex: QuintEx): boolean {
     if (this.isAction(ex) || (ex.kind === 'app' && ['and', 'actionAll'].includes(ex.opcode))) return true;
     const body = this.bodyOf(ex);
@@ -36,7 +39,10 @@ export class Syntax {
     return variable !== undefined && value === pick ? [variable] : [];
   }
 
-  /** The calls of an action within `ex` and the definitions that it uses, once for each way to them. */
+  /**
+   * The calls of an action within `ex` and the definitions that it uses. A call is listed once for each path that leads
+   * to it.
+   */
   callsOf(action: LookupDefinition, ex: QuintEx): readonly QuintEx[] {
     const key = `${action.id} ${ex.id}`;
     const calls =
@@ -46,7 +52,7 @@ export class Syntax {
     return calls;
   }
 
-  /** The place of the argument for which all these calls pass the pick itself. */
+  /** The argument position in which all these calls pass the pick itself, if there is one. */
   argumentFor(pick: bigint, calls: readonly QuintEx[]): number | undefined {
     const [place = -1, ...others] = calls.map((call) =>
       call.kind === 'app' ? call.args.findIndex(({ id }) => this.table.get(id)?.id === pick) : -1,
@@ -59,7 +65,7 @@ export class Syntax {
     return [...(ex.kind === 'app' ? ex.args : []), ...(body ? [body] : [])];
   }
 
-  /** What a `let`, a lambda, or the name or call of a definition evaluates. */
+  /** The body of a `let` or a lambda, or of the definition that a name or a call refers to. */
   private bodyOf(ex: QuintEx): QuintEx | undefined {
     if (ex.kind === 'let' || ex.kind === 'lambda') return ex.expr;
     const definition = this.table.get(ex.id);

@@ -12,7 +12,7 @@ export class Misfit extends Error {}
 const ANY: QuintType = { kind: 'var', name: 'any' };
 const LONGEST_JSON = 80;
 
-/** Makes Quint's values from plain JSON and from that of the Informal Trace Format (ITF), guided by their types. */
+/** Builds Quint values from plain JSON or from the Informal Trace Format (ITF), guided by their types. */
 export class Values {
   private readonly make: QuintSpecification['quint']['rv'];
 
@@ -94,14 +94,14 @@ export class Values {
     }
   }
 
-  /** A key of a map, from the name of a property: the string or label itself, or else JSON. */
+  /** Converts a JSON property name to a map key. The name is the string or label itself, or else is parsed as JSON. */
   keyFrom(text: string, type: QuintType, at: string): Value {
     if (this.resolved(type).kind === 'str') return this.make.mkStr(text);
     let json: unknown = text;
     try {
       if (!/^-?\d+$/.test(text)) json = JSON.parse(text);
     } catch {
-      // It is a label.
+      // Not JSON, so it is a label.
     }
     return this.from(json, type, at);
   }
@@ -116,18 +116,23 @@ export class Values {
     return this.resolved(substituted(alias.type, new Map(alias.params?.map((name, place) => [name, given[place]]))));
   }
 
-  /** The value as Quint writes it. Equal values have equal texts. */
+  /** The value as Quint prints it. Equal values give equal strings. */
   show(value: Value): string {
     return textOf(this.make.toQuintEx(value));
   }
 
-  /** Quint's own comparison misses equal sets that it keeps in different forms, such as `Set(Some(1.to(2)))`. */
+  /**
+   * Also compares the printed values, because Quint's comparison misses equal sets with different representations, such
+   * as `Set(Some(1.to(2)))`.
+   */
   equal(one: Value, other: Value): boolean {
     return one === other || one.equals(other) || this.show(one) === this.show(other);
   }
 }
 
-/** The fields of a record, the places of a tuple or the labels of a sum. An inferred type may allow others. */
+/**
+ * The fields of a record, the positions of a tuple or the labels of a sum type. An inferred type may be open to others.
+ */
 export function fieldsOf(row: Row): { fields: Map<string, QuintType>; isOpen: boolean } {
   const fields = new Map<string, QuintType>();
   let rest = row;
@@ -156,7 +161,7 @@ function itemsOf(json: unknown, mark: '#set' | '#tup' | '#map'): readonly unknow
   return Array.isArray(items) ? items : undefined;
 }
 
-/** The label and its value, which is null if there is none. */
+/** Parses a value of a sum type into its label and payload. The payload is null if there is none. */
 function variantOf(json: unknown, labels: ReadonlyMap<string, QuintType>): [string, unknown] | undefined {
   let variant: [string, unknown] | undefined;
   if (typeof json === 'string') variant = [json, null];
@@ -170,7 +175,7 @@ function variantOf(json: unknown, labels: ReadonlyMap<string, QuintType>): [stri
   return [json === null ? 'None' : 'Some', json];
 }
 
-/** The type that ITF gives the JSON, where the specification allows any. */
+/** Infers a type from the JSON's shape in ITF, for places where the specification allows any type. */
 function shapeOf(json: unknown): QuintType | undefined {
   const open = { kind: 'row', fields: [], other: { kind: 'var', name: 'rest' } } satisfies Row;
   if (typeof json === 'boolean') return { kind: 'bool' };
@@ -186,7 +191,7 @@ function shapeOf(json: unknown): QuintType | undefined {
   return { kind: Object.keys(json).sort().join() === 'tag,value' ? 'sum' : 'rec', fields: open };
 }
 
-/** A type, or a part of one, with types in place of its variables. */
+/** Substitutes types for the type variables in a type, or in a part of one. */
 function substituted<Part>(part: Part, types: ReadonlyMap<string, QuintType | undefined>): Part {
   if (types.size === 0) return part;
   if (Array.isArray(part)) return part.map((each) => substituted(each, types)) as Part;

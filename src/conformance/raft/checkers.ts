@@ -9,15 +9,15 @@ import type { Timeouts } from './safety/timers/timing.js';
 
 /** What the check of a trace must know about an implementation of Raft. */
 export interface RaftCheckSettings {
-  /** Whether nodes ask for votes before they raise their term. */
+  /** Whether nodes ask for pre-votes before they raise their term. */
   readonly preVote: boolean;
-  /** Whether voters ignore candidates while they hear a leader. */
+  /** Whether voters ignore candidates while they hear from a leader. */
   readonly stickToLeader: boolean;
-  /** For how long after they heard it. Absent: this time is not checked. */
+  /** How long voters ignore candidates after hearing from a leader. If absent, this duration is not checked. */
   readonly stickToLeaderUs?: Micros | undefined;
   /** Whether leaders answer reads by lease. */
   readonly leases?: boolean | undefined;
-  /** The longest lease. Absent: its end is not checked. */
+  /** The maximum duration of a lease. If absent, the expiry of leases is not checked. */
   readonly leaseUs?: Micros | undefined;
   /** The nodes' timeouts. Absent: their timers are not checked. */
   readonly timeouts?: Timeouts | undefined;
@@ -35,7 +35,8 @@ export function raftCheckers(
   { preVote, stickToLeader, stickToLeaderUs, leases, leaseUs: longest, timeouts: given }: RaftCheckSettings,
 ): [safety: Checker, steps: Checker] {
   const reader = new RaftReader(nodes);
-  // Any other trace may come from nodes with other timeouts than these settings.
+  // Check times only for simulated traces. Any other trace may come from nodes whose timeouts differ from these
+  // settings.
   const leaseUs = inOrder ? longest : undefined;
   const timeouts = virtualTime ? given : undefined;
   return withSecondOpinion(

@@ -18,7 +18,7 @@ import { entries } from './describe-step.js';
 
 // What the specification allows in place of a refused event. Each text completes "to …".
 
-/** What a node does when the variable gets the value that it has in this state, or keeps it. */
+/** Describes, as an action, how the variable gets its value in this state, or keeps it: "enter term 4". */
 export function describeChange(variable: keyof Server, server: Server, former: unknown): string | undefined {
   const { currentTerm, votedFor, log, commitIndex } = server;
   const isKept = server[variable] === former;
@@ -65,14 +65,14 @@ export function describeFollowing(server: Server, sender: number | undefined): s
     : `follow ${nodeName(sender)}, which sent the last message`;
 }
 
-/** What a server does with a message that promises more than its disk has. */
+/** Describes what a server must do with a message that promises more than is on its disk. */
 export function describeWait(message: RaftMessage, server: Server): string {
   const { currentTerm, votedFor } = diskOf(server);
   const disk = `term ${currentTerm}, ${voteInWords(votedFor)} and its log up to index ${durableIndexOf(server)}`;
   return `send this only once ${unsynced(message, server, false) ?? 'it'} is durable; its disk had ${disk}`;
 }
 
-/** What a node does by sending the specified message in place of the recorded one. */
+/** Describes, as an action, sending the specified message instead of the recorded one. */
 export function describeSend(specified: RaftMessage | undefined, recorded: RaftMessage): string {
   if (specified === undefined) {
     if (recorded.type === 'RequestVoteRequest') return 'ask for no votes, because it has not campaigned in that term';

@@ -8,7 +8,7 @@ import { readMessage, type TracedMessage } from './traced-messages.js';
 
 export const entries = (number: number): string => count(number, 'entry', 'entries');
 
-/** What a node did, without its subject, the node: "voted for n2 in term 4". */
+/** Describes what a node did, without naming the node: "voted for n2 in term 4". */
 export function describeStep(event: BuiltInStep): string {
   switch (event.name) {
     case 'InitState':
@@ -96,7 +96,7 @@ export function describeServer(server: Server): string {
   return `${roleOf(server)} in term ${currentTerm}, ${vote}, log to index ${log.length} of term ${endOf(log).lastLogTerm}, commit index ${commitIndex}, applied ${appliedIndex(server)}`;
 }
 
-/** Kinds of anomalies that differ from the name of the refused rule: by guard, by variable, or by rule. */
+/** The anomaly kinds that differ from the name of the refused rule, keyed by guard, variable or rule. */
 export const KINDS: Readonly<Record<string, string>> = {
   HasPreVotes: 'PreVote',
   IsNoLearner: 'LearnersFollow',

@@ -27,12 +27,12 @@ import { receiveRequest } from './vote-requests.js';
 
 type Events = { readonly [Step in RaftStep as Step['name']]?: (node: Node, event: Step) => void };
 
-/** Number of recent commands among which a repeated one is recognized: a power of two. */
+/** Size of the window of recent commands in which a repeated command is recognized. Must be a power of two. */
 const RECENT_COMMANDS = 1024;
 
 /**
- * How the events of Raft's traces are steps of `spec/raft`. A `Receive` takes the handlers at once, and the events that
- * follow must show what these did. Every other input is an action, whose parameters the event supplies.
+ * Maps the events of Raft's traces to steps of `spec/raft`. A `Receive` runs the handlers immediately, and the events
+ * that follow must show their effects. Every other input is an action, whose parameters the event supplies.
  *
  * @param stickToLeader whether nodes that hear from a leader may ignore candidates (thesis §4.2.3)
  */
@@ -44,9 +44,12 @@ export function raftMapping(
   const translation = new Translation(nodes);
   const commands = new Float64Array(RECENT_COMMANDS);
 
-  /** Each node's state when it last led, since its start. */
+  /** Each node's state when it was last leader in its current process. */
   const led: (Server | undefined)[] = [];
-  /** For each node, where a leader last replaced its entries, and the longest log that it has lost so. */
+  /**
+   * For each node: the index from which a leader last replaced its entries, and the greatest length of a log that it
+   * lost that way.
+   */
   const replaced: { readonly from: number; readonly length: number }[] = [];
   const mayStopLeading = ({ self, state }: Node): void => {
     if (state.state === 'Leader') led[self] = state;
@@ -64,7 +67,7 @@ export function raftMapping(
     InitState(node, { term, votedFor, snapshotIndex, snapshotTerm, configuration, log, joinedIndex = 0 }) {
       node.start();
       led[node.self] = undefined;
-      // A later start with the same disk has the same index.
+      // Restarts with the same disk repeat the same `joinedIndex`, so only a higher one means a lost disk.
       if (joinedIndex > (node.state.lostAt ?? 0)) node.take('LoseDisk', { joinedIndex });
       node.take('Restart', {
         currentTerm: term,
@@ -121,7 +124,7 @@ export function raftMapping(
       // The sync may have written a longer log, which a leader has replaced since.
       const former = written > node.state.log.length ? replaced[node.self] : undefined;
       const lastIndex = former !== undefined && written <= former.length ? former.from - 1 : written;
-      // A sync that ends before the node records its new entries has written none of them.
+      // A sync that ends before the node records its new entries cannot have written any of them.
       const unwritten = firstUnshown(node, lastIndex) ?? lastIndex + 1;
       node.take('Durable', { currentTerm: term, votedFor: translation.vote(votedFor), lastIndex: unwritten - 1 });
     },
@@ -158,7 +161,10 @@ export function raftMapping(
     UseConfiguration: () => {},
   };
 
-  /** A leader's message may wait for the disk while the node is deposed. That is the same as a delay in the network. */
+  /**
+   * Whether the node may have built this message while it still led. Such a message can wait for the disk while the
+   * node is deposed, which is equivalent to a network delay.
+   */
   const leavesLate = ({ self, state }: Node, message: RaftMessage): boolean => {
     const former = led[self];
     if (former === undefined || (state.state === 'Leader' && state.currentTerm === message.term)) return false;
@@ -199,7 +205,7 @@ function leaderHeard({ received, state }: Node): number | undefined {
   return received?.term === state.currentTerm && isFromLeader(received) ? received.from : undefined;
 }
 
-/** The action by which a leader appends this configuration. All of them have the same guards. */
+/** The action by which a leader appends this configuration. All such actions have the same guards. */
 function actionOfChange(leader: Server, entry: Entry): string {
   const { configuration = [], next, learners = [] } = entry;
   const joined = membersOf(entry).filter((server) => !membersOf(leader).includes(server));

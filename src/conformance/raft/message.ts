@@ -24,8 +24,8 @@ export function viewMessage(message: unknown): RaftMessageView {
 const NOTHING: RaftMessageView = {};
 
 /**
- * The index up to which the message acknowledges entries: the sender's log equals the leader's there, and is durable. 0
- * if the message acknowledges nothing.
+ * The index up to which the message acknowledges entries: up to there, the sender's log equals the leader's and is
+ * durable. 0 if the message acknowledges nothing.
  */
 export function acknowledgedIndex(message: RaftMessageView): number {
   if (message.type === 'AppendEntriesResponse') {

@@ -19,17 +19,17 @@ export interface RaftStepsContext {
   readonly leaseUs?: Micros | undefined;
   /** Whether the events of all nodes come in the order in which they happened. */
   readonly inOrder?: boolean | undefined;
-  /** Whether one clock gives the times of all nodes; default: true. Without it, the check cannot find forged messages. */
+  /** Whether all nodes' times come from one clock. Default: true. Otherwise the check cannot detect forged messages. */
   readonly oneClock?: boolean | undefined;
   /** The result of `raft-safety` on the same trace. */
   readonly secondOpinion?: Checker['conclude'] | undefined;
-  /** A defect that the specification has on purpose. */
+  /** A bug to switch on in the specification. */
   readonly defect?: Defect | undefined;
-  /** Changes the specification, for example by a feature. */
+  /** Modifies the specification, for example to add a feature. */
   readonly extend?: ((specification: RaftSpecification) => RaftSpecification) | undefined;
 }
 
-/** Takes every event of a trace as a step of `spec/raft`, and lets its invariants judge the cluster. */
+/** Replays every event of a trace as a step of `spec/raft`, and checks its invariants on the cluster. */
 export function raftSteps(context: RaftStepsContext, reader = new RaftReader(context.nodes)): Checker {
   const { nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion, defect, extend } = context;
   const specification = specificationFor({ servers: nodes.length, preVote, lease: leaseUs }, defect);
@@ -56,7 +56,10 @@ export function raftSteps(context: RaftStepsContext, reader = new RaftReader(con
   });
 }
 
-/** By their settings. Runs of a campaign, and the groups of MultiRaft, often need the same again. */
+/**
+ * Cache of specifications, keyed by their settings. The runs of a campaign, and the groups of MultiRaft, often need the
+ * same one.
+ */
 const composed = new Map<string, RaftSpecification>();
 const MOST_COMPOSED = 64;
 

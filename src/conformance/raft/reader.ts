@@ -1,7 +1,7 @@
 import { NONE, TraceReader } from '../trace-reader.js';
 import { type RaftMessageView, viewMessage } from './message.js';
 
-/** Reads what all checkers of Raft's traces need of an event. */
+/** Extracts from an event the fields that all Raft checkers need. */
 export class RaftReader extends TraceReader {
   /** Term of the message; {@link NONE} if it has none. */
   term = NONE;

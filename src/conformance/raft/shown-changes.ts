@@ -15,9 +15,10 @@ import { describeChange } from './describe-allowed.js';
 
 export type Node = TracedNode<Server, RaftMessage>;
 
-// A `Receive` changes the specification's state at once. These functions compare it with the events that follow.
+// A `Receive` changes the specification's state immediately. These functions compare that state with the events that
+// follow.
 
-/** Takes the handlers of a message. The trace must then show each of these variables that they changed. */
+/** Runs the handlers for a message. The trace must then show each of the variables below that they changed. */
 export function handle(node: Node, message: RaftMessage): void {
   const before = node.state;
   node.receive(message);
@@ -46,7 +47,7 @@ export function inTerm(node: Node, { term }: { readonly term: number }): void {
   else node.refuse('UpdateTerm', `to act in term ${currentTerm}, not in term ${term}`, { currentTerm: term });
 }
 
-/** The event records that this variable has changed, which a step must have done. */
+/** The event records a change of this variable. A step of the specification must have made that change. */
 export function showsChange<Name extends keyof Server>(
   node: Node,
   variable: Name,
@@ -130,8 +131,9 @@ export function input(node: Node, event: { readonly term: number }, action: stri
 }
 
 /**
- * Takes an action that is no input. A leader that has committed its own removal leads until it records that it follows, and
- * a follower has its old state machine until it records that it has installed a snapshot.
+ * Takes an action that does not count as the node's next input. It sees the state as the trace has shown it: a leader
+ * that has committed its own removal leads until it records becoming a follower, and a follower keeps its old state
+ * machine until it records installing a snapshot.
  */
 export function take(node: Node, action: string, parameters: object): void {
   const { state, currentTerm, snapshotIndex } = node.state;

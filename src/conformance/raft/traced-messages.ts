@@ -10,13 +10,13 @@ import type { Configuration, EntryRef } from '../../core/history/trace.js';
 import { mix32 } from '../../core/kernel/hash.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 
-/** A message as a trace has it. Another implementation's may lack any field. */
+/** A message as recorded in a trace. A message of another implementation may lack any field. */
 type Recorded = Omit<Wire.AppendEntries, 'entries'> & { readonly entries: readonly EntryRef[] };
 export type TracedMessage = Recorded | Exclude<Wire.RaftMessage, Wire.AppendEntries>;
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** Turns what a trace records into values of the specification. */
+/** Converts the values in a trace to those of the specification. */
 export class Translation {
   private readonly numbers: Map<NodeId, number>;
   /** The entries with a configuration, by their index. */
@@ -26,7 +26,7 @@ export class Translation {
     this.numbers = new Map(nodes.map((id, number) => [id, number]));
   }
 
-  /** A server that is not in the cluster gets a number too. It never votes nor has an entry. */
+  /** The server's number. A server outside the cluster gets one too, but never votes or has an entry. */
   server(id: NodeId): number {
     const number = this.numbers.get(id) ?? this.numbers.size;
     this.numbers.set(id, number);
@@ -44,7 +44,10 @@ export class Translation {
     );
   }
 
-  /** These entries from index `from` on. A trace may give an entry's configuration in logs, and leave it out elsewhere. */
+  /**
+   * Fills in the configurations of these entries, which start at index `from`. A trace may give an entry's
+   * configuration in logs and omit it elsewhere.
+   */
   completed(from: number, entries: readonly Entry[]): readonly Entry[] {
     const { changes } = this;
     let result = entries;
@@ -220,7 +223,8 @@ export function sameMessage(specified: RaftMessage, recorded: RaftMessage): bool
         !sameStamp(specified, recorded as Stamp)
       )
         return false;
-      // Figure 2 has neither that index nor a hint, and nodes of the first message version send none.
+      // A rejection may omit `prevLogIndex` and the conflict hint: Figure 2 has neither, and nodes with the first
+      // message version send none.
       const sameHint =
         conflictIndex === 0 || (conflictIndex === specified.conflictIndex && conflictTerm === specified.conflictTerm);
       return success || ((prevLogIndex === undefined || prevLogIndex === specified.prevLogIndex) && sameHint);
@@ -236,18 +240,21 @@ export function sameMessage(specified: RaftMessage, recorded: RaftMessage): bool
   }
 }
 
-/** Earlier releases stored "14 characters", the length of the text "604 characters", for such a piece of a run in Docker. */
+/**
+ * Whether two responses agree on where the snapshot piece ended. Tolerates a bug of earlier releases: in a Docker run,
+ * they stored a piece of 604 characters as "14 characters", the length of the text "604 characters".
+ */
 function sameEnd({ answered: own }: InstallSnapshotResponse, { answered }: InstallSnapshotResponse): boolean {
   if (own === undefined || answered === undefined || own.end === answered.end) return true;
   return own.end - own.offset === `${answered.end - own.offset} characters`.length;
 }
 
-/** The time in the answer to a former leader does not matter. */
+/** Whether round and send time match. The time in a response to a former leader is ignored. */
 function sameStamp({ round, sentAt }: Stamp, recorded: Stamp): boolean {
   return (round === undefined || round === recorded.round) && (sentAt === LONG_AGO || sentAt === recorded.sentAt);
 }
 
-/** A 32-bit hash: two different messages rarely have the same. */
+/** A 32-bit hash of a message. Two different messages rarely collide. */
 export function digestOf(message: RaftMessage): number {
   const { from, to, term, type } = message;
   const { round = 0, sentAt = 0 } = message as Stamp;

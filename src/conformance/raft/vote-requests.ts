@@ -24,7 +24,7 @@ const IN_BACKGROUND: ReadonlySet<string> = new Set([
   'Send',
 ]);
 
-/** Whether a node ignores a candidate shows only in what it does next. */
+/** Handles a vote or pre-vote request. Only the node's next event shows whether it ignores the candidate. */
 export function receiveRequest(
   node: Node,
   request: RequestVoteRequest | PreVoteRequest,
@@ -42,7 +42,8 @@ export function receiveRequest(
       node.expectAnswer('PreVoteResponse', 'HandlePreVoteRequest');
     return;
   }
-  // If a grant changes nothing, either answer is right: the network may repeat the request.
+  // If granting changes no state, both granting and ignoring are accepted, because the network may duplicate the
+  // request.
   const mayDoBoth = staysInTerm && (isPreVote || state.votedFor !== null);
   node.beforeNext(function choose(next) {
     const grants = answerIn(next, nodes[request.from], request);
@@ -50,7 +51,7 @@ export function receiveRequest(
     else if (grants === undefined && !mayDoBoth && IN_BACKGROUND.has(next.name)) node.beforeNext(choose);
     else {
       node.take('IgnoreVoteRequest', request);
-      // The answer may leave later.
+      // The response may be sent later.
       if (grants === undefined && mayDoBoth) handle(node, request);
     }
   });

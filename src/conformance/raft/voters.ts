@@ -1,7 +1,7 @@
 import type { Configuration } from '../../core/history/trace.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
 
-/** Tells whether the node at this place in the cluster has granted, acknowledged or answered something. */
+/** Whether the node at this index in the cluster has granted, acknowledged or answered something. */
 type Has = (place: number) => boolean;
 
 /** The configurations of one cluster. */
@@ -24,14 +24,14 @@ export class Configurations {
 /** A list of voters, of which a majority decides. */
 interface List {
   readonly ids: readonly NodeId[];
-  /** Their places in the cluster; -1 for a node that is not in it. */
+  /** Their indexes in the cluster; -1 for a node that is not in it. */
   readonly places: readonly number[];
   readonly majority: number;
 }
 
 /**
- * The nodes whose votes and copies count in one configuration: one list, or in joint consensus two, of which both must
- * have a majority (thesis §4.3).
+ * The nodes whose votes and copies count in one configuration. Normally one list; in joint consensus two, and a quorum
+ * needs a majority of each (thesis §4.3).
  */
 export class Voters {
   private readonly lists: readonly List[];
@@ -63,14 +63,14 @@ export class Voters {
     return this.lists.length > 1 && this.configuration.held !== true;
   }
 
-  /** How many more nodes a majority needs; 0 if the nodes for which `has` is true are one. */
+  /** How many more nodes are needed for a majority; 0 if the nodes for which `has` is true already form one. */
   lacking(has: Has): number {
     let lacking = 0;
     for (const list of this.lists) lacking = Math.max(lacking, list.majority - countOf(list, has));
     return lacking;
   }
 
-  /** The size of a majority; in joint consensus, of the larger one. */
+  /** The size of a majority; in joint consensus, that of the larger list. */
   get majority(): number {
     return Math.max(...this.lists.map((list) => list.majority));
   }
@@ -111,7 +111,7 @@ export class Voters {
     return `${inWords('voter', voters)}${joint}${learners.length === 0 ? '' : `, and ${inWords('learner', learners)}`}`;
   }
 
-  /** For the story of a violation: which nodes decide, and why. Empty if all nodes vote, as readers expect. */
+  /** For the story of a violation: which nodes vote, and why. Empty if all nodes vote, which is what readers assume. */
   explain(id: NodeId): string[] {
     if (this.isInitial) return [];
     const rule =

@@ -9,7 +9,7 @@ import { Random } from '../../core/kernel/random.js';
 import { violationStory } from './violation-story.js';
 
 export interface ModelOptions<Size> {
-  /** Those that differ from the protocol's defaults. */
+  /** The bounds that differ from the protocol's defaults. */
   readonly bounds?: Partial<Size>;
   /** One of the protocol's defects. */
   readonly defect?: string;
@@ -25,7 +25,7 @@ export interface SearchedModel extends Findings {
 /**
  * Explores every state of a bounded model, as `assay spec check` does. A counterexample is a shortest one.
  *
- * @param options.maxStates about so many states end the search with the verdict `unknown`. Default: a million.
+ * @param options.maxStates the search ends as `unknown` after about this many states. Default: a million.
  * @throws SpecificationError for a mistake in the specification; AssayError for an unknown bound or defect
  */
 export function checkModel<Size extends Sized>(
@@ -60,7 +60,7 @@ export function simulateModel<Size extends Sized>(
   return reported(specification, found, 'The path', `No invariant was violated in ${count(walks, 'random walk')}.`);
 }
 
-/** A search without invariants would pass whatever the specification does. */
+/** Throws if the specification has no invariants, because a search would then always pass. */
 export function requireInvariants({ name, invariants, stepInvariants }: AnySpecification): void {
   if (invariants.length + stepInvariants.length > 0) return;
   throw new SpecificationError(`${name} has no invariants, so a search has nothing to check`);

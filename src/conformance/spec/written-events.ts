@@ -11,17 +11,17 @@ type Fields = Readonly<Record<string, unknown>>;
 export const HOW_TO_WRITE = 'An event looks like {"node":"a","name":"Vote","ballot":1}: see `assay docs models`.';
 
 /**
- * The check of a trace as people write it: events need only `node` and `name`, and the nodes may have any names. It reads
- * the events twice, because the specification depends on the number of nodes.
+ * Checks a trace in the simple form that people write: events need only `node` and `name`, and nodes may have any
+ * names. It makes two passes over the events, because the specification depends on the number of nodes.
  */
 export class WrittenEvents {
-  /** The nodes that the events mention, each with the position of the first. */
+  /** The nodes that the events mention, each with the position of its first mention. */
   readonly mentioned = new Map<NodeId, number>();
   /** The positions of each node's events. */
   private readonly positions = new Map<NodeId, number[]>();
   private readonly nodeFields: readonly string[];
   private latest: NodeId | undefined;
-  /** Number of times that an event is of another node than the one before it. */
+  /** How often consecutive events belong to different nodes. */
   private turns = 0;
 
   /** @param placeOf "a.ndjson, line 4" */
@@ -33,9 +33,9 @@ export class WrittenEvents {
   }
 
   /**
-   * The first reading. Positions rise from event to event.
+   * The first pass. `position` must increase from event to event.
    *
-   * @throws AssayError `bad-file` if this is no event
+   * @throws AssayError `bad-file` if `json` is not an event
    */
   survey(json: unknown, position: number): void {
     const event = this.eventOf(json, position);
@@ -54,7 +54,7 @@ export class WrittenEvents {
   }
 
   /**
-   * The second reading.
+   * The second pass.
    *
    * @param nodes in the order of the specification's numbers
    * @param isOneList whether the positions of different nodes' events can be compared
@@ -73,7 +73,7 @@ export class WrittenEvents {
     const mapping = mappingOf(this.protocol, nodes);
     const { name } = mapping.specification;
     const positionsOf = (node: number): readonly number[] => this.positions.get(nodes[node] as NodeId) ?? [];
-    // Files of single nodes that were joined are in no common order.
+    // If per-node files were merely concatenated, the events are in no global order.
     const isInterleaved = isOneList && this.turns > this.positions.size;
     const checker = stepsChecker({
       ...{ name: `${name}-steps`, title: name, nodes, mapping, isOwn: true },

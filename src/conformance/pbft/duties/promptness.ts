@@ -31,7 +31,7 @@ interface Demand extends Pick<Lapse, 'since' | 'of'> {
   isMet?(state: Replica): boolean;
 }
 
-/** The digest of the checkpoint that the replica has taken since its latest start, unless that is stable. */
+/** The digest of the replica's own checkpoint, if it took one since its latest start that is not stable yet. */
 export function ownCheckpoint({ state, self }: Node, sequence: number): History | undefined {
   return state.checkpoints.find((votes) => votes.sequence === sequence && votes.replicas.includes(self))?.history;
 }

@@ -3,7 +3,9 @@ import { ByIndex } from '../safety/by-index.js';
 
 interface Election {
   readonly node: NodeId;
-  /** Highest index that its log may have had at its election; undefined if the trace does not show its log. */
+  /**
+   * The highest index that the leader's log may have had at its election; undefined if the trace does not show its log.
+   */
   lastIndex: number | undefined;
 }
 
@@ -20,7 +22,7 @@ export class Cluster {
   readonly commits = new Map<number, { readonly index: number; readonly node: NodeId }>();
   /** Terms of committed entries, by index. */
   readonly committedTerm = new ByIndex<{ readonly term: number; readonly node: NodeId }>();
-  /** The entries of different terms at each index, each with the first node that had it. */
+  /** For each index, the digest of each term's entry there, with the first node that had it. */
   readonly digests = new ByIndex<
     readonly { readonly term: number; readonly digest: number; readonly node: NodeId }[]
   >();
@@ -32,7 +34,9 @@ export class Cluster {
   private highestCommit = 0;
   private latestLed = 0;
 
-  /** Notes that `node` has committed `index` in `term`. Returns whether that is news. */
+  /**
+   * Records that `node` has committed `index` in `term`. Returns whether that raises the term's highest commit index.
+   */
   committed(term: number, index: number, node: NodeId): boolean {
     if (index <= (this.commits.get(term)?.index ?? 0)) return false;
     this.commits.set(term, { index, node });

@@ -6,7 +6,7 @@ import { includes } from './range.js';
 /** One list of voters, or in joint consensus two. */
 export type VoterLists = readonly (readonly string[])[];
 
-/** A configuration, and the entry with which it begins: a change, or the last entry of a snapshot. */
+/** A configuration, and the entry from which it applies: a configuration change, or the last entry of a snapshot. */
 interface Recorded {
   readonly index: number;
   readonly term: number;
@@ -16,8 +16,8 @@ interface Recorded {
 type Entries = readonly { readonly term?: number | undefined; readonly configuration?: Configuration | undefined }[];
 
 /**
- * The configurations that any node of a trace records. Index and term identify an entry in all logs (Log Matching), so a
- * node's log shows which of them it uses, even if another node recorded them.
+ * The configurations recorded by any node of a trace. Index and term identify an entry in all logs (Log Matching), so a
+ * node's log shows which configuration it uses, even if another node recorded that configuration.
  */
 export class RecordedConfigurations {
   private readonly recorded = new Map<string, Recorded>();
@@ -25,7 +25,7 @@ export class RecordedConfigurations {
   private sorted: readonly Recorded[] | undefined;
   /** Whether the trace has configurations. */
   any = false;
-  /** Whether some entries may hide configurations, because they or their terms are not recorded. */
+  /** Whether a configuration may have been missed, because some entries or their terms are not recorded. */
   private incomplete = false;
   private hasInitial = false;
 
@@ -66,11 +66,11 @@ export class RecordedConfigurations {
   }
 
   /**
-   * The configurations of which a node with this log uses one. Undefined if it may use another, such as the initial one,
-   * which the trace does not record.
+   * The configurations that a node with this log may be using. Undefined if it may be using one that the trace does not
+   * record, such as the initial one.
    *
    * @param ceiling the highest term that an entry of the log may have
-   * @param elected term in which the node was elected, to get the configuration at that time: that of earlier terms
+   * @param elected the term of the node's election, to get its configuration at that time: only earlier terms count
    */
   usedBy(log: KnownLog, ceiling: number, elected = Number.POSITIVE_INFINITY): readonly VoterLists[] | undefined {
     if (this.incomplete) return undefined;

@@ -20,13 +20,13 @@ export interface Step {
   readonly rule: PartialRule;
   /** Whether the trace has enough to check the rule here. */
   readonly isChecked: boolean;
-  /** Whether no restart explains a violation: the step contradicts its own line. */
+  /** Whether the step contradicts its own line of the trace, so that no restart can explain a violation. */
   readonly isInexcusable?: boolean;
   /** Whether the step contradicts what is durable, which a restart alone does not explain. */
   readonly contradictsDisk?: boolean;
   /** The variable whose value the step records. */
   readonly shows?: Variable;
-  /** What the node did: a clause without its subject, the node. */
+  /** What the node did, as a clause without a subject: "campaigned in term 4". */
   readonly did: string;
   /** Returns the possible states after a step from `state`, or a string: what the specification allows instead. */
   readonly to: (state: PossibleState) => PossibleState | readonly PossibleState[] | string;
@@ -35,8 +35,8 @@ export interface Step {
 }
 
 /**
- * Takes a step from each state that the node may be in. The trace is invalid if the step is allowed in none of them, unless
- * the node may have restarted without a record. Returns whether the step is allowed.
+ * Applies a step to each state that the node may be in, and returns whether any of them allows it. If none does, the
+ * trace is invalid, unless an unrecorded restart could explain the step.
  */
 export function take(context: PartialContext, node: PartialNode, event: PartialTraceEvent, step: Step): boolean {
   const { findings } = context;
@@ -63,7 +63,8 @@ export function take(context: PartialContext, node: PartialNode, event: PartialT
     node.unseenSinceElection.clear();
     node.states = afterRestart;
   } else if (!node.isImpossible || event.name !== 'State') {
-    // Of a state that contradicts itself, the contradiction is reported instead. A violated rule counts as checked.
+    // A `State` event that contradicts itself is reported as such elsewhere, not here. A violated rule counts as
+    // checked.
     if (!isChecked) findings.checked(rule);
     findings.add(node, event, { rule, did, allowed });
   }
@@ -71,7 +72,7 @@ export function take(context: PartialContext, node: PartialNode, event: PartialT
   return false;
 }
 
-/** The states after the step, and what the specification allows in those states that have no such step. */
+/** The states after the step. If no state allows the step, `allowed` says what the specification allows instead. */
 function outcome(states: readonly PossibleState[], { to }: Step): { next: PossibleState[]; allowed: string } {
   const next: PossibleState[] = [];
   const instead = new Set<string>();
@@ -84,7 +85,7 @@ function outcome(states: readonly PossibleState[], { to }: Step): { next: Possib
   return { next, allowed: next.length > 0 ? '' : [...instead].join(', or ') };
 }
 
-/** The most that the node can have on its disk; undefined if the trace does not show that. */
+/** An upper bound on what the node has on disk; undefined if the trace does not show it. */
 export function onDisk(
   { observations }: PartialContext,
   node: PartialNode,

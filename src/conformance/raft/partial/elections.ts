@@ -48,7 +48,10 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
   if (isAllowed && rose && !isShown) node.unexplained = term;
 }
 
-/** §5.1: a node has its next input. If it has entered a term that no message showed, it must have campaigned in it by now. */
+/**
+ * §5.1: called at a node's next input. If the node has entered a term that no message showed, it must have campaigned
+ * in that term by now.
+ */
 export function hasCampaigned(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
   const { unexplained: term } = node;
   node.unexplained = undefined;
@@ -60,7 +63,10 @@ export function hasCampaigned(context: PartialContext, node: PartialNode, event:
   });
 }
 
-/** A term that falls at a recorded restart is legal only if it was not durable. Without syncs, nobody knows. */
+/**
+ * A term may decrease at a recorded restart only if it was not durable. If the trace records no syncs, this cannot be
+ * decided, and the step is excused.
+ */
 export function compareTermAfterStart(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
   const [before, term] = [node.termBeforeStart, termOf(node)];
   if (before === undefined || term === undefined) return;
@@ -91,7 +97,7 @@ export function leadsAgain(context: PartialContext, node: PartialNode, event: Pa
   }
 }
 
-/** A state in which the node's term is now known. */
+/** The state, narrowed to a term that is now known. */
 function pinned(state: PossibleState, term: number, recordsRoles: boolean): PossibleState {
   if (termIsKnown(state)) return state;
   const enters = term > state.term.from;
@@ -102,9 +108,9 @@ function pinned(state: PossibleState, term: number, recordsRoles: boolean): Poss
 }
 
 /**
- * The node records a step with its term, or without it. Then it may have entered a later term since.
+ * The node records a step, with or without its term. If the term is missing, the node may have entered a later one.
  *
- * @param staysInTerm whether the trace would have shown that
+ * @param staysInTerm whether the trace would have shown a change of term
  */
 export function showsTerm(
   context: PartialContext,
@@ -174,7 +180,7 @@ export function follow(node: PartialNode): void {
   node.states = node.states.map((state) => ({ ...state, roles: ['follower'] }));
 }
 
-/** The node takes a step that only nodes without leadership take. */
+/** Rules out that the node is leader, because it takes a step that leaders never take. */
 export function isNoLeader(node: PartialNode): void {
   node.become(node.states.map((state) => ({ ...state, roles: ROLES.filter((role) => role !== 'leader') })));
 }
@@ -206,9 +212,9 @@ export function lead(
 }
 
 /**
- * LeaderCompleteness. A leader's log only grows, so its end at any step is a limit for its end at the election.
+ * LeaderCompleteness. A leader's log only grows, so its length at any step bounds its length at the election.
  *
- * @param verb whether the step is the election
+ * @param verb `became` if the step is the election itself, otherwise `was`
  */
 export function hasCommittedEntries(
   context: PartialContext,
@@ -276,8 +282,8 @@ export function leads(
 }
 
 /**
- * The node records which leader it follows. If the trace of that leader shows that it did not lead the term, the
- * follower is wrong. The term then does not have two leaders.
+ * The node records which leader it follows. If that leader's own trace shows that it did not lead the term, the
+ * follower is blamed, and the term is not reported as having two leaders.
  */
 export function follows(
   context: PartialContext,
@@ -306,7 +312,7 @@ export function termOf({ states: [state] }: PartialNode): number | undefined {
   return state !== undefined && termIsKnown(state) ? state.term.from : undefined;
 }
 
-/** The node records its role. If it records every change of role, only a recorded step can have changed the role. */
+/** The node records its role. If it records every role change, its role can have changed only in a recorded step. */
 export function inRole(context: PartialContext, node: PartialNode, event: PartialTraceEvent, role: Role): void {
   const strict = node.observed.has('roles');
   const rules = {
@@ -332,7 +338,10 @@ export function inRole(context: PartialContext, node: PartialNode, event: Partia
   if (role === 'leader' && term !== undefined) leads(context, node, event, term, node.id);
 }
 
-/** Many servers call themselves candidates while they ask for pre-votes: in their old term, with their old vote. */
+/**
+ * The role that a `State` event really means. Many servers call themselves candidates while they only ask for
+ * pre-votes, still in their old term and with their old vote.
+ */
 export function roleOf(
   { findings }: PartialContext,
   node: PartialNode,
@@ -343,7 +352,7 @@ export function roleOf(
   const did = `was candidate with a vote for ${votedFor}`;
   const by = 'a request for pre-votes';
   findings.excuse(node, event, { rule: PARTIAL_RULES.requestVote, did, by, needs: NEEDS.preCandidates });
-  // A recorded candidacy stays one. Its vote is judged by itself.
+  // If the node has recorded a real candidacy, it stays a candidate. Its vote is checked separately.
   const isRecorded = node.observed.has('roles') && node.states.every(({ roles }) => roles.includes('candidate'));
   return isRecorded ? role : 'pre-candidate';
 }
@@ -376,7 +385,7 @@ export function hasVoted(
       if (state.vote !== undefined && state.vote !== null) {
         return `no second vote in term ${inWords(state.term)}, because it has voted for ${state.vote}`;
       }
-      // An unknown vote may be for any node. The node may have given it before its trace or its process began.
+      // An unknown vote may be for any node: it may have been cast before the trace or the process began.
       if (vote === null || state.vote === undefined) return { ...state, vote };
       if (vote === id) {
         return state.roles.includes('candidate') || !observed.has('roles') || isEntering(context, node, state)
@@ -423,7 +432,8 @@ export function isUpToDate(
 }
 
 /**
- * VoteOnce: a received vote proves that the voter gave it. So no other node may receive that voter's vote in the term.
+ * VoteOnce: a received vote proves that the voter cast it, so no other node may receive a vote from that voter in the
+ * same term.
  */
 export function voteArrived(
   context: PartialContext,

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { PartialNode } from './node.js';
 import type { PossibleState } from './possible-state.js';
 
-/** Number of a link's latest messages that show how far the receiver's trace goes. */
+/** How many of a link's latest messages are examined to find out how far the receiver's trace extends. */
 const COMPARED = 16;
 
 interface Receipt {
@@ -23,7 +23,7 @@ interface Receipt {
 export class ExchangedMessages {
   /** Sent messages, with the number of the first event that sent each, by sender, receiver, type and term. */
   private readonly sent = new Map<string, Map<string, { readonly message: PartialMessage; readonly number: number }>>();
-  /** The same messages, grouped also by index, so that few have to be compared if one side recorded fewer fields. */
+  /** The same messages, also grouped by index, so that few need comparing if one side recorded fewer fields. */
   private readonly sentAbout = new Map<string, PartialMessage[]>();
   /** Received messages without duplicates, by receiver and sender. */
   private readonly received = new Map<string, Map<string, Receipt>>();
@@ -45,7 +45,7 @@ export class ExchangedMessages {
     if (!known.has(text)) known.set(text, { from, message, number: node.eventNumber, event, states: node.states });
   }
 
-  /** Receipts of messages that `sender` did not send, although its trace goes on after them. */
+  /** Receipts of messages that `sender` did not send, although its trace continues past them. */
   forged(receiver: PartialNode, sender: PartialNode): Receipt[] {
     const receipts = this.received.get(`${receiver.id} ${sender.id}`);
     if (receipts === undefined) return [];
@@ -68,7 +68,8 @@ export class ExchangedMessages {
     const latest = [...(this.received.get(`${to} ${from}`)?.values() ?? [])]
       .flatMap(({ message }) => alike(message)?.get(JSON.stringify(message)) ?? [])
       .sort((one, other) => other.number - one.number);
-    // The receipt may be that of an earlier message, whose send was recorded with other fields.
+    // The receipt may belong to an earlier message whose send was recorded with different fields, so take the earliest
+    // compatible send.
     const earliest = ({ message }: (typeof latest)[number]) =>
       [...(alike(message)?.values() ?? [])].find((sent) => compatible(sent.message, message))?.number ?? 0;
     return Math.max(0, ...latest.slice(0, COMPARED).map(earliest));
@@ -95,7 +96,7 @@ function aboutKey(from: NodeId, to: NodeId, message: PartialMessage, place: numb
   return `${sentKey(from, to, message)} ${place}`;
 }
 
-/** The index by which most messages of a type differ. */
+/** The log index that best distinguishes the messages of one type. */
 function placeOf(message: PartialMessage): number | undefined {
   switch (message.type) {
     case 'RequestVote':

@@ -12,13 +12,19 @@ export interface Finding {
   readonly rule: PartialRule;
   /** What the specification allows instead. */
   readonly allowed: string;
-  /** What the node did: a clause without its subject, the node. */
+  /** What the node did, as a clause without a subject: "campaigned in term 4". */
   readonly did: string;
-  /** Tells this defect from others that break the same rule. */
+  /** Distinguishes this defect from others that break the same rule. */
   readonly place?: string;
-  /** The earlier events that prove it, one sentence each. They take the place of the node's possible states. */
+  /**
+   * The earlier events that prove the violation, one sentence each. The report shows them instead of the node's
+   * possible states.
+   */
   readonly evidence?: readonly string[];
-  /** The event, its number and the node's states before it, if it is not the node's current event. */
+  /**
+   * The event, its number and the node's states before it. Set only if the finding is not about the node's current
+   * event.
+   */
   readonly at?: {
     readonly event: PartialTraceEvent;
     readonly number: number;
@@ -26,10 +32,10 @@ export interface Finding {
   };
 }
 
-/** What would violate a rule, were it not for something legal that the trace does not record. */
+/** A step that looks like a violation, but could be explained by something legal that the trace does not record. */
 export interface Excuse {
   readonly rule: PartialRule;
-  /** What the node did: a clause without its subject, the node. */
+  /** What the node did, as a clause without a subject: "campaigned in term 4". */
   readonly did: string;
   /** What the specification allows otherwise. */
   readonly allowed?: string;
@@ -41,10 +47,10 @@ export interface Excuse {
 
 const A_STEP = 'a step to which it applies';
 
-/** The reason for a rule that would have been checked, had there been a step for it. */
+/** The reason given for an unchecked rule if the trace simply had no step to which it applies. */
 export const NEVER_APPLIED = `needs ${A_STEP}`;
 
-/** A rule whose violation may have passed. */
+/** A rule whose violation may have gone unnoticed. */
 export interface Unchecked {
   readonly name: string;
   /** What the trace lacks: "starts", "all commits". */
@@ -116,7 +122,7 @@ export class Findings {
     return this.checks.size > 0;
   }
 
-  /** Rules that were not violated, but for which the trace has too little. */
+  /** Rules that were not violated, but that the trace records too little to check. */
   unchecked(): Unchecked[] {
     const violated = this.violations.rules();
     return Object.values(PARTIAL_RULES).flatMap((rule): Unchecked[] => {

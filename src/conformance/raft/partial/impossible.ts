@@ -8,8 +8,8 @@ type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 type Term = number | undefined;
 
 /**
- * Finds what is wrong with an event by itself: its fields contradict each other. No restart and no unrecorded step
- * explains that, so it is a violation in every trace.
+ * Finds an event whose own fields contradict each other. No restart or unrecorded step can explain that, so it is a
+ * violation in any trace.
  */
 export function impossible(observations: Observations, event: PartialTraceEvent): Finding | undefined {
   const observed = observations.of(event.node);
@@ -44,7 +44,7 @@ function impossibleState(observed: Observed, state: Step<'State'>): Finding | un
       did: `had the commit index ${commitIndex}, beyond the end of its log at index ${lastIndex}`,
     };
   }
-  // A process that recovers its state machine may have the commit index 0 until a leader tells it more.
+  // A process that recovers its state machine may report commit index 0 until a leader sends it a higher one.
   const [limit, name] = commitIndex ? [commitIndex, 'its commit index'] : [lastIndex, 'where its log ends'];
   // Figure 13 does not say that an installed snapshot moves the commit index.
   if (applied !== undefined && limit !== undefined && applied > limit && !observed.installed.has(applied)) {
@@ -77,7 +77,8 @@ function impossibleMessage(
   did: () => string,
 ): Finding | undefined {
   const terms = termsIn(message);
-  // A torn write may keep an entry and lose its term. Only a start that records the term would show that.
+  // A torn write may keep an entry but lose the node's term. That shows only if the node records its term when it
+  // starts.
   if (message.type === 'RequestVote' && sender?.startsWithoutTerm) return undefined;
   const rule = message.type === 'RequestVote' ? PARTIAL_RULES.requestVote : PARTIAL_RULES.appendEntries;
   const found = impossibleTerms(rule, 'with', terms, limitOf(sender, message.term));
@@ -94,7 +95,10 @@ function termsOf(entries: readonly { readonly term?: Term }[] = []): Term[] {
   return entries.flatMap(({ term }) => term ?? []);
 }
 
-/** The highest term of an entry that a node in `term` may have. */
+/**
+ * The highest entry term that a node in `term` may have; undefined if there is no limit, because it was seeded with
+ * entries.
+ */
 function limitOf(node: Observed | undefined, term: Term): Term {
   return node !== undefined && node.seededTo > 0 ? undefined : term;
 }

@@ -1,6 +1,8 @@
 import { ANY, exactly, hull, type Range } from './range.js';
 
-/** Most entries whose terms are kept. Those of earlier entries are forgotten, so that no step takes longer and longer. */
+/**
+ * Maximum number of entries whose terms are kept. Earlier ones are forgotten, so that the time per step stays bounded.
+ */
 const MOST_POINTS = 200;
 
 /** An entry whose term is known. */
@@ -18,7 +20,7 @@ export class KnownLog {
 
   private constructor(
     readonly lastIndex: Range,
-    /** By index. A point between two others of the same term is left out. */
+    /** Sorted by index. A point between two others of the same term is omitted. */
     readonly points: readonly Point[],
   ) {}
 
@@ -101,7 +103,7 @@ export class KnownLog {
     return from === term && to === term;
   }
 
-  /** Whether `other` is one of the logs that this one may be. */
+  /** Whether this log is at least as general as `other`: every log that fits `other` also fits this one. */
   covers(other: KnownLog): boolean {
     const { lastIndex } = this;
     if (lastIndex.from > other.lastIndex.from || lastIndex.to < other.lastIndex.to) return false;

@@ -1,6 +1,9 @@
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 
-/** Steps of one node, of which the first and the last show it as leader of one term, and none shows anything else. */
+/**
+ * A span of one node's steps. The first and the last step show it as leader of the same term, and no step in between
+ * contradicts that.
+ */
 export interface Leadership {
   readonly term: number;
   /** Number of the first step in the node's trace, from 1. */
@@ -11,15 +14,16 @@ export interface Leadership {
 }
 
 /**
- * The times in which one node leads, from the first reading of a trace. A process starts as a follower and campaigns in a
- * later term (§5.2). So a node that leads one term at two of its steps has not restarted between them.
+ * The spans in which one node is leader, collected in the first pass over a trace. A process starts as a follower and
+ * campaigns in a later term (§5.2). So a node that leads the same term at two of its steps has not restarted between
+ * them.
  */
 export class Leaderships {
   /** In the order of the trace. */
   readonly all: Leadership[] = [];
   private steps = 0;
   private current: Leadership | undefined;
-  /** Terms whose leadership has ended, with the number of starts until then. */
+  /** The terms whose leadership has ended, each with the node's number of starts at that point. */
   private readonly ended = new Map<number, number>();
   private starts = 0;
 
@@ -30,7 +34,7 @@ export class Leaderships {
       this.current = undefined;
     }
     if (event.name === 'InitState') this.starts++;
-    // A second candidacy in a term is judged as a step of its own.
+    // A second candidacy in the same term is checked as a separate step.
     if (event.name === 'BecomeCandidate' && event.term !== undefined) this.ended.delete(event.term);
     const term = showsLeader(event) ? ownTerm(event) : undefined;
     if (term === undefined) return;
@@ -44,7 +48,10 @@ export class Leaderships {
   }
 }
 
-/** The term in which the node is after this step, if the step records it. In other steps, `term` may be an earlier one. */
+/**
+ * The node's current term after this step, if the step records it. In other kinds of step, `term` may be an earlier
+ * term.
+ */
 export function ownTerm(event: PartialTraceEvent): number | undefined {
   switch (event.name) {
     case 'InitState':

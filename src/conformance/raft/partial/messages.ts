@@ -17,8 +17,8 @@ export function describeMessage(message: PartialMessage): string {
 }
 
 /**
- * Notes what a received message shows. The node's state changes only when the node records a change. If the node does
- * not record such changes, its state may have changed at once.
+ * Records what a received message shows. Normally the node's state changes only when the node records a change. If it
+ * does not record such changes, the message may have changed its state immediately.
  */
 export function receive(
   context: PartialContext,
@@ -79,7 +79,7 @@ export function receive(
       break;
     }
     case 'AppendEntriesResponse':
-      // In a trace of etcd-io/raft, an answer without `success` is one to a heartbeat.
+      // In a trace of etcd-io/raft, a response without `success` answers a heartbeat.
       if (message.success ?? !context.observations.otherMessages) {
         acknowledge(node, from, message.term, message.matchIndex);
       }
@@ -103,13 +103,16 @@ export function takeLate(node: PartialNode): void {
   node.before = node.states;
 }
 
-/** §5.1: the term that the receiver must enter if it is later. A pre-vote request names the term after the sender's. */
+/**
+ * §5.1: the term that the message shows, which the receiver must enter if it is later than its own. A pre-vote request
+ * carries the sender's term plus 1.
+ */
 function termShown(message: PartialMessage): number | undefined {
   if (message.type === 'RequestVote' && message.preVote) return message.term - 1;
   return message.type === 'RequestVoteResponse' && message.preVote && message.granted ? undefined : message.term;
 }
 
-/** An acknowledgement whose index is not recorded may be of any. */
+/** An acknowledgement whose index is not recorded may cover any index. */
 function acknowledge(node: PartialNode, from: NodeId, term: number, index = Number.POSITIVE_INFINITY): void {
   const acknowledged = node.acknowledged.get(term) ?? new Map<NodeId, number>();
   node.acknowledged.set(term, acknowledged.set(from, Math.max(acknowledged.get(from) ?? 0, index)));
@@ -156,7 +159,7 @@ export function send(
   }
 }
 
-/** An answer has the sender's current term, or an earlier one if it leaves late. */
+/** A response carries the sender's current term, or an earlier one if it is sent late. */
 function answerInTerm(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term: number): void {
   if (node.observed.has('roles') && node.states.every((state) => term < state.term.to)) {
     node.states = node.states.map((state) => ({
@@ -246,13 +249,16 @@ function pointsOf({ prevLogIndex, prevLogTerm, entries = [] }: AppendEntries): P
   );
 }
 
-/** Whether the node has led `term` but may not lead any more. Then the message was created earlier and leaves late. */
+/**
+ * Whether the node has led `term` but may no longer lead it. The message was then created earlier and is being sent
+ * late.
+ */
 function leavesLate(node: PartialNode, term: number): boolean {
   const leads = termOf(node) === term && node.states.some(({ roles }) => roles.includes('leader'));
   return node.led.has(term) && !leads;
 }
 
-/** §5.2: a candidate's request describes its own log. It may leave late, once its term is durable. */
+/** §5.2: a candidate's request describes its own log. The request may be sent late, once its term is durable. */
 function requestVote(
   context: PartialContext,
   node: PartialNode,
@@ -264,11 +270,11 @@ function requestVote(
   const { term, lastLogIndex, lastLogTerm } = message;
   const { observed } = node;
   if (!observed.has('roles')) {
-    // A request of an earlier term may leave late.
+    // A request of an earlier term may be sent late.
     if (node.states.some((state) => term > state.term.from)) inTerm(context, node, event, term);
     node.campaigned.add(term);
   }
-  // If roles are not recorded, the node may already follow a leader of this term, and the request leaves late.
+  // If roles are not recorded, the node may already follow a leader of this term, and be sending the request late.
   const follows = !observed.has('roles') && (!node.receives || node.followed.has(term));
   if (termOf(node) !== term || follows || node.states.every(({ roles }) => !roles.includes('candidate'))) {
     take(context, node, event, {
@@ -301,7 +307,7 @@ function requestVote(
   });
 }
 
-/** §5.3: a follower acknowledges only entries that are in its log and that a message brought. */
+/** §5.3: a follower acknowledges only entries that are in its log and that it received in a message. */
 function acknowledges(
   context: PartialContext,
   node: PartialNode,
@@ -311,12 +317,12 @@ function acknowledges(
   index: number,
 ): void {
   const { observed, offered } = node;
-  // An acknowledgement that leaves in a later term cannot be compared with the current log.
+  // An acknowledgement that is sent in a later term cannot be compared with the current log.
   if (termOf(node) !== term) return;
   const strict = node.receives && context.observations.messagesTell('AppendEntries');
   const most = offered.get(to) ?? -1;
   // If commits are not recorded, the node may have committed up to the index that its leaders' messages allow. If it
-  // has led itself, its commit index has no known limit.
+  // has been leader itself, its commit index has no known limit.
   const unseen = observed.has('commits') ? 0 : node.led.size > 0 ? Number.POSITIVE_INFINITY : node.allowedCommit;
   take(context, node, event, {
     rule: PARTIAL_RULES.accept,
@@ -381,7 +387,7 @@ function rejects(
   if (inbox?.from !== to || inbox.message.type !== 'AppendEntries') return;
   const { prevLogIndex, prevLogTerm, term: leaderTerm } = inbox.message;
   if (prevLogIndex === undefined || prevLogTerm === undefined || leaderTerm !== term) return;
-  // It may answer a later message, whose receipt is not recorded.
+  // The rejection may answer a later message, whose receipt is not recorded.
   if (!node.observed.has('receives') && rejected !== prevLogIndex) return;
   take(context, node, event, {
     rule: PARTIAL_RULES.reject,

@@ -3,7 +3,7 @@ import type { Observations } from './observed.js';
 
 /** Something that a trace must record, so that every violation of a rule shows in it. */
 export interface Need {
-  /** Follows "needs". */
+  /** Completes the phrase "needs …". */
   readonly words: string;
   readonly isMet: (trace: Observations) => boolean;
 }
@@ -13,7 +13,7 @@ function all(kind: Recorded): (trace: Observations) => boolean {
   return (trace) => trace.everyNode((node) => node.has(kind));
 }
 
-/** What a process has received is known only if the trace has its start. */
+/** The messages that a process has received are all known only if the trace includes its start. */
 const fromStart = (trace: Observations) => trace.everyNode((node) => node.beginsWithStart === true);
 const receives = (trace: Observations) => all('receives')(trace) && fromStart(trace);
 

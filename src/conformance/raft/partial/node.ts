@@ -18,10 +18,10 @@ export interface Durable {
   lastIndex: number | undefined;
 }
 
-/** The variables that a restart may set back, and that an election does not show. */
+/** The variables that a restart may roll back, and whose values an election does not reveal. */
 export type Variable = 'log' | 'commit' | 'applied';
 
-/** Most messages whose entries a node may still append. If there are more, any entries are allowed. */
+/** Maximum number of messages kept whose entries a node may still append. Beyond that, any entries are allowed. */
 const MOST_WAITING = 64;
 
 /** What is known about one node: its possible states, and the messages that it received since its last restart. */
@@ -45,7 +45,7 @@ export class PartialNode {
   isImpossible = false;
   /** Number of restarts that are not recorded, but must have happened. */
   unseenRestarts = 0;
-  /** Its term before a recorded restart, until the new process records its own. */
+  /** The node's term before a recorded restart. Kept until the new process records its own term. */
   termBeforeStart: number | undefined;
   /** Its last known vote, even if it has restarted since. */
   lastVote: { readonly term: number; readonly candidate: NodeId } | undefined;
@@ -56,11 +56,11 @@ export class PartialNode {
   restarted = false;
   /** The last received message. */
   inbox: { readonly from: NodeId; readonly message: PartialMessage } | null = null;
-  /** Terms that received messages showed. */
+  /** The terms seen in received messages. */
   readonly heard = new Set<number>();
   /** Received vote requests, by term and candidate. */
   readonly asked = new Map<number, Map<NodeId, RequestVote>>();
-  /** Terms and candidates, as `${term} ${candidate}`, of requests that it may have been allowed to grant when they came. */
+  /** The vote requests that the node may have been allowed to grant when they arrived, as `${term} ${candidate}`. */
   readonly grantable = new Set<string>();
   /** Nodes whose votes it received, by term. */
   readonly grants = new Map<number, Set<NodeId>>();
@@ -72,21 +72,24 @@ export class PartialNode {
   campaignedInUnknownTerm = false;
   /** Terms that it led. */
   readonly led = new Set<number>();
-  /** Terms of which it received a leader's message. */
+  /** The terms in which the node received a message from the leader. */
   readonly followed = new Set<number>();
   /** Highest index that each leader sent it; infinite if the messages' indexes are not recorded. */
   readonly offered = new Map<NodeId, number>();
-  /** The same for all leaders, without the messages that have no entries and no index. */
+  /** The highest index that any leader sent it, ignoring messages that have neither entries nor an index. */
   offeredEntries = 0;
-  /** The terms of the entries at which the messages of leaders ended, by `${term} ${index}`. */
+  /**
+   * The term of the last entry of each leader's message, keyed by `${term} ${index}`: the message's term and that
+   * entry's index.
+   */
   readonly leadersTerms = new Map<string, number>();
   /** Highest index of a snapshot that it received. */
   offeredSnapshot = -1;
   /** Highest commit index that the received messages allow. */
   allowedCommit = 0;
   /**
-   * The latest term whose leader sent entries, with that leader's highest commit index and the last index at which its
-   * messages compared the logs.
+   * The latest term whose leader sent entries, with that leader's highest commit index and the last index up to which
+   * its messages check that the logs match.
    */
   private leaderCommit: { readonly term: number; readonly commit: number; readonly matched: number } | undefined;
   /**
@@ -94,20 +97,23 @@ export class PartialNode {
    * there were too many.
    */
   waiting: AppendEntries[] | undefined = [];
-  /** Term that it led when it last recorded its commit index. */
+  /** The term that the node was leading when it last recorded its commit index. */
   committedIn: number | undefined;
   /** Term that it last entered. */
   entered: number | undefined;
-  /** A term that it has entered since its last receipt, although no message showed it. */
+  /** A term that the node has entered since its last receipt, although no message showed that term. */
   unexplained: number | undefined;
   /** Nodes whose votes count, if the node records them or if they never change. */
   voters: VoterLists | undefined;
-  /** The term in which it last recorded other voters than before. */
+  /** The term in which the node last recorded a change of its voters. */
   newVotersIn: number | undefined;
   durable: Durable | null = null;
-  /** The fields of {@link durable} that its start left out, and no sync has recorded since. Its disk may have more. */
+  /**
+   * The fields of {@link durable} that neither the node's start nor a later sync has recorded. For these, its disk may
+   * have more than is known.
+   */
   recoveredUnseen = { term: false, lastIndex: false };
-  /** The highest `joinedIndex` of its starts. Each disk that it has lost has a higher one. */
+  /** The highest `joinedIndex` of the node's starts. Each loss of a disk raises it. */
   joinedIndex = 0;
   /** Last index that its snapshot covers. */
   snapshotIndex = 0;
@@ -132,7 +138,7 @@ export class PartialNode {
     return this.leadership?.first === this.stepNumber ? this.leadership : undefined;
   }
 
-  /** Whether it led before the current step, and leads the same term at this step or a later one. */
+  /** Whether the node led before the current step, and still leads the same term at this step or a later one. */
   get keepsLeading(): boolean {
     const { leadership, stepNumber } = this;
     return leadership !== undefined && leadership.first < stepNumber && stepNumber <= leadership.last;
@@ -143,7 +149,10 @@ export class PartialNode {
     return !this.observed.has('starts') && !this.keepsLeading && !this.isImpossible;
   }
 
-  /** A leader's states if it has restarted without a record before its election. None if it cannot have. */
+  /**
+   * The states that a leader may be in if it had an unrecorded restart before its election. Empty if that is
+   * impossible.
+   */
   statesIfRestartedBeforeElection(): PossibleState[] {
     if (this.observed.has('starts') || !this.keepsLeading || this.isImpossible) return [];
     const unseen = this.unseenSinceElection;
@@ -181,7 +190,7 @@ export class PartialNode {
     this.eventNumber++;
     this.place = place;
     if (!this.observed.has('appends')) {
-      // Nobody replaces the entries of a node while it is in the term that it has led (§5.3).
+      // No other node replaces a node's entries while it is still in the term that it has led (§5.3).
       const led = this.newLeadership === undefined ? this.leadership?.term : undefined;
       const staysIn = ({ term }: PossibleState) => term.from === led && ownTerm(event) === led;
       this.states = this.states.map((state) => this.aged(state, this.keepsLeading || staysIn(state)));

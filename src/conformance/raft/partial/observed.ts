@@ -4,24 +4,26 @@ import { Leaderships } from './leaderships.js';
 import { RecordedFields } from './recorded-fields.js';
 
 /**
- * The kinds of events that one node records completely. If an event of such a kind is missing, it did not happen: a node
- * that records received messages has received no others.
+ * The kinds of events that one node records completely. If an event of such a kind is absent, it did not happen. For
+ * example, a node that records its received messages has received no others.
  */
 export class Observed {
   readonly recorded = new Set<Recorded>();
-  /** Terms that the node led by its own record. */
+  /** The terms that the node led, according to its own trace. */
   private readonly led = new Set<number>();
   /** Whether the node may have led terms that its trace does not show. */
   private mayHaveLedMore: boolean | undefined;
   readonly leaderships = new Leaderships();
   /** Undefined if it has recorded nothing. */
   beginsWithStart: boolean | undefined;
-  /** Whether its trace has the only process that it ever had: one start, at the beginning, and in no later term than 0. */
+  /**
+   * Whether the node only ever had one process: its trace has a single start, at the beginning, and in no term above 0.
+   */
   hasOnlyProcess = false;
   startsWithoutTerm = false;
   /**
-   * Last index of the log that it had in term 0. Such entries were given to it, as in a snapshot with which it joins. They
-   * may be of later terms than the node itself.
+   * Last index of the log that the node had in term 0. It was seeded with these entries, for example by a snapshot with
+   * which it joined, so their terms may be later than the node's own.
    */
   seededTo = 0;
   /** Last indexes of the snapshots that it installed. */
@@ -57,7 +59,7 @@ export class Observed {
   }
 }
 
-/** How far the log reaches that the event shows in term 0: infinite if it has entries, but its end is unknown. */
+/** The last index of a log that the event shows in term 0. Infinite if the log has entries but its end is unknown. */
 function seededBy(event: PartialTraceEvent): number {
   if (event.name === 'State' && event.term === 0) {
     return event.lastIndex ?? (event.lastTerm || event.commitIndex ? Number.POSITIVE_INFINITY : 0);
@@ -91,7 +93,7 @@ const STEPS_OF_ALL: readonly PartialTraceEvent['name'][] = [
   ...(['Append', 'Durable', 'AdvanceCommit', 'Apply', 'Send', 'Receive'] as const),
 ];
 
-/** The step of a feature that must have come before this event, if any. */
+/** The step of an optional feature that must have preceded this event, if any. */
 function impliedBy(event: PartialTraceEvent): PartialTraceEvent['name'] | false {
   if (event.name === 'ServeRead') return event.how === 'read-index' && 'ReadRequest';
   if (event.name !== 'Send' && event.name !== 'Receive')
@@ -101,7 +103,7 @@ function impliedBy(event: PartialTraceEvent): PartialTraceEvent['name'] | false 
   return message.type === 'RequestVote' && message.preVote === true && 'BecomePreCandidate';
 }
 
-/** The fields of messages and of their entries without which a trace is partial. */
+/** The fields that messages and their entries must have for a trace to be complete. */
 const IN_WHOLE_MESSAGES = ['Send', 'Receive'].flatMap((name): [string, string[]][] => [
   [`${name} RequestVote`, ['lastLogIndex', 'lastLogTerm']],
   [`${name} RequestVoteResponse`, ['granted']],
@@ -112,10 +114,10 @@ const IN_WHOLE_MESSAGES = ['Send', 'Receive'].flatMap((name): [string, string[]]
   ['entry', ['term', 'digest']],
 ]);
 
-/** What only the checkers of complete traces read. */
+/** Steps and fields that only the checkers of complete traces read. */
 const ONLY_IF_COMPLETE = ['ReadRequest', 'ServeRead', 'stateHash'];
 
-/** The result of a first reading of a trace: what it records. The check itself needs a second reading. */
+/** What a trace records, as found in a first pass. The check itself is a second pass. */
 export class Observations {
   readonly nodes = new Map<string, Observed>();
   /** All nodes that the trace mentions. */
@@ -124,7 +126,10 @@ export class Observations {
   private readonly inMessages = new Set<string>();
   /** Names and fields of all events. */
   private readonly seen = new Set<string>();
-  /** The steps that the trace has, and those without which it is partial. */
+  /**
+   * The steps that this trace must have to be complete: those of every cluster, and those of the features that it
+   * shows.
+   */
   private readonly needed = new Set(STEPS_OF_ALL);
   readonly fields = new RecordedFields();
   /** Whether the trace records the voters. */
@@ -137,7 +142,7 @@ export class Observations {
   private readonly sentTypes = new Set<string>();
   /** Whether nodes exchange messages that the trace omits, such as pre-votes or transfers of leadership. */
   otherMessages = false;
-  /** Whether the events' times are the run's. */
+  /** Whether the events' times are on the run's clock. */
   inRunTime = false;
   /** Present if the network recorded the trace, and not the nodes. */
   network: TraceHeader['network'];
@@ -163,7 +168,10 @@ export class Observations {
     }
   }
 
-  /** Called after the last event. Decides what is recorded completely: by the header, or else by what the trace has. */
+  /**
+   * Called after the last event. Decides which kinds of events are recorded completely: from the header, or else from
+   * the events that occur.
+   */
   finish(header: TraceHeader | undefined): void {
     this.nodesOfHeader = header?.nodes;
     this.network = header?.network;
@@ -202,12 +210,12 @@ export class Observations {
     return !this.declared && this.seen.has(name);
   }
 
-  /** Called for a node with unreadable lines. Nothing that it records counts as complete. */
+  /** Called for a node with unreadable lines. None of its kinds of events then counts as completely recorded. */
   distrust(node: string): void {
     this.of(node).recorded.clear();
   }
 
-  /** The node of the cluster that led `term` by its own record. */
+  /** The cluster member that led `term`, according to its own trace. */
   leaderOf(term: number): string | undefined {
     const isMember = (node: string) => this.nodesOfHeader?.includes(node) ?? true;
     for (const [node, observed] of this.nodes) if (observed.hasLed(term) && isMember(node)) return node;
@@ -264,8 +272,8 @@ export class Observations {
   }
 
   /**
-   * What a complete trace has and this one lacks: each node's start, the steps that all clusters take, those of the features
-   * that it shows, and the fields of messages.
+   * What this trace lacks to be complete. A complete trace has each node's start, the steps that every cluster takes,
+   * the steps of the features that it shows, and all fields of messages.
    */
   lacking(): string[] {
     const steps = [...this.needed].filter((name) => !this.seen.has(name));
@@ -283,7 +291,7 @@ export class Observations {
     ];
   }
 
-  /** What the trace shows, but only the check of a complete trace judges. */
+  /** The parts of this trace that go unchecked, because only the check of a complete trace covers them. */
   unread(): string[] {
     const features = {
       'the rules of pre-votes': this.needed.has('BecomePreCandidate'),

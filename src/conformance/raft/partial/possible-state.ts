@@ -4,12 +4,12 @@ import { ANY, contains, hull, inWords, type Range } from './range.js';
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** Most states that are kept for one node. If there are more, they are merged into one that covers them all. */
+/** Maximum number of states kept for one node. If there are more, they are merged into one that covers them all. */
 const MOST = 12;
 
 /**
- * A state that a node may be in, given its trace so far. A node has several if the trace leaves more than one possibility,
- * and each may leave variables open. Immutable.
+ * A state that a node may be in, given its trace so far. A node has several if the trace is ambiguous, and in each some
+ * variables may be unknown or ranges. Immutable.
  */
 export interface PossibleState {
   readonly roles: readonly Role[];

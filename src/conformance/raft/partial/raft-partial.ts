@@ -48,18 +48,21 @@ import { start } from './starts.js';
 type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 
 /**
- * Checks a partial trace against the specification, as far as the trace goes. It keeps the set of states that each node
- * may be in, and takes each event as a step from all of them. A step that is allowed in none of them is a violation.
- * Events that the trace does not record may have happened, unless the node records their kind completely (`Observed`).
+ * Checks a partial trace against the specification, as far as the trace allows. It keeps the set of states that each
+ * node may be in, and applies each event as a step to all of them. A step that none of them allows is a violation.
+ * Unrecorded events may have happened, unless the node records their kind completely (`Observed`).
  *
- * Unlike `raft-steps`, it does not report steps that a node should have taken. Events of one node must come in its own
- * order; the nodes may be read in any order.
+ * Unlike `raft-steps`, it does not report steps that a node should have taken. Each node's events must be in order, but
+ * the nodes may be read in any order.
  */
 export class RaftPartial {
   private readonly nodes: ReadonlyMap<NodeId, PartialNode>;
   private readonly context: PartialContext;
   private readonly messages = new ExchangedMessages();
-  /** Takes the events if the network recorded them. They are then not in the order of the nodes' steps. */
+  /**
+   * Handles the events instead if the network recorded them, because they are then not in the order of the nodes'
+   * steps.
+   */
   private readonly network: NetworkTrace | undefined;
   private events = 0;
   /** Number of events whose node is not in the cluster, or that could not be read. */
@@ -101,7 +104,7 @@ export class RaftPartial {
     node.isImpossible = contradiction !== undefined;
     this.step(node, event);
     compareTermAfterStart(context, node, event);
-    // One violation is enough for a step.
+    // Report at most one violation per step.
     if (findings.violations.total > violations) return;
     if (contradiction === undefined) leadsAgain(context, node, event);
     else {
@@ -182,7 +185,8 @@ export class RaftPartial {
         const { unseenRestarts } = node;
         this.state(node, event);
         if (node.unseenRestarts === unseenRestarts) break;
-        // All its fields are those of the new process, also the ones before the field that showed the restart.
+        // One field revealed a restart. All fields belong to the new process, including those checked before it, so
+        // check them again.
         node.states = [ANYTHING];
         this.state(node, event);
         break;
@@ -199,7 +203,10 @@ export class RaftPartial {
     }
   }
 
-  /** Whether a leader is in the last term that its trace shows, because it records one of the steps that begin its terms. */
+  /**
+   * Whether a leader is known to be in the last term that its trace shows. It is if the trace records one of the steps
+   * that begin its terms.
+   */
   private leadsKnownTerm(node: PartialNode, steps = ['BecomeCandidate', 'BecomeLeader']): boolean {
     return node.observed.has('roles') || steps.some((name) => this.context.observations.hasEach(name));
   }
@@ -208,7 +215,8 @@ export class RaftPartial {
   private state(node: PartialNode, event: Step<'State'>): void {
     const { context } = this;
     if (event.voters !== undefined && node.voters !== undefined && `${event.voters}` !== `${node.voters}`) {
-      // Its former voters may have elected it, or acknowledged what it has committed since its last record.
+      // The node's previous voters may have elected it, or acknowledged the entries that it has committed since its
+      // last record.
       node.newVotersIn = event.term ?? termOf(node);
       node.committedIn = undefined;
     }
@@ -223,7 +231,8 @@ export class RaftPartial {
       hasCommittedEntries(context, node, event, event.term, 'was');
       leaderEndsWith(context, node, event, event);
     }
-    // A process that recovers its state machine may have the commit index 0 until a leader tells it more (thesis §3.8).
+    // A process that recovers its state machine may report commit index 0 until a leader sends it a higher one (thesis
+    // §3.8).
     const recovered = ({ commit, applied }: PossibleState) =>
       (event.applied ?? 0) > 0 ? (event.applied ?? 0) <= applied.to : commit.from > 0;
     const isUntold = event.commitIndex === 0 && !node.hasCommitted && node.states.some(recovered);

@@ -7,8 +7,8 @@ interface Shape {
 }
 
 /**
- * Which fields the parts of a trace have. A part is a step (`Append`), a message (`Send RequestVote`, `Receive
- * RequestVote`) or an `entry`.
+ * Tracks which fields occur in each part of a trace. A part is a step (`Append`), a message (`Send RequestVote`,
+ * `Receive RequestVote`) or an `entry`.
  */
 export class RecordedFields {
   private readonly shapes = new Map<string, Shape>();

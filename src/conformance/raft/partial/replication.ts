@@ -19,8 +19,8 @@ export function endOf({ prevLogIndex, entries, entryCount = entries?.length }: A
 }
 
 /**
- * §5.3: the possible states after a follower has changed its log because of a message. None if the log stays as it is,
- * because the follower has all entries or must reject them.
+ * §5.3: the possible states after a message has made a follower change its log. Empty if the log stays unchanged,
+ * because the follower already has all the entries or must reject them.
  */
 function accepting(state: PossibleState, message: AppendEntries): PossibleState[] {
   const { prevLogIndex, prevLogTerm, entries } = message;
@@ -129,8 +129,8 @@ export function append(context: PartialContext, node: PartialNode, event: Partia
   };
   const refused = (state: PossibleState) => typeof to(state) === 'string';
   if (!node.observed.has('roles') && node.states.every(refused)) {
-    // A candidate may have won. If the term is not recorded either, the node may have lost its leadership, or lead a later
-    // term.
+    // A candidate may have won without recording it. If the term is not recorded either, the node may have lost its
+    // leadership, or may lead a later term.
     const changed = [node.states.map(electedUnseen), event.term === undefined ? node.states.map(changedUnseen) : []];
     const possible = changed.find((states) => !states.every(refused));
     if (possible !== undefined) node.become(possible);
@@ -152,7 +152,8 @@ export function electedUnseen(state: PossibleState): PossibleState {
 }
 
 /**
- * The node may have entered a later term, in which it may have any role. In its old term, it would still have its role.
+ * The state after an unrecorded role change: the node is in a later term, in any role. In its old term it would have
+ * kept its role.
  */
 function changedUnseen(state: PossibleState): PossibleState {
   return { ...state, roles: ROLES, term: atLeast(state.term.from + 1), vote: undefined };
@@ -196,7 +197,7 @@ function replaced(log: KnownLog, from: number, entries: Entries): KnownLog | und
   return withEntries(log.open(from - 1, exactly(from - 1 + entries.length)), from - 1, entries);
 }
 
-/** §5.3: whether the log becomes shorter although it already has all these entries. */
+/** §5.3: whether the append would truncate a log that already has all these entries. */
 function keeps(log: KnownLog, from: number, entries: Entries): boolean {
   const end = from + entries.length - 1;
   return entries.length > 0 && log.lastIndex.from > end && holds(log, from, entries);
@@ -268,7 +269,7 @@ export function leaderEndsWith(
 /**
  * The node records its commit index, which may have advanced (§5.3, §5.4.2).
  *
- * @param advanced whether the node records an advance, and not merely its state
+ * @param advanced whether the event is an advance of the commit index, and not just a report of the node's state
  */
 export function committed(
   context: PartialContext,
@@ -293,7 +294,7 @@ export function committed(
   if (!node.mayHaveRestarted && states.some(({ commit }) => commit.from > 0)) {
     findings.checked(PARTIAL_RULES.commitMonotonic);
   }
-  // What a process recovers may be ahead of its term, if a write was torn.
+  // After a torn write, the state that a process recovers may be ahead of its term.
   const isRecovered =
     ((node.started || node.unseenRestarts > 0) && !node.hasCommitted && !advanced) || index <= node.observed.seededTo;
   const allowed = take(context, node, event, {
@@ -334,7 +335,7 @@ export function committed(
   compareCommitted(context, node, event, index, !isCounted);
   if (term === undefined) return;
   if (leading) node.committedIn = term;
-  // A step without a term may have been taken in a later one.
+  // A step that records no term may have been taken in a later term.
   if (isCounted || (allowed && !isRecovered && ownTerm(event) === term)) committedBy(context, node, event, index, term);
   if (isCounted) leaderCommitted(context, node, event, index, term);
 }
@@ -365,7 +366,7 @@ function refusedCommit(
   return `a commit index that a majority acknowledged; index ${index} was acknowledged by ${holders}`;
 }
 
-/** An index is committed in `term` or before it. All later leaders must have it. */
+/** Records that an index was committed in `term` or earlier, and checks that all later leaders have it. */
 function committedBy(
   context: PartialContext,
   node: PartialNode,

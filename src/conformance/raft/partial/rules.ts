@@ -5,7 +5,10 @@ import { NEEDS, type Need } from './needs.js';
 
 const { actions, handlers, invariants, stepInvariants } = tracedRaft({ servers: 1, preVote: true });
 
-/** The name and the words of a rule of `spec/raft`. The checks in this folder restate it for ranges of possible states. */
+/**
+ * The name, section and statement of a rule of `spec/raft`. The checks in this folder restate the rule for ranges of
+ * possible states.
+ */
 function specified(name: string): Rule {
   const found = [...actions, ...handlers, ...invariants, ...stepInvariants].find((rule) => rule.name === name);
   if (found === undefined) throw new Error(`spec/raft has no rule ${name}`);
@@ -25,7 +28,10 @@ const FOLLOWER_COMMIT: Rule = {
   statement: 'If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry).',
 };
 
-/** A rule, and what a trace must record so that every violation of it shows. With less, it does not count as checked. */
+/**
+ * A rule, and what a trace must record for every violation of it to show. If the trace records less, the rule does not
+ * count as checked.
+ */
 export interface PartialRule extends Rule {
   readonly needs: readonly Need[];
 }
@@ -34,7 +40,7 @@ function of(rule: Rule, ...needs: readonly (keyof typeof NEEDS)[]): PartialRule 
   return { ...rule, needs: needs.map((need) => NEEDS[need]) };
 }
 
-/** Only in a trace of the network. In other traces, such a step breaks `ClientRequest`. */
+/** Used only for traces that the network recorded. In other traces, such a step breaks `ClientRequest`. */
 export const LEADER_APPEND_ONLY = of(specified('LeaderAppendOnly'), 'log');
 
 /** The rules of complete traces, and the properties of the cluster, as far as they can be checked on a partial trace. */

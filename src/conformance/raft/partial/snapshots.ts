@@ -51,8 +51,8 @@ export function install(context: PartialContext, node: PartialNode, event: Step<
 }
 
 /**
- * A node that has applied up to `index`, further than its records lead, may have installed a snapshot. That is an excuse
- * only if the trace would not show it.
+ * A node that has applied up to `index`, further than its recorded steps explain, may have installed a snapshot. That
+ * excuses the step only if the trace would not show an installation.
  */
 export function mayInstall(context: PartialContext, node: PartialNode, event: PartialTraceEvent, index: number): void {
   const { observed, states } = node;
@@ -77,7 +77,7 @@ export function mayInstall(context: PartialContext, node: PartialNode, event: Pa
   );
 }
 
-/** §7: a snapshot, and the part of the log that is dropped for it, has only committed entries. */
+/** §7: a snapshot covers only committed entries, and only those may be dropped from the log. */
 export function covers(context: PartialContext, node: PartialNode, event: Step<'TakeSnapshot' | 'Compact'>): void {
   const { index, term } = event;
   if (index === undefined) return;
@@ -102,7 +102,7 @@ export function covers(context: PartialContext, node: PartialNode, event: Step<'
       const own = log.termAt(index, Number.POSITIVE_INFINITY);
       if (term !== undefined && !includes(own, term))
         return `a snapshot that ends with its entry of term ${inWords(own)}`;
-      // A process may drop what an earlier one has committed before it learns its own commit index.
+      // A process may drop entries that an earlier process committed, before it learns its own commit index.
       if (!isTaken) return state;
       const reached = { from: Math.max(commit.from, index), to: Math.max(commit.to, index) };
       return { ...state, log: log.reaching(index), commit: reached };

@@ -12,7 +12,7 @@ type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 /** A process starts: it must find what was durable (Figure 2, "persistent state"). Volatile state starts from zero. */
 export function start(context: PartialContext, node: PartialNode, event: Step<'InitState'>): void {
   if ((event.joinedIndex ?? 0) > node.joinedIndex) {
-    // It joins with an empty disk.
+    // The node rejoins with an empty disk.
     node.joinedIndex = event.joinedIndex ?? 0;
     node.states = [ANYTHING];
     node.durable = null;
@@ -33,7 +33,7 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
   node.snapshotIndex = base.index;
   node.recoveredUnseen = { term: term === undefined, lastIndex: entries === undefined };
   const first = { ...ANYTHING, roles: ['follower'] as const, log: recovered };
-  // A durable vote of this term is still there, even if the trace does not record it.
+  // A durable vote of this term survives the restart, even if the start does not record it.
   const keptVote = (term !== undefined && durable?.term === term && durable.vote) || undefined;
   node.states = [
     {

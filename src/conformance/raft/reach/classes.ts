@@ -2,22 +2,25 @@ import type { CoverageClass, Reached } from '../../../core/contracts/coverage.js
 import { OUTCOMES, type When } from './outcomes.js';
 import { STATES } from './states.js';
 
-/** The situations that a trace of Raft may reach, in the order of reports: the hardest to reach first. */
+/** The coverage points of a Raft trace, in the order that reports list them: the hardest to reach first. */
 export const CLASSES = { ...STATES, ...OUTCOMES } as const;
 
 export type CoverageKey = keyof typeof CLASSES;
 
-/** How often a trace reached each class. */
+/** How often a trace reached each coverage point. */
 export type Times = Record<CoverageKey, number>;
 
-/** What decides which classes a trace can reach. */
+/** The cluster settings that determine which coverage points a trace can reach. */
 export interface Cluster {
   readonly size: number;
   readonly preVote: boolean;
   readonly stickToLeader: boolean;
 }
 
-/** Steps of the specification that are listed only with an option of the system, or only if the trace has them. */
+/**
+ * Steps of the specification that a report lists only if an option of the system is on, or only if they occur in the
+ * trace.
+ */
 const LISTED: Readonly<Record<string, When>> = {
   ...{ IgnoreVoteRequest: 'stickToLeader', StepDown: 'stickToLeader' },
   ...{ PreVote: 'preVote', HandlePreVoteRequest: 'preVote', HandlePreVoteResponse: 'preVote' },
@@ -30,13 +33,17 @@ const LISTED: Readonly<Record<string, When>> = {
   ),
 };
 
-/** Smallest cluster of which classes are required: with two nodes, each needs the other, so most faults only stop them. */
+/**
+ * The smallest cluster for which coverage points are required. With two nodes, each needs the other, so most faults
+ * just halt the cluster.
+ */
 const SMALLEST = 3;
 
 /**
- * The classes that a report lists for this cluster.
+ * The coverage points that a report lists for this cluster.
  *
- * @param ofSpecification the steps and guards. A guard is listed only if it failed: some never do in a trace.
+ * @param ofSpecification the steps and guards. A guard is listed only if it failed, because some can never fail in a
+ *   trace.
  */
 export function listed(times: Times, ofSpecification: readonly Reached[], cluster: Cluster): Reached[] {
   const isListed = (when: When | undefined, count: number): boolean =>

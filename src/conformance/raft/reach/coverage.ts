@@ -18,7 +18,7 @@ import { type Leadership, Leaderships } from './leaderships.js';
 import { countAcceptedEntries, countVoteResponse, PRE_VOTE_OUTCOMES, rejectionOf, voteOutcome } from './receipts.js';
 import { Terms } from './terms.js';
 
-/** What the coverage remembers of a node. */
+/** The state that coverage tracks for each node. */
 interface Tracked {
   /** Time of its latest step; undefined before its first start. */
   lastUs: Micros | undefined;
@@ -28,8 +28,8 @@ interface Tracked {
 }
 
 /**
- * Counts how often the steps of a trace reached each class. It judges nothing. A campaign that is valid says little about
- * classes that none of its runs reached.
+ * Counts how often the steps of a trace reached each coverage point. It gives no verdict. A valid campaign says little
+ * about the points that none of its runs reached.
  */
 export class Coverage {
   readonly times = Object.fromEntries(Object.keys(CLASSES).map((key) => [key, 0])) as Times;
@@ -50,7 +50,7 @@ export class Coverage {
     }));
   }
 
-  /** A message arrives, which perhaps no handler takes. */
+  /** Called when a message arrives, even if no handler accepts it. */
   receives(node: Server, message: RaftMessage): void {
     const { times } = this;
     const { type, term, from, to } = message;
@@ -69,7 +69,7 @@ export class Coverage {
     const node = this.nodes[self] as Tracked;
     const isStart = rule === 'Restart' || rule === 'LoseDisk';
     if (after.state !== before.state || after.currentTerm !== before.currentTerm || isStart) {
-      // The earlier process may have led until its last step.
+      // At a restart, the previous process may have led until its last step.
       this.changesRole(rule, node, step, isStart ? (node.lastUs ?? timeUs) : timeUs);
     }
     this.count(rule, input, node, step, timeUs);
@@ -275,7 +275,7 @@ function announce({ leadership }: Tracked, index: number): void {
   if (leadership !== undefined && index > leadership.announced) leadership.announced = index;
 }
 
-/** Whether these servers are no quorum, but would be one with one more. */
+/** Whether these servers are one short of a quorum. */
 function isOneShort(node: Server, has: (server: number) => boolean): boolean {
   return (
     !isQuorumOf(node, has) &&

@@ -2,11 +2,11 @@ import type { Micros } from '../../../core/kernel/units.js';
 
 /** The time during which a node leads one term. */
 export interface Leadership {
-  /** The leader's place in the cluster. */
+  /** The leader's index in the cluster. */
   readonly place: number;
   readonly term: number;
   readonly fromUs: Micros;
-  /** Last time at which the node surely led; infinite while it leads. */
+  /** The last time at which the node definitely led; infinite while it still leads. */
   toUs: Micros;
   /** First index of the leader's own term. */
   readonly firstOwn: number;
@@ -16,14 +16,14 @@ export interface Leadership {
   announced: number;
   /** Whether a majority had an entry of an earlier term before the leader could commit it. */
   formerOnMajority: boolean;
-  /** Whether a leader of an earlier term still led during it. */
+  /** Whether a leader of an earlier term was still leading during this leadership. */
   overlaps: boolean;
 }
 
-/** Number of latest leaderships that are kept. */
+/** How many of the latest leaderships are kept. */
 const KEPT = 256;
 
-/** Largest error between the times of two nodes: containers' clocks are compared over the network. */
+/** Maximum error when comparing two nodes' times, because containers' clocks are compared over the network. */
 const CLOCK_ERROR_US = 10_000;
 
 /** The latest leaderships of all nodes. Their traces may be read in any order. */

@@ -292,5 +292,8 @@ const OF_CHANGES = {
   ),
 } as const satisfies Record<string, Outcome>;
 
-/** How each condition of the specification was decided, with the reason; also conditions that only the paper has. */
+/**
+ * Coverage points for each way in which a condition of the specification can be decided, with the reason. Some
+ * conditions are only in the paper.
+ */
 export const OUTCOMES = { ...OF_VOTES, ...OF_ENTRIES, ...OF_STORAGE, ...OF_CHANGES } as const;

@@ -5,7 +5,7 @@ import type { AppendEntriesRequest, RequestVoteRequest, RequestVoteResponse } fr
 import { endOf, type Server, snapshotIndexOf } from '../../../../spec/raft/server.js';
 import type { CoverageKey, Times } from './classes.js';
 
-// The classes that a handled message reaches, where they are finer than the guards of the specification.
+// Counts the coverage points that a handled message reaches, where they are finer than the specification's guards.
 
 export function countVoteResponse(times: Times, node: Server, { from, term, voteGranted }: RequestVoteResponse): void {
   if (!voteGranted) {

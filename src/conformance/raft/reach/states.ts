@@ -7,7 +7,7 @@ function state(name: string, source: string, statement: string, extra: Pick<Stat
 }
 
 /**
- * States of the cluster in which known bugs of implementations show. They do not depend on the order in which nodes'
+ * Cluster states in which known bugs of Raft implementations show up. They do not depend on the order in which nodes'
  * traces are read. Only `twoLeaders` depends on time; `leaderships.ts` bounds the error of the nodes' clocks.
  */
 export const STATES = {

@@ -4,7 +4,7 @@ interface TermFacts {
   readonly term: number;
   /** The last entries of its candidates' logs. */
   readonly candidates: { readonly lastIndex: number; readonly lastTerm: number }[];
-  /** Candidates by their voters. */
+  /** Maps each voter to the candidate that it voted for. */
   readonly votes: Map<NodeId, NodeId>;
   /** Whether the term has a leader. */
   led: boolean;
@@ -12,7 +12,7 @@ interface TermFacts {
   committed: number;
 }
 
-/** Number of latest terms that are kept, because another node's trace, read later, may belong to them. */
+/** How many of the latest terms are kept, because another node's trace, read later, may add facts about them. */
 const KEPT = 1024;
 
 /**
@@ -78,7 +78,7 @@ export class Terms {
     return facts;
   }
 
-  /** Forgets the `count` lowest terms. Counts those below `left`, because all nodes have left them. */
+  /** Forgets the `count` lowest terms. Only those below `left`, which all nodes have left, are counted for coverage. */
   private forget(count: number, left: number): void {
     const lowest = [...this.facts.values()].sort((one, other) => one.term - other.term).slice(0, count);
     for (const facts of lowest) {
@@ -98,7 +98,7 @@ export class Terms {
       this.committedTerm = term;
       this.committedIndex = committed;
     }
-    // In the last term, votes may still have been under way when the trace ended.
+    // In the last term, votes may still have been in flight when the trace ended.
     if (!led && term < this.highest && this.isSplit(votes)) this.splitVotes++;
   }
 

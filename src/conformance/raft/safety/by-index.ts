@@ -1,6 +1,9 @@
-/** Indexes are visited one by one up to this distance. A log that begins after a snapshot may skip billions. */
+/**
+ * Up to this distance, indexes are scanned one by one. Beyond it, only the used ones are visited, because a log that
+ * begins after a snapshot may skip billions.
+ */
 const NEAR = 1 << 16;
-/** A longer array may be mostly holes, which `splice` would visit. */
+/** An array longer than this may be mostly holes, all of which `splice` would visit. */
 const DENSE = 1 << 22;
 
 /** A value for each index of a log. The beginning can be forgotten. */
@@ -41,7 +44,7 @@ export class ByIndex<Value> {
     this.values = kept;
   }
 
-  /** The places in use from `from` on and before `to`. */
+  /** The used array positions from `from` (inclusive) to `to` (exclusive). */
   private places(from: number, to: number): number[] {
     return Object.keys(this.values)
       .map(Number)

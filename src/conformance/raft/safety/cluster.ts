@@ -9,10 +9,10 @@ import { type Cell, LogTree } from './log-tree.js';
 import { RaftNode } from './node.js';
 import { type RaftRule, RULES } from './rules.js';
 
-/** Compacted entries that are kept: a node that restarts from an old snapshot may still have them. */
+/** How many compacted entries are kept, because a node that restarts from an old snapshot may still have them. */
 const KEPT_ENTRIES = 1 << 14;
 
-/** Terms whose votes are kept after all nodes have left them. */
+/** For how many terms votes are kept after all nodes have left those terms. */
 const KEPT_TERMS = 64;
 
 export interface Leadership {
@@ -42,10 +42,10 @@ export interface Election {
 export class Cluster {
   readonly configurations: Configurations;
   readonly tree: LogTree;
-  /** The nodes, by their place in the cluster. */
+  /** The nodes, by their index in the cluster. */
   readonly members: readonly RaftNode[];
   readonly nodes: ReadonlyMap<NodeId, RaftNode>;
-  /** Leaders by term, over the whole history: two leaders of one term rarely lead simultaneously. */
+  /** Leaders by term, over the whole history, because two leaders of one term rarely lead at the same moment. */
   readonly leaders = new Map<number, Leadership>();
   /** Committed entries by index. */
   readonly committed = new ByIndex<Commit>();
@@ -54,7 +54,7 @@ export class Cluster {
   restarts = 0;
   /** The last entry that the leader of each term committed, by term. */
   readonly committedByTerm = new Map<number, Commit>();
-  /** Applied entries by index, where the trace shows no commit. */
+  /** Applied entries by index, for indexes at which the trace shows no commit. */
   readonly applied = new ByIndex<{ readonly entry: EntryRef; readonly node: NodeId; readonly timeUs: Micros }>();
   readonly states = new StateHashes();
   /** Number of applied entries and of snapshots that were recorded without the hash of the state. */
@@ -67,8 +67,8 @@ export class Cluster {
   constructor(
     ids: readonly NodeId[],
     /**
-     * Time for which a node must ignore candidates after it heard from a leader, whatever the rate of its clock.
-     * Undefined if nodes need not ignore them.
+     * How long a node must ignore candidates after hearing from a leader, whatever the rate of its clock. Undefined if
+     * nodes need not ignore them.
      */
     readonly ignoresCandidatesUs: Micros | undefined,
     /** Number of entries that are kept after all nodes have compacted them. */
@@ -83,9 +83,9 @@ export class Cluster {
   }
 
   /**
-   * The index before which everything may be forgotten, because every node has put it into a snapshot; undefined while
-   * that would free little. A node whose trace was not read yet has compacted nothing, so as long as traces are read one
-   * after another, nothing is forgotten.
+   * The index before which everything may be forgotten, because every node has compacted it into a snapshot. Undefined
+   * while that would free little memory. A node whose trace has not been read yet has compacted nothing, so nothing is
+   * forgotten if traces are read one after another.
    */
   compactedIndex(): number | undefined {
     const { members, tree, keptEntries } = this;
@@ -118,7 +118,9 @@ export class Cluster {
     return election;
   }
 
-  /** The node has lost its disk. Nothing follows from its earlier votes any more, so it may vote again in those terms. */
+  /**
+   * Called when the node has lost its disk. Its earlier votes no longer bind it, so it may vote again in those terms.
+   */
   forgetVotes(node: NodeId): void {
     for (const { certain, voters } of this.elections.values()) {
       certain.delete(node);

@@ -78,7 +78,7 @@ function acknowledgements(cluster: Cluster, leader: RaftNode): string[] {
   );
 }
 
-/** StateMachineSafety: all nodes commit the same entry at an index. The first commit in the trace decides which. */
+/** StateMachineSafety: all nodes commit the same entry at an index. The first commit in the trace is the reference. */
 function commit(cluster: Cluster, node: RaftNode, cell: Cell, timeUs: Micros): void {
   if (cell.index > cluster.highestCommit) cluster.highestCommit = cell.index;
   for (let link: Cell | null = cell; link !== null && link.index > 0; link = link.parent) {

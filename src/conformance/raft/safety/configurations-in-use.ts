@@ -10,13 +10,13 @@ const KEPT = 16;
 interface Use {
   readonly voters: Voters;
   readonly sinceUs: Micros;
-  /** The configuration of the log with which it was last compared. */
+  /** The log's configuration at the last comparison, so that the same one is not compared twice. */
   compared: Voters | undefined;
 }
 
 /**
- * ConfigurationInUse: when a node handles a message, it uses the latest configuration in its log or snapshot (thesis §4.1). Only
- * a trace with some `UseConfiguration` says which one that is.
+ * ConfigurationInUse: when a node handles a message, it uses the latest configuration in its log or snapshot (thesis
+ * §4.1). This can be checked only if the trace has `UseConfiguration` steps, which say what a node uses.
  */
 export class ConfigurationsInUse {
   /** Number of `UseConfiguration` steps. */

@@ -28,8 +28,8 @@ interface Configured {
 }
 
 /**
- * SnapshotConfiguration: the entries that a snapshot covers may include changes of the configuration, so the snapshot has
- * the latest one (thesis §5.1).
+ * SnapshotConfiguration: the entries that a snapshot covers may include configuration changes, so the snapshot must
+ * carry the latest of those configurations (thesis §5.1).
  *
  * @param snapshot the configuration that a node's snapshot has
  * @param end the last entry that it covers, in another node's log

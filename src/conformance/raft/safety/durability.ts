@@ -30,9 +30,9 @@ export interface Acknowledgement {
 }
 
 /**
- * AckImpliesDurable. An acknowledgement that waited for the disk may leave after the log has changed. It remains true if
- * the node has entered a later term, because the entries were there when the earlier one ended; and if a snapshot has
- * replaced them, because they stayed on disk until the snapshot was there.
+ * Checks AckImpliesDurable. An acknowledgement that waited for the disk may be sent after the log has changed. It is
+ * still valid in two cases. If the node has entered a later term, the entries were there when the earlier term ended.
+ * If a snapshot has replaced them, they stayed on disk until the snapshot was written.
  */
 export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgement, timeUs: Micros): void {
   const { to, term, index } = ack;
@@ -55,8 +55,8 @@ export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgem
 }
 
 /**
- * AckMatchesLeader: an acknowledged log equals the leader's. Compared only while that leader leads the term of the
- * message. Its log only grows during that time, so the result does not depend on when its trace is read.
+ * AckMatchesLeader: an acknowledged log equals the leader's. Compared only while that leader still leads the message's
+ * term. Its log only grows during that time, so the result does not depend on when its trace is read.
  */
 function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Acknowledgement, timeUs: Micros): void {
   const leader = cluster.nodes.get(to);

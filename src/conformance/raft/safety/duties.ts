@@ -48,22 +48,22 @@ export function receiveVoteRequest(
 }
 
 /**
- * Whether the node may ignore a candidate of its own term because it hears from a leader. A response may have moved it
- * to that term since. How long it may ignore candidates depends on its own clock, which may be slow. A restarted node
- * may have heard from a leader before the restart.
+ * Whether the node may ignore a candidate of its own term because it has heard from a leader. That leader may be of an
+ * earlier term, if a response has advanced the node's term since. No time limit applies, because the node's clock may
+ * be slow. A restarted node may have heard from a leader before the restart.
  */
 function mayHearFromLeader({ mayIgnoreCandidates }: Cluster, { heardFromLeaderUs, recovered }: RaftNode): boolean {
   return mayIgnoreCandidates && (recovered || heardFromLeaderUs !== Number.NEGATIVE_INFINITY);
 }
 
-/** The node answers the pre-vote request of the peer at `place`. */
+/** Records that the node has answered the pre-vote request of the peer at `place`. */
 export function answerPreVote({ members }: Cluster, node: RaftNode, place: number): void {
   if (members[place] !== undefined) node.unanswered[place] = false;
 }
 
 /** Checks the node's next step after a message that demands a reaction. */
 export function checkDuty(cluster: Cluster, node: RaftNode, duty: Duty, event: TraceEvent): void {
-  // A sync is no reaction: a node may store the term before it votes.
+  // A sync does not count as the reaction: a node may store the term before it votes.
   if (event.name === 'Durable') return;
   const acts = event.name === 'UpdateTerm' || event.name === 'BecomeFollower' || event.name === 'Append';
   const enters = acts && event.term >= duty.term;

@@ -6,7 +6,9 @@ import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';
 import type { RaftNode } from './node.js';
 
-/** VoteOnce: a node votes at most once in a term (§5.2). Until it restarts, votes that are not durable count too. */
+/**
+ * VoteOnce: a node votes at most once in a term (§5.2). Votes that are not durable count too, until the node restarts.
+ */
 export function vote(cluster: Cluster, node: RaftNode, term: number, candidate: NodeId, timeUs: Micros): void {
   if (node.votedFor !== null && node.votedFor !== candidate) {
     cluster.report(
@@ -53,9 +55,13 @@ function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
   );
 }
 
-/** Notes a vote that no crash can undo, because it is on disk or the winner counted it. VoteOnce holds for these too. */
+/**
+ * Records a vote that no crash can undo, because it is on disk or the winner counted it. Checks VoteOnce among such
+ * votes.
+ */
 export function certainVote(cluster: Cluster, voter: NodeId, term: number, candidate: NodeId, timeUs: Micros): void {
-  // Its vote of this term may have been lost with a disk: traces may be read in any order.
+  // Skip a voter that has lost a disk. Traces may be read in any order, so its vote of this term may be one that was
+  // lost.
   if ((cluster.nodes.get(voter)?.latestJoinedIndex ?? 0) > 0) return;
   const { certain } = cluster.election(term);
   const known = certain.get(voter);
@@ -162,7 +168,7 @@ export function candidateLog(
 ): void {
   const { preVote, lastLogIndex, lastLogTerm } = message;
   if (typeof lastLogIndex !== 'number' || typeof lastLogTerm !== 'number') return;
-  // A request for a vote may wait for the disk. It reports the log of the candidacy, which may have changed since.
+  // A vote request may wait for the disk. It describes the log as of the candidacy, which may have changed since.
   const log = preVote === true ? node.last : cluster.logOfCandidate(node.id, term);
   if (log === undefined || (log.index === lastLogIndex && log.term === lastLogTerm)) return;
   cluster.report(

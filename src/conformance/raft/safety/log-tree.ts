@@ -5,19 +5,19 @@ import type { Configurations, Voters } from '../voters.js';
 import { ByIndex } from './by-index.js';
 
 /**
- * One entry together with everything before it. Logs with the same prefix share its cells, so two logs are equal up to an
- * index if they have the same cell there: comparing whole logs takes one comparison.
+ * One entry, standing for the whole log up to it. Logs with a common prefix share its cells, so two logs are equal up
+ * to an index if they have the same cell there. Comparing whole logs thus takes one comparison.
  */
 export interface Cell {
   readonly index: number;
   readonly term: number;
   /** Undefined for the last entry of a snapshot if no log in the trace has that entry. */
   readonly digest: number | undefined;
-  /** The nodes that decide for a node whose log ends here: those of the latest configuration up to this entry. */
+  /** The voters for a node whose log ends here: those of the latest configuration up to this entry. */
   voters: Voters;
   /** Null for the root, and if the entries before are hidden by a snapshot or forgotten. */
   parent: Cell | null;
-  /** The first node in the trace that had it, and the time. */
+  /** The first node in the trace that had this entry, and when. */
   readonly node: NodeId;
   readonly timeUs: Micros;
   firstChild: Cell | null;
@@ -29,7 +29,7 @@ export interface Cell {
 /** All logs that the nodes of a cluster ever had, as one tree of {@link Cell}s. */
 export class LogTree {
   readonly root: Cell;
-  /** The first cell of the list of each index. Most lists have one cell. */
+  /** For each index, the head of the linked list of its cells. Most lists have one cell. */
   private readonly atIndex = new ByIndex<Cell>();
   /** Cells before this index are forgotten. */
   floor = 0;
@@ -39,7 +39,7 @@ export class LogTree {
     this.list(this.root);
   }
 
-  /** Sets the initial configuration, if it is another than that of all nodes. */
+  /** Sets the initial configuration, for a cluster in which not all nodes vote at first. */
   beginWith(voters: Voters): void {
     this.root.voters = voters;
   }
@@ -67,7 +67,7 @@ export class LogTree {
    * The cell of the last entry that a snapshot covers. Index and term identify an entry (Log Matching), so it is the cell
    * of any log that has them; otherwise a new cell without a parent.
    *
-   * @param voters those of the snapshot; default: the initial ones
+   * @param voters the snapshot's voters; default: the initial ones
    */
   snapshotEnd(index: number, term: number, node: NodeId, timeUs: Micros, voters = this.root.voters): Cell {
     if (index === 0) return this.root;

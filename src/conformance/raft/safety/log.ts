@@ -94,7 +94,7 @@ function truncation(
       ],
     );
   }
-  // §5.3 allows it only on a conflict: "same index but different terms".
+  // §5.3 allows truncation only on a conflict: "same index but different terms".
   if (entries[0] === undefined || entries[0].term === removed.term) {
     const replacement = entries[0] === undefined ? 'nothing' : `an entry of the same term ${entries[0].term}`;
     cluster.report(
@@ -199,7 +199,7 @@ export function installSnapshot(
   const { durable, durableIndex, commitIndex } = node;
   node.reset(snapshotEnd(cluster, node.id, event, timeUs));
   extend(cluster, node, log, timeUs);
-  // The next sync makes the snapshot durable. Until then, the log is durable as far as it was before.
+  // The snapshot becomes durable at the next sync. Until then, the log is durable only as far as it was before.
   const remains = ancestorAt(node.last, durable.index) === durable;
   node.becomeDurable(remains ? durableIndex : Math.min(durableIndex, commitIndex));
   node.commitIndex = Math.max(commitIndex, index);

@@ -9,7 +9,8 @@ import { answerPreVote, receiveVoteRequest } from './duties.js';
 import { candidateLog } from './elections.js';
 import type { RaftNode } from './node.js';
 
-// Both functions switch on the type first: within a case all messages have one shape, so reading their fields is fast.
+// `send` and `receive` switch on the type first. Within a case all messages have the same shape, so V8 reads their
+// fields fast.
 
 export function send(
   cluster: Cluster,
@@ -76,12 +77,12 @@ export function receive(
 
 function receiveFromLeader(node: RaftNode, leader: RaftNode, term: number, timeUs: Micros): void {
   learnTerm(node, leader, term, timeUs);
-  // The message that deposes a leader counts, too.
+  // A message that deposes this node as leader also counts as hearing from a leader.
   if (term > node.term || (term === node.term && !node.leading)) node.heardFromLeaderUs = timeUs;
 }
 
 /**
- * §5.1: a node must enter a later term that a message shows. Requests for votes are an exception, because a node that
+ * §5.1: a node must enter a later term that it sees in a message. Vote requests are an exception, because a node that
  * hears from a leader ignores them (thesis §4.2.3).
  */
 function learnTerm(node: RaftNode, { id: from }: RaftNode, term: number, timeUs: Micros): void {

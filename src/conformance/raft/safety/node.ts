@@ -6,7 +6,7 @@ import { ancestorAt, type Cell } from './log-tree.js';
 
 /** The reaction that the last received message demands. The node's next step shows whether it complies. */
 export interface Duty {
-  /** `vote`: vote for the sender once in its term. `ignore`: do not even enter the message's term. */
+  /** `vote`: enter the message's term and vote for the sender. `ignore`: do not even enter that term. */
   readonly kind: 'enter-term' | 'vote' | 'ignore';
   readonly term: number;
   readonly from: NodeId;
@@ -16,7 +16,7 @@ export interface Duty {
 /** The state of one node, as far as its trace was read. */
 export class RaftNode {
   started = false;
-  /** Whether its current process found a state on disk that an earlier one had left. */
+  /** Whether its current process recovered state that an earlier process had left on disk. */
   recovered = false;
   term = 0;
   leading = false;
@@ -28,9 +28,9 @@ export class RaftNode {
   durableTerm = 0;
   durableVote: NodeId | null = null;
   durable: Cell;
-  /** Index of the entry without which its current disk must not vote, because an earlier disk is lost; 0 if none is. */
+  /** After losing a disk, the node must not vote until it has the entry at this index. 0 if it has lost no disk. */
   joinedIndex = 0;
-  /** Latest {@link joinedIndex} of any start: each lost disk has a higher one. */
+  /** The latest {@link joinedIndex} of any start. Each loss of a disk raises it. */
   latestJoinedIndex = 0;
   /** Index up to which the current log is durable. `durable` is the entry there, unless a snapshot hides it. */
   durableIndex = 0;
@@ -41,19 +41,19 @@ export class RaftNode {
   ackedTerm = 0;
   /** Time at which its current process started. */
   startedUs: Micros = Number.NaN;
-  /** Time at which it last heard from a leader of its term, or may have before a restart. */
+  /** When the node last heard from a leader of its term, or may have done so before a restart. */
   heardFromLeaderUs: Micros = Number.NEGATIVE_INFINITY;
   duty: Duty | null = null;
-  /** State after the last entry that it applied, and state of its latest snapshot, which may be much older. */
+  /** The state machine's state after the last applied entry, and in the latest snapshot, which may be much older. */
   readonly appliedState: LatestState;
   readonly snapshotState: LatestState;
-  /** Whether it has yet to answer a pre-vote request of each node, by place in the cluster. */
+  /** For each peer, by index in the cluster: whether this node has yet to answer its pre-vote request. */
   readonly unanswered: boolean[];
-  /** Nodes that granted it their votes in this candidacy, by place in the cluster. */
+  /** For each peer, by index in the cluster: whether it has granted its vote in this candidacy. */
   readonly granted: boolean[];
-  /** Number of messages by which voters granted their votes in this candidacy, including duplicates. */
+  /** Number of vote-granting messages received in this candidacy, including duplicates. */
   grants = 0;
-  /** Highest index that each follower acknowledged in this leadership, by place in the cluster. */
+  /** For each follower, by index in the cluster: the highest log index that it acknowledged in this leadership. */
   readonly acknowledged: number[];
   /** The last entry that a snapshot covers, and the entries after it. */
   private base: Cell;
@@ -80,7 +80,7 @@ export class RaftNode {
     return this.base.index;
   }
 
-  /** The nodes that decide, in its opinion. */
+  /** The voters, according to this node's own log. */
   get voters(): Voters {
     return this.last.voters;
   }
@@ -89,7 +89,10 @@ export class RaftNode {
     return this.cells[this.cells.length - 1] ?? this.base;
   }
 
-  /** The node starts with an empty disk. It was no member when it lost the earlier one, so nobody relied on that. */
+  /**
+   * The node starts with an empty disk. It was not a member when it lost the old disk, so no other node relied on that
+   * disk.
+   */
   loseDisk(root: Cell): void {
     this.durable = root;
     this.durableTerm = 0;
@@ -120,7 +123,7 @@ export class RaftNode {
     this.becomeDurable(this.durableIndex);
   }
 
-  /** The log is durable up to `index`, or up to its end if it is shorter. */
+  /** Marks the log as durable up to `index`, or up to its end if it is shorter. */
   becomeDurable(index: number): void {
     this.durableIndex = Math.min(index, this.last.index);
     this.durable = this.cellAt(this.durableIndex) ?? ancestorAt(this.base, this.durableIndex) ?? this.durable;

@@ -21,7 +21,10 @@ import { enterTerm, initState } from './terms.js';
 import { Timers } from './timers/timers.js';
 import type { Timeouts } from './timers/timing.js';
 
-/** Highest rate of a node's clock (src/consensus/node/http-api.ts): an election timeout passes this many times faster there. */
+/**
+ * The highest rate of a node's clock (src/consensus/node/http-api.ts). At that rate, an election timeout passes this
+ * many times faster.
+ */
 const FASTEST_CLOCK = 100;
 
 export interface RaftSafetyContext {
@@ -30,30 +33,36 @@ export interface RaftSafetyContext {
   readonly stickToLeader?: boolean | undefined;
   /** Shortest election timeout, if nodes that hear from a leader ignore candidates (thesis §4.2.3). */
   readonly stickToLeaderUs?: Micros | undefined;
-  /** Whether the times of events are those of the nodes' clocks, so that the whole timeout can be demanded; default: false. */
+  /**
+   * Whether the nodes' clocks run at the rate of the events' times, so that the check can require the full timeout;
+   * default: false.
+   */
   readonly steadyClocks?: boolean | undefined;
   /** Whether leaders rely on that timeout for reads, so that a node must also wait for it after a restart; default: false. */
   readonly leases?: boolean | undefined;
   /** Whether events of different nodes come in the order in which they happened, as in the simulator; default: false. */
   readonly inOrder?: boolean | undefined;
-  /** The nodes' timeouts. Only if time is virtual and `afterFault` gets every fault. Default: timers are not checked. */
+  /**
+   * The nodes' timeouts. Set them only if time is virtual and `afterFault` is called for every fault. Default: timers
+   * are not checked.
+   */
   readonly timeouts?: Timeouts | undefined;
   /** Number of entries that are kept after all nodes have compacted them; default: 16,384. */
   readonly keptEntries?: number | undefined;
 }
 
 /**
- * Checks the trace of a whole cluster against Raft's five safety properties (Figure 3 of the paper) and against the
- * duties of each node from which they follow.
+ * Checks the trace of a whole cluster against Raft's five safety properties (Figure 3 of the paper), and against the
+ * duties of each node that imply them.
  *
- * The events of one node must come in its own order. Events of different nodes may be interleaved in any way, because
- * clocks differ and containers deliver their traces late. So a rule uses either one node alone, or facts that stay
- * true: which node led a term, and what was committed at an index. It compares two such facts as soon as both are
- * known. Two rules about reads need the real order and are not checked without it.
+ * Each node's events must be in order. Events of different nodes may be interleaved in any way, because clocks differ
+ * and containers deliver their traces late. So a rule uses either a single node's events, or facts that stay true:
+ * which node led a term, and what was committed at an index. It compares two such facts as soon as both are known. Two
+ * rules about reads need the real order, and are skipped without it.
  *
- * The trace of a killed node may lack its last events, so no rule concludes anything from a missing event, unless
- * the same process takes a later step. If a node may do something only once, such as vote in a term, it must not do it twice
- * without a restart in between.
+ * The trace of a killed node may lack its last events, so no rule concludes anything from a missing event, unless the
+ * same process takes a later step. If a node may do something only once, such as vote in a term, it must not do it
+ * twice without a restart in between.
  */
 export function raftSafety(context: RaftSafetyContext, reader = new RaftReader(context.nodes)): Checker {
   return new RaftSafety(context, reader);
@@ -165,7 +174,8 @@ class RaftSafety implements Checker {
       case 'InitState':
         initState(cluster, node, event);
         this.inUse.starts(node, timeUs);
-        // The node cannot know how long ago it renewed a lease. In term 0 it has renewed none.
+        // A restarted node cannot know when it last renewed a leader's lease, so assume that it just did. In term 0 it
+        // has renewed none.
         if (this.sticksOverRestarts && event.term > 0) node.heardFromLeaderUs = timeUs;
         stateOfSnapshot(cluster, node, { ...event, index: event.snapshotIndex }, 'recovered', timeUs);
         this.servedReads.forget(node.id);
@@ -199,7 +209,7 @@ class RaftSafety implements Checker {
     const { cluster } = this;
     const index = cluster.compactedIndex();
     if (index === undefined) return;
-    // This rule needs the entries that are forgotten next.
+    // Check this rule now, because it needs the entries that are about to be forgotten.
     leaderCompleteness(cluster);
     cluster.forget(index);
   }

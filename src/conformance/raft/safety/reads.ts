@@ -13,9 +13,9 @@ interface Arrival {
 }
 
 /**
- * Checks reads that are not in the log against the commits and elections before them. This needs the events of
- * different nodes in the order in which they happened, which only the simulator gives. The clocks of real machines do
- * not show which of two nodes was first.
+ * Checks reads that bypass the log against the commits and elections before them. This needs the events of all nodes in
+ * their true order, which only the simulator gives. The clocks of real machines cannot show which of two nodes acted
+ * first.
  */
 export class Reads {
   /** Reads that wait to be served, by node and number. */
@@ -59,7 +59,7 @@ export class Reads {
     const waiting = this.waiting.get(event.node);
     for (const read of event.reads) {
       const arrival = waiting?.get(read);
-      // Its arrival is unknown. `raft-steps` reports a read that was served without having been received.
+      // The read's arrival is unknown. `raft-steps` reports a read that was served without having been received.
       if (arrival === undefined) continue;
       waiting?.delete(read);
       this.readFreshness(cluster, event, arrival);

@@ -32,7 +32,7 @@ export function enterTerm(cluster: Cluster, node: RaftNode, term: number, timeUs
 export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & { readonly name: 'InitState' }): void {
   const { timeUs, term, votedFor } = event;
   const { joinedIndex = 0 } = event;
-  // A later start with the same disk has the same index.
+  // Restarts with the same disk repeat the same `joinedIndex`, so only a higher one means a lost disk.
   if (joinedIndex > node.latestJoinedIndex) {
     node.latestJoinedIndex = joinedIndex;
     node.loseDisk(cluster.tree.root);
@@ -70,7 +70,7 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
     const { last } = node;
     const remaining = ancestorAt(durable, last.index);
     const prefix = remaining !== undefined && firstDifference(remaining, last) === undefined;
-    // Other entries cannot have replaced those that all nodes had committed and compacted.
+    // Entries that all nodes had committed and compacted cannot have been replaced by others.
     if (prefix || last.index < cluster.tree.floor) {
       cluster.report(
         'LogSurvivesRestart',

@@ -5,7 +5,10 @@ import { inWords, type MessageOf, type NetworkContext, report, type Sighting } f
 
 type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
 
-/** LogMatching: all entries with the same index and term have the same command. Returns whether these do. */
+/**
+ * LogMatching: all entries with the same index and term have the same command. Returns whether that holds for
+ * `entries`.
+ */
 export function sameCommands(sighting: Sighting, leader: LeaderLog, first: number, entries: Entries): boolean {
   const { context, node } = sighting;
   const { digests } = context.cluster;
@@ -35,7 +38,9 @@ export function sameCommands(sighting: Sighting, leader: LeaderLog, first: numbe
   return true;
 }
 
-/** LogMatching: up to an entry of an earlier term, a leader's log is that of the leader that made the entry. */
+/**
+ * LogMatching: up to an entry of an earlier term, a leader's log equals the log of the leader that created the entry.
+ */
 export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog): void {
   const { logs, findings } = sighting.context;
   const { points } = leader.log;
@@ -60,7 +65,7 @@ export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog):
   }
 }
 
-/** LeaderCompleteness, for a leader that has shown more of its log. */
+/** Checks LeaderCompleteness after a leader has revealed more of its log. */
 export function hasCommittedEntries(sighting: Sighting, leader: LeaderLog): void {
   for (const earlier of sighting.context.logs.before(leader.term)) {
     const lack = lacks(sighting.context, leader, earlier);
@@ -74,7 +79,7 @@ export function hasCommittedEntries(sighting: Sighting, leader: LeaderLog): void
   }
 }
 
-/** LeaderCompleteness, for a leader that has committed more. */
+/** Checks LeaderCompleteness after a leader has committed more entries. */
 export function laterLeadersHave(sighting: Sighting, leader: LeaderLog): void {
   for (const later of sighting.context.logs.after(leader.term)) {
     const lack = lacks(sighting.context, later, leader);
@@ -88,13 +93,16 @@ export function laterLeadersHave(sighting: Sighting, leader: LeaderLog): void {
   }
 }
 
-/** The proof that `later` lacks what `earlier` has committed. Each leader is reported once. */
+/**
+ * Evidence that the leader `later` lacks an entry that the leader `earlier` has committed. Each leader is reported
+ * once.
+ */
 function lacks(
   { logs, findings }: NetworkContext,
   later: LeaderLog,
   earlier: LeaderLog,
 ): { entry: string; evidence: string[] } | undefined {
-  // What a leader committed stays so, also if its log says nothing any more.
+  // The earlier leader's commits still count, even if its log has become void.
   if (earlier.committed === undefined || later.isVoid || later.isIncomplete) return undefined;
   findings.checked(PARTIAL_RULES.leaderCompleteness);
   const { entry, line } = earlier.committed;

@@ -39,13 +39,16 @@ export function getsEntries(sighting: Sighting, request: Request): void {
   }
 }
 
-/** A message of an unknown kind may be a snapshot, or bring entries in another way. */
+/**
+ * A message of an unknown type may be a snapshot or carry entries in some other way, so the node may now have any
+ * entry.
+ */
 export function getsAnything({ context, node, peer }: Sighting, term: number): void {
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
   if (context.logs.of(term)?.leader === peer) offeredIn(node, term).end = Number.POSITIVE_INFINITY;
 }
 
-/** An acknowledgement that comes after the leader has shown a later term cannot count. */
+/** Records an acknowledgement. It does not count if it arrives after the leader has shown a later term. */
 export function getsAcknowledgement({ context, node, peer }: Sighting, term: number, matchIndex?: number): void {
   const leader = context.logs.of(term);
   if (leader?.leader !== node.id || node.shown.term > term) return;
@@ -71,7 +74,7 @@ function previousOf({ prevLogIndex: index, prevLogTerm: term }: Request): Point 
   return index === undefined || !term ? undefined : { index, term };
 }
 
-/** §5.3: a follower acknowledges only entries that it has got, and only if its log has the entry before them. */
+/** §5.3: a follower acknowledges only entries that it has received, and only if its log has the entry before them. */
 function accepts(
   sighting: Sighting,
   leader: LeaderLog,
@@ -103,7 +106,7 @@ function accepts(
   else if (entry !== undefined) node.holds({ term, entry, line: event.line, by: 'acknowledged' });
 }
 
-/** @param hasAppended whether the node says that it has the leader's entries after the one that it lacks */
+/** @param hasAppended whether the node claims to have the leader's entries that follow `lacked` */
 function acceptsWithout(sighting: Sighting, term: number, lacked: Point, hasAppended: boolean): void {
   const { context, node, peer } = sighting;
   const never = `No message had brought ${node.id} the entry at ${inWords(lacked)}.`;
@@ -123,7 +126,10 @@ function acceptsWithout(sighting: Sighting, term: number, lacked: Point, hasAppe
   });
 }
 
-/** §5.3: what a follower has acknowledged stays in its log, so it matches the later requests of the same leader. */
+/**
+ * §5.3: entries that a follower has acknowledged stay in its log, so it must not reject the same leader's later
+ * requests that follow on from them.
+ */
 function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Request): void {
   const { context, node } = sighting;
   const { term } = request;
@@ -134,7 +140,7 @@ function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Reque
   const inTerm = ({ term: then, by }: (typeof holdings)[number]) => then === term && by === 'acknowledged';
   const held = holdings.find(inTerm);
   if (held === undefined || previous.index > held.entry.index) return;
-  // A follower may reject an old request because a snapshot has replaced the entry that it names.
+  // A follower may reject an old request because a snapshot has replaced the entry at its `prevLogIndex`.
   const { end, commit } = offeredIn(node, term);
   if (previous.index < Math.min(end, commit, node.holdings.find(inTerm)?.entry.index ?? end)) return;
   node.holdings = [];

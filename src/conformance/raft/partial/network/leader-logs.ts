@@ -4,21 +4,30 @@ import { KnownLog, type Point } from '../known-log.js';
 import type { Range } from '../range.js';
 import type { Holding, WatchedNode } from './watched-node.js';
 
-/** Number of leaders before and after one with which it is compared. */
+/** A leader is compared with this many earlier leaders, and as many later ones. */
 const COMPARED = 50;
 
-/** A leader's log only grows. So all its messages of one term describe one log, in whatever order they were written. */
+/**
+ * What is known about one leader's log. A leader's log only grows, so all its messages of one term describe the same
+ * log, in whatever order they were written.
+ */
 export class LeaderLog {
   log = KnownLog.unknown;
-  /** Whether another node or process has led the same term, or the leader has contradicted itself. Then `log` says nothing. */
+  /**
+   * Whether `log` is unusable, because another node or process has led the same term or the leader has contradicted
+   * itself.
+   */
   isVoid = false;
-  /** The end of its log at the election, by its request for votes. Undefined if its entries contradict that. */
+  /**
+   * The end of the leader's log at its election, according to its vote request. Undefined if its entries contradict
+   * that.
+   */
   elected: { readonly last: Point; readonly line: number } | undefined;
   /** The highest `leaderCommit` in its messages. */
   commitIndex = 0;
   /** The last entry up to `commitIndex` whose term is known. */
   committed: { readonly entry: Point; readonly line: number } | undefined;
-  /** The highest index that each follower may have acknowledged in time. */
+  /** The highest index that each follower may have acknowledged before the leader moved to a later term. */
   readonly acknowledged = new Map<NodeId, number>();
   /** The other nodes that have led its term. */
   readonly rivals = new Set<NodeId>();
@@ -31,7 +40,7 @@ export class LeaderLog {
     readonly term: number,
     readonly leader: NodeId,
     readonly process: number,
-    /** Of its first message. */
+    /** The trace line of the leader's first message. */
     readonly line: number,
   ) {}
 
@@ -43,7 +52,7 @@ export class LeaderLog {
     return entry?.term === 0 ? undefined : entry;
   }
 
-  /** The end of its log at the election, once its entries confirm the request for votes. */
+  /** The end of the leader's log at its election, once its entries have confirmed what its vote request said. */
   get start(): LeaderLog['elected'] {
     const last = this.elected?.last;
     if (last === undefined) return undefined;
@@ -66,7 +75,7 @@ export class LeaderLogs {
     return this.byTerm.get(term);
   }
 
-  /** The log of the term, if it says anything. */
+  /** The log of the term's leader, unless it is void. */
   sound(term: number): LeaderLog | undefined {
     const log = this.byTerm.get(term);
     return log?.isVoid ? undefined : log;
@@ -76,13 +85,13 @@ export class LeaderLogs {
     return this.inOrder.slice(0, this.placeOf(term));
   }
 
-  /** The nearest ones, the latest first. */
+  /** The nearest leaders of earlier terms, latest first. */
   before(term: number): LeaderLog[] {
     const place = this.placeOf(term);
     return this.inOrder.slice(Math.max(0, place - COMPARED), place).reverse();
   }
 
-  /** The nearest ones. */
+  /** The nearest leaders of later terms. */
   after(term: number): LeaderLog[] {
     const place = this.placeOf(term + 1);
     return this.inOrder.slice(place, place + COMPARED);
@@ -92,7 +101,10 @@ export class LeaderLogs {
     return firstAt(this.inOrder, (log) => log.term >= term);
   }
 
-  /** Possible terms of a leader's entry. Before an entry of an earlier term, its log is that of that term's leader (§5.3). */
+  /**
+   * The possible terms of a leader's entry. Up to an entry of an earlier term, its log equals the log of that term's
+   * leader (§5.3).
+   */
   termAt(leader: LeaderLog, index: number): Range {
     const own = leader.log.termAt(index, leader.term);
     if (own.from === own.to) return own;
@@ -103,7 +115,10 @@ export class LeaderLogs {
     return from > own.to || to < own.from ? own : { from: Math.max(from, own.from), to: Math.min(to, own.to) };
   }
 
-  /** What the node must still have in `term`: no leader since can have made it drop these entries. The latest first. */
+  /**
+   * The entries that the node must still have in `term`, because no leader since can have made it drop them. Latest
+   * first.
+   */
   kept(node: WatchedNode, term: number, holdings = node.holdings): Holding[] {
     const isKeptBy = (leader: LeaderLog, { entry }: Holding) => {
       if (!node.offered.has(leader.term)) return true;

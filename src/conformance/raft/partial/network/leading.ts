@@ -12,7 +12,10 @@ import { wasElected } from './votes.js';
 
 type AppendEntries = MessageOf<'AppendEntries'>;
 
-/** The sender leads the message's term, and shows a part of its log and its commit index. */
+/**
+ * Handles a sent AppendEntries. It shows that the sender leads the message's term, and reveals part of its log and its
+ * commit index.
+ */
 export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
   const { context, node, event } = sighting;
   const { term } = message;
@@ -23,7 +26,7 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
   const listed = message.entries ?? message.lastEntries ?? [];
   const first = (endOf(message) ?? Number.NaN) - listed.length + 1;
   const contradiction = impossible(context.observations, event);
-  // Such a message says nothing about the entries of the leader that they come from.
+  // A deposed leader's echo is no evidence about the entries of the later leader that they came from.
   if (contradiction && reportsEcho(sighting, leader, contradiction, () => true)) return;
   if (!sameCommands(sighting, leader, first, listed) || leader.isVoid) return;
   if (contradiction !== undefined) {
@@ -39,9 +42,9 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
   const known = points.filter((point): point is Point => Number.isInteger(point.index) && point.term !== undefined);
   const { log: before } = leader;
   if (!showsEntries(sighting, leader, known)) return;
-  // It may have made entries in a term in which it sent none.
+  // The node may have created entries in a term in which it sent none.
   for (const point of known) if (!node.mayHave(point)) node.gets(point.term, { from: 0, to: point.index });
-  // The entries that it appends after its first own one say nothing new about earlier terms.
+  // Entries after the leader's first entry of its own term reveal nothing new about earlier terms.
   const hadOwn = before.points.find((point) => point.term === term)?.index ?? Number.POSITIVE_INFINITY;
   if (event.line === leader.line || (leader.log !== before && known.some(({ index }) => index < hadOwn))) {
     agreesWithEarlierLeaders(sighting, leader);
@@ -53,10 +56,10 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
 }
 
 /**
- * Reports a step that is wrong because a deposed leader sends, under its old term, what it has got from a later one. Whichever rule
- * that breaks first, it is one defect, and the leader's log says nothing from then on. Returns whether the step is such a one.
+ * Reports an echo: a deposed leader sends, under its old term, data that it received from a later leader. This counts
+ * as one defect, whichever rule it breaks first, and makes the leader's log void. Returns whether the step is an echo.
  *
- * @param explains whether the leader of this later term may have sent it what it now sends
+ * @param explains whether the leader of this later term may be the source of the data
  */
 function reportsEcho(
   sighting: Sighting,
@@ -78,7 +81,7 @@ function reportsEcho(
   return true;
 }
 
-/** ElectionSafety. Returns the term's log, unless another node leads it. */
+/** Checks ElectionSafety. Returns the term's log, unless another node leads that term. */
 function leads(sighting: Sighting, term: number): LeaderLog | undefined {
   const { context, node, event } = sighting;
   const rule = PARTIAL_RULES.electionSafety;
@@ -149,7 +152,7 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
   return true;
 }
 
-/** The highest index that a majority may have acknowledged to the leader. It counts itself. */
+/** The highest index that a majority may have acknowledged to the leader. The leader counts towards the majority. */
 function onMajority({ quorum }: NetworkContext, { acknowledged }: LeaderLog): number {
   return [Number.POSITIVE_INFINITY, ...acknowledged.values()].sort((one, other) => other - one)[quorum - 1] ?? 0;
 }
@@ -160,7 +163,10 @@ function counted(context: NetworkContext, leader: LeaderLog): number {
   return leader.isVoid || includes(leader.log.termAt(index, leader.term), leader.term) ? index : 0;
 }
 
-/** The highest index that may have been committed before `term`. A leader may end before it has sent its commit index. */
+/**
+ * The highest index that may have been committed before `term`. A leader may stop before it has sent its latest commit
+ * index.
+ */
 export function committedBefore(context: NetworkContext, term: number): number {
   const most = (leader: LeaderLog) =>
     leader.isVoid ? Number.POSITIVE_INFINITY : Math.max(leader.commitIndex, counted(context, leader));
@@ -169,7 +175,10 @@ export function committedBefore(context: NetworkContext, term: number): number {
     .reduce((highest, leader) => Math.max(highest, most(leader)), context.snapshotIndex);
 }
 
-/** §5.3, §5.4.2: a leader's commit index is that of an earlier term, or a majority has acknowledged its own entry there. */
+/**
+ * §5.3, §5.4.2: a leader's commit index was either committed in an earlier term, or has an entry of its own term that a
+ * majority acknowledged.
+ */
 function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
   const { context, node, event } = sighting;
   if (index > leader.commitIndex) {

@@ -10,13 +10,13 @@ import { answersCandidate, asksForVotes, getsRequest, getsVote } from './votes.j
 import { WatchedNode } from './watched-node.js';
 
 /**
- * Takes the events of a trace that the network recorded. A `Receive` there is a delivery: the node handles the message at any
- * later time, or never. A `Send` may have been built at any earlier time. So these are not the node's steps in its own order,
- * and the rules rely only on this:
+ * Checks a trace that the network recorded. A `Receive` there is a delivery: the node handles the message at any later
+ * time, or never. A `Send` may have been built at any earlier time. So the events are not in the order of the node's
+ * own steps, and the rules rely only on these facts:
  *
  * - A node knows at most what was delivered before it wrote a message.
- * - It handles a request after all that it had written before the delivery.
- * - Its term never falls. So what it did in an earlier term came first, whenever it was written.
+ * - It handles a request only after it has built all the messages that it wrote before the delivery.
+ * - Its term never decreases. So its steps of an earlier term came first, whenever their messages were written.
  */
 export class NetworkTrace {
   private readonly context: NetworkContext;
@@ -41,7 +41,7 @@ export class NetworkTrace {
     if (event.name === 'InitState') {
       const { joinedIndex, snapshotIndex = 0, snapshotTerm } = event;
       node.start(context.isDurable && joinedIndex === undefined);
-      // A server that joins with an empty disk is another one.
+      // A server that rejoins with an empty disk counts as a new server, without the old votes.
       if (joinedIndex !== undefined) node.votes.clear();
       if (snapshotTerm !== undefined) node.gets(snapshotTerm, { from: 0, to: snapshotIndex });
       context.snapshotIndex = Math.max(context.snapshotIndex, snapshotIndex);
@@ -84,7 +84,7 @@ function delivered(sighting: Sighting, message: PartialMessage): void {
       if (message.success !== false) getsAcknowledgement(sighting, term, message.matchIndex);
       break;
     default:
-      // It may be an answer in a form that the trace does not know.
+      // The message may be a response in a form that the trace format does not know.
       if (!sighting.context.types.has('RequestVoteResponse')) getsVote(sighting, term);
       getsAcknowledgement(sighting, term);
       getsAnything(sighting, term);

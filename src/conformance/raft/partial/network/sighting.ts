@@ -12,17 +12,20 @@ export type MessageOf<Type> = Extract<PartialMessage, { readonly type: Type }>;
 export interface NetworkContext extends PartialContext {
   readonly nodes: ReadonlyMap<NodeId, WatchedNode>;
   readonly logs: LeaderLogs;
-  /** Whether the nodes are meant to keep term, vote and log in a restart. */
+  /** Whether the nodes are supposed to keep their term, vote and log across a restart. */
   readonly isDurable: boolean;
-  /** The smallest majority of any voters so far. The network cannot tell which configuration a node uses. */
+  /**
+   * The smallest majority of any set of voters seen so far, because the network cannot tell which configuration a node
+   * uses.
+   */
   quorum: number;
-  /** Up to this index, a snapshot with which a node started shows entries as committed. */
+  /** Entries up to this index are known to be committed, because a node started with a snapshot that covers them. */
   snapshotIndex: number;
   /** The types of the messages that were sent so far. */
   readonly types: Set<PartialMessage['type']>;
 }
 
-/** A message leaves `node` for `peer`, or comes to `node` from `peer`. */
+/** One message as the network saw it: sent by `node` to `peer`, or delivered to `node` from `peer`. */
 export interface Sighting {
   readonly context: NetworkContext;
   readonly node: WatchedNode;
@@ -47,7 +50,7 @@ export function describeHolding({ id }: WatchedNode, { term, entry, line, by }: 
  * §5.1: a node grants or accepts only a request of its current term. Returns whether that may be so.
  *
  * @param did "voted for n1"
- * @param term of the answer
+ * @param term the term of the response
  */
 export function isCurrent(sighting: Sighting, receipt: Receipt | undefined, term: number, did: string): boolean {
   if (receipt === undefined) return true;

@@ -45,7 +45,10 @@ export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote
     node.holds({ term, entry: last, line: event.line, by: 'asked for votes with' });
 }
 
-/** No second leader can come of this unless the node goes on to count its own vote. So it is no violation of VoteOnce yet. */
+/**
+ * Reports a candidate that also voted for another node. This is not yet a violation of VoteOnce: a second leader can
+ * result only if the node also counts its own vote.
+ */
 function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evidence: string): void {
   // A server whose removal is not committed may campaign without its own vote (thesis §4.2.2).
   if (sighting.node.mayBeNoVoter) return;
@@ -70,7 +73,7 @@ export function answersCandidate(sighting: Sighting, answer: MessageOf<'RequestV
   node.shows(term, event.line, { promises: granted === true });
   if (granted !== true) return;
   isCurrent(sighting, receipt, term, `voted for ${peer}`);
-  // Without its request, the vote may be one for a later candidacy of the same node.
+  // If the matching request is unknown, the vote may be for a later candidacy of the same node.
   const request = receipt?.message ?? node.asked.get(peer);
   if (request?.type !== 'RequestVote' || request.term !== term) return;
   if (node.votes.get(term)?.candidate === peer) return;
@@ -118,7 +121,7 @@ function votesOnce(sighting: Sighting, term: number, candidate: NodeId): boolean
   return false;
 }
 
-/** A vote that comes after the node has shown a later term cannot count. */
+/** Records a delivered vote. It does not count if it arrives after the node has shown a later term. */
 export function getsVote({ node, peer }: Sighting, term: number): void {
   if (node.shown.term > term) return;
   node.grants.set(term, (node.grants.get(term) ?? new Set<NodeId>()).add(peer));
@@ -127,7 +130,7 @@ export function getsVote({ node, peer }: Sighting, term: number): void {
 /** §5.2: before its first message as leader, the votes of a majority must have reached the node. */
 export function wasElected(sighting: Sighting, term: number): void {
   const { context, node } = sighting;
-  // The nodes may hold their elections with messages that the trace does not know.
+  // The nodes may hold their elections with messages that the trace format does not know.
   if (!context.types.has('RequestVote')) return;
   const rule = PARTIAL_RULES.becomeLeader;
   const voters = [...(node.grants.get(term) ?? [])];

@@ -4,20 +4,26 @@ import type { Point } from '../known-log.js';
 import type { PartialNode } from '../node.js';
 import { hull, includes, type Range } from '../range.js';
 
-/** Most delivered requests that wait for their answers. An answer to an earlier one is judged without its request. */
+/**
+ * Maximum number of delivered requests that are kept until they are answered. A response to an older request is checked
+ * without it.
+ */
 const MOST_RECEIPTS = 4096;
 /** Number of terms for which the end of a node's log is kept. */
 const MOST_HOLDINGS = 4;
-/** Most runs of delivered entries of one term. If there are more, the first gap is closed. */
+/**
+ * Maximum number of index ranges kept for the delivered entries of one term. Beyond that, the first two ranges are
+ * merged.
+ */
 const MOST_RANGES = 16;
 
-/** The latest term in the messages that a node has sent, and the line of the first of them. */
+/** The latest term in the messages that a node has sent, and the trace line of the first message with that term. */
 export interface ShownTerm {
   readonly term: number;
   readonly line: number;
 }
 
-/** An entry that was in a node's log, with all before it, while the node was in `term`. */
+/** Evidence that a node's log had this entry, and all entries before it, while the node was in `term`. */
 export interface Holding {
   readonly term: number;
   readonly entry: Point;
@@ -26,7 +32,7 @@ export interface Holding {
   readonly by: 'acknowledged' | 'sent as leader' | 'asked for votes with';
 }
 
-/** The first delivery of a request. The node handled it after all that it had sent by then. */
+/** The first delivery of a request. The node handled the request after all the messages that it had sent by then. */
 export interface Receipt {
   readonly message: PartialMessage;
   readonly line: number;
@@ -34,31 +40,34 @@ export interface Receipt {
   readonly holdings: readonly Holding[];
 }
 
-/** What the network has seen of one node: what it has done for certain, and the most that it can know. */
+/** What the network has seen of one node: what it has definitely done, and an upper bound on what it can know. */
 export class WatchedNode {
   readonly id: NodeId;
   /** Number of its starts. */
   process = 0;
-  /** Whether some configuration so far has lacked it. The network cannot tell whether it still uses that one. */
+  /**
+   * Whether any configuration so far has excluded the node. The network cannot tell whether the node still uses that
+   * configuration.
+   */
   mayBeNoVoter = false;
   shown: ShownTerm = { term: 0, line: 0 };
-  /** The same for votes and acknowledgements, which wait until the term is durable. */
+  /** Like `shown`, but only for votes and acknowledgements, which are not sent until the term is durable. */
   promised: ShownTerm = this.shown;
-  /** By term, the latest last. Replaced, never changed. */
+  /** Sorted by term, oldest first. The array is replaced, never mutated. */
   holdings: readonly Holding[] = [];
   /** Its votes that count, by term. */
   readonly votes = new Map<number, { readonly candidate: NodeId; readonly process: number; readonly line: number }>();
   /** Its own requests for votes, by term. */
   readonly candidacies = new Map<number, { readonly last: Point | undefined; readonly line: number }>();
-  /** The nodes whose votes may have reached it in time, by term. */
+  /** By term: the nodes whose votes may have reached this node before it moved to a later term. */
   readonly grants = new Map<number, Set<NodeId>>();
-  /** Each candidate's delivered request of the latest term. */
+  /** For each candidate, its delivered vote request with the latest term. */
   readonly asked = new Map<NodeId, Extract<PartialMessage, { readonly type: 'RequestVote' }>>();
-  /** By term: the highest index, and the highest commit index, in the messages that its leader delivered. */
+  /** By term: the highest log index and the highest commit index in the messages delivered from that term's leader. */
   readonly offered = new Map<number, { end: number; commit: number }>();
-  /** Up to this term it can have got any entry, by a message whose content is unknown. */
+  /** The node may have any entry up to this term, because it received a message with unknown content. */
   anyEntriesUpTo = 0;
-  /** By the term of entries: the indexes at which it can have got one, in order. */
+  /** For each entry term: the index ranges at which the node may have received an entry of that term, in order. */
   private readonly got = new Map<number, readonly Range[]>();
   private readonly receipts = new Map<number, Receipt>();
 
@@ -66,7 +75,10 @@ export class WatchedNode {
     this.id = partial.id;
   }
 
-  /** A new process knows at most what the last one knew. It has what was promised only if nodes are durable. */
+  /**
+   * Records a start. The new process knows at most what the previous one knew, and keeps its promises only if nodes are
+   * durable.
+   */
   start(isDurable: boolean): void {
     this.process++;
     if (!isDurable) this.promised = { term: 0, line: 0 };
@@ -84,14 +96,14 @@ export class WatchedNode {
   holds(holding: Holding): void {
     const isAlike = ({ term, by }: Holding) => term === holding.term && by === holding.by;
     if (holding.entry.index <= (this.holdings.find(isAlike)?.entry.index ?? 0)) return;
-    // A node that campaigns again and again must not displace what it has acknowledged.
+    // Keep only the latest candidacy, so that repeated campaigns do not evict the node's acknowledgements.
     const isReplaced = (known: Holding) =>
       isAlike(known) || (known.by === holding.by && holding.by === 'asked for votes with');
     const all = [...this.holdings.filter((known) => !isReplaced(known)), holding];
     this.holdings = all.sort((one, other) => one.term - other.term).slice(-MOST_HOLDINGS);
   }
 
-  /** It may have entries of `term` at these indexes. */
+  /** Records that the node may have entries of `term` at these indexes. */
   gets(term: number, indexes: Range): void {
     const known = this.got.get(term) ?? [];
     const before = known.filter(({ to }) => to + 1 < indexes.from);

@@ -6,13 +6,13 @@ import { NEVER, type Timing } from './timing.js';
 
 /** One round of votes or pre-votes. A candidate that wastes it costs the cluster another election timeout. */
 export class Campaign {
-  /** By then the candidate must have asked all voters, or have acted on its majority. */
+  /** The deadline by which the candidate must have asked all voters, or have acted on its majority. */
   dueUs: Micros = NEVER;
   private readonly asked = new Set<number>();
   private readonly granted: Set<number>;
   private hasWon = false;
 
-  /** @param term that of its requests */
+  /** @param term the term in the candidate's requests */
   constructor(
     private readonly timing: Timing,
     private readonly node: RaftNode,
@@ -35,7 +35,7 @@ export class Campaign {
     if (this.hasWon) this.dueUs = timeUs + this.timing.heartbeatUs;
   }
 
-  /** VotesCounted, VotersAsked. The node takes a step after {@link dueUs}. */
+  /** Checks VotesCounted and VotersAsked. Called when the node takes a step after {@link dueUs}. */
   overdue(): void {
     const { timing, node, term, dueUs } = this;
     const { id, voters } = node;

@@ -6,21 +6,24 @@ import { LONG_AGO, NEVER, type Timing } from './timing.js';
 /** What starts an election timeout (Figure 2, "Rules for Servers"). */
 type Cause = 'started' | 'heard from its leader' | 'granted its vote' | 'campaigned';
 
-/** The election timer of one node: it expires after one to two election timeouts, and only what Figure 2 names restarts it. */
+/**
+ * The election timer of one node. It expires after one to two election timeouts, and is restarted only by the events
+ * that Figure 2 names.
+ */
 export class ElectionTimer {
-  /** By then the node must have campaigned. */
+  /** The deadline by which the node must have campaigned. */
   dueUs: Micros = NEVER;
   /** Number of timeouts that have expired. */
   expiries = 0;
   private startedUs: Micros = LONG_AGO;
   private cause: Cause = 'started';
-  /** Whether the node waits for the result of its campaign, so that its timeout is a new one. */
+  /** Whether the node is waiting for the result of its campaign, and so has drawn a new timeout. */
   private isFresh = false;
 
   constructor(
     private readonly timing: Timing,
     private readonly node: RaftNode,
-    /** Those of this node, and those of all. */
+    /** The samples of this node's timeouts, and of all nodes' timeouts. */
     private readonly samples: readonly RandomTimeouts[],
   ) {}
 
@@ -31,7 +34,7 @@ export class ElectionTimer {
     this.isFresh = cause === 'campaigned';
   }
 
-  /** Figure 2 leaves open whether the timer restarts here. */
+  /** Called at a step for which Figure 2 does not say whether the timer restarts. */
   mayRestart(timeUs: Micros): void {
     this.stop(timeUs);
     this.dueUs = timeUs + 2 * this.timing.electionUs;
@@ -43,7 +46,7 @@ export class ElectionTimer {
     this.dueUs = NEVER;
   }
 
-  /** NoEarlyElection. The node campaigns by itself. */
+  /** Checks NoEarlyElection. Called when the node campaigns on its own initiative. */
   expire(timeUs: Micros): void {
     const { timing, startedUs: fromUs, cause } = this;
     const { id } = this.node;
@@ -63,7 +66,10 @@ export class ElectionTimer {
     }));
   }
 
-  /** TimelyElection. The node takes a step after {@link dueUs}, so its process has lived until then. */
+  /**
+   * Checks TimelyElection. Called when the node takes a step after {@link dueUs}, which proves that its process was
+   * alive until then.
+   */
   overdue(timeUs: Micros): void {
     const { timing, dueUs } = this;
     const { id } = this.node;
@@ -84,7 +90,10 @@ export class ElectionTimer {
   }
 }
 
-/** A voter must, and so must one whose removal is not committed: the others may need its log (thesis §4.2.2). */
+/**
+ * A voter must campaign. So must a node whose removal is not committed yet, because the others may need its log (thesis
+ * §4.2.2).
+ */
 function mustCampaign(node: RaftNode): boolean {
   const { id, voters, last, joinedIndex, commitIndex } = node;
   if (last.index < joinedIndex) return false;

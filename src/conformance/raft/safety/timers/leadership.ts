@@ -9,18 +9,21 @@ import { type Lapse, LONG_AGO, NEVER, type Timing } from './timing.js';
 /** A member of the leader's configuration. */
 interface Follower {
   readonly id: NodeId;
-  /** When the leader last sent it something, or began to lead it. */
+  /** When the leader last sent this follower a message, or became its leader. */
   sentUs: Micros;
   dueUs: Micros;
-  /** When it last answered, or the leader began to lead it. */
+  /** When the follower last answered, or the leader became its leader. */
   heardUs: Micros;
-  /** `sentAtUs` of the first message to it. An answer to an earlier one is from another leadership or membership. */
+  /**
+   * `sentAtUs` of the first message to this follower. An answer to an earlier message belongs to a previous leadership
+   * or membership.
+   */
   firstStamp: number | undefined;
 }
 
 /** The timers of one leader in one term: heartbeats, stepping down without a majority, and transfers. */
 export class Leadership {
-  /** Nothing is due before. */
+  /** The earliest deadline: nothing is due before this time. */
   dueUs: Micros = LONG_AGO;
   private voters: Voters;
   private configuredUs: Micros;
@@ -68,7 +71,10 @@ export class Leadership {
     this.dueUs = LONG_AGO;
   }
 
-  /** A leader may leave out the heartbeat after an interval in which it has sent something, so two intervals may pass. */
+  /**
+   * A leader may skip the heartbeat after an interval in which it has sent something, so two intervals may pass between
+   * messages.
+   */
   sends(place: number, message: RaftMessageView, timeUs: Micros): void {
     const follower = this.followers[place];
     if (follower === undefined) return;
@@ -82,7 +88,10 @@ export class Leadership {
     if (follower !== undefined && stampOf(response) >= (follower.firstStamp ?? 0)) follower.heardUs = timeUs;
   }
 
-  /** NoEarlyHeartbeat. The leader sends something although nothing has happened, so its timer has fired. */
+  /**
+   * Checks NoEarlyHeartbeat. Called when the leader sends a message that no other step caused, which means that its
+   * timer fired.
+   */
   ticks(timeUs: Micros): void {
     const { tickUs: fromUs } = this;
     const { heartbeatUs } = this.timing;
@@ -98,7 +107,7 @@ export class Leadership {
     }));
   }
 
-  /** NoEarlyStepDown. The leader becomes a follower in its own term. */
+  /** Checks NoEarlyStepDown. Called when the leader becomes a follower in its own term. */
   stepsDown(timeUs: Micros): void {
     const { electionUs } = this.timing;
     const heardUs = Math.min(timeUs, this.majorityHeardUs());
@@ -127,7 +136,7 @@ export class Leadership {
       this.transferTimeout(transferUs, timeUs, 'gave up');
   }
 
-  /** The leader takes a step after {@link dueUs}, so its process has lived until then. */
+  /** Called when the leader takes a step after {@link dueUs}, which proves that its process was alive until then. */
   overdue(timeUs: Micros): void {
     this.dueUs = Math.min(
       this.heartbeatsDue(timeUs),
@@ -137,7 +146,7 @@ export class Leadership {
     );
   }
 
-  // Each of these four reports what was due before `timeUs`, and returns when the same is due next.
+  // Each of these four methods reports a deadline missed before `timeUs`, and returns its next deadline.
 
   private heartbeatsDue(timeUs: Micros): Micros {
     const { heartbeatUs } = this.timing;
@@ -163,7 +172,7 @@ export class Leadership {
     return nextUs;
   }
 
-  /** The leader may look only at each heartbeat whether it still has a majority. */
+  /** Allows one extra heartbeat interval, because a leader may check for its majority only at each heartbeat. */
   private stepDownDue(timeUs: Micros): Micros {
     const { electionUs, heartbeatUs, sticksToLeader } = this.timing;
     if (!sticksToLeader || this.isStayingReported) return NEVER;
@@ -220,7 +229,7 @@ export class Leadership {
     }));
   }
 
-  /** The latest time since which a majority has answered. {@link NEVER} if the leader alone is one. */
+  /** The latest time such that a majority has answered since then. {@link NEVER} if the leader alone is a majority. */
   private majorityHeardUs(): Micros {
     const times = this.timing.ids.map((id, place) =>
       id === this.node.id ? NEVER : (this.followers[place]?.heardUs ?? LONG_AGO),

@@ -3,10 +3,10 @@ import type { NodeId } from '../../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import type { Timing } from './timing.js';
 
-/** Timeouts count as not random if random ones are so close together less often than this. */
+/** Timeouts are reported as not random if random ones would lie this close together with a probability below this. */
 const LEAST_CHANCE = 1e-12;
 
-/** So many show timeouts that use 60 % of their range. */
+/** Number of timeouts kept: enough to detect timeouts that use only 60 % of their range. */
 const KEPT = 64;
 
 interface Wait {
@@ -16,15 +16,18 @@ interface Wait {
 }
 
 /**
- * RandomTimeouts: the latest timeouts of candidates must be spread over their range (§5.2). Those of followers do not count,
- * because only the shortest of them expires.
+ * RandomTimeouts: candidates' latest timeouts must be spread over their range (§5.2). Followers' timeouts do not count,
+ * because only the shortest of them ever expires.
  */
 export class RandomTimeouts {
   private waits: Wait[] = [];
 
   constructor(private readonly timing: Timing) {}
 
-  /** Something else ended a candidate's wait. If its timeout could have expired by then, it was one of the longer ones. */
+  /**
+   * Called when something else ended a candidate's wait. If its timeout could have expired by then, it was a long one,
+   * so the sample would be biased and is discarded.
+   */
   interrupted(afterUs: Micros): void {
     if (afterUs >= this.timing.electionUs) this.waits = [];
   }

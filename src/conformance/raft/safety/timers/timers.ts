@@ -14,8 +14,8 @@ import { type Lapse, LONG_AGO, type Timeouts, type Timing } from './timing.js';
 import { Voter } from './voter.js';
 
 /**
- * Holds each node to its timeouts, in virtual time. A step counts as late only once the same process takes another, so a node that
- * is down misses nothing.
+ * Checks that each node respects its timeouts, in virtual time. A step counts as late only once the same process takes
+ * another step, so a node that is down misses no deadline.
  */
 export class Timers {
   private readonly findings = new TimingFindings<Lapse & { readonly nodes: readonly NodeId[] }>();
@@ -163,7 +163,7 @@ class NodeTimers {
       case 'RequestVoteResponse':
         if (message.granted !== true) break;
         if (message.preVote === true) this.voter.grantsPreVote(this.timing.ids[peer] ?? '', timeUs);
-        // It may grant the same vote again.
+        // The node may be granting the same vote again.
         else if (this.leadership === undefined) this.election.mayRestart(timeUs);
         break;
     }

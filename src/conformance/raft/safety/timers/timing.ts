@@ -5,12 +5,12 @@ import type { RaftRule } from '../rules.js';
 
 /** The timeouts that all nodes have. */
 export interface Timeouts {
-  /** The shortest election timeout. Each is drawn evenly from this to twice as much. */
+  /** The shortest election timeout. Each timeout is drawn uniformly between this and twice this. */
   readonly electionUs: Micros;
   readonly heartbeatUs: Micros;
 }
 
-/** A step that came too early or too late. It counts from `atUs` on. */
+/** A step that came too early or too late. The violation is dated at `atUs`. */
 export interface Lapse {
   readonly rule: RaftRule;
   readonly atUs: Micros;
@@ -18,9 +18,9 @@ export interface Lapse {
   readonly story: readonly string[];
 }
 
-/** What the rules about time share. */
+/** The context that the timer rules share. */
 export interface Timing extends Timeouts {
-  /** All nodes, by their places. */
+  /** All nodes, by their index in the cluster. */
   readonly ids: readonly NodeId[];
   /** Whether leaders step down without a majority, and voters ignore candidates while they hear a leader. */
   readonly sticksToLeader: boolean;
@@ -28,6 +28,6 @@ export interface Timing extends Timeouts {
   suspect(span: Span, describe: () => Lapse): void;
 }
 
-/** The time of something that has not happened, and of a step that is not due. */
+/** `LONG_AGO` is the time of something that has not happened; `NEVER` is the deadline of a step that is not due. */
 export const LONG_AGO = Number.NEGATIVE_INFINITY;
 export const NEVER = Number.POSITIVE_INFINITY;

@@ -9,11 +9,14 @@ interface Request {
   readonly what: 'vote' | 'pre-vote';
   readonly term: number;
   readonly timeUs: Micros;
-  /** When the node had last heard from a leader, or had last had an excuse to think so. */
+  /** When the node had last heard from a leader, or last had reason to assume that it had. */
   readonly sinceUs: Micros;
 }
 
-/** For how long one node ignores candidates after it has heard from a leader: for the shortest election timeout (thesis §4.2.3). */
+/**
+ * Checks how long one node ignores candidates after hearing from a leader. It must do so for the shortest election
+ * timeout (thesis §4.2.3).
+ */
 export class Voter {
   /** The node must have granted {@link owed} before any later step. */
   dueUs: Micros = NEVER;
@@ -32,7 +35,10 @@ export class Voter {
     this.mayHaveHeardUs = timeUs;
   }
 
-  /** It has restarted, or has led until now. */
+  /**
+   * Called when the node has restarted or has just stopped leading, so that it may act as if it had heard from a
+   * leader.
+   */
   mayHaveHeard(timeUs: Micros): void {
     this.heardUs = LONG_AGO;
     this.mayHaveHeardUs = timeUs;
@@ -80,7 +86,7 @@ export class Voter {
     }));
   }
 
-  /** StickinessEnds. The node takes a step after {@link dueUs}. */
+  /** Checks StickinessEnds. Called when the node takes a step after {@link dueUs}. */
   overdue(): void {
     const { owed, timing } = this;
     const { id } = this.node;
