@@ -126,7 +126,7 @@ func (r *replica) handle(ready raft.Ready) {
 	r.storage.snapshotIfDue(r.applied, &r.members, r.store)
 	for _, message := range ready.Messages {
 		if message.Type == raftpb.MsgSnap {
-			// As in etcd, this means that it was sent. If it is lost, the follower's next rejection brings another.
+			// As in etcd, this only means "sent". If it is lost, the follower's next rejection triggers another.
 			r.raft.ReportSnapshot(message.To, raft.SnapshotFinish)
 		}
 	}
@@ -177,7 +177,7 @@ func (r *replica) Execute(request node.Request) {
 	})
 }
 
-// propose gives a request to the library once. If that drops it later, the client gets no answer.
+// propose gives a request to the library once. If the library drops it later, the client gets no answer.
 func (r *replica) propose(request node.Request, propose func(id uint64) error) {
 	id := node.NextID()
 	if r.raft.BasicStatus().Lead == raft.None {
@@ -197,7 +197,7 @@ var roles = map[raft.StateType]string{
 func (r *replica) Status() node.Status {
 	r.Lock()
 	defer r.Unlock()
-	// A term counts once it is on the disk.
+	// Persist first: a term is reported only once it is on the disk.
 	r.handleAll()
 	status := r.raft.BasicStatus()
 	return node.Status{Role: roles[status.RaftState], Leader: r.nameOf(status.Lead), Term: status.Term, CommitIndex: status.Commit}

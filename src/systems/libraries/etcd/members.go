@@ -43,7 +43,7 @@ func (r *replica) ChangeMembership(request node.Request) {
 		request.Refuse(errors.New("not the leader"))
 		return
 	}
-	// The last other voter might never learn that the removal is committed, and wait for this one for ever (raft/doc.go).
+	// The only other voter might never learn of the commit, and wait for the removed leader forever (raft/doc.go).
 	if voters := r.members.Voters; request.Text("change") == "remove" && request.Text("node_id") == r.Self && len(voters) == 2 {
 		r.raft.TransferLeader(voters[0] + voters[1] - r.id)
 		r.wake()

@@ -53,7 +53,7 @@ func (s *storage) save(ready raft.Ready) {
 	s.write(record)
 }
 
-// snapshotIfDue also follows each addition of a server, which refuses a snapshot that does not name it.
+// snapshotIfDue also snapshots after a server is added, because a server rejects a snapshot that does not list it.
 func (s *storage) snapshotIfDue(applied uint64, members *raftpb.ConfState, store node.Store) {
 	last, err := s.Snapshot()
 	node.Must(err)

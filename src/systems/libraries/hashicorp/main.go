@@ -57,7 +57,7 @@ func start(cluster node.Cluster) node.Replica {
 
 	r := &replica{transport: newTransport(id), logs: newStorage(), machine: &machine{store: node.Store{}}}
 	if cluster.Joined == "" {
-		// This happens in memory, at each start. On the disk, a crash could leave half of it.
+		// Bootstrap in memory at each start. On the disk, a crash could leave the bootstrap half done.
 		var founders raft.Configuration
 		for _, name := range cluster.Names {
 			founders.Servers = append(founders.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
@@ -177,7 +177,7 @@ func (r *replica) change(change, name string) (raft.ServerID, error) {
 	case change == "promote" && member.Suffrage != raft.Voter:
 		return member.ID, r.raft.AddVoter(member.ID, member.Address, 0, 0).Error()
 	}
-	// Nothing is to change, unless this node's configuration is old or not committed.
+	// No change seems needed. The barrier rules out that this node's configuration is stale or uncommitted.
 	term := r.logs.term()
 	if err := r.raft.Barrier(0).Error(); err != nil {
 		return "", err

@@ -29,7 +29,7 @@ func newStorage() *storage {
 	return &storage{logs: map[uint64]raft.Log{}, values: map[string][]byte{}}
 }
 
-// open adds what is on the disk. Changes before it stay in memory.
+// open replays the journal. Changes made before this call stay in memory only.
 func (s *storage) open() { s.journal = node.OpenJournal(s.apply) }
 
 func (s *storage) write(record node.Record) error {

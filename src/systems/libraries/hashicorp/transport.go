@@ -138,7 +138,7 @@ func (t *transport) Receive(from string, m node.Message) {
 	t.lock.Lock()
 	defer t.lock.Unlock()
 	request := t.request(m.Number("msg_id"))
-	// A message for the server that this one has replaced would have gone to another address.
+	// Drop duplicates, and messages for the server that this one replaced, which had a different address.
 	if request.hasArrived || m.Text("node_id") != t.address {
 		return
 	}

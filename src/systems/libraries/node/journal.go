@@ -7,7 +7,7 @@ import (
 	"os"
 )
 
-// A Journal is a file of records. Each is on the disk as a whole or not at all, and before the next one is written.
+// A Journal is a file of records. Each is written atomically, and is durable before the next one is written.
 type Journal struct{ file *os.File }
 
 // A record begins with its checksum and its length.

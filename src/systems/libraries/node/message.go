@@ -86,7 +86,7 @@ func (m Message) Entries() (entries []Entry) {
 
 var self string
 
-// A process begins its ids at random, so that it takes no answer that was meant for an earlier one.
+// Ids start at a random number, so that a process never accepts an answer meant for its predecessor.
 var firstID = uint64(rand.Int63n(1e8)) * 1e6
 var ids atomic.Uint64
 

@@ -11,7 +11,7 @@ type Store map[string]json.RawMessage
 // A Result answers the request whose command was applied.
 type Result func(Request)
 
-// Command is the request as an entry of the log holds it. The id tells it from equal ones.
+// Command is the request as an entry of the log holds it. The id distinguishes identical requests.
 func (r Request) Command(id uint64) []byte {
 	command := []byte(`{"type":"` + r.Type() + `"`)
 	return append(appendFields(command, "msg_id", id, "key", r.JSON("key"), "value", r.JSON("value"), "from", r.JSON("from"), "to", r.JSON("to")), '}')

@@ -1,4 +1,4 @@
-// Joins the package net, and takes the place of the functions that ../overlay.ts names.
+// Added to the package net. It replaces the functions that ../overlay.ts names.
 
 package net
 
@@ -16,7 +16,7 @@ const assayFolder = "/.assay/"
 
 func socket(ctx context.Context, net string, family, sotype, proto int, ipv6only bool, laddr, raddr sockaddr, control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
 	if family == syscall.AF_UNIX {
-		// Go connects these within the process, and a node has no other.
+		// Go connects Unix sockets within the process, which is enough: a node has only one.
 		return socketOfGo(ctx, net, family, sotype, proto, ipv6only, laddr, raddr, control)
 	}
 	if sotype != syscall.SOCK_STREAM {
@@ -110,7 +110,7 @@ func setKeepAlive(fd *netFD, isOn bool) error {
 	return fd.assayKeepAlive("off")
 }
 
-// As in Go, 0 is the default, and less changes nothing.
+// As in Go, 0 is the default, and a negative value changes nothing.
 func assaySetIdle(fd *netFD, idle time.Duration) error {
 	if idle < 0 {
 		return nil

@@ -1,4 +1,4 @@
-// Joins the package syscall, and takes the place of the functions that ../overlay.ts names.
+// Added to the package syscall. It replaces the functions that ../overlay.ts names.
 
 package syscall
 

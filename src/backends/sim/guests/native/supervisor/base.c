@@ -36,7 +36,8 @@ void unsupported(const char *way_out, const char *format, ...) {
 }
 
 void leave(void) {
-  // Only in its own namespace does -1 mean the program's processes. Waiting for them counts their CPU time as ours.
+  // kill(-1) is safe only in our own PID namespace, where it reaches just the program's processes. Waiting for them
+  // adds their CPU time to ours.
   if (getpid() == 1) {
     kill(-1, SIGKILL);
     while (waitpid(-1, NULL, __WALL) > 0 || errno == EINTR) continue;

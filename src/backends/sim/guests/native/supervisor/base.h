@@ -1,4 +1,4 @@
-// What every file of the supervisor needs: errors, memory, chance and the node's clocks.
+// What every file of the supervisor needs: errors, memory, randomness and the node's clocks.
 #pragma once
 #define _GNU_SOURCE
 #include <errno.h>
@@ -34,7 +34,7 @@ static inline int64_t least(int64_t one, int64_t other) {
 
 // Ends the supervisor, because it is broken or the machine lacks something. Adds the text of errno.
 _Noreturn void fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
-// Ends the run, because the program needs what the simulator lacks. `format` continues "n1 ...".
+// Ends the run, because the program needs what the simulator lacks. `format` completes the sentence "n1 ...".
 _Noreturn void unsupported(const char *way_out, const char *format, ...) __attribute__((format(printf, 2, 3)));
 // Kills all traced processes and exits.
 _Noreturn void leave(void);
@@ -44,12 +44,12 @@ long must(long result, const char *what);
 void *allocate(size_t bytes);
 // Grows an array to at least `wanted` items. New ones are zero.
 void *grow(void *items, size_t *capacity, size_t wanted, size_t item_bytes);
-// Opens a file of the kernel about a thread, such as "maps".
+// Opens one of a thread's files in the real /proc, such as "maps".
 FILE *open_about(pid_t thread, const char *name);
 
 // chance.c
 
-// Each use has a sequence of its own, so that one more draw does not change the others.
+// Each use has its own random stream, so that an extra draw in one does not change the others.
 typedef enum { FOR_SCHEDULE, FOR_PROGRAM } Use;
 void seed_chance(uint64_t seed);
 uint64_t draw(Use use);
@@ -64,7 +64,7 @@ typedef int64_t Nanos;
 #define SECOND 1000000000L
 #define NEVER INT64_MAX
 
-// A moment on one of the two clocks. One on the wall clock follows its jumps.
+// A time on the monotonic clock or the wall clock. A wall-clock deadline follows that clock's jumps.
 typedef struct {
   Nanos at;
   bool is_wall;
@@ -76,12 +76,12 @@ typedef struct {
 // Shared with all processes of the node.
 extern volatile ClockPage *clock_page;
 void create_clock(int vdso_image);
-// By the monotonic clock.
+// The current time on the monotonic clock.
 Nanos now(void);
 Nanos wall_now(void);
 void advance_to(Nanos time);
 // The sum, or NEVER.
 Nanos later(Nanos time, Nanos by);
 Deadline after(Nanos duration);
-// When it is reached by the monotonic clock, unless the wall clock jumps.
+// The monotonic time at which the deadline is reached, assuming that the wall clock does not jump.
 Nanos due(Deadline deadline);

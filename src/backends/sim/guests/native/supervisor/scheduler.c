@@ -6,17 +6,19 @@
 #include "disk/disk.h"
 #include "wire.h"
 
-// How far a turn runs ahead of the world. News wait so long at most, and short sleeps need no turn of their own.
+// How far a turn runs ahead of the world. New input waits at most this long, and short sleeps need no turn of their
+// own.
 #define TURN_NANOS (500 * MICROSECOND)
 #define CALL_NANOS MICROSECOND
-// A thread that has made so many calls without waiting pays more for each, so that time passes if it polls.
+// A thread that has made this many calls without waiting is charged more time for each, so that time passes if it
+// polls.
 #define RESTLESS_CALLS 20000
 #define RESTLESS_CALL_NANOS (100 * MICROSECOND)
 #define READINGS_BETWEEN_CALLS 2000
 
 static bool reports_calls;
 static uint64_t call_count, call_hash;
-// A thread is preempted at one of so many points. Each process draws its own.
+// A thread is preempted at one in this many preemption points. Each process draws its own value.
 static uint64_t preemption_odds;
 static Nanos turn_end;
 static uint64_t effects_before_turn;
@@ -40,7 +42,7 @@ static bool is_turn_over(void) {
   return now() >= turn_end || (has_mappings() && effect_count != effects_before_turn);
 }
 
-// A point of preemption. There is one before and one after each call.
+// A preemption point. There is one before and one after each call.
 static bool goes_on(const Thread *thread) {
   if (points_until_stall > 0 && --points_until_stall == 0) held = thread->id;
   return held != thread->id && draw(FOR_SCHEDULE) % preemption_odds != 0 && !is_turn_over();
@@ -104,7 +106,7 @@ static bool can_run(const Thread *thread) {
 static Thread *choose_thread(void) {
   size_t count = 0;
   for (size_t at = 0; at < thread_count; at++) {
-    // It must take its signal before another thread does.
+    // An interrupted thread runs first, so that no other thread takes its signal.
     if (threads[at]->id != held && interrupt_if_signalled(threads[at])) return threads[at];
     count += can_run(threads[at]);
   }

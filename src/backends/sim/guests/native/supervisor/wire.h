@@ -3,7 +3,8 @@
 #pragma once
 #include "base.h"
 
-// The comments list a, b, c and d, and then the bytes. Texts among the bytes are separated by a zero.
+// Each comment lists the fields a, b, c and d and, after a semicolon, the bytes. Strings in the bytes are separated by
+// NUL.
 typedef enum {
   // From the simulator, before the start.
   PUT_FOLDER, // mode, modified; path
@@ -48,7 +49,7 @@ typedef enum {
   SOCKET_UNREAD, // ? socket
   SOCKET_RECEIVE, // ? socket, most bytes, whether they stay unread
 
-  // The same, and the rest of the world can see what they do.
+  // Also from the supervisor, but with effects that the rest of the world can see.
   FIRST_EFFECT,
   OUTPUT = FIRST_EFFECT, // descriptor; bytes
   SOCKET_CONNECT, // ? socket, address, port, whether the call waits
@@ -79,7 +80,7 @@ extern char *received;
 // The number of messages with an effect so far.
 extern uint64_t effect_count;
 
-// It is sent with the next question, or at the end of the turn.
+// Buffers a message. It is sent with the next question, or at the end of the turn.
 void tell(Message message, const void *bytes);
 void tell_texts(Message message, const char *first, const char *second);
 void flush_wire(void);

@@ -2,7 +2,7 @@
 #pragma once
 #include "../base.h"
 
-// Who the program is, whoever runs Assay.
+// The program's user and group id, regardless of who runs Assay.
 #define GUEST_ID 1000
 
 // A list that ends in NULL.
@@ -18,7 +18,8 @@ typedef struct {
 
 // namespaces.c
 
-// Returns in the first process of new namespaces. When that ends, the kernel removes all that is in them.
+// Creates new namespaces and returns as their first process. When that process exits, the kernel removes everything in
+// them.
 void enter_namespaces(void);
 void name_machine(const char *name, uint32_t address);
 
@@ -26,10 +27,10 @@ void name_machine(const char *name, uint32_t address);
 
 // The root is a tmpfs, which is the node's disk. The folders of the machine or an image are mounted into it, read-only.
 void begin_root(void);
-// Writes a file that is no part of the disk, unless the disk has one with this path.
+// Writes a file that is not part of the simulated disk, unless that disk has one with this path.
 void put_text(const char *path, const char *text);
 void share_path(const char *path, const char *path_on_machine);
-// The image in this folder of the machine takes the place of the machine's own files.
+// Uses the image in this host folder instead of the host's own files.
 void use_image(const char *folder);
 void finish_root(void);
 
@@ -37,5 +38,5 @@ void finish_root(void);
 
 // Leaves the program stopped before its first instruction.
 void launch_program(const Launch *launch);
-// The same for a further program, whose first argument names it. Its output and its end are told with this number.
+// Launches an additional program, named by its first argument. Its output and exit are reported under `number`.
 void spawn_program(const Launch *launch, int number);

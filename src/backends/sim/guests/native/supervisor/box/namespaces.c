@@ -33,7 +33,7 @@ void enter_namespaces(void) {
     MUST(prctl(PR_SET_PDEATHSIG, SIGKILL));
     return;
   }
-  // The simulator must see the end of its pipe if the supervisor dies.
+  // The simulator must see its pipe close if the supervisor dies.
   close(STDIN_FILENO);
   close(STDOUT_FILENO);
   int status = 0;

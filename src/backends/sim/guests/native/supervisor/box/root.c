@@ -38,7 +38,7 @@ void begin_root(void) {
   MUST(chdir("/"));
 }
 
-// The program cannot write to them: the disk would not know.
+// Creates the parent folders read-only, because the simulated disk would not learn of writes to them.
 static void make_folders_above(const char *path) {
   char above[PATH_MAX];
   for (const char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
@@ -72,7 +72,7 @@ static bool is_own_folder(const char *path) {
 
 static void mount_read_only(const char *source, const char *path) {
   uint64_t attributes[4] = {READ_ONLY_WITHOUT_DEVICES};
-  // What this user cannot reach stays empty.
+  // A path that this user cannot access stays empty.
   if (mount(source, path, NULL, MS_BIND | MS_REC, NULL) < 0) return;
   if (syscall(CALL_MOUNT_SETATTR, AT_FDCWD, path, EVERY_MOUNT_BELOW, attributes, sizeof attributes) < 0) {
     fail("Linux 5.12 or newer: making %s read-only", path);
@@ -96,7 +96,7 @@ static void share_entries(const char *folder, const char *source_folder) {
   free(entries);
 }
 
-// What the node has already hides what the machine has. Their folders are merged.
+// Shares a host path. The node's existing files hide the host's, and folders that both have are merged.
 static void share(const char *path, const char *source) {
   char target[PATH_MAX] = "";
   struct stat theirs;

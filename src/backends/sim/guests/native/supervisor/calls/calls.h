@@ -30,11 +30,11 @@ void install_filter(void);
 
 // doorbells.c
 
-// What poll and epoll shall see. ../wire.ts has the same.
+// The readiness that poll and epoll should see. ../wire.ts has the same values.
 typedef enum {
   READABLE = 1,
   WRITABLE = 2,
-  // These two last.
+  // These two are permanent once set.
   PEER_HAS_ENDED = 4,
   BROKEN = 8,
 } Readiness;
@@ -63,9 +63,10 @@ void open_doorbells(void);
 long create_doorbell(Thread *thread, int flags, Doorbell **created);
 Doorbell *doorbell_numbered(int64_t number);
 Doorbell *doorbell_with_inode(ino_t inode);
-// Shows what was gained. Each READABLE is an edge for epoll.
+// Applies the readiness flags that were added. Each READABLE is an edge for epoll.
 void set_readiness(Doorbell *bell, unsigned readiness);
-// Shows what was lost, which only a call of the program causes. That needs the program's end.
+// Applies the readiness flags that were removed, which only a call of the program can cause. This needs the program's
+// end of the connection.
 void lower_readiness(Doorbell *bell, int programs_end);
 void close_abandoned_doorbells(void);
 
@@ -73,7 +74,7 @@ void close_abandoned_doorbells(void);
 
 typedef enum {
   INVALID,
-  // It never waits, and the simulator need not know.
+  // Never blocks, and does not concern the simulator.
   PLAIN,
   ON_DISK,
   RANDOM,
@@ -81,7 +82,7 @@ typedef enum {
   SOCKET,
   TIMER,
   SIGNALS,
-  // A pipe, a socket of AF_UNIX, an eventfd: the kernel has it, and it may wait.
+  // A pipe, a socket of AF_UNIX, an eventfd: implemented by the kernel, and may block.
   CHANNEL,
 } DescriptorKind;
 
@@ -107,7 +108,7 @@ Handler on_change, on_ioctl, on_fcntl, on_flock;
 
 // Returns the program's ends.
 void open_standard_streams(int ends[3]);
-// For a further program: no input, and one output with this number.
+// For a spawned program: no input, and one output with this number.
 void open_further_streams(int ends[3], int stream);
 // 1 or 2 for the pipes of stdout and stderr, else 0.
 int stream_of(const struct stat *status);
@@ -136,14 +137,15 @@ typedef struct {
   bool has_control, must_sync;
 } Transfer;
 
-// There is one, because it is large.
+// Resets and returns the single shared Transfer, which is shared because it is large.
 Transfer *blank_transfer(Descriptor descriptor, int flags);
-// These give it its memory, and return 0 or an error.
+// These attach the program's buffers to a transfer, and return 0 or an error.
 long take_buffer(Transfer *transfer, Address at, size_t length);
 long take_pieces(const Thread *thread, Transfer *transfer, Address at, size_t count);
-// Copies so many of the bytes, from the call's progress on. Valid until the next call. NULL if they are not there.
+// Copies `length` bytes from the program's buffers, starting at the call's progress. The result is valid until the next
+// call. NULL if the memory is not readable.
 char *gather(const Thread *thread, const Transfer *transfer, size_t length);
-// Fills the pieces, from the call's progress on.
+// Copies bytes into the program's buffers, starting at the call's progress.
 bool scatter(const Thread *thread, const Transfer *transfer, const void *bytes, size_t length);
 bool may_wait(const Transfer *transfer);
 Handler on_read, on_write, on_read_many, on_write_many, on_sendfile;
@@ -167,10 +169,10 @@ Handler on_futex;
 
 // signals.c
 
-// Some thread of the process may now have a signal.
+// Call when some thread of the process may have a new pending signal.
 void announce_signal(Process *process);
 bool has_unseen_signals(void);
-// Ends the thread's wait if a signal would.
+// Interrupts the thread's wait if it has a pending signal that would do so.
 bool interrupt_if_signalled(Thread *thread);
 uint64_t pending_signals(const Thread *thread);
 bool catches(const Thread *thread, int signal);
@@ -180,7 +182,7 @@ Handler on_kill, on_pause, on_sigtimedwait;
 
 // signalfd.c
 
-// Call it before the thread polls descriptors. It returns all that are borrowed.
+// Call it before the thread polls descriptors. It releases all borrowed descriptors.
 void ring_signalfds(Thread *thread);
 void drop_signalfd(const Doorbell *bell);
 long read_signal(Thread *thread, const Transfer *transfer);
@@ -203,7 +205,7 @@ Handler on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_sleep, o
 
 void fire_timers(void);
 Nanos next_timer(bool *any_on_wall);
-// After an exec its POSIX timers end, after its death also its alarm.
+// Drops a process's POSIX timers after an exec, and also its alarm if it has died.
 void drop_timers(pid_t process, bool has_died);
 void drop_timer(Timer *timer);
 long read_timer(Thread *thread, const Transfer *transfer);

@@ -10,7 +10,7 @@ Nanos peek_duration(const Thread *thread, Address at, Nanos unit) {
   int64_t parts[2];
   if (!at) return NEVER;
   if (!peek(thread, at, parts, sizeof parts)) return -EFAULT;
-  // Linux takes a timeval with too many microseconds.
+  // Linux accepts a timeval with too many microseconds.
   if (parts[0] < 0 || parts[1] < 0 || parts[1] >= SECOND) return -EINVAL;
   return parts[0] > MOST_SECONDS ? NEVER : later(parts[0] * SECOND, parts[1] * unit);
 }

@@ -1,4 +1,4 @@
-// The kernel keeps the program's descriptors. For each call, the supervisor takes a copy and looks what it is.
+// The kernel keeps the program's descriptors. For each call, the supervisor takes a copy and checks its type.
 #include "calls.h"
 
 #include <net/if.h>

@@ -1,6 +1,6 @@
 // An emulated descriptor is one end of a connection of AF_UNIX, and the supervisor has the other. So the kernel still
-// does dup, fork, close, poll and epoll. A byte in the program's queue makes it readable. A plug of junk in ours makes
-// it not writable.
+// does dup, fork, close, poll and epoll. A byte in the program's queue makes it readable. A "plug" of junk bytes in our
+// queue makes it unwritable.
 #include "calls.h"
 
 #include <sys/epoll.h>
@@ -9,13 +9,13 @@
 
 #include "../wire.h"
 
-// More than a quarter of the least send buffer, and less than half.
+// More than a quarter of the minimum send buffer, and less than half.
 #define PLUG_BYTES 2048
 #define HUB_NAME "\0assay"
 
 static const struct sockaddr_un HUB = {AF_UNIX, HUB_NAME};
 static int hub;
-// Tells whose last descriptor the program has closed.
+// An epoll instance that reports the doorbells whose last descriptor the program has closed.
 static int hang_ups;
 static Doorbell **by_number;
 static size_t capacity;
@@ -121,7 +121,7 @@ static int compare_numbers(const void *one, const void *other) {
 void close_abandoned_doorbells(void) {
   static struct epoll_event closed[8192];
   int count = epoll_wait(hang_ups, closed, COUNT(closed), 0);
-  // Processes that die together close theirs in any order.
+  // Sort for determinism: processes that die together close their descriptors in any order.
   if (count > 1) qsort(closed, count, sizeof *closed, compare_numbers);
   for (int at = 0; at < count; at++) forget(closed[at].data.ptr);
 }

@@ -19,7 +19,7 @@ static void decide(unsigned action) {
   program[length++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, action);
 }
 
-// Skips so many instructions if the test holds, and so many if not.
+// Adds a conditional jump, with the number of instructions to skip if the test holds and if it fails.
 static void branch(unsigned test, unsigned value, unsigned char if_so, unsigned char if_not) {
   program[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | test | BPF_K, value, if_so, if_not);
 }

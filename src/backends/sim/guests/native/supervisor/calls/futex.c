@@ -16,8 +16,8 @@ static Thread *first_waiter(const Process *process, Address address, uint32_t bi
   return first;
 }
 
-// Another process may have the word at another address, but at the same place in its page. All such waiters are woken:
-// each must expect to wake without a reason.
+// Another process may have the word at another address, but at the same place in its page. All waiters at that offset
+// are woken, which is safe because each must tolerate spurious wake-ups.
 static long wake_other_processes(const Process *process, Address address) {
   long count = 0;
   for (size_t at = 0; at < thread_count; at++) {
@@ -89,7 +89,7 @@ long on_futex(Thread *thread, const uint64_t *args) {
       return error ? error : requeue(thread, args, is_shared);
     }
     case FUTEX_UNLOCK_PI:
-      // With it, glibc asks whether the kernel has priority inheritance.
+      // glibc uses this operation to test whether the kernel supports priority inheritance.
       return -ENOSYS;
     default:
       unsupported("Try --backend process or docker.", "used the operation %d of futex, which the simulator lacks",

@@ -1,4 +1,4 @@
-// What a program learns about its machine. ../system-files.ts tells the same.
+// What a program learns about its machine. ../system-files.ts reports the same values.
 #include "calls.h"
 
 #include <sys/resource.h>

@@ -6,7 +6,7 @@
 
 #define MOST_DESCRIPTORS 4096
 #define BITS 64
-// So many empty looks without a timeout are normal between two waits.
+// Up to this many empty non-blocking polls between two waits are normal.
 #define FREE_LOOKS 1000
 
 static Nanos from_milliseconds(uint64_t timeout) {

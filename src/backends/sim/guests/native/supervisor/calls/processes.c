@@ -17,7 +17,7 @@ long on_clone(Thread *thread, const uint64_t *args) {
 }
 
 long on_execve(Thread *thread, const uint64_t *args) {
-  // The trap puts it among the calls that are compared.
+  // Trapped only so that it is among the calls that the determinism check compares.
   (void)thread, (void)args;
   return PASS;
 }
@@ -59,7 +59,7 @@ long on_wait(Thread *thread, const uint64_t *args) {
   siginfo_t child = {.si_pid = (pid_t)result};
   if (is_waitid && args[2]) peek(thread, args[2], &child, sizeof child);
   if (child.si_pid == 0) return args[options_at] & WNOHANG ? 0 : await_change(thread);
-  // It would be real time.
+  // Zero the resource usage, which would reveal real time.
   if (args[options_at + 1]) poke(thread, args[options_at + 1], &(struct rusage){0}, sizeof(struct rusage));
   return result;
 }

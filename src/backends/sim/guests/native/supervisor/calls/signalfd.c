@@ -1,5 +1,5 @@
 // A real signalfd would show the supervisor its own signals. So it is a doorbell, which rings when a thread that has
-// one of its signals looks at descriptors.
+// one of its signals pending polls descriptors.
 #include "calls.h"
 
 #include <sys/signalfd.h>
@@ -63,7 +63,7 @@ void ring_signalfds(Thread *thread) {
   }
 }
 
-// The kernel takes the signal away, with the reader's buffer for the arguments and the result.
+// Has the kernel dequeue the signal, using the reader's buffer for that call's arguments and result.
 long read_signal(Thread *thread, const Transfer *transfer) {
   const Descriptor *descriptor = &transfer->descriptor;
   uint64_t signals = descriptor->bell->signals;

@@ -80,7 +80,7 @@ long on_kill(Thread *thread, const uint64_t *args) {
   pid_t id = (pid_t)args[names_both ? 1 : 0];
   int signal = (int)args[names_both ? 2 : 1];
   Thread *target = id > 0 ? thread_with(id) : NULL;
-  // The supervisor is not for the program to see.
+  // The program must not signal the supervisor.
   if (id == 1) return -EPERM;
   if (signal == 0) return PASS;
   if (target && signal != SIGKILL && (names_both || number == SYS_tkill)) {
@@ -90,7 +90,7 @@ long on_kill(Thread *thread, const uint64_t *args) {
   long result = make_call(thread);
   if (signal == SIGKILL) bury_the_dying();
   for (size_t at = 0; at < thread_count; at++) threads[at]->has_mail = true;
-  // A thread that waits gets the signal first, as on Linux the main thread does.
+  // Yield, so that a waiting thread gets the signal first, as the main thread does on Linux.
   return thread->state == GONE ? WAIT : yield(thread, result);
 }
 

@@ -165,7 +165,7 @@ long on_setsockopt(Thread *thread, const uint64_t *args) {
   }
   int value[2] = {0};
   if (!peek(thread, args[3], value, least((socklen_t)args[4], sizeof value))) return -EFAULT;
-  // The simulator takes 0 for no lingering, else 1 more than the seconds.
+  // The simulator expects 0 for no lingering, otherwise the seconds plus 1.
   if (level == SOL_SOCKET && option == SO_LINGER && value[0]) value[0] = 1 + (value[1] & 0xffffff);
   tell((Message){.kind = SOCKET_SET, .a = socket.bell->number, .b = level, .c = option, .d = value[0]}, NULL);
   return 0;

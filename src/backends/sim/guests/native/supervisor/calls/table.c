@@ -1,4 +1,4 @@
-// What becomes of each system call.
+// How each system call is handled.
 #include "calls.h"
 
 #include "../disk/disk.h"
@@ -84,24 +84,25 @@ const Rule RULES[CALL_NUMBERS] = {
   // A nice value of 0.
   RETURN(getpriority, 20),
 
-  // As a kernel that is too old for them, or built without them. Programs fall back. So do all calls that are not listed.
+  // These fail as on a kernel that is too old or built without them, and programs fall back. All unlisted calls fail in
+  // the same way.
   RETURN(clone3, -ENOSYS), RETURN(rseq, -ENOSYS), RETURN(membarrier, -ENOSYS), RETURN(mincore, -ENOSYS),
   RETURN(openat2, -ENOSYS), RETURN(epoll_pwait2, -ENOSYS), RETURN(io_uring_setup, -ENOSYS),
   RETURN(pidfd_open, -ENOSYS), RETURN(copy_file_range, -ENOSYS), RETURN(userfaultfd, -ENOSYS),
   RETURN(perf_event_open, -ENOSYS), RETURN(bpf, -ENOSYS), RETURN(seccomp, -ENOSYS), RETURN(get_mempolicy, -ENOSYS),
   RETURN(set_mempolicy, -ENOSYS), RETURN(mbind, -ENOSYS), RETURN(sched_getattr, -ENOSYS), RETURN(pkey_alloc, -ENOSYS),
 
-  // As for descriptors that cannot do it. Programs then read and write.
+  // These fail as on descriptors that do not support them. Programs fall back to read and write.
   RETURN(splice, -EINVAL), RETURN(tee, -EINVAL), RETURN(vmsplice, -EINVAL),
 
-  // As a file system without extended attributes.
+  // These fail as on a file system without extended attributes.
   RETURN(getxattr, -EOPNOTSUPP), RETURN(lgetxattr, -EOPNOTSUPP), RETURN(fgetxattr, -EOPNOTSUPP),
   RETURN(setxattr, -EOPNOTSUPP), RETURN(lsetxattr, -EOPNOTSUPP), RETURN(fsetxattr, -EOPNOTSUPP),
   RETURN(listxattr, -EOPNOTSUPP), RETURN(llistxattr, -EOPNOTSUPP), RETURN(flistxattr, -EOPNOTSUPP),
   RETURN(removexattr, -EOPNOTSUPP), RETURN(lremovexattr, -EOPNOTSUPP), RETURN(fremovexattr, -EOPNOTSUPP),
   RETURN(name_to_handle_at, -EOPNOTSUPP),
 
-  // As for an ordinary user.
+  // These fail as for an unprivileged user.
   RETURN(mount, -EPERM), RETURN(umount2, -EPERM), RETURN(pivot_root, -EPERM), RETURN(chroot, -EPERM),
   RETURN(unshare, -EPERM), RETURN(setns, -EPERM), RETURN(ptrace, -EPERM), RETURN(setgroups, -EPERM),
   RETURN(sethostname, -EPERM), RETURN(setdomainname, -EPERM), RETURN(settimeofday, -EPERM),
@@ -126,7 +127,7 @@ const char *name_of_call(long number) {
 }
 
 void handle_call(Thread *thread) {
-  // A call that the kernel has made in vain is handled when it has trapped again.
+  // If the kernel has already attempted this call without result, it is handled after it traps again.
   if (thread->call.is_made) return;
   const Rule *rule = rule_for(thread->call.number);
   if (rule->treatment == MISSING) {

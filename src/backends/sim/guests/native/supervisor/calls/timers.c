@@ -20,9 +20,9 @@ struct Timer {
   int clock;
   Deadline deadline;
   Nanos interval;
-  // For a timerfd those that are unread, else those of the last signal.
+  // For a timerfd, the unread expirations. Otherwise the expirations covered by the last signal.
   uint64_t expirations;
-  // Either this, or the rest.
+  // A timerfd has `bell`. Other timers use the fields after it.
   Doorbell *bell;
   pid_t process;
   int id;

@@ -1,4 +1,4 @@
-// The many calls that read or write become one Transfer, which goes where its descriptor says.
+// The many calls that read or write become one Transfer, which is dispatched by the type of its descriptor.
 #include "calls.h"
 
 #include <poll.h>
@@ -11,7 +11,7 @@
 #define MOST_BYTES (256 << 20)
 #define CHUNK_BYTES (1 << 20)
 
-// The pieces without the bytes that are done, and without those after `length`.
+// The part of the program's buffers that is not yet transferred, limited to `length` bytes.
 static size_t window(const Thread *thread, const Transfer *transfer, size_t length, struct iovec *pieces) {
   size_t count = 0;
   size_t skip = thread->call.progress;

@@ -106,7 +106,7 @@ long on_sync(Thread *thread, const uint64_t *args) {
   if (thread->call.number == SYS_sync || thread->call.number == SYS_syncfs) return await_sync(thread, NULL, 0);
   Descriptor file = borrow(thread, args[0]);
   if (file.kind == ON_DISK) return await_sync(thread, inode_of(&file.status), 0);
-  // The machine's disk is not ours to keep busy.
+  // Do not really sync host files, which would only load the host's disk.
   bool is_file = S_ISREG(file.status.st_mode) || S_ISDIR(file.status.st_mode);
   return is_file && !(file.flags & O_PATH) ? 0 : PASS;
 }

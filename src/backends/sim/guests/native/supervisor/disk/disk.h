@@ -21,7 +21,7 @@ extern Disk disk;
 void open_disk(void);
 // For the messages PUT_FOLDER, PUT_FILE and PUT_LINK.
 void restore(Message message, const char *path, const char *content);
-// Call it in a turn. Before that the simulator does not read, and both pipes could fill up.
+// Call it during a turn. Before the first turn the simulator does not read, and both pipes could fill up.
 void report_restored(void);
 Inode *add_inode(ino_t number, Nanos modified);
 // NULL if the simulator does not have it.
@@ -46,7 +46,7 @@ int open_as(const Thread *thread, int folder, const char *path, int flags);
 // Opens the file of a descriptor anew.
 int reopen(int descriptor, int flags);
 void path_of(int descriptor, char path[PATH_MAX]);
-// Leaves the place empty if the path is wrong: the kernel will say how.
+// Leaves `place` empty if the path is invalid: the kernel will report the error.
 void locate(const Thread *thread, uint64_t folder, Address path, Place *place);
 
 // names.c
@@ -59,7 +59,7 @@ long write_file(Thread *thread, const Transfer *transfer);
 // Lets the thread wait until the simulator has synced the inode, or all for NULL.
 long await_sync(Thread *thread, const Inode *inode, long result);
 void end_sync(pid_t id);
-// The file has just become so long.
+// Records the file's new size.
 void note_size(Inode *inode, off_t size);
 Handler on_truncate, on_fallocate, on_sync;
 

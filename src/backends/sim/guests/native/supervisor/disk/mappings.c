@@ -1,5 +1,5 @@
-// Writable shared mappings. No call tells of a store, so such a file is compared with a copy of what the simulator
-// knows: at each sync, and when the process is killed.
+// Writable shared mappings. A store to memory makes no system call, so a mapped file is compared with a copy of what
+// the simulator knows: at each sync, and when the process is killed.
 #include "disk.h"
 
 #include <sys/mman.h>
@@ -35,7 +35,7 @@ static void remember(Mapped *mapped, off_t offset, const char *bytes, size_t len
   if (offset + (off_t)length > mapped->known_bytes) mapped->known_bytes = offset + (off_t)length;
 }
 
-// Goes through the pages that are no holes.
+// Compares the file's pages, skipping holes.
 static void compare(Mapped *mapped, bool reports) {
   static char chunk[16 * PAGE_BYTES];
   for (off_t at = lseek(mapped->file, 0, SEEK_DATA); at >= 0; at = lseek(mapped->file, at, SEEK_DATA)) {
@@ -95,7 +95,7 @@ long on_mmap(Thread *thread, const uint64_t *args) {
     all = mapped;
   }
   if (args[2] & PROT_WRITE) watch_stores(mapped);
-  // An answer lets the scheduler end the turn before the first store.
+  // Returning a result instead of PASS lets the scheduler end the turn before the first store.
   return make_call(thread);
 }
 

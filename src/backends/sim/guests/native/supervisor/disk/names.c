@@ -3,7 +3,7 @@
 
 #define CURRENT_FOLDER ((uint64_t)AT_FDCWD)
 
-// The rest of /proc/self tells of real time and real memory.
+// The rest of /proc/self would reveal real time and real memory usage.
 static bool is_hidden(const char *path) {
   static const char *const FOLDERS[] = {"/proc/self/", "/proc/thread-self/"};
   static const char *const SHOWN[] = {"maps", "exe", "fd", "cmdline", "environ", "comm", "cwd", "root"};
@@ -65,7 +65,7 @@ long on_open(Thread *thread, const uint64_t *args) {
   Place place;
   locate(thread, at[0], at[1], &place);
   if (flags & O_CREAT && lacks_room(&place)) return -ENOSPC;
-  // An older tmpfs refuses it, and it promises no durability.
+  // Drop O_DIRECT: an older tmpfs rejects it, and it promises no durability.
   at[2] &= ~O_DIRECT;
   long number = make_other_call(thread, SYS_openat, at);
   if (number >= 0) report_opening(thread, number, &place, flags);
@@ -128,7 +128,7 @@ long on_remove(Thread *thread, const uint64_t *args) {
 long on_rename(Thread *thread, const uint64_t *args) {
   Place from;
   Place to;
-  // As a file system that cannot exchange two names.
+  // Fail like a file system that cannot exchange two names.
   if (thread->call.number == SYS_renameat2 && (unsigned)args[4] & ~RENAME_NOREPLACE) return -EINVAL;
   locate_both(thread, args, &from, &to);
   long result = make_call(thread);

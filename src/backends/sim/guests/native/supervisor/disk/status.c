@@ -1,4 +1,4 @@
-// Takes real time and the machine's numbers out of the status of files.
+// Removes real timestamps and host-specific numbers from the results of stat.
 #include "disk.h"
 
 #include <linux/magic.h>
@@ -22,7 +22,8 @@ static dev_t steady_device(dev_t device) {
 static void steady(struct stat *status) {
   const Inode *inode = inode_of(status);
   bool is_own = is_nodes_own(status->st_dev);
-  // Of the machine's files, the time of a change is input: Python compares it with that in a compiled file.
+  // Host files keep their modification time, which is an input: Python compares it with the one stored in a compiled
+  // file.
   if (inode) status->st_mtim = (struct timespec){inode->modified / SECOND, inode->modified % SECOND};
   else if (is_own || !S_ISREG(status->st_mode) || status->st_size == 0) status->st_mtim = LONG_AGO;
   status->st_atim = status->st_ctim = status->st_mtim;

@@ -11,14 +11,14 @@ typedef struct {
   struct io_event event;
   // The thread that waits for the request's sync, or 0.
   pid_t syncing;
-  // A copy of the eventfd that tells of its end, or -1.
+  // A copy of the eventfd that signals its completion, or -1.
   int bell;
 } Completion;
 
 static Completion completions[MOST_EVENTS];
 static size_t count;
 
-// libaio looks for a ring of events at the address that names a context, and finds none in the clock's page.
+// libaio treats a context id as the address of an event ring. So ids point into the clock page, where it finds no ring.
 long on_io_setup(Thread *thread, const uint64_t *args) {
   static aio_context_t last = VDSO_ADDRESS + CLOCK_PAGE_OFFSET + PAGE_BYTES / 4;
   if ((unsigned)args[0] == 0) return -EINVAL;
@@ -101,7 +101,7 @@ static bool is_done(const Completion *completion, aio_context_t context) {
   return completion->context == context && completion->syncing == 0;
 }
 
-// Takes up to so many of a context's events away, and copies them unless `to` is 0.
+// Dequeues a limited number of a context's events, and copies them unless `to` is 0.
 static long take_events(const Thread *thread, aio_context_t context, long most, Address to) {
   long taken = 0;
   size_t kept = 0;

@@ -1,4 +1,5 @@
-// Takes from a new program what would differ between runs: the kernel's vDSO, its random bytes and the real cpuid.
+// Removes from a new program everything that would differ between runs: the kernel's vDSO, its random bytes and the
+// real cpuid.
 #include "tracing.h"
 
 #include <asm/prctl.h>
@@ -81,7 +82,7 @@ void adopt_image(Thread *thread) {
   Address entry = thread->registers.rip;
   long code = ptrace(PTRACE_PEEKTEXT, thread->id, entry, 0);
   MUST(ptrace(PTRACE_POKETEXT, thread->id, entry, CALL_AND_STOP));
-  // Some processors cannot trap cpuid. Their programs see rdrand, and the check of determinism tells if that matters.
+  // Some processors cannot trap cpuid. Their programs see rdrand, and the determinism check shows whether that matters.
   inject(thread, SYS_arch_prctl, (uint64_t[6]){ARCH_SET_CPUID, 0});
   map_vdso(thread);
   MUST(ptrace(PTRACE_POKETEXT, thread->id, entry, code));

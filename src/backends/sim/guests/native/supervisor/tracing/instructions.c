@@ -1,4 +1,4 @@
-// The instructions that would show real time or real chance: rdtsc, rdtscp and cpuid.
+// The instructions that would reveal real time or hardware randomness: rdtsc, rdtscp and cpuid.
 #include "tracing.h"
 
 #include <asm/prctl.h>
@@ -24,7 +24,7 @@ void trap_own_instructions(void) {
 #endif
 }
 
-// Hides chance, transactions, which abort at any interrupt, and the number of the real processor.
+// Hides hardware randomness, transactional memory (which aborts at any interrupt), and the real processor's number.
 static void censor(Identity *of) {
   if (of->leaf == 1) {
     of->ebx &= 0xffffff;

@@ -45,7 +45,7 @@ static void bury(pid_t id, int status) {
   end_process(thread->process, status);
 }
 
-// A thread that executes a program gets the id of the first, which vanishes without a report.
+// A thread that calls exec takes over the id of the main thread, which vanishes without a report.
 static void replace_first_thread(Thread *thread) {
   Thread *first = thread_with(thread->process->id);
   if (first) first->state = GONE;

@@ -1,7 +1,8 @@
 // Parks a thread that waits for another in a loop without a call.
 //
 // The watchdog stops it at a moment that differs between runs. If its registers and its memory repeat, the number of
-// rounds has left no trace. It is then stepped to the least state of its loop, which is the same in every run.
+// iterations has had no effect. It is then single-stepped to the lowest state of its loop, which is the same in every
+// run.
 #include "tracing.h"
 
 #include <sys/ptrace.h>
@@ -15,7 +16,7 @@
 typedef struct {
   Thread *thread;
   struct user_regs_struct registers;
-  // A stop that is no step.
+  // A stop that was not caused by single-stepping.
   int other_stop;
 } Walk;
 
@@ -24,7 +25,7 @@ static void look(Walk *walk) {
   walk->registers.eflags &= ~RESUME_FLAG;
 }
 
-// False if the thread is about to make a call, would see the flag of stepping, or has met something else.
+// False if the thread is about to make a call, would see the single-step flag, or has stopped for another reason.
 static bool step(Walk *walk) {
   unsigned char code[2] = {0};
   peek(walk->thread, walk->registers.rip, code, sizeof code);
@@ -82,7 +83,7 @@ static uint64_t hash_region(uint64_t hash, const Thread *thread, int pagemap, co
   return hash;
 }
 
-// Of all that a loop could count in besides the general registers.
+// Hashes everything besides the general registers in which a loop could keep a counter.
 static uint64_t hash_state(const Thread *thread) {
   struct user_fpregs_struct vectors;
   MUST(ptrace(PTRACE_GETFPREGS, thread->id, 0, &vectors));

@@ -38,7 +38,7 @@ void settle_on_processor(void) {
     processor = sched_getcpu();
     pin(0);
   }
-  // Now and then the kernel may choose a better one.
+  // Unpin now and then, so that the kernel can choose a better processor.
   if (++turns % TURNS_ON_ONE_PROCESSOR == 0) sched_setaffinity(0, sizeof allowed, &allowed);
 }
 
@@ -95,7 +95,7 @@ static void put_answer(Thread *thread) {
   set_registers(thread, &answered);
 }
 
-// Lets the thread trap again in a call that the kernel has already made in vain.
+// Rewinds the thread so that it traps again in a call that the kernel has already attempted without result.
 static void rewind_call(Thread *thread) {
   struct user_regs_struct before = thread->registers;
   before.rip -= SYSCALL_INSTRUCTION_BYTES;

@@ -18,12 +18,12 @@ typedef struct {
 
 typedef enum {
   RUNNABLE,
-  // A signal ends these three.
+  // A signal interrupts these three states.
   SLEEPS,
   AWAITS_FUTEX,
   // Its call is tried again whenever a descriptor, a lock or a child may have changed.
   AWAITS_CHANGE,
-  // Until its deadline, or until it is woken by name: after a yield, a spin, a sync or a vfork.
+  // Until its deadline, or until it is woken explicitly: after a yield, a spin, a sync or a vfork.
   PARKED,
   // The first thread has ended before the others. The kernel needs it until they have, too.
   HAS_LEFT,
@@ -31,7 +31,7 @@ typedef enum {
 } State;
 
 typedef enum {
-  // The thread just goes on. If it is in a call, the kernel makes that.
+  // The thread simply continues. If it is in a call, the kernel executes that call.
   FREE,
   TRAPPED,
   ANSWERED,
@@ -76,18 +76,18 @@ struct Thread {
   struct user_regs_struct registers;
   // It gets this signal when it goes on.
   int signal;
-  // Whether it may have a signal that nobody has looked at.
+  // Whether it may have a pending signal that has not been checked yet.
   bool has_mail;
-  // The futex that its end clears.
+  // The futex that is cleared when the thread exits.
   Address cleared_at_exit;
-  // Since it last waited.
+  // Calls and yields since the thread last waited.
   uint64_t calls_awake, yields_awake;
   int processor;
   // Its process ended with it, and is forgotten with it.
   bool owns_process;
 };
 
-// What a handler of a call returns if not its result.
+// Special values that a handler may return instead of the call's result.
 #define PASS LONG_MIN // the kernel makes the call
 #define WAIT (LONG_MIN + 1) // the thread waits or is gone
 
@@ -111,7 +111,7 @@ void forget_gone_threads(void);
 long wait_in(Thread *thread, State state, Deadline deadline, long at_deadline, long if_interrupted);
 long await_change(Thread *thread);
 long park(Thread *thread, Deadline deadline, long result);
-// Lets other threads run, for longer each time that the thread does so without waiting in between.
+// Lets other threads run, for longer each time that the thread yields without waiting in between.
 long yield(Thread *thread, long result);
 void answer(Thread *thread, long result);
 void wake_due_threads(void);
@@ -148,7 +148,7 @@ void get_registers(const Thread *thread, struct user_regs_struct *registers);
 void set_registers(const Thread *thread, const struct user_regs_struct *registers);
 // Restarts the thread with a request of ptrace, and returns its next stop. NO_STOP if it has ended.
 int proceed(Thread *thread, int request, int signal);
-// The same, with its answer and its signal.
+// Like proceed, but also delivers the call's result and the thread's signal.
 int resume(Thread *thread);
 void begin_call(Thread *thread);
 // Lets the kernel make the trapped call, or another in its place, and returns the result. Once for each trap.
@@ -167,9 +167,9 @@ typedef struct {
 } Ending;
 extern Ending ending;
 
-// Waits for the next stop of this thread, and buries those that end meanwhile.
+// Waits for the next stop of this thread, and reaps any threads that exit meanwhile.
 int await_stop(Thread *thread);
-// Waits until all threads have ended that are being killed.
+// Waits until all threads that are being killed have exited.
 void bury_the_dying(void);
 void adopt_child(Thread *parent, bool is_vfork);
 // Remembers the place, in case the signal kills the node.
@@ -184,7 +184,7 @@ void release_vfork(Process *process);
 // instructions.c
 
 void trap_own_instructions(void);
-// After a SIGSEGV. False if that has another cause than rdtsc or cpuid.
+// After a SIGSEGV. False if it was not caused by rdtsc or cpuid.
 bool emulate_instruction(Thread *thread);
 
 // watchdog.c

@@ -1,5 +1,5 @@
-// Looks, in real time, at a thread that does not come back, and at the memory. What it sees may end the run as
-// unsupported, but never changes what the program does.
+// Monitors, in real time, memory usage and any thread that does not reach its next stop. What it sees may end the run
+// as unsupported, but never changes what the program does.
 #include "tracing.h"
 
 #include <sys/ptrace.h>

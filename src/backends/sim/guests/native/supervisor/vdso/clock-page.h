@@ -5,7 +5,7 @@
 #define CLOCK_PAGE_OFFSET 0x4000
 #define VDSO_BYTES (CLOCK_PAGE_OFFSET + 4096)
 
-// Each reading takes so long, so that a loop on the clock ends.
+// Each clock reading takes this long, so that a loop on the clock ends.
 #define READING_NANOS 100
 
 typedef struct {
