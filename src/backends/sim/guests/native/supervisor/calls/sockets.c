@@ -1,4 +1,4 @@
-// TCP and UDP over IPv4. The simulator has the sockets (../sockets.ts). This file translates the calls, and waits.
+// TCP and UDP over IPv4. The simulator has the sockets (../sockets/). This file translates the calls, and waits.
 #include "calls.h"
 
 #include <netinet/in.h>
