@@ -3,21 +3,26 @@ import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 import type { Reached } from './coverage.js';
 
-/** `unknown` means that the evidence does not suffice for either of the others. */
+/** `unknown` means that the evidence proves neither `valid` nor `invalid`. */
 export type Verdict = 'valid' | 'invalid' | 'unknown';
 
 /**
- * Why a valid check gets no tick. `not-judged`: the run had nothing that the checker could judge, or not what its name
- * says. `warning`: the checker saw something suspicious that proves no violation.
+ * Why a valid check is not shown with a tick. `not-judged`: the run had nothing for the checker to judge, or too little
+ * to judge what the check's name claims. `warning`: the checker saw something suspicious that proves no violation.
  */
 export type Caveat = 'not-judged' | 'warning';
 
 /**
- * Why a check is unknown. `thin-evidence`: the run tested too little. `undecided`: the checker could not decide. `node-not-back`: a node
- * was not in service after its fault was healed. `probe-failed`: nothing confirmed a fault or its end. `harness`: Assay or a plugin failed.
- * `overloaded`: the nodes were slow while the machine was. `not-deterministic`: the seed gave other events a second time.
- * `spun`: a guest did not wait any more, which the simulator cannot tell from an endless loop.
- * `cut-off`: the run was ended at a limit on its cost.
+ * Why a check is unknown.
+ * - `thin-evidence`: the run tested too little.
+ * - `undecided`: the checker could not decide.
+ * - `node-not-back`: a node was not in service after its fault was healed.
+ * - `probe-failed`: no probe confirmed a fault or its end.
+ * - `harness`: Assay or a plugin failed.
+ * - `overloaded`: the nodes were slow, but so was the machine.
+ * - `not-deterministic`: the same seed gave different events on a second run.
+ * - `spun`: a guest kept computing without ever blocking, which the simulator cannot tell from an endless loop.
+ * - `cut-off`: the run was stopped at a limit on its cost.
  */
 export const DOUBT_REASONS = [
   'thin-evidence',
@@ -39,7 +44,10 @@ export interface CheckResult {
   readonly verdict: Verdict;
   /** Only with the verdict `valid`. It changes the check's mark, and neither the run's verdict nor the exit code. */
   readonly caveat?: Caveat;
-  /** With the caveat `warning`: the first suspicious step, at its time since the run's start. A hunt in the simulator goes on from there. */
+  /**
+   * With the caveat `warning`: the first suspicious step, with its time since the run's start. A hunt in the simulator
+   * continues its search from that point.
+   */
   readonly suspect?: { readonly timeUs: Micros; readonly node?: NodeId };
   /** Only with the verdict `unknown`. Default: `undecided`. A campaign may repeat a run whose evidence is thin. */
   readonly reason?: DoubtReason;
@@ -49,7 +57,7 @@ export interface CheckResult {
   readonly anomalies: readonly Anomaly[];
   /** Figures for the report by name: `{ operations: 1650, keys: 5, algorithm: 'search' }`. */
   readonly facts: Readonly<Record<string, number | string>>;
-  /** How often the run reached each class of behaviour, including those with 0 times, in the order of the report. */
+  /** How often the run reached each coverage class, including classes that it never reached, in the report's order. */
   readonly coverage?: readonly Reached[];
 }
 
@@ -57,7 +65,10 @@ export interface CheckResult {
 export interface Anomaly {
   /** A short name that stays the same between versions: `stale-read`, `ElectionSafety`, `not-recovered`. */
   readonly kind: string;
-  /** The kind of step at which it showed: `Append`, `Send RequestVote`; or the function that crashed. It tells apart bugs that break the same rule. */
+  /**
+   * Where the violation showed: a kind of step (`Append`, `Send RequestVote`) or the function that crashed. It
+   * distinguishes bugs that break the same rule.
+   */
   readonly place?: string;
   /** What is wrong, without a full stop: "process 3 read k2 = 41, but k2 had held 42 since 1.004 s". */
   readonly title: string;
@@ -69,7 +80,7 @@ export interface Anomaly {
   readonly operations: readonly OperationRef[];
   /** Index in {@link operations} of the one whose answer is wrong. Default: the last. */
   readonly violating?: number;
-  /** Added by the run, as sentences: which nodes answered its operations, and which faults were in force. */
+  /** Sentences that the run adds: which nodes answered the anomaly's operations, and which faults were active. */
   readonly circumstances?: { readonly answers?: string | undefined; readonly faults?: string | undefined };
   /** Nodes that are involved. */
   readonly nodes?: readonly NodeId[];
@@ -80,21 +91,21 @@ export interface Anomaly {
   /** Time at which the violation ends, in microseconds since the run's start. */
   readonly toUs?: Micros;
   /**
-   * Present if the violation is only that something took too long. In real time, it is excused if the machine lost `byUs` between
-   * `fromUs` and `toUs`. The check is then unknown.
+   * Present if the only violation is that something took too long. In a real-time run, the check becomes unknown
+   * instead if the machine itself stalled for at least `byUs` between `fromUs` and `toUs`.
    */
   readonly late?: { readonly fromUs: Micros; readonly toUs: Micros; readonly byUs: Micros };
   /** The object's states up to the violation. The report draws them. */
   readonly states?: ObjectStates;
 }
 
-/** What an object held while clients used it, in one order that explains every result before the violation. */
+/** The states of an object in one order of its operations that explains every result before the violation. */
 export interface ObjectStates {
-  /** "k2" */
+  /** The object's name: "k2". */
   readonly object: string;
   /** The state before the first of {@link steps}: "14", "nothing", "free". */
   readonly before: string;
-  /** The last steps of the order. At `atUs`, the operation can have taken effect and left the object in `state`. */
+  /** The last steps of that order. Each operation could have taken effect at `atUs`, leaving the object in `state`. */
   readonly steps: readonly (ObjectStep & { readonly state: string })[];
   /** The operation whose result no order explains, with the time of that result. */
   readonly refused: ObjectStep;
@@ -115,8 +126,8 @@ export interface OperationRef {
 }
 
 /**
- * Reads the events of a run one by one, in time order, and then gives a verdict. It receives them while the run goes
- * on, so it should keep only what the verdict needs.
+ * Reads the events of a run one by one, in time order, and then gives a verdict. It receives them while the run is in
+ * progress, so it should keep only what the verdict needs.
  *
  * @example
  * function noFailures(): Checker {
@@ -142,14 +153,17 @@ export interface Checker {
   /** `history`: operations, faults, phases and the nodes' status. `trace`: the protocol steps that the nodes recorded. */
   readonly reads: 'history' | 'trace';
   /**
-   * True if a violation that it finds in the beginning of a run stands, whatever would have followed. Only such a checker can make a
-   * run invalid that was cut off. A hunt may create further ones, to judge a run so far.
+   * True if a violation found in a prefix of a run stays a violation whatever follows. Only such a checker can make a
+   * run invalid that was cut off. A hunt may create extra instances of it to judge a run in progress.
    */
   readonly isSafety?: boolean | undefined;
   observe(event: RunEvent): void;
-  /** With `isSafety`: whether it has found a violation by now. It is asked often, and lets a hunt end the run at once. */
+  /** With `isSafety`: whether the checker has found a violation so far. A hunt polls it often, to end the run early. */
   readonly hasViolation?: (() => boolean) | undefined;
-  /** For a checker that reads the trace: a fault was injected or healed. The trace may be read earlier or later. */
+  /**
+   * For a checker that reads the trace: called when a fault was injected or healed. These calls are not synchronized
+   * with the trace events.
+   */
   afterFault?(event: FaultEvent): void;
   /**
    * Called once, after the last event.
@@ -168,8 +182,14 @@ export function worstVerdict(verdicts: Iterable<Verdict>): Verdict {
   return worst;
 }
 
-/** A fact of any check: sentences about what probably made the run fail. A run that is not valid says them with its verdict. */
+/**
+ * A key of `facts`, for any check: sentences about what probably made the run fail. A run that is not valid prints them
+ * with its verdict.
+ */
 export const LIKELY_CAUSE = 'likelyCause';
 
-/** A fact of a check of the trace: one sentence on whether a user's specification was executed, and if not, what the trace lacks. */
+/**
+ * A key of `facts`, for a check of the trace: one sentence on whether a user's specification was executed, and if not,
+ * what the trace lacks.
+ */
 export const JUDGED_BY = 'judgedBy';

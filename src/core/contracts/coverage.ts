@@ -18,7 +18,7 @@ export interface CoverageClass {
   readonly rarity?: Rarity | undefined;
   /** Nemeses that lead to this behaviour, for the report. */
   readonly by?: string | undefined;
-  /** Whether this is a lie that honest nodes must reject. A certification names those that no traitor told. */
+  /** Whether this class is a lie that honest nodes must reject. A certification lists the lies that no traitor told. */
   readonly guard?: boolean | undefined;
 }
 

@@ -7,7 +7,7 @@ import type { System, SystemDefinition } from './system.js';
 /**
  * Defines a system that brings its own trace checkers. `assay/plugin` exports a wider form, which can name a specification.
  *
- * @throws AssayError `plugin` if a group has a field that is not its own, or that is also given outside it
+ * @throws AssayError `plugin` if a group has a field that does not belong in it, or that is also given outside it
  */
 export function defineSystem<Schema extends OptionsSchema>(definition: SystemDefinition<Schema>): System<Schema> {
   const system = flatSystem(definition);

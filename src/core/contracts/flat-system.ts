@@ -49,8 +49,9 @@ const GROUP_OF: ReadonlyMap<string, string> = new Map(
 const GROUPS = [...new Set(GROUP_OF.values())];
 
 /**
- * The system with the fields of its groups beside the others. One without groups is returned as it is. Adapters are loaded
- * without a check of their types, and a field that Assay overlooked could change a verdict, so mistakes are refused here.
+ * Flattens a system's groups, such as `limits`, into top-level fields. A system without groups is returned as it is.
+ * Adapters are loaded without type checking, and a silently ignored field could change a verdict, so mistakes are
+ * rejected here.
  *
  * @throws AssayError `plugin` for an unknown kind of node, a misspelt group, and a field that is misspelt, in another group or given twice
  */
@@ -78,7 +79,8 @@ export function flatSystem<Schema extends OptionsSchema>(definition: SystemDefin
       }
       flat[name] = value;
     }
-    // With a default, this group would silently replace the weaker promise of a system that the adapter spreads.
+    // `consistency` has no default here. If the adapter spreads another system (`...base`), a default would silently
+    // replace that system's weaker promise.
     if (group === 'promises' && flat.promises === undefined) {
       throw refuse('has `promises` without `consistency`', "Add it: 'linearizable', 'sequential' or 'eventual'.");
     }
@@ -87,8 +89,9 @@ export function flatSystem<Schema extends OptionsSchema>(definition: SystemDefin
 }
 
 /**
- * Adapters may have fields of their own, also under the name of a group. Such a field is meant as the group if it has a grouped field,
- * perhaps misspelt. Under another name, only an object of nothing but grouped fields is.
+ * Whether a field of an adapter is meant as a group. Adapters may have custom fields, even under a group's name. An
+ * object under a group's name is a group if any of its fields is a grouped field, perhaps misspelt. An object under
+ * another name is a misspelt group only if all its fields are grouped fields.
  */
 function isGroup(name: string, value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;

@@ -17,7 +17,7 @@ export const ISOLATION_LEVELS = [
  */
 export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 
-/** The level at which transactions keep what a system promises for single operations. */
+/** The isolation level that corresponds to each consistency model for single operations. */
 export const ISOLATION_OF = {
   linearizable: 'strict-serializable',
   sequential: 'strong-session-serializable',

@@ -1,8 +1,8 @@
 /**
  * What step conformance (`raft-steps`) finds in a run in which the bug took effect. `rule` is a rule that the run
- * violates; it may violate others too. `blind` tells why the specification allows every step in spite of the bug;
- * `safety` is the rule of `raft-safety` that the run violates, if there is one. `onlyIf` is what must
- * follow the effect before the rule is violated.
+ * violates, possibly among others. `onlyIf` says what else must happen after the effect for that rule to be violated.
+ * `blind` explains why the specification allows every step despite the bug. `safety` is the rule of `raft-safety` that
+ * the run violates, if any.
  */
 export type StepVerdict =
   | { readonly rule: string; readonly onlyIf?: string; readonly safety?: string }
@@ -27,7 +27,7 @@ export interface KillHint {
     /** Time within which the cluster must serve again after all faults. Default: ten seconds. */
     readonly recoveryMs?: number;
   };
-  /** Number of seeds of which at least one shows the bug. Default: 5. */
+  /** How many seeds to try so that at least one shows the bug. Default: 5. */
   readonly seeds?: number;
   /**
    * The check that notices the bug; others may notice it as well. `history`: the clients' operations; `trace`: the safety
@@ -71,7 +71,10 @@ export function patchOf(mutants: readonly PatchedMutant[], name: string | undefi
   return name === undefined ? undefined : mutants.find((mutant) => mutant.name === name)?.patch;
 }
 
-/** What the record of a run keeps of the named mutant. Undefined if there is none, or if it has no patch. */
+/**
+ * The fields of the named mutant that a run's record stores. Undefined if there is no such mutant, or if it has no
+ * patch.
+ */
 export function patchedMutant(mutants: readonly Mutant[], name: unknown): Omit<PatchedMutant, 'kill'> | undefined {
   const mutant = mutants.find((each) => each.name === name);
   if (mutant?.patch === undefined) return undefined;

@@ -18,20 +18,27 @@ export interface NemesisContext<Options> {
   available(): readonly NodeId[];
   /** The current leader, as the nodes reported it last. Undefined if no node has reported one. */
   leader(): NodeId | undefined;
-  /** With the option `cue`: the node that has just answered a client, sent the message or used its disk, if it is known. */
+  /**
+   * With the option `cue`: the node that triggered the round by answering a client, sending a message or using its
+   * disk, if known.
+   */
   readonly cued?: NodeId;
-  /** In a sequence of faults: the node at which all its steps aim. `cued` and `leader()` are this node too. */
+  /**
+   * In a sequence of faults: the node that all steps of the sequence target. `cued` and `leader()` are this node too.
+   */
   readonly victim?: NodeId;
   /**
    * Values of the system's options for an `upgrade` fault: those of {@link Nemesis.upgradesTo}, checked and parsed. Absent for
    * other nemeses.
    */
   readonly upgrade?: Readonly<Record<string, unknown>>;
-  /** Whether the cluster can only go back to its version as long as one node still runs it. Default: false. */
+  /**
+   * Whether upgraded nodes can be rolled back only while at least one node still runs the old version. Default: false.
+   */
   readonly needsOldNode?: boolean;
   /** Whether this round stays to the end of the run, because the nemesis {@link Nemesis.lasts}. Default: false. */
   readonly isLast?: boolean;
-  /** Whether the system has no leader at all. Choose among targets that do not need one. Default: false. */
+  /** Whether the system has no leader at all. If so, choose targets that do not need one. Default: false. */
   readonly leaderless?: boolean;
 }
 
@@ -41,8 +48,9 @@ export interface Episode {
   /** How long this round's faults stay, in milliseconds. Absent: as long as the option `duration` says. */
   readonly holdMs?: number;
   /**
-   * Lets the faults move during the round. The runner asks 50 times a second, with the time since the round began. Faults that
-   * it gets replace those in force, without a moment between. Only for faults of links. Absent: the faults stay as they are.
+   * Lets the faults change during the round. The runner calls it 50 times a second, with the time since the round
+   * began. The returned faults replace the active ones without a gap. Only for link faults. Absent: the faults stay as
+   * they are.
    */
   moves?(heldMs: number): readonly Fault[] | undefined;
 }
@@ -65,23 +73,23 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    */
   needs(options: z.output<Schema>): readonly FaultKind[];
   /**
-   * The kind of fault without which the others make no sense. If the backend cannot inject it, the nemesis counts as
-   * unsupported, although the backend could inject the others. Default: each kind makes sense alone.
+   * The kind of fault without which the nemesis is pointless. If the backend cannot inject it, the nemesis is
+   * unsupported, even if the backend can inject its other kinds. Default: each kind is useful on its own.
    */
   readonly essential?: FaultKind;
   /**
-   * Whether its `power` faults have `damage`. Only guests in the simulator can get that, so other runs are refused before they
-   * begin. Absent: false.
+   * Whether its `power` faults have `damage`. Only guests in the simulator support that, so other runs are refused
+   * before they begin. Absent: false.
    */
   damagesFiles?(options: z.output<Schema>): boolean;
   /**
-   * Whether its `pause` faults have `oneThread`. Only Linux programs in the simulator can get that, so other runs refuse it or,
-   * if nobody has named it, go without. Default: false.
+   * Whether its `pause` faults have `oneThread`. Only Linux programs in the simulator support that. Other runs are
+   * refused if the user named this nemesis, and otherwise skip it. Default: false.
    */
   readonly needsThreads?: boolean;
   /** The `staysAt` of its `remove-member` faults. Runs of a system that lacks this stage are refused before they begin. */
   staysAt?(options: z.output<Schema>): ChangeStage | undefined;
-  /** Whether a run of some length should see at least one leader change. If it sees none, its verdict is `unknown`. */
+  /** Whether a long enough run should see at least one leader change. If it sees none, its verdict is `unknown`. */
   readonly disturbsLeader: boolean;
   /**
    * Whether the last round stays until the end of the run, when all other faults are healed. Return true for faults
@@ -89,8 +97,8 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    */
   lasts?(options: z.output<Schema>): boolean;
   /**
-   * The options of the system that its `upgrade` faults change, as text by name. Empty: those of the system's other version.
-   * Only nemeses with such faults need this.
+   * The system options that its `upgrade` faults change, as unparsed values by name. Empty: use the options of the
+   * system's other version. Only nemeses with `upgrade` faults need this.
    */
   upgradesTo?(options: z.output<Schema>): Readonly<Record<string, string>>;
   /**

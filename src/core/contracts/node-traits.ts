@@ -5,9 +5,9 @@ import { type BackendTraits, traitsByName } from './traits.js';
 
 type WithNode = Pick<System, 'name' | 'node'>;
 
-/** What shared code needs to know about a system's nodes. It asks for one of these, never for their `kind`. */
+/** What shared code needs to know about a system's nodes. Shared code tests these traits, never the nodes' `kind`. */
 export interface NodeTraits {
-  /** The backends that run all such nodes without being named. See also {@link usualBackendsOf}. */
+  /** The backends that run this kind of node without the user naming them. See also {@link usualBackendsOf}. */
   readonly backends: readonly [string, ...string[]];
   /**
    * Present if Assay's own host runs the node. The host records its trace, reports its options, sets the rate of its clock
@@ -18,7 +18,7 @@ export interface NodeTraits {
   readonly program?: ProgramNode;
   /** Present if the node is a server that the simulator can run. */
   readonly guest?: GuestServer;
-  /** Present if the simulator runs the node from its image. It does so only if the user names it. */
+  /** Present if the simulator can run the node from its image. It does so only if the user asks for the simulator. */
   readonly image?: ContainerNode;
   readonly runsInContainer: boolean;
   /** Whether commands can run beside the node, as those of `setUp` do. */
@@ -59,7 +59,7 @@ type Given = Readonly<Record<string, unknown>>;
 /**
  * The backends that runs and campaigns use unless the user names one, the default first.
  *
- * @param given the system's options as the user gave them. They decide where a program of lines runs.
+ * @param given the system's options as the user gave them. They decide where a {@link ProgramNode} runs.
  */
 export function usualBackendsOf(system: WithOptions, given: Given = {}): NodeTraits['backends'] {
   const { backends, program } = nodeTraitsOf(system);
@@ -67,7 +67,7 @@ export function usualBackendsOf(system: WithOptions, given: Given = {}): NodeTra
     const { file = '', lockStep, native, simulated } = program?.program(system.options.parse(given)) ?? {};
     return (simulated ?? (lockStep || native || file.endsWith('.wasm'))) ? ['sim'] : backends;
   } catch {
-    // Whoever plans the run names the mistake in the options.
+    // The options are invalid. Planning the run reports that.
     return backends;
   }
 }

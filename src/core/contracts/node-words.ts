@@ -1,10 +1,10 @@
-/** The protocol's own terms for roles, terms and progress. Verdicts and reports use them. */
+/** The protocol's own vocabulary for roles, terms and progress. Verdicts and reports use it. */
 export interface NodeWords {
   /** The node that leads: "leader", "primary". */
   readonly leader: string;
-  /** A node between two leaders: "candidate", "waiting". */
+  /** A node during an election or view change: "candidate", "waiting". */
   readonly candidate: string;
-  /** The same for readers who do not know the protocol: "waiting for a view to begin". */
+  /** Explains `candidate` to readers who do not know the protocol: "waiting for a view to begin". */
   readonly candidateMeans: string;
   /** A node that follows the leader: "follower", "backup". */
   readonly follower: string;
@@ -12,13 +12,13 @@ export interface NodeWords {
   readonly term: string;
   /** The event in which a new term gets a leader, in the singular: "leader change", "view change". */
   readonly change: string;
-  /** The number that shows how far a node is: "commit index", "executed". */
+  /** The number that shows a node's progress: "commit index", "executed". */
   readonly progress: string;
   /** Set by Assay if it guesses the roles from the traffic. */
   readonly areGuesses?: boolean | undefined;
 }
 
-/** Raft's terms, for systems that do not set `words`. */
+/** Raft's vocabulary, for systems that do not set `words`. */
 export const LEADER_WORDS: NodeWords = {
   leader: 'leader',
   candidate: 'candidate',
@@ -34,7 +34,10 @@ interface Worded {
   guessesRoles?(options: Record<string, unknown>): boolean;
 }
 
-/** The words for the results of a system. They say so if its roles are guesses. Undefined: {@link LEADER_WORDS}. */
+/**
+ * The vocabulary for a system's results. If the roles are guesses, the words say so. Undefined: use {@link
+ * LEADER_WORDS}.
+ */
 export function wordsOf({ words, guessesRoles }: Worded, options: Record<string, unknown>): NodeWords | undefined {
   if (!guessesRoles?.(options)) return words;
   const own = words ?? LEADER_WORDS;

@@ -37,7 +37,7 @@ export function flag(defaultValue: boolean) {
     .default(defaultValue);
 }
 
-/** An option for a number. `min` and `max` are allowed values themselves; absent: no bound. */
+/** An option for a number. `min` and `max` are inclusive. Absent: no bound. */
 export function numberOption(defaultValue: number, bounds: { min?: number; max?: number } = {}) {
   return z.coerce
     .number()

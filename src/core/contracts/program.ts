@@ -7,8 +7,8 @@ import type { Requests } from '../ports/requests.js';
 import type { CheckResult } from './checker.js';
 
 /**
- * A node that is any program which reads and writes lines of text, and leaves all networking to Assay. A backend executes
- * the program. The {@link LineProtocol} knows what its lines mean. Neither knows the other's work.
+ * A node that is any program which reads and writes lines of text, and leaves all networking to Assay. A backend
+ * executes the program, and the {@link LineProtocol} interprets its lines. The two are independent of each other.
  */
 export interface ProgramNode {
   readonly kind: 'program';
@@ -19,7 +19,7 @@ export interface ProgramNode {
    * @throws AssayError `bad-option` or `bad-file` if such a file is unusable
    */
   protocol(options: unknown, readText: (path: string) => string): LineProtocol;
-  /** As for a server in a container. Only the simulator flips bits in them. */
+  /** See `ContainerNode.checksummedFiles`. Only the simulator flips bits in a program's files. */
   readonly checksummedFiles?: string;
 }
 
@@ -29,28 +29,43 @@ export interface Program {
   readonly args: readonly string[];
   /** Whether the program takes its time and its seed from the simulator, in lock-step. Default: false. */
   readonly lockStep?: boolean;
-  /** Whether the simulator runs a script under the real `node`, as any program for Linux. Default: in its sandbox. */
+  /**
+   * Whether the simulator runs a script under the real `node`, like any Linux program. Default: the script runs in the
+   * simulator's sandbox.
+   */
   readonly native?: boolean | undefined;
-  /** Whether it runs in the simulator unless the user names a backend. Default: if it is in lock-step, `native`, or a `.wasm` file. */
+  /**
+   * Whether the program runs in the simulator when the user names no backend. Default: true if it is `lockStep`,
+   * `native` or a `.wasm` file.
+   */
   readonly simulated?: boolean;
-  /** For a folder of Go in the simulator: other code for its library. */
+  /**
+   * For a Go source folder in the simulator: a checkout to build against, in place of the library that it normally
+   * uses.
+   */
   readonly checkout?: Checkout | undefined;
 }
 
-/** A user's checkout of the library of a program in Go, and what the program knows of that library's versions. */
+/** A user's checkout of the library that a Go program uses, and how the program adapts to that library's versions. */
 export interface Checkout {
   /** A path from the current folder. */
   readonly folder: string;
   /** The path by which the program imports the library. */
   readonly imported: string;
-  /** Where versions have the library: in the `module` at the folder `root`, as its package `inner`, whose code `has` this text. */
+  /**
+   * Where the library's versions keep their code. A layout matches if the folder `root` is the Go module `module`, and
+   * the source of its package `inner` contains the text `has`. The first match is used.
+   */
   readonly layouts: readonly {
     readonly module: string;
     readonly root?: string;
     readonly inner?: string;
     readonly has: string;
   }[];
-  /** If the library's code `has` this text, the build has this `tag`, and the program `imports` this package in place of the library's. */
+  /**
+   * Adaptations to versions. If the library's source contains the text `has`, the build gets the tag `tag`, and the
+   * program imports the package `imports`, if given, in place of the library.
+   */
   readonly variants: readonly { readonly has: string; readonly tag: string; readonly imports?: string }[];
 }
 
@@ -59,13 +74,13 @@ export interface LineProtocol {
   connect(wires: Wires): Exchange;
 }
 
-/** What a backend does for a protocol of lines. */
+/** The services that a backend provides to a {@link LineProtocol}. */
 export interface Wires {
   readonly nodes: readonly NodeId[];
   /** The name of the run's workload. */
   readonly workload: string | undefined;
   readonly clock: Clock;
-  /** Whether that clock is the real one, so that no seed repeats the run. Default: false. */
+  /** Whether `clock` is the real clock, in which case the seed does not replay the run. Default: false. */
   readonly inRealTime?: boolean;
   readonly random: Random;
   /**
@@ -89,13 +104,16 @@ export interface Wires {
 
 /** A message between nodes. */
 export interface Parcel {
-  /** What cues and hunts see of it. They read its `type`. */
+  /** The message as cues and hunts see it. They read its `type`. */
   readonly content: unknown;
-  /** Its size in characters. A backend limits how much may be under way. */
+  /** Its size in characters. A backend limits how much may be in flight. */
   readonly size: number;
   readonly latencyUs: number;
   arrive(): void;
-  /** Gives it to a later process of its receiver, unless an earlier one got it. Absent if it means nothing to a later process. */
+  /**
+   * Delivers the message after the receiver has restarted, unless it arrived before. Absent if the message would mean
+   * nothing to a restarted process.
+   */
   arriveLate?: (() => void) | undefined;
 }
 
@@ -113,8 +131,8 @@ export interface Exchange {
   conclude(): CheckResult[];
 }
 
-/** The name of a backend's check of how much the nodes wrote and read. */
+/** Name of the backend's check on how much the nodes wrote and read. */
 export const STREAMS = 'streams';
 
-/** The name of the check that holds the messages of a program's nodes against Raft's specification. */
+/** Name of the check that compares the messages of a program's nodes with Raft's specification. */
 export const RAFT_MESSAGES = 'raft-messages';

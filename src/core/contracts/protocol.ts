@@ -25,22 +25,26 @@ export interface Protocol<Message, Step extends TraceStep = TraceStep> extends F
    */
   turn?(plan: TraitorPlan | undefined, nowUs: Micros): Effect<Message, Step>[];
   /**
-   * Asks this node to hand its leadership over to `target`. A `reply` effect with the same `id` has the outcome: `ok`
-   * once the node has made way for the next leader, `info` if it gave up waiting. Absent if the protocol has no such
-   * transfer.
+   * Asks this node to transfer its leadership to `target`. A `reply` effect with the same `id` has the outcome: `ok`
+   * once the node has stepped down for the next leader, `info` if it gave up waiting. Absent if the protocol cannot
+   * transfer leadership.
    */
   transferLeadership?(id: number, target: NodeId, nowUs: Micros): Effect<Message, Step>[];
   /**
-   * Asks this node, which leads, to change which nodes belong to the cluster. A `reply` effect with the same `id` has the
-   * outcome: `ok` once the change is committed, `info` if nobody knows whether it will be. If a node was added, the value of
-   * `ok` is the number that a new disk of the node needs (`JoinedRecord`). Absent if the membership cannot change.
+   * Asks this node, the leader, to change the cluster's membership. A `reply` effect with the same `id` has the
+   * outcome: `ok` once the change is committed, `info` if it is unknown whether it will be. If a node was added, the
+   * value of `ok` is the log index that the node needs to join with an empty disk (`JoinedRecord`). Absent if the
+   * membership cannot change.
    */
   changeMembership?(id: number, change: MembershipChange, nowUs: Micros): Effect<Message, Step>[];
 }
 
-/** Hooks that users' protocols may still have. Such a protocol gets a patched host, which asks them (src/consensus/patches). */
+/**
+ * Deprecated hooks that users' protocols may still have. Such a protocol gets a patched host, which calls them
+ * (src/consensus/patches).
+ */
 export interface FormerHooks<Message = unknown, Step extends TraceStep = TraceStep> {
-  /** @deprecated Whether the host shall have this bug. The host asks where the bug has an effect. */
+  /** @deprecated Whether the host should have this bug. Called at each point where the bug would have an effect. */
   hasDiskBug?(bug: DiskBug): boolean;
   /** @deprecated What the node does after a failed write. Undefined: it ends, as a correct node does. */
   surviveFailedWrite?(nowUs: Micros): Effect<Message, Step>[] | undefined;
@@ -50,7 +54,7 @@ export interface FormerHooks<Message = unknown, Step extends TraceStep = TraceSt
 
 /** @deprecated A bug in how the host uses its disk, for {@link FormerHooks}. */
 export type DiskBug =
-  /** After a failed write the node goes on as if it had succeeded. */
+  /** After a failed write, the node continues as if the write had succeeded. */
   | 'ignoresFailedWrites'
   /** A damaged record counts as the end of the log. */
   | 'cutsDamagedLog'
@@ -110,7 +114,7 @@ export type ClientResponse =
   | {
       readonly type: 'redirect';
       readonly leader: NodeId | null;
-      /** The node's map of ranges, in protocols with several groups, if the client's map is older or wrong. */
+      /** In protocols with several groups: the node's range map, if the client's map is out of date or wrong. */
       readonly map?: object;
     }
   /** One node's signed answer, in protocols whose clients accept an outcome only if enough nodes agree. */
@@ -121,5 +125,5 @@ export interface ProtocolStatus extends NodeStatus {
   readonly metrics: Readonly<Record<string, number>>;
 }
 
-/** The name of the simulator's warning that a protocol has set timers of Node, which do not follow virtual time. */
+/** Name of the simulator's warning that a protocol has set Node.js timers, which do not follow virtual time. */
 export const REAL_TIMERS = 'real-timers';

@@ -2,7 +2,7 @@ import type { PartialStep, Recorded } from '../history/raft/schema.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 
-/** A step of Raft that a line of a server's log shows. `assay docs traces` describes the steps. */
+/** A Raft step that was read from a line of a server's log. `assay docs traces` describes the steps. */
 export type LogStep = PartialStep & {
   /** The node that took the step. */
   readonly node: NodeId;
@@ -16,7 +16,7 @@ export type LogStep = PartialStep & {
 export interface DataFile {
   /** Its absolute path. */
   readonly path: string;
-  /** Its content without the zeros at its end, with which some servers reserve space. */
+  /** Its content without trailing zeros, which some servers write to preallocate space. */
   readonly bytes: Uint8Array;
 }
 

@@ -15,25 +15,29 @@ import type { TraceSpecification } from './trace-specification.js';
 import type { Upgrades } from './upgrades.js';
 import type { Workload } from './workload.js';
 
-/** A value, or a function of the options. Typed as a method, so that a system with its own options is a `System`. */
+/**
+ * A value, or a function that computes it from the options. It is typed as a method, whose parameters are bivariant, so
+ * that a system with specific options is assignable to `System`.
+ */
 type ByOptions<Options, Value> = Value | { of(options: Options): Value }['of'];
 
-/** What Assay holds the system to. */
+/** The guarantees that Assay checks the system against. */
 export interface Promises<Options> {
   /**
-   * What clients may rely on. The workload's checkers judge by this promise: where reads may be stale, a stale read is no
-   * violation. A function, if it depends on the options.
+   * What clients may rely on. The workload's checkers judge by this promise: if reads may be stale, a stale read is not
+   * a violation. Use a function if it depends on the options.
    */
   readonly consistency: ByOptions<Options, Consistency>;
   /**
-   * The isolation level that the system promises for transactions, if its clients offer `txn`. A function, if it depends on
-   * the options. Default: `strict-serializable` for a system that promises to be linearizable,
+   * The isolation level that the system promises for transactions, if its clients offer `txn`. Use a function if it
+   * depends on the options. Default: `strict-serializable` for a system that promises to be linearizable,
    * `strong-session-serializable` for sequential consistency, and `read-committed` for eventual consistency.
    */
   readonly isolation?: ByOptions<Options, IsolationLevel>;
   /**
-   * The longest time from a leader's last sign of life to the end of one election, in milliseconds. The limits of the four promises
-   * below follow from it, unless you give them. Default: Assay measures an election in each run, and asks less of the system.
+   * The longest time from a leader's last sign of life to the end of one election, in milliseconds. The time limits of
+   * the four promises below are derived from it, unless you set them. Default: Assay measures an election in each run,
+   * and is more lenient.
    */
   electionMs?(options: Options): number | undefined;
   /**
@@ -42,8 +46,8 @@ export interface Promises<Options> {
    */
   steadiness?(options: Options, nodes: number): Steadiness | undefined;
   /**
-   * Promises that every node reaches the `commitIndex` of the others once all faults are healed, even while no client asks for
-   * anything. Simulated runs then check that.
+   * Promises that every node reaches the `commitIndex` of the others once all faults are healed, even without client
+   * requests. Simulated runs then check that.
    *
    * @returns how long the system's timeouts may keep such a node from making progress, in milliseconds
    */
@@ -55,8 +59,9 @@ export interface Promises<Options> {
    */
   membershipChangeMs?(options: Options): number | undefined;
   /**
-   * Promises that a healthy cluster without load answers each request at the first try and keeps its leader, that it carries out
-   * what {@link Administration} asks for, and that all nodes hold the same state. Simulated runs check that after their end.
+   * Promises that a healthy cluster without load answers each request at the first try and keeps its leader, that it
+   * carries out the operations of {@link Administration}, and that all nodes hold the same state. Simulated runs check
+   * that in their last phase.
    *
    * @returns the longest time that one election takes, in milliseconds; undefined for no promise
    */
@@ -70,9 +75,15 @@ export interface Weakness {
    * `safety-only`: a run with the fault must be safe, but gets only a warning if the cluster does not recover in time.
    */
   readonly treatment: 'left-out' | 'safety-only';
-  /** For the result, with a way out if there is one: "most such nodes store nothing; give --durable if yours does". */
+  /**
+   * Shown in the result. Include a remedy if there is one: "most such nodes store nothing; give --durable if yours
+   * does".
+   */
   readonly reason: string;
-  /** If the fault alone may break safety: the sentences that name it as the likely cause of what clients then see. */
+  /**
+   * If this fault alone may break safety: sentences for the result that name it as the likely cause of the anomalies
+   * that clients see.
+   */
   readonly blame?: string;
 }
 
@@ -89,35 +100,39 @@ export interface Limits<Options> extends Ignores<Options> {
    */
   unfit?(options: Options, run: RunBounds): Unfit | undefined;
   /**
-   * Kinds of faults under which even a correct cluster with these options breaks its promises: leases, for example, need
-   * clocks that run at about the same rate. `any` if it breaks them without faults, too. `assay hunt` draws options and faults
-   * at random, and avoids these combinations. Default: none. `assay certify` varies options and the number of nodes only
-   * for a system that has this function.
+   * Kinds of faults under which even a correct cluster with these options breaks its promises: leases, for example,
+   * need clocks that run at about the same rate. Return `any` if it breaks them even without faults. `assay hunt` draws
+   * options and faults at random, and avoids these combinations. Default: none. `assay certify` varies the options and
+   * the number of nodes only if the system has this function.
    */
   intolerable?(options: Options): readonly FaultKind[] | 'any';
   /**
-   * Kinds of faults under which correct nodes with these options may fail, because they were never meant for them. Default: none.
+   * Kinds of faults that nodes with these options were not designed for, so that even correct ones may fail. Default:
+   * none.
    */
   mayFailUnder?(options: Options): Readonly<Partial<Record<FaultKind, Weakness>>>;
   /**
-   * Operations a second that a healthy cluster with these options surely executes. A hunt then draws no more clients than it can
-   * serve before they give up. Absent: any number.
+   * Operations per second that a healthy cluster with these options can always execute. A hunt then uses no more
+   * clients than the cluster can serve before they time out. Absent: no limit.
    */
   leastThroughput?(options: Options): number;
-  /** The most clients that a cluster with these options serves at a time. A hunt draws no more. Absent: any number. */
+  /**
+   * Maximum number of concurrent clients that a cluster with these options serves. A hunt uses no more. Absent: no
+   * limit.
+   */
   mostClients?(options: Options): number;
   /** Whether a key may be any text of up to 1,024 characters, and a value any JSON. A hunt then draws boundary values. Default: false. */
   readonly takesAnyJson?: boolean;
   /**
-   * Workloads that belong to this system, for nodes that each implement only one of them. The first is the default, and
-   * campaigns use no other unless the user names it. They take the place of Assay's own workloads of the same names.
+   * This system's own workloads, for nodes that each implement only one of them. The first is the default, and
+   * campaigns use only that one unless the user names another. They override Assay's workloads of the same names.
    */
   readonly ownWorkloads?: readonly Workload[];
   /** The number in the name of the first node: 0 for `n0`, `n1`, … Default: 1. */
   firstNode?(options: Options): 0 | 1;
   /**
-   * Whether each client asks only one node. A free client is then chosen at random for each operation, so that every node gets
-   * requests at a low rate too. Default: false.
+   * Whether each client talks to only one node. Each operation then goes to a random idle client, so that every node
+   * gets requests even at a low rate. Default: false.
    */
   readonly stickyClients?: boolean;
   /** Defaults of a run that suit this system better than Assay's. */
@@ -134,19 +149,19 @@ export interface Administration<Options> {
    */
   setUp?(context: SetUpContext<Options>): Promise<void>;
   /**
-   * Asks the leader, over the server's own interface, to hand its leadership over to `target`, and waits for the outcome.
-   * The nemesis `transfer` needs this. `confirmed` tells whether the leader took the request, also if the transfer failed
-   * because the target was down. Default: the system cannot transfer its leadership.
+   * Asks the leader, through the server's own API, to transfer its leadership to `target`, and waits for the outcome.
+   * The nemesis `transfer` needs this. `confirmed` says whether the leader accepted the request, even if the transfer
+   * then failed because the target was down. Default: the system cannot transfer its leadership.
    */
   transferLeadership?(requests: Requests, leader: NodeId, target: NodeId, address: AddressOf): Promise<ProbeResult>;
   /**
-   * Asks the leader, over the server's own interface, to remove a server from the cluster or to add one, and waits until the
-   * change is committed. Confirm also if there is nothing to change. The nemesis `membership` needs this. Default: the
-   * system cannot change its membership.
+   * Asks the leader, through the server's own API, to remove a server from the cluster or to add one, and waits until
+   * the change is committed. Also confirm if there is nothing to change. The nemesis `membership` needs this. Default:
+   * the system cannot change its membership.
    *
-   * A removed server may end by itself. Until it is added again, this does not count as a crash, and Assay does not start it.
-   * Then Assay asks for `add`, starts the server with the `files` of the answer, waits until it answers, and asks for
-   * `promote`. If the system has no learners, confirm `promote` at once.
+   * A removed server may exit by itself. Until it is added again, that does not count as a crash, and Assay does not
+   * restart it. To add it again, Assay asks for `add`, starts the server with the `files` of the reply, waits until it
+   * answers, and asks for `promote`. If the system has no learners, confirm `promote` at once.
    */
   changeMembership?(
     requests: Requests,
@@ -155,17 +170,19 @@ export interface Administration<Options> {
     address: AddressOf,
   ): Promise<MembershipReply>;
   /**
-   * Whether a removed server can come back only with an empty disk. Assay then always empties it before it starts again.
-   * In a container, this deletes all files in `/assay/data` and writes the first ones again ({@link NodeCommand.files}).
+   * Whether a removed server can rejoin only with an empty disk. Assay then always wipes the disk before the restart.
+   * In a container, this deletes all files in `/assay/data` and rewrites the initial ones ({@link NodeCommand.files}).
    * Default: false.
    */
   readonly returnsEmpty?: boolean;
   /**
-   * The stages at which a change of the members can stay while other faults strike. `learner`: an added server has no vote
-   * until `promote`. `joint`: `changeMembership` obeys `staysJoint`. Default: none.
+   * The stages at which a membership change can be held while other faults are injected. `learner`: an added server has
+   * no vote until `promote`. `joint`: `changeMembership` obeys `staysJoint`. Default: none.
    */
   readonly changeStages?: readonly ChangeStage[];
-  /** What the nemesis `upgrade` may change. Default: nothing, because nodes with different options may not agree. */
+  /**
+   * What the nemesis `upgrade` may change. Default: nothing, because nodes with different options may be incompatible.
+   */
   readonly upgrades?: Upgrades<Options>;
 }
 
@@ -186,7 +203,7 @@ export interface Observation<Options> {
    * of the last entry that it applied, which is shown but says nothing about elections. Default: `current`.
    */
   readonly reportedTerm?: 'current' | 'applied';
-  /** The protocol's terms for roles and terms, for verdicts and reports. Default: {@link LEADER_WORDS}. */
+  /** The protocol's vocabulary for roles and terms, for verdicts and reports. Default: {@link LEADER_WORDS}. */
   readonly words?: NodeWords;
   /**
    * Reads steps of Raft from the logs of unmodified servers. They are checked against Raft's specification at the end of a
@@ -203,14 +220,11 @@ export interface Observation<Options> {
   readonly dataFiles?: readonly string[];
   /** Lets `assay spec trace --spec NAME` check traces that other implementations of the protocol recorded. */
   readonly traceSpecification?: TraceSpecification;
-  /**
-   * Known bugs of which the system's option `mutant` chooses one, to test whether Assay notices them.
-   * Default: none.
-   */
+  /** Known bugs that the system's option `mutant` can select, to test whether Assay notices them. Default: none. */
   readonly mutants?: readonly Mutant[];
 }
 
-/** The end of a command that {@link SetUpContext.execute} ran. */
+/** The result of a command that {@link SetUpContext.execute} ran. */
 export interface Executed {
   readonly exitCode: number;
   /** Standard output and standard error, interleaved as they arrived. */

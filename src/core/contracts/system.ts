@@ -34,13 +34,15 @@ export interface ClientContext<Options> {
   /** Time limit of one operation, in milliseconds. An operation without an answer by then has the outcome `info`. */
   readonly timeoutMs: number;
   /**
-   * The node with which this client must stay, also if that node is deposed, cut off or paused. The ready-made clients then ask no
-   * other. A client that needs several nodes for one operation ignores this. Absent: the client chooses its nodes.
+   * The node that this client is pinned to, even if that node is deposed, cut off or paused. The ready-made clients
+   * then contact no other node. A client that needs several nodes for one operation ignores this. Absent: the client
+   * chooses its nodes.
    */
   readonly home?: NodeId;
   /**
-   * The client's place among those of the run, from 0. A client that replaces one after a timeout inherits it, as a thread's
-   * processes do in Jepsen. Choose a node by it, so that every node keeps its clients. Absent in the simulator.
+   * The client's index among the run's clients, from 0. A client that replaces another after a timeout inherits the
+   * index, like the processes of one thread in Jepsen. Use it to choose a node, so that every node keeps its clients.
+   * Absent in the simulator.
    */
   readonly place?: number;
   /** Creates the client's keys. Present if the system's nodes have keys. */
@@ -83,8 +85,8 @@ export interface HostedNode {
   /** Whether nodes and clients get keys to sign their messages. Default: false. */
   readonly keys?: boolean;
   /**
-   * Whether the steps of honest nodes neither show a signature nor depend on its bytes. In a run without traitors, the simulator
-   * then signs in a much faster way of its own. Default: false.
+   * Whether the trace steps of honest nodes never contain a signature or depend on its bytes. In a run without
+   * traitors, the simulator then uses much faster simulated signatures. Default: false.
    */
   readonly hidesSignatures?: boolean;
   /** Whether nodes can become traitors, which needs {@link Protocol.turn}. Default: false. */
@@ -94,13 +96,14 @@ export interface HostedNode {
 }
 
 /**
- * An image that Assay builds on its own tools, so that clock faults affect the server. It is built again when the recipe
- * changes. It is a Debian with Node 20 or newer. The server runs as user 10001 and may write to `/assay/data`.
+ * An image that Assay builds on top of its tools image, so that clock faults affect the server. It is rebuilt when the
+ * recipe changes. The base is Debian with Node 20 or newer. The server runs as user 10001 and may write to
+ * `/assay/data`.
  */
 export interface ImageRecipe {
   /** Debian packages: `['redis-server']`. Their services do not start. */
   readonly packages?: readonly string[];
-  /** Texts of files by absolute path. A text that begins with `#!` becomes executable. */
+  /** File contents by absolute path. A file that begins with `#!` becomes executable. */
   readonly files?: Readonly<Record<string, string>>;
   /**
    * Files or folders of this machine, such as a binary, by their absolute path in the image. Each is a file URL or a path from
@@ -111,7 +114,7 @@ export interface ImageRecipe {
   readonly run?: readonly string[];
 }
 
-/** An image that Assay builds from a Dockerfile, on its own tools. */
+/** An image that Assay builds from a Dockerfile, on top of its tools image. */
 export interface ImageDockerfile {
   /**
    * A file URL, such as `new URL('redis/Dockerfile', import.meta.url)`, or a path from the current folder. The
@@ -125,34 +128,41 @@ export interface ImageDockerfile {
 export interface NodeCommand {
   readonly command: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** One of `files` with further variables, as lines `NAME=value` in a shell's notation. It is read at every start. */
+  /**
+   * Path of one of `files` that holds further environment variables, as shell-style `NAME=value` lines. It is read at
+   * every start.
+   */
   readonly envFile?: string;
   /**
-   * Texts of files by absolute path, such as `/assay/data/redis.conf`. They are written before the node's first start
-   * only, so the server may rewrite them.
+   * File contents by absolute path, such as `/assay/data/redis.conf`. They are written only before the node's first
+   * start, so the server may rewrite them.
    */
   readonly files?: Readonly<Record<string, string>>;
   /**
-   * Further processes of the node by name: `{ sentinel: ['redis-sentinel', '/assay/data/sentinel.conf'] }`. They start,
-   * pause and die with the server, and write to its log, each line after the process's name. If one ends by itself, the
-   * report says so and the server goes on.
+   * Sidecar processes of the node, by name: `{ sentinel: ['redis-sentinel', '/assay/data/sentinel.conf'] }`. They
+   * start, pause and die with the server. Their output goes to its log, each line prefixed with the process's name. If
+   * one exits by itself, the report says so and the server keeps running.
    */
   readonly beside?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Any image that the engine has or can pull. It is not changed: what faults need is mounted into its containers. */
+/**
+ * Any image that the container engine has or can pull. It is not modified: the tools that faults need are mounted into
+ * its containers.
+ */
 export interface NamedImage {
   readonly name: string;
   /**
-   * Whether `command` runs without the image's entry point. If the entry point or the image's own command has a path that ends
-   * in the first word of `command`, that program runs. Default: `command` is handed to the entry point, as by `docker run`.
+   * Whether `command` bypasses the image's entry point. If the entry point or the image's own command contains a path
+   * that ends in the first word of `command`, the program at that path runs. Default: `command` is passed to the entry
+   * point, as with `docker run`.
    */
   readonly skipsEntrypoint?: boolean;
   /** Builds the image from any Dockerfile, whenever its sources have changed. `name` then only labels it. Default: it is pulled. */
   readonly build?: OwnBuild;
-  /** Who runs the server, as for `docker run --user`. Default: the image's user. */
+  /** The user that runs the server, as for `docker run --user`. Default: the image's user. */
   readonly user?: string;
-  /** Where the server starts. Default: where the image says. */
+  /** The server's working directory. Default: the image's. */
   readonly workingFolder?: string;
 }
 
@@ -173,8 +183,9 @@ export type ServerImage = ImageRecipe | ImageDockerfile | { readonly target: str
 export interface ContainerNode {
   readonly kind: 'container';
   /**
-   * The image with the server. A function, if it depends on the options: it gets those of the run and, for the nemesis
-   * `upgrade`, those with which nodes restart. The image must then contain the servers of all these versions.
+   * The image with the server. Use a function if it depends on the options. It receives a list: the run's options and,
+   * for the nemesis `upgrade`, the options with which nodes restart. The image must then contain the servers of all
+   * these versions.
    */
   readonly image: ServerImage | ((versions: readonly unknown[]) => ServerImage);
   /** The command line and environment variables of one node. Nodes reach each other by their ids as host names. */
@@ -186,8 +197,8 @@ export interface ContainerNode {
   /** TCP ports that nodes use among themselves. A partition blocks them. */
   readonly peerPorts: readonly number[];
   /**
-   * The folder with everything that the server must find again after a restart: `/assay/data`. Power failures and faults of
-   * disks need it: Assay then mounts a disk there that loses what the server has not synced.
+   * The folder that holds all of the server's persistent state: `/assay/data`. Power failures and disk faults need it:
+   * Assay then mounts a disk there that loses unsynced writes.
    */
   readonly dataFolder?: string;
   /**
@@ -202,13 +213,13 @@ export interface ContainerNode {
   readonly immune: Partial<Record<FaultKind, string>>;
   /** The same server for the simulator: see {@link GuestServer.program}. Default: it runs only in Docker. */
   readonly program?: GuestServer['program'];
-  /** What is special about single nodes: `{ n1: { hostNames: ['etcd-a'], clientPort: 8001 } }`. */
+  /** Overrides for individual nodes: `{ n1: { hostNames: ['etcd-a'], clientPort: 8001 } }`. */
   readonly perNode?: Readonly<Record<NodeId, OwnOfNode>>;
 }
 
-/** What one node has in place of the fields of {@link ContainerNode}, and besides them. */
+/** One node's overrides of {@link ContainerNode} fields, and its additional settings. */
 export interface OwnOfNode extends Partial<Pick<ContainerNode, 'image' | 'clientPort' | 'ports' | 'dataFolder'>> {
-  /** Names by which the nodes reach this one, besides its id. It takes the first for its own host name. */
+  /** Host names by which the other nodes reach this one, besides its id. The first becomes its own host name. */
   readonly hostNames?: readonly string[];
 }
 
@@ -217,11 +228,14 @@ type ProgramFile = string | URL;
 /** A server that runs in the simulator, with its own transport, files and HTTP API. */
 export interface GuestServer extends Pick<ContainerNode, 'command' | 'clientPort' | 'checksummedFiles' | 'perNode'> {
   /**
-   * An executable for Linux, a WebAssembly module or a script: a path from the current folder, a command in `PATH`, or
-   * `new URL('server.wasm', import.meta.url)`. A function, if it depends on the options. It gets the words of `command` as its arguments, the first as its own name.
+   * A Linux executable, a WebAssembly module or a script: a path from the current folder, a command in `PATH`, or `new
+   * URL('server.wasm', import.meta.url)`. Use a function if it depends on the options. The program gets `command` as
+   * its argv, so the first word is its own name.
    */
   readonly program: ProgramFile | { of(options: unknown): ProgramFile }['of'];
-  /** Whether a script runs under the real `node`, as any program for Linux. Default: in the simulator's sandbox. */
+  /**
+   * Whether a script runs under the real `node`, like any Linux program. Default: it runs in the simulator's sandbox.
+   */
   readonly native?: boolean;
 }
 
@@ -239,13 +253,18 @@ export interface TraceContext<Options> {
    * Otherwise only the events of each single node are in order.
    */
   readonly inOrder: boolean;
-  /** Whether the times of events are those of the nodes' own clocks: in the simulator, without `clock-rate`. Default: false. */
+  /**
+   * Whether event times agree with the nodes' own clocks. True in the simulator without `clock-rate` faults. Default:
+   * false.
+   */
   readonly steadyClocks?: boolean;
   /** Whether the times of events are virtual and `afterFault` gets every fault, so that timers can be judged. Default: false. */
   readonly virtualTime?: boolean;
 }
 
-/** What every adapter says: how to start the nodes, how clients talk to them, and how to observe them. */
+/**
+ * The fields that every adapter must have: how to start the nodes, how clients talk to them, and how to observe them.
+ */
 interface Essentials<Schema extends OptionsSchema> {
   /** The name for `assay run NAME`. */
   readonly name: string;
@@ -264,11 +283,11 @@ interface Essentials<Schema extends OptionsSchema> {
    * reached at `address(node)`, as in {@link ClientContext.address}.
    */
   status(requests: Requests, node: NodeId, nodes: readonly NodeId[], address: AddressOf): Promise<NodeStatus>;
-  /** All checkers for the nodes' trace, also those of the specification that the adapter names. */
+  /** All checkers for the nodes' trace, including those of the specification that the adapter names. */
   traceCheckers(context: TraceContext<z.output<Schema>>): Checker[];
 }
 
-/** A system under test, as Assay reads it: the fields of all groups stand beside the required ones. */
+/** A system under test, in the form that Assay uses: the fields of all groups are flattened into the top level. */
 export interface System<Schema extends OptionsSchema = OptionsSchema>
   extends Essentials<Schema>,
     Omit<Promises<z.output<Schema>>, 'consistency'>,
@@ -283,10 +302,12 @@ export interface System<Schema extends OptionsSchema = OptionsSchema>
   readonly hasSpecification?: boolean;
 }
 
-/** A system as its adapter writes it. An optional field stands in its group, or where {@link System} has it. */
+/**
+ * A system as its adapter writes it. An optional field may be in its group, or at the top level as in {@link System}.
+ */
 export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
   extends Omit<System<Schema>, 'promises'> {
-  /** What Assay holds the system to, or only its consistency. Default: `linearizable`. */
+  /** The guarantees that Assay checks, or just the consistency model. Default: `linearizable`. */
   readonly promises?: Promises<z.output<Schema>> | Promises<z.output<Schema>>['consistency'];
   /** What Assay must not ask of the system. */
   readonly limits?: Limits<z.output<Schema>>;
@@ -296,17 +317,17 @@ export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema>
   readonly observation?: Observation<z.output<Schema>>;
 }
 
-/** The adapter's `node` as it holds for one node. */
+/** The adapter's `node` with the overrides (`perNode`) of one node applied. */
 export function forNode<Node extends Pick<ContainerNode, 'perNode'>>(node: Node, id: NodeId): Node & OwnOfNode {
   return { ...node, ...node.perNode?.[id] };
 }
 
-/** The image for nodes that run with these options, one after the other. */
+/** The image for nodes that run with each of these sets of options in turn. */
 export function imageOf({ image }: Pick<ContainerNode, 'image'>, versions: readonly unknown[]): ServerImage {
   return typeof image === 'function' ? image(versions) : image;
 }
 
-/** The same, if it is one that Assay does not build. */
+/** Like {@link imageOf}, but undefined unless the result is a {@link NamedImage}. */
 export function namedImageOf(node: Pick<ContainerNode, 'image'>, versions: readonly unknown[]): NamedImage | undefined {
   const image = imageOf(node, versions);
   return 'name' in image ? image : undefined;

@@ -3,9 +3,9 @@ import { majority, type NodeId } from '../kernel/ids.js';
 import type { NemesisContext } from './nemesis.js';
 
 /**
- * Values of the option `target`, which says which nodes a nemesis attacks. `any` alternates between one node, a minority
- * and the leader. It always leaves a majority of the cluster available, whatever other nemeses do, so that clients can
- * go on. The other values do not take other nemeses into account.
+ * Values of the option `target`, which says which nodes a nemesis attacks. `any` alternates between one node, a
+ * minority and the leader. It always leaves a majority of the cluster available, whatever other nemeses do, so that
+ * clients can make progress. The other values ignore other nemeses.
  */
 export const TARGETS = ['any', 'one', 'minority', 'majority', 'all', 'leader'] as const;
 export type Target = (typeof TARGETS)[number];

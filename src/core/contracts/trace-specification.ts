@@ -4,8 +4,8 @@ import type { NodeId } from '../kernel/ids.js';
 import type { Checker, CheckResult } from './checker.js';
 
 /**
- * Checks traces that other implementations recorded: `assay spec trace FILES --spec NAME`. The files are read twice: a
- * survey finds out what the trace records, then checkers made by the survey judge it.
+ * Checks traces that other implementations recorded: `assay spec trace FILES --spec NAME`. The files are read twice:
+ * first a survey finds out what the trace records, then the checkers that the survey creates judge it.
  */
 export type TraceSpecification =
   | {
@@ -33,15 +33,15 @@ export interface TraceSurvey {
 export interface PartialTraceSurvey {
   note(event: PartialTraceEvent): void;
   /**
-   * Called once, after the last event. A trace whose header has `network` may be checked while it is recorded: call this
-   * without any event. Fewer rules then count as checked in full.
+   * Called once, after the last event. A trace whose header has `network` may also be checked while it is being
+   * recorded: in that case call this before any event. Fewer rules then count as fully checked.
    */
   finish(file: TraceFileFacts): void;
   /** The nodes that the header lists, or all nodes that the trace names. */
   readonly nodes: readonly NodeId[];
   /** Whether the trace has every kind of step. {@link checkers} need that, and every field of each step. */
   readonly hasAllSteps: boolean;
-  /** The steps, and the fields of messages, without which it has not: `Durable`, `RequestVote.lastLogTerm`. */
+  /** The missing steps and message fields that make `hasAllSteps` false: `Durable`, `RequestVote.lastLogTerm`. */
   readonly lacking: readonly string[];
   /** The checkers for a trace from which nothing is missing. */
   checkers(nodes: readonly NodeId[]): Checker[];
@@ -52,7 +52,7 @@ export interface TraceFileFacts {
   readonly header: TraceHeader | undefined;
   /** Whether the nodes may have sent messages of kinds that the trace never records. */
   readonly hidesMessages: boolean;
-  /** Nodes of which some lines could not be understood. */
+  /** Nodes whose trace has lines that could not be understood. */
   readonly doubtful: Iterable<NodeId>;
   /** Whether all times come from the run's one clock. If not, each node used its own. Default: false. */
   readonly inRunTime?: boolean;
@@ -71,7 +71,7 @@ export interface PartialTraceResult extends CheckResult {
   readonly parts?: SummaryParts;
 }
 
-/** A summary that is too long for one line, because the trace has too little for some rules. */
+/** The parts of a summary that is too long for one line, because the trace lacks the data for some rules. */
 export interface SummaryParts {
   /** The sentence with the verdict. */
   readonly lead: string;

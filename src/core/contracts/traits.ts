@@ -1,14 +1,14 @@
-/** What shared code needs to know about a backend. It asks for one of these, never for the backend's name. */
+/** What shared code needs to know about a backend. Shared code tests these traits, never the backend's name. */
 export interface BackendTraits {
-  /** Time passes only while the cluster works, so a busy machine delays no node and spoils no probe. */
+  /** Time is simulated, so a busy machine cannot delay a node or make a probe fail. */
   readonly virtualTime: boolean;
   /** The same options and seed give the same events. */
   readonly replayable: boolean;
   /** The traces of all nodes arrive in one true order. */
   readonly orderedTraces: boolean;
-  /** Several runs can go on at a time without disturbing each other. */
+  /** Several runs can execute concurrently without disturbing each other. */
   readonly sideBySide: boolean;
-  /** The harness carries the messages between nodes, so it can wait for one. */
+  /** The harness relays the messages between nodes, so it can wait for a particular message. */
   readonly seesMessages: boolean;
 }
 
@@ -28,15 +28,20 @@ export const REAL_TIME_TRAITS: BackendTraits = {
   seesMessages: false,
 };
 
-/** Real programs, whose messages the harness carries. They mostly wait, so several clusters fit on a core. */
+/** Real programs whose messages the harness relays. They are mostly idle, so several clusters fit on one core. */
 export const PROCESS_TRAITS: BackendTraits = { ...REAL_TIME_TRAITS, sideBySide: true, seesMessages: true };
 
-/** Whether runs take real time and still go side by side: as many as the machine keeps up with, not one for each core. */
+/**
+ * Whether runs take real time but can still execute concurrently. Their number is then limited by the machine's load,
+ * not to one per core.
+ */
 export function mostlyWaits({ sideBySide, virtualTime }: BackendTraits): boolean {
   return sideBySide && !virtualTime;
 }
 
-/** Whether the backend runs servers: in real time, and clusters compete for the machine. */
+/**
+ * Whether the backend runs real servers: runs take real time, and concurrent clusters would compete for the machine.
+ */
 export function runsServers({ virtualTime, sideBySide }: BackendTraits): boolean {
   return !virtualTime && !sideBySide;
 }
@@ -51,8 +56,8 @@ const BUILT_IN: ReadonlyMap<string, BackendTraits> = new Map([
 export const BACKEND_NAMES: readonly string[] = [...BUILT_IN.keys()];
 
 /**
- * The traits of a backend of which only the name is known, as in a stored run of any version. Nothing is assumed of one that
- * is not Assay's own. Code that has a catalogue asks `traitsOf`.
+ * Looks up a backend's traits by name alone, for example for a stored run of any version. A backend that is not built
+ * in gets the weakest traits. Code that has a catalogue should call `traitsOf`.
  */
 export function traitsByName(backend: string): BackendTraits {
   return BUILT_IN.get(backend) ?? REAL_TIME_TRAITS;

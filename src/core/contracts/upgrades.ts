@@ -5,8 +5,8 @@ import type { Requests } from '../ports/requests.js';
 export type OptionValues = Readonly<Record<string, unknown>>;
 
 /**
- * How nodes of a system may differ from each other, for the nemesis `upgrade`: it restarts one node after the other with
- * other options, so that several versions run at the same time.
+ * How the nodes of a system may differ from each other. The nemesis `upgrade` does a rolling restart with other
+ * options, so that several versions run at the same time.
  */
 export interface Upgrades<Options = never> {
   /**
@@ -20,13 +20,14 @@ export interface Upgrades<Options = never> {
    */
   otherVersion(options: Options): Readonly<Record<string, string>> | undefined;
   /**
-   * Why no member may be removed in a run with upgrades. The nemesis `upgrade` is then not available together with such
-   * faults, and certifications leave it out. Default: members may be removed.
+   * If set, the reason why no member may be removed in a run with upgrades. The nemesis `upgrade` then cannot be
+   * combined with faults that remove members, and certifications leave it out. Default: members may be removed.
    */
   readonly keepsMembers?: string;
   /**
-   * Asks a server in a container which of its options it runs with. The probe compares what it reports, and relies on the
-   * server's command line for the rest. Undefined if the server does not answer. Assay's own nodes report all options anyway.
+   * Asks a server in a container which option values it runs with. The upgrade's probe compares the reported options,
+   * and trusts the server's command line for the others. Undefined if the server does not answer. Assay's own nodes
+   * always report all options.
    */
   reported?(requests: Requests, node: NodeId): Promise<OptionValues | undefined>;
 }

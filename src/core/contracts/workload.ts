@@ -12,11 +12,11 @@ export interface WorkloadContext<Options> {
   readonly options: Options;
   /** The only source of randomness that a workload may use. It follows from the run's seed, so runs can be replayed. */
   readonly random: Random;
-  /** Number of client processes, each with at most one operation at a time. */
+  /** Number of client processes. Each has at most one operation in flight. */
   readonly concurrency: number;
   /** All nodes of the cluster, for operations that name their {@link Operation.node}. */
   readonly nodes?: readonly NodeId[];
-  /** Every `f` that the system's client supports. Default: all that the workload {@link Workload.needs} and `uses`. */
+  /** Every `f` that the system's client supports. Default: everything in {@link Workload.needs} and `uses`. */
   readonly offers?: readonly string[];
   /** What the system promises, for the checkers. Default: `linearizable`. */
   readonly promise?: Consistency;
@@ -34,13 +34,13 @@ export interface WorkloadRun {
    */
   learn?(operation: Operation, outcome: Outcome): void;
   /**
-   * Called between two sequences of faults. Later operations should use fresh keys, so that they overwrite no damage of the earlier
-   * sequence before the final reads. Default: the keys stay.
+   * Called between two sequences of faults. Later operations should use fresh keys, so that they do not overwrite
+   * damage from the earlier sequence before the final reads see it. Default: the keys stay the same.
    */
   renewKeys?(): void;
   /**
-   * Time without operations before the final reads, in milliseconds, for example until all leases have ended. Called once
-   * the last operation before it has ended. Default: none.
+   * How long to wait before the final reads, in milliseconds, for example until all leases have expired. Called once
+   * the last operation before the wait has ended. Default: no wait.
    */
   quietMs?(): number;
   /** Reads of all keys. They run after all faults are healed, and show whether acknowledged writes survived. */
@@ -59,13 +59,18 @@ export interface Workload<Schema extends OptionsSchema = OptionsSchema> extends 
   /** Every `f` that the workload's operations may have. A system whose client does not offer all of them is refused. */
   readonly needs: readonly string[];
   /**
-   * Whether a certification runs the workload only under all nemeses at once, because others test the same kind of
-   * operation under each nemesis by itself. Default: false.
+   * Whether a certification runs this workload only under all nemeses combined, because other workloads already test
+   * the same kind of operation under each single nemesis. Default: false.
    */
   readonly onlyTogether?: boolean;
-  /** Its options, as a user types them, in a campaign's runs on servers at the highest rate. Default: none. */
+  /**
+   * The workload's options, as a user would type them, for a campaign's highest-rate runs on servers. Default: none.
+   */
   readonly atHighestRate?: Readonly<Record<string, string>>;
-  /** Whether nodes serve these operations without a leader, so that no fault aims at one. Default: as the system says. */
+  /**
+   * Whether nodes serve these operations without a leader, so that no fault targets one. Default: the system's
+   * `leaderless`.
+   */
   readonly leaderless?: boolean;
   /** Further operations, which the workload leaves out if the system does not offer them. Default: none. */
   readonly uses?: readonly string[];

@@ -1,7 +1,7 @@
 import type { Random } from '../kernel/random.js';
 import type { Micros } from '../kernel/units.js';
 
-/** Start times that take the place of the random ones during the first `forUs`. All count from the start. */
+/** Fixed start times that replace the random ones during the first `forUs`. All times are offsets from the start. */
 export interface FixedArrivals {
   readonly afterUs: readonly Micros[];
   readonly forUs: Micros;
@@ -14,7 +14,7 @@ export interface FixedArrivals {
 export class Arrivals {
   private due: number;
   private readonly meanGapUs: number;
-  /** The latest first. */
+  /** The remaining fixed start times, latest first. */
   private readonly fixedUs: Micros[];
   private readonly randomFromUs: Micros;
 

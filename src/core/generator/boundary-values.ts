@@ -1,17 +1,23 @@
 import type { Value } from '../history/events.js';
 import type { Random } from '../kernel/random.js';
 
-/** Keys that look like no key, like a number, like a part of an object or of a format, or are as long as many stores allow. */
+/**
+ * Awkward keys: they look like a missing key, a number, an object's property or a format's syntax, or are as long as
+ * many stores allow.
+ */
 const KEYS = ['', '0', '__proto__', 'constructor', 'null', 'a b\n"c"\\', 'ключ🔑', 'k'.repeat(1024)];
 
-/** Values that look like no value or like each other, or do not fit a smaller type. None is a whole number from 1 to 2³⁰. */
+/**
+ * Awkward values: they look like a missing value or like each other, or overflow a smaller type. None is a whole number
+ * from 1 to 2³⁰.
+ */
 const VALUES: readonly Value[] = [
   ...[0, '0', '', false, true, 'null', [], [0], {}, { 0: 0 }],
   ...[-1, 0.5, 2 ** 31 - 1, 2 ** 31, -(2 ** 31) - 1, 2 ** 32, Number.MAX_SAFE_INTEGER, -Number.MAX_SAFE_INTEGER],
   ...['\n"\\', '🔑', 'v'.repeat(300)],
 ];
 
-/** Share of the writes with such a value, as long as their key has not had them all. */
+/** Fraction of the writes that use one of {@link VALUES}, until their key has had them all. */
 const SHARE = 0.5;
 
 /** Keys and values at which programs often go wrong. No key gets a value twice, so a read still shows which write it saw. */
@@ -24,14 +30,14 @@ export class BoundaryValues {
     this.unusedKeys = random.shuffle(KEYS);
   }
 
-  /** The key that takes the place of a usual one, always the same. When none is left, the usual one itself. */
+  /** Maps an ordinary key to a boundary key, always the same one. When none is left, returns the ordinary key. */
   key(usual: string): string {
     const name = this.names.get(usual) ?? this.unusedKeys.pop() ?? usual;
     this.names.set(usual, name);
     return name;
   }
 
-  /** The next value to write. Undefined if it shall be a usual one. */
+  /** The next boundary value to write to `key`. Undefined if the caller should write an ordinary value. */
   value(key: string): Value | undefined {
     const unused = this.unused.get(key) ?? this.random.shuffle(VALUES);
     this.unused.set(key, unused);

@@ -1,7 +1,7 @@
 import { invariant } from '../kernel/errors.js';
 import type { Random } from '../kernel/random.js';
 
-/** Makes one of several alternatives, chosen at random by weight. An alternative with weight 0 is never chosen. */
+/** Chooses one alternative at random by weight, and returns the result of its `make`. Weight 0 is never chosen. */
 export function mix<T>(random: Random, alternatives: ReadonlyArray<readonly [weight: number, make: () => T]>): T {
   const total = alternatives.reduce((sum, [weight]) => sum + weight, 0);
   invariant(total > 0, () => 'a mix needs a positive weight');

@@ -5,7 +5,7 @@ import { RotatingKeys } from './rotating-keys.js';
 export interface TransactionOptions {
   /** `append` for lists, `w` for registers. */
   readonly write: 'append' | 'w';
-  /** Number of keys in use at a time. */
+  /** Number of keys in use at any one time. */
   readonly keys: number;
   /** Number of steps on a key before a new one replaces it. */
   readonly uses: number;

@@ -54,7 +54,7 @@ export class RotatingKeys {
 }
 
 interface Slot {
-  /** Stored because it is read far more often than it changes. */
+  /** Cached, because it is read far more often than it changes. */
   name: string;
   generation: number;
   uses: number;

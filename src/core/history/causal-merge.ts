@@ -3,10 +3,10 @@ import type { NodeId } from '../kernel/ids.js';
 import type { TraceEvent } from './trace.js';
 
 /**
- * Puts the steps of several nodes into one order, if their times are only about right: by time, but each message is sent before
- * it is first received. A step that has to wait gets the later time.
+ * Merges the steps of several nodes whose timestamps are only approximate. It orders by time, except that each message
+ * is sent before it is first received. A step that is delayed for this gets the later time.
  *
- * @param events each node's in its own order
+ * @param events the steps of all nodes; the steps of each single node must be in order
  */
 export function* mergeCausally(events: readonly TraceEvent[]): Generator<TraceEvent> {
   const queues = new Map<NodeId, { readonly steps: [TraceEvent, string | undefined][]; next: number }>();
@@ -23,7 +23,7 @@ export function* mergeCausally(events: readonly TraceEvent[]): Generator<TraceEv
       const [event, message] = queue.steps[queue.next] ?? [];
       return event ? [{ queue, event, message, waits: event.name === 'Receive' && unsent.has(message) }] : [];
     });
-    // If all wait, no order is right, and the checkers will say so.
+    // If every node waits for a message that is not sent yet, no order is valid, and the checkers will report that.
     const [first] = heads.sort((a, b) => Number(a.waits) - Number(b.waits) || a.event.timeUs - b.event.timeUs);
     if (first === undefined) return;
     first.queue.next++;

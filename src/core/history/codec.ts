@@ -13,7 +13,7 @@ export function encodeEvent(event: RunEvent): string {
 /**
  * {@link encodeEvent} in UTF-8, and faster. The next call overwrites the result.
  *
- * @param hasOwnSteps whether the trace is one of a user's specification, from whose steps nothing is left out
+ * @param hasOwnSteps whether the steps belong to a user's specification, in which case no field is omitted
  */
 export function eventBytes(event: RunEvent, hasOwnSteps = false): Uint8Array {
   return jsonBytes(hasOwnSteps ? event : storedEvent(event));
@@ -53,7 +53,7 @@ function completionSchema<Kind extends CompletionEvent['kind']>(kind: Kind) {
   });
 }
 
-/** A record, so that a kind of event without a schema does not compile. */
+/** Typed as a `Record`, so that an event kind without a schema does not compile. */
 const SCHEMAS = {
   invoke: z.object({ kind: z.literal('invoke'), ...operationFields, dueUs: timeUs.optional() }),
   ok: completionSchema('ok'),
@@ -119,12 +119,14 @@ export function decodeEvent(text: string, place: LinePlace): RunEvent {
     const path = issue?.path.join('.') || 'the event';
     throw malformed(place, `is not an event of a history: ${path}: ${issue?.message ?? 'unreadable'}`, parsed.error);
   }
-  // Not `parsed.data`: that copy lacks fields with the name "__proto__", which a value may have. The schema is looser than
-  // the type only in fields that decide nothing: the details of a fault or of a trace step.
+  // Not `parsed.data`: that copy drops fields named "__proto__", which a value may have. The cast is safe: the schema
+  // is looser than the type only in fields that decide nothing, the details of a fault or of a trace step.
   return json as RunEvent;
 }
 
-/** Accepts steps and operations as their schemas do, in a fraction of the time. The schemas decide about all the rest. */
+/**
+ * A fast path that accepts trace steps and operations as their schemas would. Everything else goes through the schemas.
+ */
 function isFrequentEvent(json: unknown): json is RunEvent {
   if (typeof json !== 'object' || json === null) return false;
   const event = json as Readonly<Record<string, unknown>>;
@@ -147,7 +149,7 @@ function isOptionalText(value: unknown): boolean {
   return value === undefined || typeof value === 'string';
 }
 
-/** Of all that JSON can express, only a number such as 1e999 is no value. */
+/** The only JSON that is not a valid `Value` is a number that overflows to infinity, such as 1e999. */
 function hasFiniteNumbers(value: unknown): boolean {
   if (typeof value === 'number') return Number.isFinite(value);
   if (typeof value !== 'object' || value === null) return true;

@@ -1,6 +1,6 @@
 /**
- * What a trace has in place of a snapshot's data: "604 characters". A size stays as it is, because a trace from Docker is
- * written twice: by the node, and then by the harness.
+ * The placeholder that a trace stores instead of a snapshot's data: "604 characters". It is idempotent, because a trace
+ * from Docker is written twice: by the node, and then by the harness.
  */
 export function sizeInPlaceOf(data: string): string {
   return `${sizeOfData(data)} characters`;

@@ -33,7 +33,7 @@ const WORDS = [
   { word: codes('false'), value: false },
 ] as const;
 
-/** Stands for a value that the general reader must read. */
+/** Marks a value that this scanner cannot parse, and leaves to `decodeEvent`. */
 const OTHER = Symbol('other');
 
 /**
@@ -124,7 +124,7 @@ export class EventScanner {
     return true;
   }
 
-  /** A whole number from 0 on, or −1 for anything else. */
+  /** Parses a non-negative integer. Returns −1 for anything else. */
   private whole(): number {
     const { bytes } = this;
     const start = this.at;
@@ -136,7 +136,7 @@ export class EventScanner {
     }
     const digits = this.at - start;
     const isPlain = digits > 0 && digits <= 15 && (digits === 1 || bytes[start] !== ZERO);
-    // The general reader reads numbers with a fraction or an exponent.
+    // Numbers with a fraction or an exponent are left to `decodeEvent`.
     return isPlain && (code === COMMA || code === CLOSE_BRACE || code === CLOSE_BRACKET) ? number : -1;
   }
 
@@ -164,7 +164,7 @@ export class EventScanner {
     if (code === MINUS) {
       this.at++;
       const number = this.whole();
-      // −0 is a number of its own.
+      // −0 is left to `decodeEvent`, because it differs from 0.
       return number > 0 ? -number : OTHER;
     }
     if (code >= ZERO && code <= NINE) {

@@ -58,7 +58,7 @@ export interface FaultEvent {
   readonly timeUs: Micros;
   /** When the injection, or the undo, began. Absent in histories of older versions. */
   readonly beganUs?: Micros;
-  /** The same for an injection and its heal. */
+  /** Shared by an injection and its heal. */
   readonly id: number;
   readonly nemesis: string;
   readonly phase: 'inject' | 'heal';
@@ -85,7 +85,7 @@ export interface NodeStatus {
   readonly lastIndex?: number;
   /** The server's version. Reports and certificates name it. */
   readonly version?: string;
-  /** How often the known bug took effect in this process. Absent if it has none. */
+  /** How often the injected known bug took effect in this process. Absent if the node has no such bug. */
   readonly bugEffects?: number;
   /** The behaviour of a traitor, and its number of misdeeds in this process. */
   readonly behaviour?: Behaviour;
@@ -116,7 +116,7 @@ export interface CrashEvent {
   readonly reason?: string;
   /** Lines of the node's log: from the panic on if there was one, otherwise the last lines. */
   readonly log: readonly string[];
-  /** Only in runs of older versions: where a process that spins was interrupted. */
+  /** Only in runs of older versions: the stack at which a busy-looping process was interrupted. */
   readonly sampledStack?: readonly string[];
 }
 

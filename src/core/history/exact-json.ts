@@ -1,4 +1,4 @@
-/** `JSON.parse` would round large integers, so they first get the form that Quint's trace format has for them. */
+/** Parses JSON without rounding large integers. They become `{"#bigint":"…"}`, as in Quint's trace format. */
 export function parseExactly(text: string): unknown {
   if (!/\d{16}/.test(text)) return JSON.parse(text);
   const exact = text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>

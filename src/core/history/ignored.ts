@@ -1,10 +1,10 @@
 import { count, grouped } from '../kernel/count.js';
 
-/** Kinds that are named. Further ones are only counted. */
+/** Maximum number of kinds that are listed by name. Further kinds are only counted. */
 const NAMED = 20;
 const LONGEST_NAME = 80;
 
-/** What a reader of a trace could not use: how often each kind occurred, and where first. */
+/** Counts what a trace reader had to ignore: how often each kind occurred, and where it first did. */
 export class Ignored {
   total = 0;
   private readonly kinds = new Map<string, { times: number; readonly place: string }>();

@@ -11,7 +11,10 @@ const CLOSE_LIST = 0x5d;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
-/** Returned instead of a position if the value is not plain data or is nested too deeply. `JSON.stringify` then writes it. */
+/**
+ * Returned instead of a position if the value is not plain data or is nested too deeply. The fallback is then
+ * `JSON.stringify`.
+ */
 const GIVEN_UP = -1;
 /** Stops the recursion if a value contains itself. */
 const MAX_DEPTH = 32;
@@ -24,17 +27,20 @@ const beginnings = Array.from({ length: 512 }, (_, length) => bytes.subarray(0, 
 const encoder = new TextEncoder();
 const view = new DataView(bytes.buffer);
 
-/** A field's name after the names before it in an object. Events have few such sequences, so each is encoded only once. */
+/**
+ * A node in a trie of field names: one name, reached through the names that precede it in an object. Events have few
+ * distinct sequences of names, so each is encoded only once.
+ */
 interface Field {
   readonly name: string;
-  /** The bytes of `"name":`, four in each number. */
+  /** The bytes of `"name":`, packed four to a number. */
   readonly words: readonly number[];
   readonly length: number;
   /** The fields that have followed this one. */
   readonly next: Field[];
 }
 
-/** Limits on the fields that are remembered, for objects whose names are data. */
+/** Limits on the cached fields, because some objects use data as keys. */
 const MOST_FIELDS = 4096;
 const MOST_NEXT = 32;
 const LONGEST_NAME = 64;
@@ -103,7 +109,7 @@ function writeObject(object: Readonly<Record<string, unknown>>, start: number, d
   return at;
 }
 
-/** Undefined if the field is not remembered. */
+/** Undefined if the field is not cached. */
 function fieldAfter({ next }: Field, name: string): Field | undefined {
   for (let place = 0; place < next.length; place++) {
     const field = next[place] as Field;
@@ -146,7 +152,7 @@ function writeEscaped(text: string, start: number): number {
 function writeNumber(value: number, start: number): number {
   if (value < 0 || !Number.isSafeInteger(value)) return writeAscii(JSON.stringify(value), start);
   if (value < BILLION) return writeDigits(value | 0, 1, start);
-  // Two halves, so that all arithmetic on digits has 32 bits.
+  // Split into two halves, so that the arithmetic on digits stays within 32 bits.
   const low = value % BILLION;
   return writeDigits(low | 0, 9, writeDigits(((value - low) / BILLION) | 0, 1, start));
 }

@@ -5,12 +5,13 @@ import type { ProbeResult } from '../ports/probe.js';
 import type { CrashEvent, NodeStatus, Operation, Outcome } from './events.js';
 
 /**
- * A line of `liveness.ndjson`, on the time axis of the history. Only the rules about progress read these events. They are not in the
- * hash of a run, and a workload's checkers never see them: the last phase repeats values that a history may hold only once.
+ * A line of `liveness.ndjson`, on the same time axis as the history. Only the liveness rules read these events. They
+ * are not part of a run's hash. A workload's checkers never see them, because the last phase reuses values that must be
+ * unique in a history.
  */
 export type LivenessEvent = LagEvent | RestEvent | CrashEvent;
 
-/** Of the real time from `sinceUs` to `timeUs`, the harness or a node spent `lostUs` waiting for the machine. */
+/** Between `sinceUs` and `timeUs` in real time, the harness or a node was stalled by the machine for `lostUs`. */
 export interface LagEvent {
   readonly kind: 'lag';
   readonly timeUs: Micros;
@@ -18,7 +19,7 @@ export interface LagEvent {
   readonly lostUs: Micros;
 }
 
-/** What a healthy cluster is asked for, one thing at a time. */
+/** The tests that a healthy cluster takes in the last phase of a run, one after the other. */
 export const EXAMS = ['leader', 'states', 'transfers', 'operations', 'changes'] as const;
 export type Exam = (typeof EXAMS)[number];
 
@@ -29,7 +30,7 @@ export type RestStep =
   | { readonly kind: 'rest' }
   /** The phase is over. `skipped` says why it was left out or cut short. */
   | { readonly kind: 'rested'; readonly skipped?: string }
-  /** The answers to a poll that differ from the node's previous answer. */
+  /** The statuses from one poll that differ from the same node's previous status. */
   | { readonly kind: 'statuses'; readonly changed: Readonly<Record<NodeId, NodeStatus>> }
   | Asked
   /** A request that got no answer. `isToMany`: the client sent it to other nodes at the same time. */
@@ -41,12 +42,12 @@ export type RestStep =
   | { readonly kind: 'try'; readonly exam: Exam }
   | { readonly kind: 'tried' };
 
-/** An operation of a lone client, invoked at `sinceUs`. */
+/** An operation that a single client invoked at `sinceUs`, with no other load. */
 export interface Asked {
   readonly kind: 'asked';
   readonly sinceUs: Micros;
   readonly operation: Operation;
   readonly answer: Outcome & { readonly node?: NodeId };
-  /** The node with which the client had to stay. */
+  /** The node that the client was pinned to. */
   readonly home?: NodeId;
 }

@@ -46,7 +46,7 @@ export class Pairing {
 
   /** The time of the earliest invocation that is still open. Infinity if none is. */
   get earliestOutstandingUs(): Micros {
-    // A map keeps the order of its entries, which were added in time order.
+    // A `Map` iterates in insertion order, and the invocations were added in time order.
     for (const { timeUs } of this.outstanding.values()) return timeUs;
     return Number.POSITIVE_INFINITY;
   }

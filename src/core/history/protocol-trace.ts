@@ -5,8 +5,8 @@ import type { BuiltInStep } from './trace.js';
 /** What the codec of traces and the report must know about one protocol's trace. */
 export interface ProtocolTrace {
   /**
-   * A copy of the step, or of its event, for the trace's file: commands, signatures or the bytes of snapshots are left out.
-   * Undefined if the step is another protocol's, even under the same name, or if nothing is left out.
+   * A shortened copy of the step, or of its event, for the trace file: without commands, signatures or snapshot data.
+   * Undefined if there is nothing to omit, or if the step belongs to another protocol, even under the same name.
    */
   shorten(step: BuiltInStep): object | undefined;
   /** How steps change the role, term or progress of the node that takes them. Other steps are absent. */

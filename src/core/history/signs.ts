@@ -1,11 +1,12 @@
 import { messageType } from './message-type.js';
 
-// A guest has no trace. What it does shows in its messages, its log and its disk. These functions say which signs are alike.
+// A guest has no trace, so its behaviour shows only in its messages, its log and its disk operations. These functions
+// reduce each of those to a kind, so that similar ones compare equal.
 
-/** The words of a log line that say what happened. Later ones are mostly data. */
+/** How many leading words of a log line determine its kind. Later words are mostly data. */
 const MOST_WORDS = 8;
 
-/** The type, and the fields that are true: a granted vote is another kind of message than a refused one. */
+/** A message's kind: its type plus the fields that are true, so that a granted vote differs from a refused one. */
 export function kindOfMessage(message: unknown): string {
   let kind = messageType(message);
   if (typeof message !== 'object' || ArrayBuffer.isView(message)) return kind;
@@ -23,7 +24,10 @@ export function kindOfLine(line: string): string {
     .join(' ');
 }
 
-/** "sync /assay/data/#.wal". Temporary files have random names, so each word with a digit is masked. */
+/**
+ * The kind of a disk operation: "sync /assay/data/#.wal". Temporary files have random names, so each word with a digit
+ * is masked.
+ */
 export function kindOfStep(step: string, path: string): string {
   return `${step} ${path.replace(/[\p{L}\d]+/gu, (word) => (/\d/.test(word) ? '#' : word))}`;
 }

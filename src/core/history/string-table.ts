@@ -1,4 +1,4 @@
-/** Keeps one copy of each short string, because the same few strings occur very often. */
+/** Interns short strings, because the same few occur very often. */
 export class StringTable {
   private readonly known: (string | undefined)[] = new Array(1024).fill(undefined);
 

@@ -25,7 +25,7 @@ export function encodeTraceEvent(event: TraceEvent): string {
 }
 
 /**
- * The event as a trace's file has it. Each protocol leaves out what would make traces huge, such as commands, which the
+ * The event as the trace file stores it. Each protocol omits what would make traces huge, such as commands, which the
  * clients' history already has.
  */
 export function storedTraceEvent(event: TraceEvent): object {

@@ -4,7 +4,7 @@ import { AssayError } from '../kernel/errors.js';
 export const TRACE_LIMITS = {
   /** Nodes of a partial trace, including those that it only mentions. */
   nodes: 1000,
-  /** Nodes of a complete trace. Its checkers keep the messages between each two nodes. */
+  /** Nodes of a complete trace. Lower, because its checkers store the messages between each pair of nodes. */
   nodesIfComplete: 99,
   /** Raft groups. Each has checkers of its own. */
   groups: 1000,

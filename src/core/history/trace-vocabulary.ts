@@ -5,7 +5,7 @@ import { PBFT_FIELDS } from './pbft/schema.js';
 import { RAFT_FIELDS, RAFT_MESSAGE_TYPES } from './raft/schema.js';
 import type { TraceEvent } from './trace.js';
 
-/** The words of one protocol's complete traces. */
+/** The names of the steps, fields and messages in one protocol's complete traces. */
 interface Vocabulary {
   /** The step with which a node's trace begins. */
   readonly start: string;
@@ -70,7 +70,7 @@ export function protocolStartedBy(name: unknown): TracedProtocol | undefined {
 export function protocolCheckedBy(checkers: readonly { readonly name: string }[]): TracedProtocol | undefined {
   const protocols = Object.keys(VOCABULARIES) as TracedProtocol[];
   const checked = protocols.filter((protocol) => checkers.some(({ name }) => name === `${protocol}-safety`));
-  // The groups of MultiRaft have Raft's checkers.
+  // Take the last match: MultiRaft also runs Raft's checkers, for its groups.
   return checked.at(-1);
 }
 
@@ -93,8 +93,8 @@ const FIELDS: ReadonlyMap<unknown, readonly string[]> = new Map(
 );
 
 /**
- * Whether this is a step of a built-in protocol, and not a user's step of the same name: it has no other fields than the
- * protocol's, or all of these. Only steps of Raft may lack fields that reports read.
+ * Whether this is a step of a built-in protocol, and not a user's step with the same name. It must have either only the
+ * protocol's fields or all of them. Only Raft's steps may lack fields that reports read.
  */
 export function isBuiltInStep(step: object): boolean {
   const given = step as Readonly<Record<string, unknown>>;
@@ -108,7 +108,7 @@ export function isBuiltInStep(step: object): boolean {
   return Object.keys(step).every(isKnown) || lackingFields(step).length === 0;
 }
 
-/** The fields that the built-in step of this name has, and this one lacks. */
+/** The fields of the built-in step with this name that `step` lacks. */
 export function lackingFields(step: object): string[] {
   const given = step as Readonly<Record<string, unknown>>;
   return FIELDS.get(given.name)?.filter((field) => given[field] === undefined && !OPTIONAL.includes(field)) ?? [];
@@ -119,10 +119,10 @@ export function nameInGroup(event: TraceEvent): string {
   return (event.name === 'GroupStep' && event.step?.name) || event.name;
 }
 
-/** What a complete step need not have. */
+/** Fields that even a complete step may omit. */
 const OPTIONAL: readonly string[] = ['stateHash', 'configuration', 'joinedIndex', 'timeoutUs'];
 
-/** Collects the steps, messages and fields of a complete trace that its protocol does not have. */
+/** Collects the steps, messages and fields in a complete trace that its protocol does not define. */
 export class UnknownWords {
   readonly events = new Ignored();
   private readonly fields = new Ignored();

@@ -21,11 +21,11 @@ export interface OwnStep {
 export type TraceStep = BuiltInStep | OwnStep;
 
 /**
- * A protocol step of one node, with the name that the specification gives it. The protocol returns the step. The host adds
- * the node and the time, and writes the event before any message that results from the step leaves the node.
+ * A protocol step of one node, with the name that the specification gives it. The protocol returns the step. The host
+ * adds the node and the time, and writes the event before any message that results from the step leaves the node.
  *
- * The trace of a user's system may have any steps, also under a built-in name. Code that reads the traces of all systems
- * asks `isBuiltInStep` before it trusts the fields.
+ * The trace of a user's system may have any steps, even under a built-in name. Code that reads the traces of all
+ * systems must call `isBuiltInStep` before it trusts the fields.
  */
 export type TraceEvent<Step = BuiltInStep> = Step & {
   readonly kind: 'trace';

@@ -65,7 +65,7 @@ export class Traitors {
     if (misdeeds === undefined) return;
     const before = this.lastCounts.get(node) ?? 0;
     this.lastCounts.set(node, misdeeds);
-    // A smaller count than before comes from a new process.
+    // A count that has decreased comes from a restarted process.
     const added = misdeeds < before ? misdeeds : misdeeds - before;
     if (added === 0) return;
     const ofNode = this.periods.filter((period) => period.node === node);

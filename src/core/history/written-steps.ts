@@ -10,7 +10,7 @@ import type { TraceEvent } from './trace.js';
 export const STEPS_VARIABLE = 'ASSAY_TRACE';
 export const STEPS_FILE = '/assay/trace/steps.ndjson';
 
-/** The step in place of a line that is none. It has the field `problem`. */
+/** Name of the step that replaces a line that is not a valid step. It has the field `problem`. */
 export const UNREADABLE = 'UnreadableLine';
 
 /** The first step of a node that writes the events of etcd-io/raft. */
@@ -31,9 +31,12 @@ interface Written {
 /** Turns the lines that the nodes of a run write to {@link STEPS_FILE} into its trace. */
 export class WrittenSteps {
   private readonly files: ReadonlyMap<NodeId, Written>;
-  /** The ids of the nodes, by their other names. */
+  /** Maps each alias of a node to its id. */
   private readonly ids: Map<string, NodeId>;
-  /** Events of etcd-io/raft name nodes by numbers. They wait here until each node has told its own. */
+  /**
+   * Events of etcd-io/raft identify nodes by number. They are buffered here until every node has revealed its own
+   * number.
+   */
   private held: [NodeId, Micros, Step][] = [];
   private readonly untold: Set<NodeId>;
 
@@ -63,16 +66,17 @@ export class WrittenSteps {
     if (this.untold.size === 0 || ![...this.files.values()].some(({ etcd }) => etcd)) this.flush();
   }
 
-  /** Says that the node has written something that cannot be read. */
+  /** Records that the node has written something unreadable. */
   fail(node: NodeId, timeUs: Micros, problem: string): void {
     this.held.push([node, timeUs, { name: UNREADABLE, problem }]);
   }
 
-  /** Hands over the steps that wait. Call it after the last line. */
+  /** Passes the buffered steps to `onStep`. Call it after the last line. */
   flush(): void {
     for (const [node, timeUs, step] of this.held.splice(0)) {
       const { kind: _kind, timeUs: _time, node: _node, ...fields } = step;
-      // A specification in Quint has its own names for the nodes.
+      // A step with `action` belongs to a Quint specification, which has its own names for the nodes, so it is not
+      // renamed.
       const named = this.ids.size === 0 || 'action' in fields ? fields : (this.renamed(fields) as Step);
       this.onStep({ kind: 'trace', timeUs, node, ...named } as TraceEvent);
     }
@@ -82,7 +86,7 @@ export class WrittenSteps {
     const reader = file.etcd ?? new TraceFileReader();
     const { foreign } = reader;
     const events = reader.read(text, STEPS_VARIABLE, file.lines);
-    // A step of another format may have a field of that name.
+    // The line only looked like etcd's: a step in another format may also have a field `nid`.
     if (reader.format !== 'etcd') return stepsOf(text);
     if (reader.foreign > foreign) throw new Error('etcd-io/raft has no such event');
     const first = file.etcd ? [] : [{ name: ETCD_FORMAT }];
@@ -102,7 +106,7 @@ export class WrittenSteps {
   }
 }
 
-/** @throws Error with what is wrong */
+/** @throws Error that says what is wrong with the line */
 function stepsOf(text: string): Step[] {
   const json: Step = Object(JSON.parse(text));
   if (json.kind === 'header') {

@@ -1,4 +1,7 @@
-/** The first index at which the condition is true; the length if there is none. It must then be true for all later items. */
+/**
+ * Binary search: the first index at which the condition is true, or the length if there is none. Once true, the
+ * condition must hold for all later items.
+ */
 export function firstAt<T>(items: readonly T[], isSo: (item: T) => boolean): number {
   let low = 0;
   for (let high = items.length; low < high; ) {

@@ -1,14 +1,14 @@
 const BATCH_BYTES = 65_536;
 
-/** Gathers small pieces of bytes for a consumer whose every call is costly, such as a file or a hash. */
+/** Buffers small writes for a consumer whose calls are expensive, such as a file or a hash. */
 export class ByteBatch {
   private readonly bytes = new Uint8Array(BATCH_BYTES);
   private length = 0;
 
-  /** @param consume must be done with the bytes when it returns */
+  /** @param consume must not keep the bytes after it returns: the buffer is reused */
   constructor(private readonly consume: (bytes: Uint8Array) => void) {}
 
-  /** Copies the piece, or passes it on at once. */
+  /** Copies the piece into the buffer, or passes it on at once if it is larger than the buffer. */
   add(piece: Uint8Array): void {
     if (this.length + piece.length > BATCH_BYTES) this.flush();
     if (piece.length > BATCH_BYTES) {

@@ -4,7 +4,7 @@ import { distance } from 'fastest-levenshtein';
 const MAX_LISTED = 12;
 
 /**
- * The way out for a misspelt name: `Did you mean "partition"?`. If no choice is similar, it lists the choices, or the
+ * The hint for a misspelt name: `Did you mean "partition"?`. If no choice is similar, it lists the choices, or the
  * nearest five of many.
  *
  * @param shownBy command that shows all choices

@@ -21,7 +21,7 @@ export function majority(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
-/** In the order of their numbers, n2 before n10, because the primaries of PBFT take turns in this order. */
+/** Sorts node ids numerically, n2 before n10, because PBFT's primaries rotate in this order. */
 export function inOrder(nodes: Iterable<NodeId>): NodeId[] {
   const padded = (id: NodeId) => id.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
   return [...nodes].sort((one, other) => (padded(one) < padded(other) ? -1 : 1));

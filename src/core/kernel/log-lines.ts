@@ -1,10 +1,10 @@
-/** Most characters of a quoted line. */
+/** Maximum length of a quoted line, in characters. */
 const LONGEST_QUOTE = 200;
 const TIME_FIELDS = ['time', 'ts', 't', 'timestamp'];
 
 /**
- * A logger's line of JSON in words: "warn: no leader term=3". Its own time is left out. Undefined unless the line is JSON with a
- * message.
+ * Renders a JSON log line as text: "warn: no leader term=3". Its timestamp is omitted. Undefined unless the line is
+ * JSON with a message.
  */
 export function structuredLine(line: string): string | undefined {
   if (!line.startsWith('{')) return undefined;
@@ -21,7 +21,7 @@ export function structuredLine(line: string): string | undefined {
   }
 }
 
-/** A line of a log for a sentence: short, in quotation marks, and without colours or JSON. */
+/** Formats a log line for use in a sentence: shortened, quoted, and without colours or JSON. */
 export function quoteLogLine(line: string): string {
   const plain = line
     .replace(/\p{Cc}\[[\d;]*m/gu, '')
@@ -32,8 +32,8 @@ export function quoteLogLine(line: string): string {
 }
 
 /**
- * A sentence that quotes a node, fit for a headline. An object of JSON becomes `(code=11, text=no leader)`, also if it was cut off,
- * and colons with nothing between them become one.
+ * Tidies a sentence that quotes a node, for use as a headline. A JSON object becomes `(code=11, text=no leader)`, even
+ * if it was cut off, and consecutive colons collapse into one.
  */
 export function withoutJson(sentence: string): string {
   let done = '';
@@ -47,11 +47,11 @@ export function withoutJson(sentence: string): string {
 }
 
 const OBJECT = /\{\s*"[^"]*"\s*:/;
-/** A text, a sign with the spaces after it, or anything else. */
+/** Matches a JSON string, a punctuation mark with the spaces after it, or anything else. */
 const TOKEN = /"((?:[^"\\]|\\.)*)"|([{}:,])\s*|[^"{}:,]+|"/gsy;
 const SIGNS: Readonly<Record<string, string>> = { '{': '(', '}': ')', ':': '=', ',': ', ' };
 
-/** The object with which the text begins, and how many characters it had. */
+/** Renders the JSON object at the start of `text` in words, and returns its original length too. */
 function objectInWords(text: string): [words: string, length: number] {
   let words = '';
   let depth = 0;
@@ -66,7 +66,7 @@ function objectInWords(text: string): [words: string, length: number] {
   return [words, text.length];
 }
 
-/** A text keeps its quotation marks only if it would look like a number or like nothing. */
+/** A string keeps its quotation marks only if it is empty or would look like a number. */
 function plainText(quoted: string): string {
   return /^[\d.-]*$/.test(quoted) ? `"${quoted}"` : withoutJson(quoted.replaceAll('\\"', '"'));
 }

@@ -1,4 +1,4 @@
-/** The note on something that the user gave and that had no effect: a flag, an option or a file. */
+/** The note about a flag, option or file that the user gave but that had no effect. */
 export function notUsed(what: string, because: string): string {
   return `Not used: ${what}, because ${because}.`;
 }

@@ -1,8 +1,8 @@
-/** What was thrown, as an error. A value that is no error has no stack, and its error has none either. */
+/** Converts any thrown value to an `Error`. If the value has no stack, the result has none either. */
 export function asError(thrown: unknown): Error {
   if (thrown instanceof Error) return thrown;
   const error = new Error(textOf(thrown));
-  // An error of another realm, such as `node:vm`, is no instance of this realm's class.
+  // An error from another realm, such as `node:vm`, fails `instanceof Error` but has a stack worth keeping.
   error.stack = String(Object(thrown).stack ?? '');
   return error;
 }
@@ -17,7 +17,7 @@ function textOf(thrown: unknown): string {
   }
 }
 
-/** The lines of an error's stack that name a place, without those of Node's own scheduling. */
+/** The frames of an error's stack, without those of Node's own scheduling. */
 export function framesOf({ stack }: Error): string[] {
   const isScheduling = /node:(async_hooks|internal\/(process|timers|async_local_storage))/;
   return String(stack)

@@ -10,17 +10,18 @@ interface ImportOptions {
 }
 
 /**
- * Imports a plugin or a specification. Loads TypeScript too, so that neither needs a build. When Assay runs from its
- * sources, tsx or vitest does so already.
+ * Imports a plugin or a specification. It can load TypeScript, so neither needs a build. When Assay runs from its
+ * sources, tsx or vitest already compiles TypeScript.
  */
 export async function importModule(path: string, options: ImportOptions = {}): Promise<{ default?: unknown }> {
   const url = pathToFileURL(path).href;
   if (import.meta.url.endsWith('.ts')) return import(url);
-  // Assay's own plugins find `assay/plugin` in their own package. The hooks cost a thread, and time for every import.
+  // Built-in plugins find `assay/plugin` in their own package, so they skip the hooks, which cost a thread and slow
+  // down every import.
   if (!options.isBuiltIn) resolveAssayImports();
-  // Loads the compiler, which takes long, only if there is a plugin in TypeScript.
+  // The compiler is slow to load, so load it only for a plugin in TypeScript.
   if (/\.m?ts$/.test(path)) await import('../typescript/index.js');
-  // Older versions of Node take such a file for CommonJS, unless a package.json says otherwise.
+  // Older versions of Node treat such a file as CommonJS, unless a package.json says otherwise.
   const isModule = options.asModule && path.endsWith('.js') && /^export default /m.test(readFileSync(path, 'utf8'));
   return import(isModule ? `${url}?module` : url);
 }

@@ -2,7 +2,8 @@
 export type Write = Uint8Array | UnmadeWrite;
 
 /**
- * A write that produces its bytes on demand, always the same ones. A disk in memory need not encode what nobody reads.
+ * A lazy write, which produces the same bytes on every call. It lets an in-memory disk skip encoding data that nobody
+ * reads.
  */
 export interface UnmadeWrite {
   bytes(): Uint8Array;
@@ -22,7 +23,7 @@ export interface Disk {
   read(file: string): Uint8Array | undefined;
   /**
    * The writes that make up the file, as durable as the result of `read`. A disk that keeps the original objects offers
-   * this, so that they need not be encoded and decoded.
+   * this to save encoding and decoding them.
    */
   readWrites?(file: string): readonly Write[] | undefined;
   /** Appends a write. The caller must not change it afterwards. */

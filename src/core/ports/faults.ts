@@ -10,15 +10,18 @@ export interface Link {
 }
 
 /**
- * What a power failure may do besides losing the last unsynced writes. `reorder`: later writes survive earlier ones. `sectors`:
- * a write survives in some of its sectors, and the file has its full length. `names`: a file that was created, renamed or
- * removed is as before, unless its folder was synced. `backlog`: messages that the node has missed arrive right after its restart.
- * `recent-names`: like `names`, but only for what a journal has not stored: the changes of the last 30 s that no sync has followed.
+ * What a power failure may do besides losing the last unsynced writes.
+ * - `reorder`: a later write survives although an earlier one is lost.
+ * - `sectors`: only some sectors of a write survive, and the file has its full length.
+ * - `names`: creating, renaming or removing a file is undone, unless its folder was synced.
+ * - `backlog`: messages that the node has missed arrive right after its restart.
+ * - `recent-names`: like `names`, but only for changes that a journal has not committed yet: those of the last 30 s
+ *   that no sync has followed.
  */
 export const POWER_DAMAGES = ['reorder', 'sectors', 'names', 'backlog', 'recent-names'] as const;
 export type PowerDamage = (typeof POWER_DAMAGES)[number];
 
-/** What can happen on Linux's usual file systems. Campaigns draw only these, unless they are asked for more. */
+/** The damage that is possible on common Linux file systems. Campaigns draw only these kinds, unless asked for more. */
 export const USUAL_DAMAGES: readonly PowerDamage[] = ['reorder', 'sectors', 'recent-names', 'backlog'];
 
 /** Faults that a nemesis can ask for. Each backend declares which of them it can inject. */
@@ -28,9 +31,10 @@ export type Fault =
   /** SIGKILL: memory is lost, written bytes survive. The undo restarts the node. */
   | { readonly kind: 'kill'; readonly nodes: readonly NodeId[] }
   /**
-   * SIGSTOP: the process stops. The undo resumes it (SIGCONT) with its memory and files. With `requestsFirst`, a simulated
-   * process then handles clients' requests before the timers and messages that have waited longer, as a real one may.
-   * With `oneThread` it is a stall: only one thread stops, and the others go on. That needs {@link Ability} `ofThreads`.
+   * SIGSTOP: the process stops. The undo resumes it (SIGCONT) with its memory and files. With `requestsFirst`, a
+   * simulated process then handles clients' requests before the timers and messages that have waited longer, as a real
+   * one may. With `oneThread` it is a stall: only one thread stops, and the others keep running. That needs {@link
+   * Ability} `ofThreads`.
    */
   | {
       readonly kind: 'pause';
@@ -52,12 +56,12 @@ export type Fault =
   | { readonly kind: 'clock-jump'; readonly nodes: readonly NodeId[]; readonly byMs: number }
   /** The monotonic clock runs `rate` times as fast. */
   | { readonly kind: 'clock-rate'; readonly nodes: readonly NodeId[]; readonly rate: number }
-  /** Whoever leads hands its leadership over to the node in `nodes`. There is nothing to undo. */
+  /** The current leader transfers its leadership to the node in `nodes`. There is nothing to undo. */
   | { readonly kind: 'transfer-leadership'; readonly nodes: readonly [NodeId] }
   /**
-   * The leader is asked at once to remove each of these nodes from the cluster. The undo adds them again; with `wipe` they
-   * have lost all their data, as new machines that replace broken ones. With `staysAt`, the injection goes only as far as
-   * the joint configuration, or on until the nodes are learners, and the undo does the rest.
+   * The leader is asked to remove all these nodes from the cluster at once. The undo adds them back. With `wipe` they
+   * return without any data, like new machines that replace broken ones. With `staysAt`, the injection stops midway: at
+   * the joint configuration, or once the nodes are back as learners. The undo does the rest.
    */
   | {
       readonly kind: 'remove-member';
@@ -86,7 +90,7 @@ export type Fault =
 
 export type FaultKind = Fault['kind'];
 
-/** A record, so that a kind without an entry does not compile. */
+/** Typed as a `Record`, so that a missing kind does not compile. */
 const EVERY_KIND: Readonly<Record<FaultKind, true>> = {
   cut: true,
   kill: true,
@@ -112,15 +116,15 @@ const EVERY_KIND: Readonly<Record<FaultKind, true>> = {
 export const FAULT_KINDS = Object.keys(EVERY_KIND) as readonly FaultKind[];
 
 /**
- * Whether a fault of the kind takes its nodes out of the cluster: they have no running process, or are no members. Nemeses
- * do not inject a second such fault into the same node.
+ * Whether a fault of this kind takes its nodes out of the cluster: they have no running process, or are not members.
+ * Nemeses never inject two such faults into the same node at once.
  */
 export const TAKES_AWAY: Readonly<Record<FaultKind, boolean>> = {
   cut: false,
   kill: true,
   pause: true,
   power: true,
-  // Its nodes stop at their next write.
+  // A node with a full disk stops at its next write.
   'disk-full': true,
   'disk-slow': false,
   'disk-unreadable': true,
@@ -138,7 +142,7 @@ export const TAKES_AWAY: Readonly<Record<FaultKind, boolean>> = {
   'late-requests': false,
 };
 
-/** A fault in force. */
+/** A fault that is currently active. */
 export interface InjectedFault {
   /** The probe after the injection. */
   readonly probe: ProbeResult;
@@ -150,7 +154,7 @@ export interface InjectedFault {
 export type Ability =
   | {
       readonly able: true;
-      /** Of `pause`: whether it can stop a single thread. */
+      /** For `pause`: whether the backend can stop a single thread. */
       readonly ofThreads?: boolean;
     }
   | { readonly able: false; readonly reason: string };

@@ -2,11 +2,11 @@ import type { Micros } from '../kernel/units.js';
 import type { SystemError } from './system-error.js';
 
 /**
- * A machine's file system, as one process sees it. Paths are absolute, with `/`, and `..` never leaves the root. Every call
- * may throw a {@link SystemError}.
+ * A machine's file system, as one process sees it. Paths are absolute, with `/`, and `..` never leaves the root. Every
+ * call may throw a {@link SystemError}.
  *
- * A kill loses nothing that was written. A power failure may lose what was not synced: a file's bytes until the file is
- * synced, and a name until its folder is.
+ * A kill loses nothing that was written. A power failure may lose whatever was not synced: a file's bytes are durable
+ * once the file is synced, and its name once its folder is synced.
  */
 export interface Files {
   /** Opens a file, or a folder in order to sync it. */
@@ -20,16 +20,16 @@ export interface Files {
   makeFolder(path: string): void;
   removeFolder(path: string): void;
   remove(path: string): void;
-  /** Replaces what has the name `to`. */
+  /** Renames `from`, replacing anything that exists at `to`. */
   rename(from: string, to: string): void;
 }
 
-/** It stays usable after its name is removed. The caller keeps the position. */
+/** An open file. It stays usable after it is unlinked. The caller tracks the file position. */
 export interface OpenFile {
   stat(): FileStatus;
-  /** The path that it has now, after all renames. Undefined if it was removed. */
+  /** The file's current path, after any renames. Undefined if it was removed. */
   locate(): string | undefined;
-  /** Fewer bytes at the end of the file. */
+  /** Returns fewer than `length` bytes at the end of the file. */
   read(offset: number, length: number): Uint8Array;
   /**
    * Copies the bytes. A gap before them is filled with zeros.
@@ -38,16 +38,19 @@ export interface OpenFile {
    */
   write(offset: number, bytes: Uint8Array): number;
   truncate(size: number): void;
-  /** Makes the file's bytes, or the folder's names, durable. The process does nothing else meanwhile. */
+  /** Makes the file's bytes, or the folder's entries, durable. Blocks the process meanwhile. */
   sync(): void;
-  /** Like {@link sync}, while the process goes on. `done` is called between two of its turns, and then it gets a turn. */
+  /**
+   * Like {@link sync}, but does not block. `done` is called while the process is not running, and the process is
+   * scheduled afterwards.
+   */
   syncInBackground(done: (error?: SystemError) => void): void;
 }
 
 export interface FileStatus {
   readonly kind: 'file' | 'folder';
   readonly size: number;
-  /** No other file of the machine has it. */
+  /** Unique among the machine's files. */
   readonly inode: number;
   /** By the machine's wall clock, since 1970. */
   readonly modifiedUs: Micros;

@@ -10,19 +10,21 @@ import type { ProbeResult } from './probe.js';
 export interface MembershipChange {
   readonly change: 'remove' | 'add' | 'promote';
   readonly node: NodeId;
-  /** Of `remove`: the change stops at its joint configuration, until the leader is asked for any other change. */
+  /** For `remove`: the change stays in joint consensus until the leader is asked for any other change. */
   readonly staysJoint?: true;
 }
 
-/** States within a change of the members that can be made to last: a server is a learner, or the configuration is joint. */
+/**
+ * Intermediate stages at which a membership change can be held: a server is a learner, or the configuration is joint.
+ */
 export const CHANGE_STAGES = ['learner', 'joint'] as const;
 export type ChangeStage = (typeof CHANGE_STAGES)[number];
 
 /** A leader's answer. Confirmed if the change is committed, or if there was nothing to change. */
 export interface MembershipReply extends ProbeResult {
   /**
-   * Of `add`: texts of files by absolute path that a server with an empty disk needs to join, such as a list of the
-   * members. They are written before it starts.
+   * For `add`: the contents, by absolute path, of the files that a server with an empty disk needs in order to join,
+   * such as a list of the members. They are written before the server starts.
    */
   readonly files?: Readonly<Record<string, string>>;
 }

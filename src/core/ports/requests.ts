@@ -16,15 +16,15 @@ export interface Request {
   readonly moreBodies?: readonly unknown[];
   readonly timeoutMs: number;
   /**
-   * For an answer that does not end, such as a stream of events: time after its beginning at which the connection is
-   * closed. The reply then has everything that arrived until then, as text, whose last line may be incomplete. The same
-   * holds if the connection breaks earlier. `timeoutMs` limits the time until the answer begins. The simulator's nodes have
-   * no such answers. Default: the request waits for the end of the answer.
+   * For a response that never ends, such as an event stream: how long to read it, from its first byte, before closing
+   * the connection. The reply then has everything received so far as text, whose last line may be incomplete. The same
+   * holds if the connection breaks earlier. `timeoutMs` limits the wait for the response to begin. The simulator's
+   * nodes have no such responses. Default: wait for the end of the response.
    */
   readonly collectMs?: number;
 }
 
-/** A request as it is written. Default method: `POST` with a body, otherwise `GET`. Default time limit: 5 s. */
+/** A request as the caller writes it. Default method: `POST` with a body, otherwise `GET`. Default timeout: 5 s. */
 export type RequestOptions = Omit<Request, 'method' | 'timeoutMs'> & Partial<Pick<Request, 'method' | 'timeoutMs'>>;
 
 const DEFAULT_TIMEOUT_MS = 5000;

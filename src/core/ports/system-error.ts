@@ -18,7 +18,7 @@ export type Errno =
   | 'EPIPE'
   | 'ETIMEDOUT';
 
-/** A failed call of the operating system. It is meant for the process, and is no error of Assay. */
+/** A failed system call. The error is for the simulated process to handle, and is not a failure of Assay. */
 export class SystemError extends Error {
   constructor(readonly code: Errno) {
     super(code);

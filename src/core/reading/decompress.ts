@@ -3,7 +3,7 @@ import * as zlib from 'node:zlib';
 import { AssayError } from '../kernel/errors.js';
 
 const CHUNK = 256 * 1024;
-/** Most times that a file may have been compressed. Each time can make it a thousand times smaller. */
+/** Maximum number of nested layers of compression. Each layer can shrink a file a thousandfold. */
 const MAX_PACKINGS = 3;
 
 interface Packing {

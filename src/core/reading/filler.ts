@@ -1,15 +1,15 @@
 import { AssayError } from '../kernel/errors.js';
 
-/** Characters that any text may have besides its records. */
+/** Number of characters outside records that every file is allowed. */
 const ALLOWED = 256 * 1024 * 1024;
-/** Further characters that it may have for each character of its records. */
+/** Additional characters allowed for each character inside a record. */
 const PER_RECORDED = 16;
-/** Reading a line takes about as long as reading so many characters. */
+/** A skipped line counts as at least this many characters, because each line has about that much overhead. */
 export const SHORTEST_LINE = 64;
 
 /**
- * Limits what a reader skips: blanks, comments and lines without a record. A small compressed file can hold gigabytes of
- * them. The limit grows with the records, so that no history is too large.
+ * Limits how much a reader skips: blanks, comments and lines without a record. A small compressed file can hold
+ * gigabytes of them. The limit grows with the records, so a large history does not hit it.
  */
 export class Filler {
   private left = ALLOWED;

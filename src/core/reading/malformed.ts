@@ -23,5 +23,8 @@ export function excerpt(text: string, length = 40): string {
   return line.length <= length ? line : `${line.slice(0, length)}…`;
 }
 
-/** Most characters of one record or line: far more than any operation has, and far fewer than a string can hold. */
+/**
+ * Maximum length of one record or line, in characters: far more than any operation needs, and far less than a string
+ * can hold.
+ */
 export const MAX_FORM = 64 * 1024 * 1024;

@@ -1,7 +1,7 @@
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { AssayError } from '../kernel/errors.js';
 
-/** Share of Node's heap that may be in use while a file is read. The rest is for the verdict. */
+/** Fraction of Node's heap that may be in use while a file is read. The rest is for computing the verdict. */
 const SHARE = 0.85;
 /** The part of the heap's limit that is reserved for new objects. */
 const YOUNG = 48 * 2 ** 20;
@@ -15,7 +15,7 @@ export function checkMemory(file: string): void {
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   const most = SHARE * (limit - YOUNG);
   if (used < most || most <= 0) return;
-  // New objects have room of their own. In a small heap, they are much of what is used.
+  // The young generation has its own space, so subtract it. In a small heap, it is a large part of what is used.
   const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space')?.space_used_size ?? 0;
   if (used - young < most) return;
   const megabytes = Math.round((limit - YOUNG) / 2 ** 20);

@@ -9,8 +9,8 @@ const CHUNK = 256 * 1024;
 const MAX_DECODED = 64 * 1024;
 
 /**
- * The bytes of a file, in pieces, so that no file is too large. A compressed file is decompressed on the way; its first
- * bytes decide that, not its name.
+ * Streams the bytes of a file, so that its size does not matter. A compressed file is recognized by its first bytes,
+ * not by its name, and is decompressed.
  *
  * @throws AssayError `not-found` or `bad-file`, naming the file
  */
@@ -24,7 +24,7 @@ export async function* readBytes(file: string): AsyncGenerator<Uint8Array> {
 
 /** Decodes bytes that come in pieces. Invalid UTF-8 becomes U+FFFD. */
 export async function* decoded(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  // Several times as fast as a TextDecoder that streams, but it keeps a byte order mark.
+  // Several times as fast as a streaming TextDecoder, but it does not strip a byte order mark.
   const decoder = new StringDecoder('utf8');
   let isFirst = true;
   let mayBeInCharacter = false;

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-// Not in results.ts: importing that loads schemas which a history of another tool does not need.
+// Not in results.ts, because importing that loads schemas that are not needed to read another tool's history.
 export const RUN_RECORD_FILE = 'run.json';
 export const HISTORY_FILE = 'history.ndjson';
 export const TRACE_FILE = 'trace.ndjson';
@@ -10,15 +10,15 @@ export const TRACE_FILE = 'trace.ndjson';
 export const COMPRESSED = '.gz';
 
 /**
- * Where a recorded file is: at `path` while the run is going on, and at `path` with the suffix `.gz` afterwards. If there
- * is neither, `path` itself, so that the reader names it in its error.
+ * Locates a recorded file: it is at `path` during the run, and at `path` plus `.gz` afterwards. If neither exists,
+ * returns `path`, so that the reader's error names it.
  */
 export function recordedFile(path: string): string {
-  // If the harness was killed while it replaced one by the other, both exist, and both are complete.
+  // If the harness was killed while it replaced the plain file by the compressed one, both exist and both are complete.
   return !existsSync(path) && existsSync(path + COMPRESSED) ? path + COMPRESSED : path;
 }
 
-/** Where a run's file `name` is, if the target is a run's folder or that file beside the run's record. */
+/** Locates a run's file `name`. `target` is the run's folder, or that file itself if the run's record is beside it. */
 export function fileOfRun(target: string, name: string): string | undefined {
   const file = recordedFile(isFolder(target) ? join(target, name) : target);
   return basename(file).startsWith(name) && existsSync(join(dirname(file), RUN_RECORD_FILE)) ? file : undefined;

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { transformSync } from '@swc/wasm-typescript';
 
 /**
- * Hooks that let Node import TypeScript of users: a plugin, its test, or a model. Such a file is always an ES module,
- * whatever package.json says. Older versions of Node run these hooks in a thread of their own.
+ * Hooks that let Node import users' TypeScript: a plugin, its test, or a model. Such a file is always an ES module,
+ * whatever package.json says. Older versions of Node run these hooks in a separate thread.
  */
 export const resolve: ResolveHook = async (specifier, context, nextResolve) => {
   try {
@@ -35,7 +35,7 @@ export const syncHooks = {
         try {
           return nextResolve(source, context);
         } catch {
-          // The next name is tried, and then the first error is thrown.
+          // Try the next candidate. If all fail, the first error is thrown.
         }
       }
       throw error;
@@ -50,7 +50,9 @@ export const syncHooks = {
   },
 };
 
-/** Files that an import may mean if there is no file of its name: TypeScript writes `./model.js` for `./model.ts`. */
+/**
+ * The source files to try when an imported file does not exist: TypeScript code imports `./model.ts` as `./model.js`.
+ */
 function sourcesOf(specifier: string, error: unknown): string[] {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   const isMissing = code === 'ERR_MODULE_NOT_FOUND' || code === 'ERR_UNSUPPORTED_DIR_IMPORT';
@@ -73,7 +75,7 @@ export function toJavaScript(source: string, filename: string): string {
 }
 
 /**
- * @returns also a source map, if lines have moved
+ * @returns the code, and a source map if lines have moved
  * @throws SyntaxError
  */
 export function compileTypeScript(source: string, filename: string): { code: string; map?: string } {

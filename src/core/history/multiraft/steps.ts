@@ -10,13 +10,14 @@ export interface SlotRange {
 }
 
 /**
- * Steps of a node that takes part in many Raft groups. A move has as its number the version of the map that began it. Each
- * replica of a group records the group's steps when it applies their commands, also again after a restart.
+ * Steps of a node that takes part in many Raft groups. A move is numbered by the version of the map that began it. Each
+ * replica of a group records the group's steps when it applies their commands, and again when it reapplies them after a
+ * restart.
  */
 export type MultiRaftStep =
   /** A step of Raft in one group. */
   | { readonly name: 'GroupStep'; readonly group: GroupId; readonly step: RaftStep }
-  /** The group's state was empty, or came from a snapshot. Its replica serves these ranges. */
+  /** The replica started from an empty state or from a snapshot, and serves these ranges. */
   | { readonly name: 'RestoreRanges'; readonly group: GroupId; readonly ranges: readonly SlotRange[] }
   /** The group serves the range from here on, with the data and sessions that another group released. */
   | ({ readonly name: 'TakeRange'; readonly group: GroupId; readonly move: number } & SlotRange)
@@ -26,7 +27,7 @@ export type MultiRaftStep =
   | { readonly name: 'ServeKey'; readonly group: GroupId; readonly slot: number }
   /** A range of the map was divided at `slot`. */
   | { readonly name: 'SplitRange'; readonly version: number; readonly slot: number }
-  /** A move was decided, from one group to another. */
+  /** The map began to move a range from one group to another. */
   | ({
       readonly name: 'BeginMove';
       readonly version: number;

@@ -2,8 +2,8 @@ import type { ProtocolTrace } from '../protocol-trace.js';
 import { raftTrace } from '../raft/trace.js';
 
 /**
- * The trace of a node with many Raft groups. The steps of each group leave out what Raft's trace leaves out. The node's
- * role and term are those in the group `map`.
+ * The trace of a node with many Raft groups. Each group's steps are shortened as in Raft's trace. The node's role and
+ * term are those that it has in the group `map`.
  */
 export const multiRaftTrace: ProtocolTrace = {
   shorten(step) {

@@ -10,9 +10,9 @@ export interface PlacedEntryRef extends EntryRef {
 }
 
 /**
- * The steps of ParallelRaft that Raft does not have. Elections have Raft's steps: `UpdateTerm`, `BecomeFollower`,
- * `BecomeCandidate`, `Vote` and `BecomeLeader`, and so have snapshots: `TakeSnapshot` and `Compact`. A leader records
- * `BecomeLeader` when it begins to serve, after the merge stage.
+ * The steps of ParallelRaft that Raft does not have. It reuses Raft's steps for elections (`UpdateTerm`,
+ * `BecomeFollower`, `BecomeCandidate`, `Vote`, `BecomeLeader`) and for snapshots (`TakeSnapshot`, `Compact`). A leader
+ * records `BecomeLeader` when it begins to serve, after the merge stage.
  */
 export type ParallelRaftStep =
   /** A process starts with the state that it recovered. `mergeTerm`: the term whose merged log the node adopted last. */

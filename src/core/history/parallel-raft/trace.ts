@@ -32,7 +32,8 @@ function shortMessage(message: unknown): object | undefined {
   if (typeof message !== 'object' || message === null || !('placed' in message)) return undefined;
   const { placed } = message;
   if (!arePlaced(placed)) return undefined;
-  // `AcceptEntries` of sender and receiver has the conflicts. Repeated in each message, they were a third of the trace.
+  // Omit the conflicts: the `AcceptEntries` steps of sender and receiver already have them. Repeated in each message,
+  // they made up a third of the trace.
   const isReplication = 'type' in message && message.type === 'SendEntries';
   const short = {
     ...message,

@@ -3,13 +3,13 @@ import { sizeInPlaceOf } from '../data-size.js';
 /** The fields of a PBFT message. The exact types of the protocol are not needed here. */
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Compact forms by message, because one message is sent to all replicas and received by each. */
+/** Cache of compact forms, because one message is traced for every replica that it is sent to or received by. */
 const compacted = new WeakMap<object, object>();
 
 /**
- * A PBFT message as the trace has it; undefined if nothing is left out. To keep traces small, it leaves out signatures,
- * MACs, the operations of requests and the data of states. A certificate keeps only the authors of its statements if
- * the rest follows from what it certifies.
+ * Shortens a PBFT message for the trace. Undefined if there is nothing to omit. It omits signatures, MACs, the
+ * operations of requests and the data of states. A certificate's statements are reduced to their authors if the other
+ * fields follow from what it certifies.
  */
 export function compactMessage(message: object): object | undefined {
   if (!('auth' in message || 'requests' in message || ('proof' in message && 'sequence' in message))) return undefined;
@@ -22,7 +22,7 @@ export function compactMessage(message: object): object | undefined {
   return compact;
 }
 
-/** Tells PBFT's messages from a user's of the same type, such as the `Prepare` of Paxos. */
+/** Distinguishes PBFT's messages from a user's messages with the same type name, such as the `Prepare` of Paxos. */
 function isOfPbft({ type, replica, timestamp, requests, sequence, prePrepared }: Fields): boolean {
   if (type === 'Request') return timestamp !== undefined;
   if (type === 'Batch') return Array.isArray(requests) && requests.every((request) => request?.timestamp !== undefined);
@@ -80,7 +80,9 @@ function preparedProof(claim: Fields): unknown {
   return authorsOf([prePrepare, ...(Array.isArray(prepares) ? prepares : [])], claim);
 }
 
-/** Replaces statements by the names of their authors. A statement that differs from `of` also keeps what differs. */
+/**
+ * Replaces statements by the names of their authors. A statement also keeps any fields that differ from those in `of`.
+ */
 function authorsOf(statements: unknown, of: Fields): unknown {
   return mapped(statements, (statement) => {
     const rest = withoutCommon(statement, of);

@@ -14,14 +14,14 @@ export interface SlotRef {
   /** The latest view in which the replica accepted a pre-prepare for it. */
   readonly view: number;
   readonly digest: string;
-  /** The latest view in which it was prepared, also if another pre-prepare was accepted later. Null if it never was. */
+  /** The latest view in which it prepared, even if another pre-prepare was accepted later. Null if it never did. */
   readonly prepared: { readonly view: number; readonly digest: string } | null;
 }
 
 /**
- * PBFT's steps, named as in the papers of Castro and Liskov. Digests are texts, and `stateHash` is as in Raft's trace. Only
- * the steps of honest replicas count: after `Turn` with a behaviour, a replica may record anything, also after it has
- * turned back.
+ * PBFT's steps, named as in the papers of Castro and Liskov. Digests are strings, and `stateHash` is as in Raft's
+ * trace. Only the steps of honest replicas count: after a `Turn` with a behaviour, a replica may record anything, even
+ * after it has turned honest again.
  */
 export type PbftStep =
   /** A process starts with the state that it recovered. If `active` is false, it waits for `view` to begin. */
@@ -46,7 +46,7 @@ export type PbftStep =
       readonly digest: string;
       readonly requests: readonly RequestRef[] | null;
     }
-  /** A batch arrived whose pre-prepare the replica had accepted, or that others had executed. */
+  /** A missing batch arrived: the replica had accepted its pre-prepare, or other replicas had executed it. */
   | { readonly name: 'AcceptBatch'; readonly digest: string; readonly requests: readonly RequestRef[] }
   /** The predicate prepared became true. `by`: the primary and the replicas whose prepares count, itself included. */
   | {

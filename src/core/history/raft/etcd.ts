@@ -47,13 +47,13 @@ const ROLES = {
   StateLeader: 'leader',
 } as const;
 
-/** Fields that etcd-io/raft writes, and that repeat what other fields or later events say. */
+/** Fields that etcd-io/raft writes but that only repeat other fields or later events. */
 const REDUNDANT = new Set(['prop', 'cc', 'msg.vote', 'msg.rejectHint']);
 
-/** Most entries of a message that are listed. Of more, only their number is kept. */
+/** Maximum number of entries listed for one message. If there are more, only their count is kept. */
 const LISTED = 64;
 
-/** Events that say nothing besides the node's state. */
+/** Events that carry no information except the node's state. */
 const STATES = new Set(['Commit', 'Replicate', 'ChangeConf', 'ApplyConfChange', 'Ready', 'Advance', 'ReduceNextIndex']);
 /** Events between `InitState` and the node's first own step: it loads its state or gets its first configuration. */
 const STARTING = new Set(['BecomeFollower', 'ApplyConfChange', 'Bootstrap']);
@@ -132,7 +132,7 @@ function isEvent(told: unknown): boolean {
   return typeof told === 'object' && told !== null && 'nid' in told && 'name' in told;
 }
 
-/** Names a node, because etcd-io/raft gives it a number. */
+/** Turns the numeric node id of etcd-io/raft into a name: 3 becomes `n3`. */
 function nodeOf(id: string): NodeId {
   return /^\d+$/.test(id) ? `n${id}` : id;
 }
@@ -192,7 +192,7 @@ function messageOf({ type, term, entries, logTerm, index, commit, reject }: Etcd
     case 'MsgHeartbeatResp':
       return { type: 'AppendEntriesResponse', term };
     case 'MsgSnap':
-      // In this message, the number of entries is the index of the snapshot.
+      // In this message, the field `entries` holds the index of the snapshot.
       return { type: 'InstallSnapshot', term, lastIncludedIndex: entries };
     default:
       return undefined;

@@ -23,7 +23,7 @@ export type TraceFormat = keyof typeof TRACE_FORMATS;
 /** Kinds of Assay's events that are not trace events. They are skipped, so that a run's folder can be read as a whole. */
 const OTHER_KINDS = new Set(['invoke', 'ok', 'fail', 'info', 'fault', 'status', 'crash', 'phase', 'note']);
 
-/** Fields that the messages of Assay's own nodes have besides those of the format. Only complete traces need them. */
+/** Message fields that Assay's own nodes add to those of the format. Only complete traces need them. */
 const OWN_FIELDS = new Set([
   ...['round', 'sentAtUs', 'conflictTerm', 'conflictIndex'],
   ...['offset', 'data', 'done', 'nextOffset'],
@@ -37,9 +37,9 @@ export class TraceFileReader {
   /** Undefined before the first event. */
   format: TraceFormat | undefined;
   header: TraceHeader | undefined;
-  /** Whether every event had all fields that Assay's own events have. */
+  /** Whether every event so far had all the fields that Assay's own events have. */
   whole = true;
-  /** Events of etcd's format that etcd-io/raft does not have, and the nodes that recorded them. */
+  /** Events in etcd's format that upstream etcd-io/raft does not define, and the nodes that recorded them. */
   readonly foreignEvents = new Ignored();
   readonly foreignNodes = new Set<NodeId>();
   private others = 0;
@@ -80,7 +80,7 @@ export class TraceFileReader {
     try {
       json = JSON.parse(text.slice(Math.max(0, start)));
     } catch (error) {
-      // Another message of the log, not a broken trace event.
+      // An ordinary log message, not a malformed trace event.
       if (this.format === 'etcd' && !/"(tag|nid)"\s*:/.test(text)) {
         this.others++;
         return [];
@@ -102,7 +102,10 @@ export class TraceFileReader {
     return this.ownLine(json, file, line);
   }
 
-  /** Throws the first error if the format was never recognized, or one that names all words that the format lacks. */
+  /**
+   * Throws if the format was never recognized (the first error), or if the trace used names that the format does not
+   * define (one error that lists them all).
+   */
   finish(): void {
     if (this.unread !== undefined) throw this.unread;
     if (this.firstUnknown === undefined) return;
@@ -149,7 +152,7 @@ export class TraceFileReader {
       if (protocol !== 'raft') throw ofOtherProtocol(file, line, protocol, 'raft');
       const error = malformed(file, line, `is not a line of ${TRACE_FORMAT}: ${read.what}`);
       if (read.unknown === undefined) throw this.firstUnknown ?? error;
-      // The rest is read, so that one error names all unknown words.
+      // Keep reading, so that one error can list all unknown names.
       this.firstUnknown ??= error;
       this.unknownWords.add(read.unknown, file, line);
       return [];
@@ -165,7 +168,7 @@ export class TraceFileReader {
     return [{ ...read.event, file, line }];
   }
 
-  /** Whether the messages so far have those of {@link OWN_FIELDS} without which snapshots and reads cannot be checked. */
+  /** Whether the messages so far have the {@link OWN_FIELDS} that are needed to check snapshots and reads. */
   private hasOwnFields(event: PartialStep, json: unknown): boolean {
     const { message = {} } = json as { readonly message?: Readonly<Record<string, unknown>> };
     this.servesReads ||= event.name === 'ServeRead' && event.how !== 'follower';
@@ -227,12 +230,12 @@ export class TraceFileReader {
   }
 }
 
-/** Whether the line is one of Assay's files, or is meant to be. */
+/** Whether the line is in Assay's own format, or is meant to be. */
 function isOwn(json: unknown): boolean {
   return typeof json === 'object' && json !== null && 'kind' in json && !('tag' in json);
 }
 
-/** The error for a trace that begins like one of another protocol than that of the specification. */
+/** The error for a trace whose beginning suggests a different protocol from the specification's. */
 export function ofOtherProtocol(file: string, line: number, protocol: string, spec: string): AssayError {
   const flag = protocol === 'raft' || protocol === 'pbft' ? '--spec' : '--system';
   return new AssayError(

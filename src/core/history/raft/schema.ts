@@ -354,14 +354,16 @@ export type PartialTraceEvent = PartialStep & {
   readonly line: number;
 };
 
-/** A line that was read, or what is wrong with it: "message.term: Invalid input: expected number". `unknown` names a word
- * that the format does not have: 'role "King"'. */
+/**
+ * A parsed line, or what is wrong with it: "message.term: Invalid input: expected number". `unknown` is a name that the
+ * format does not define: 'role "King"'.
+ */
 export type TraceLine =
   | { readonly is: 'header'; readonly header: TraceHeader }
   | { readonly is: 'event'; readonly event: PartialStep & { readonly node: string; readonly timeUs?: number } }
   | { readonly is: 'malformed'; readonly what: string; readonly unknown?: string };
 
-/** The fields whose values are words of the format, with what such a word is called. */
+/** The fields whose values are names defined by the format, each with what error messages call such a name. */
 const WORDS: ReadonlyMap<string, string> = new Map([
   ['kind', 'kind of line'],
   ['name', 'event'],

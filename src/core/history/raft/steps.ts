@@ -1,6 +1,6 @@
 import type { NodeId } from '../../kernel/ids.js';
 
-/** The servers that decide, and those that only follow (thesis §4). */
+/** A cluster's voters and learners (thesis §4). */
 export interface Configuration {
   readonly voters: readonly NodeId[];
   /** In joint consensus, the voters of the next configuration. Decisions then need a majority of both. */
@@ -28,16 +28,16 @@ export type ReadHow = 'read-index' | 'lease' | 'follower';
 /**
  * Raft's steps, named as in the paper and in ongardie/raft.tla. `stateHash` is a hash of the whole state machine,
  * including the clients' sessions: a whole number below 2⁵³, in Assay's own nodes below 2³¹. Older traces lack it, and
- * also the steps `TakeSnapshot`, `ReadRequest` and `ServeRead`, `UseConfiguration`, and those of leadership transfers.
+ * also lack the steps `TakeSnapshot`, `ReadRequest`, `ServeRead`, `UseConfiguration` and those of leadership transfers.
  *
- * `configuration` is that of the snapshot, without the entries after it. If it is absent, it is the initial one: all nodes
- * vote.
+ * `configuration` is the snapshot's configuration, ignoring later entries. If it is absent, the initial one applies:
+ * all nodes vote.
  */
 export type RaftStep =
   /**
-   * A process starts with the state that it recovered. `log` begins at `snapshotIndex + 1`. `joinedIndex`: the node lost its
-   * disk while it was no member, and was added again at or before this entry. Until its log has the entry, it neither votes
-   * nor campaigns.
+   * A process starts with the state that it recovered. `log` begins at `snapshotIndex + 1`. `joinedIndex`: the node
+   * lost its disk while it was not a member, and was added back at or before this index. Until its log reaches that
+   * index, it neither votes nor campaigns.
    */
   | {
       readonly name: 'InitState';
@@ -89,8 +89,8 @@ export type RaftStep =
       readonly configuration?: Configuration | undefined;
     }
   /**
-   * A read arrived at a leader. It waits until a majority has answered the messages of `round` and `readIndex` is applied.
-   * `read` is its number in this process. If it is never served, it was redirected.
+   * A read arrived at a leader. It waits until a majority has answered the messages of `round` and `readIndex` is
+   * applied. `read` identifies the read within this process. A read that is never served was redirected.
    */
   | {
       readonly name: 'ReadRequest';
@@ -111,7 +111,9 @@ export type RaftStep =
   | { readonly name: 'TransferLeadership'; readonly term: number; readonly target: NodeId }
   /** The transfer has not succeeded in time. The leader takes requests again. */
   | { readonly name: 'ResumeLeadership'; readonly term: number }
-  /** The node counts votes and copies by this configuration from now on. A process begins with the initial one. */
+  /**
+   * From now on, the node uses this configuration to count votes and replicas. A process begins with the initial one.
+   */
   | { readonly name: 'UseConfiguration'; readonly configuration: Configuration }
   | { readonly name: 'Send'; readonly to: NodeId; readonly message: unknown }
   | { readonly name: 'Receive'; readonly from: NodeId; readonly message: unknown };

@@ -49,7 +49,7 @@ function shortenMessage(step: Extract<BuiltInStep, { readonly message: unknown }
   return undefined;
 }
 
-/** A user's step of the same name may have anything else there. */
+/** Whether `list` holds Raft entries. A user's step with the same name may have anything in that field. */
 export function areEntries(list: unknown): list is readonly EntryRef[] {
   return (
     Array.isArray(list) && list.every((entry) => typeof entry?.term === 'number' && typeof entry.digest === 'number')
