@@ -16,19 +16,24 @@ interface Completion {
   readonly livenessEvents: readonly LivenessEvent[];
 }
 
-/** Turns a run's events and record into the files that people read. A run knows this class, and nothing of the report. */
+/**
+ * Turns a run's events and record into the files that people read. A run depends only on this class, not on the report
+ * code.
+ */
 export class RunWriter {
   private kept: KeptEvents | undefined;
 
   constructor(private readonly folder: RunFolder) {}
 
-  /** Follows the events as they are stored, so that they need not be read again. Call it for all of them, or for none. */
+  /**
+   * Observes the events as they are stored, so that they need not be read back. Call it for every event, or not at all.
+   */
   observe(event: RunEvent, bytes: number): void {
     this.kept ??= new KeptEvents();
     this.kept.observe(event, bytes);
   }
 
-  /** Adds record, story and report to the folder, which has the run's events, and compresses these. */
+  /** Adds the record, story and report to the folder that holds the run's events, and compresses the events. */
   async complete(record: RunRecord, { dropsTrace = false, livenessEvents }: Completion): Promise<void> {
     const { folder } = this;
     folder.write(LIVENESS_FILE, livenessText(livenessEvents));

@@ -2,8 +2,8 @@ import type { TraitorPeriod } from '../../core/history/traitors.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /**
- * The times of the Byzantine faults that changed nothing: every node that they turned into a traitor reported no misdeed.
- * Their probes confirm only that the nodes took on the behaviour.
+ * The times of the Byzantine faults that had no effect: none of their traitors reported any misbehaviour. Their probes
+ * confirm only that the nodes adopted the behaviour.
  */
 export function idleTreasons(traitors: readonly TraitorPeriod[]): ReadonlySet<Micros> {
   const times = new Set(traitors.filter(({ confirmed }) => confirmed).map(({ fromUs }) => fromUs));

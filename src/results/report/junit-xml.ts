@@ -16,7 +16,7 @@ export interface Case {
   readonly details: string;
 }
 
-/** Invalid is a failure, unknown an error, and not judged is skipped. */
+/** Maps `invalid` to a failure, `unknown` to an error, and `not-judged` to a skipped test. */
 export function junitXml(suites: readonly Suite[]): string {
   const all = suites.flatMap(({ cases }) => cases);
   const lines = suites.flatMap((suite) => [
@@ -67,7 +67,10 @@ function seconds(milliseconds: number): string {
   return (milliseconds / 1000).toFixed(3);
 }
 
-/** Escapes markup, and replaces control characters: XML 1.0 cannot hold most of them, and a CI log would obey the others. */
+/**
+ * Escapes markup, and replaces control characters: XML 1.0 cannot hold most of them, and a CI log would interpret the
+ * others.
+ */
 function escaped(text: string): string {
   return text
     .replace(/[^\t\n\r\u0020-\u007E\u00A0-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu, '\uFFFD')

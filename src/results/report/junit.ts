@@ -124,7 +124,7 @@ function indented(step: string): string {
   return `  ${step.replaceAll('\n', '\n    ')}`;
 }
 
-/** A test case of the campaign as a whole. Its name has no figures, so that CI can follow it from night to night. */
+/** A test case of the campaign as a whole. Its name contains no figures, so that CI can track it across runs. */
 type OwnCase = Omit<Case, 'className'>;
 
 function failureCase(failure: FoundFailure): OwnCase {
@@ -161,7 +161,7 @@ function conclusionCases(campaign: CampaignRecord): OwnCase[] {
     const made = progress ? `${progress.done} of ${progress.of}` : runsIn(tallyOf(campaign));
     cases.push({
       name: `every run of the ${noun} was made`,
-      // With a verdict, the runs that were not made are not missed: `--fail-fast` leaves them out on purpose.
+      // If there is a verdict, the missing runs are not an error: `--fail-fast` skips them on purpose.
       verdict: verdict === 'unknown' ? 'unknown' : 'not-judged',
       message: `the ${noun} ended after ${made} runs`,
       details,

@@ -15,7 +15,7 @@ const SEARCHES = [
   { title: 'Exploration', file: EXPLORATION_FILE },
 ] as const;
 
-/** What the list shows of their records. */
+/** The fields of those files that the list shows. */
 const listedHuntSchema = z.object({
   system: z.string(),
   seed: z.number(),
@@ -30,7 +30,7 @@ const listedHuntSchema = z.object({
       story: z.object({ runId: z.string() }).optional(),
     }),
   ),
-  /** That of an exploration is a text. */
+  /** In an exploration, `error` is a string. */
   error: z
     .object({ runIds: z.array(z.string()).optional() })
     .optional()
@@ -53,7 +53,7 @@ export type ListEntry = { readonly id: string; readonly bytes: number; readonly 
  */
 export async function listResults(store: ResultsStore): Promise<ListEntry[]> {
   const entries: ListEntry[] = [];
-  // One after the other: there may be thousands of folders, but a process cannot open as many files at once.
+  // Read sequentially: there may be thousands of folders, and a process cannot open that many files at once.
   for (const id of store.names()) {
     const entry = await readEntry(join(store.path, id), id);
     if (entry) entries.push(entry);

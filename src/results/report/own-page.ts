@@ -21,7 +21,7 @@ export function isFromOwnPage(request: IncomingMessage): boolean {
   return isLocal && headers.origin === `http://${headers.host}`;
 }
 
-/** Without the port, because a tunnel has another. */
+/** Strips the port, because a tunnel may use a different one. */
 function nameOf(host: string): string {
   return host.replace(/:\d+$/, '').toLowerCase();
 }

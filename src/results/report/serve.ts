@@ -40,7 +40,7 @@ export interface ResultsServer {
   close(): Promise<void>;
 }
 
-/** Files of a folder that the server delivers, with their content types. It opens no others. */
+/** The only files of a folder that the server delivers, with their content types. */
 const SERVED: Readonly<Record<string, string>> = {
   [REPORT_FILE]: 'text/html; charset=utf-8',
   [RUN_RECORD_FILE]: 'application/json; charset=utf-8',
@@ -120,7 +120,7 @@ async function answer(store: ResultsStore, request: IncomingMessage, response: S
     return;
   }
   if (file === REPORT_FILE) {
-    // A run that is still going, or whose harness was killed, has no report yet. This one shows what was recorded.
+    // A run that is in progress, or whose harness was killed, has no report yet. Render one from what was recorded.
     return send(response, 200, type, await renderHtml(join(store.path, id)));
   }
   return send(response, 404, 'text/plain; charset=utf-8', `${id} has no ${file}.\n`);
@@ -175,7 +175,9 @@ function pathSegments(url: string): string[] | undefined {
   }
 }
 
-/** The time of `report.html?around=12.5`, in seconds, of which the reader wants to see all operations. */
+/**
+ * Parses `report.html?around=12.5`: the time, given in seconds, around which the reader wants to see all operations.
+ */
 function chosenTimeUs(url: string): number | undefined {
   const text = new URL(url, 'http://results').searchParams.get('around') ?? '';
   return /^\d{1,9}(\.\d+)?$/.test(text) ? Number(text) * 1e6 : undefined;

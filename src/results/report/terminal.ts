@@ -78,7 +78,7 @@ export function renderStory(story: readonly string[], columns = 100): string {
   return story.map((step, index) => hanging(`${`${index + 1}.`.padStart(4)} `, step, columns)).join('\n');
 }
 
-/** Text after a head. Further lines are indented, so that they begin below the text. */
+/** A hanging indent: `head`, then the text, with further lines aligned below the text's start. */
 function hanging(head: string, text: string, columns: number): string {
   return head + wrap(text, columns - head.length).replaceAll('\n', `\n${' '.repeat(head.length)}`);
 }
@@ -110,8 +110,7 @@ function wrapLine(text: string, columns: number): string {
 }
 
 /**
- * Escapes characters that control the terminal or turn the direction of the text, because the system under test must not
- * do either.
+ * Escapes control characters and bidirectional overrides, so that the system under test cannot manipulate the terminal.
  */
 function visible(text: string): string {
   return text.replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, (c) => {

@@ -15,7 +15,7 @@ export const calibrationSchema = z
     electionMs: natural,
     /** Within this time, most operations succeed at the highest rate. */
     answerMs: natural,
-    /** Operations a second that succeed while clients ask as fast as they can. */
+    /** Successful operations per second while clients send as fast as they can. */
     rate: natural,
   })
   .partial();

@@ -22,7 +22,10 @@ export const PROFILES = ['quick', 'standard', 'thorough'] as const;
 
 const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
 
-/** Why a campaign counts a run as unknown. `excused`: its service was slow, under more load than the system may be made for. */
+/**
+ * Why a campaign counts a run as unknown. `excused`: its service was slow, but the load may have exceeded what the
+ * system is made for.
+ */
 export const REASONS = [...DOUBT_REASONS, 'excused'] as const;
 
 const doubtSchema = z.object({ reason: z.enum(REASONS), checker: z.string().optional(), summary: z.string() });
@@ -31,12 +34,12 @@ const doubtSchema = z.object({ reason: z.enum(REASONS), checker: z.string().opti
 const countSchema = z.object({
   verdict: verdictSchema,
   /**
-   * `required`: the campaign is valid only if these runs are. `drawn`: a random sample, of which some may be inconclusive.
-   * `replaced`: another run has taken the place of each.
+   * `required`: the campaign is valid only if these runs are. `drawn`: a random sample, of which some may be
+   * inconclusive. `replaced`: each was superseded by another run.
    */
   role: z.enum(['required', 'drawn', 'replaced']),
   runs: z.number().int().positive(),
-  /** Of unknown runs: why, which checker said so, the first of them, and those that have folders. */
+  /** For unknown runs: the reason, the checker that gave it, the first such run, and the runs that have folders. */
   reason: doubtSchema.shape.reason.optional(),
   checker: z.string().optional(),
   first: z.object({ title: z.string(), summary: z.string(), replay: z.string().optional() }).optional(),
@@ -47,22 +50,27 @@ const countSchema = z.object({
 export const foundFailureSchema = failureSchema.extend({
   /** What happened, in one or two sentences. */
   headline: z.string(),
-  /** The name of a known failure, if that came before it in each of its runs. */
+  /** The name of a known failure that preceded this one in each of its runs, if any. */
   after: z.string().optional(),
   /** Number of runs that ended with it. */
   runs: z.number().int().positive(),
-  /** Number of the first of them, and the time that the search had taken by then. */
+  /** The number of the first such run, and the time that the search had taken by then. */
   firstRun: z.number().int().nonnegative(),
   afterMs: z.number(),
   /** Whether the first run showed it again with the same seed. Absent if that was not tried. */
   reproduced: z.boolean().optional(),
-  /** Of a guest that is not deterministic: how two runs with the seed differ, and that nothing was shrunk. */
+  /** For a non-deterministic guest: says how two runs with the same seed differ, and that nothing was shrunk. */
   divergence: z.string().optional(),
-  /** Of a run that no seed repeats: how often it was tried again before it was shrunk, and how often the failure came back. */
+  /**
+   * For a run that cannot be replayed: how often it was retried before shrinking, and how often the failure recurred.
+   */
   cameBack: z.object({ failed: z.number().int(), runs: z.number().int() }).optional(),
   /** The smallest run with this failure that was found. */
   smallest: z.object({ options: runOptionsSchema, runId: z.string().optional(), replay: z.string() }).optional(),
-  /** That run as a schedule, shrunk further, and what happens in it. If no schedule repeats the failure, the run itself. */
+  /**
+   * The smallest run as a schedule, shrunk further, and its story. If no schedule reproduces the failure, the run
+   * itself.
+   */
   story: z.object({ runId: z.string(), replay: z.string(), events: z.array(z.string()) }).optional(),
 });
 
@@ -81,9 +89,12 @@ const campaignRunSchema = z.object({
   headline: z.string(),
   /** The broken rule or other kind of anomaly that came first; for an unknown verdict, what left it open. */
   cause: z.string().optional(),
-  /** Of an invalid run, and of an unknown one. Absent in records of older versions. */
+  /** The failure of an invalid run, and the doubt of an unknown one. Absent in records of older versions. */
   failure: failureSchema.optional(),
-  /** Of an invalid run: whether it had only known failures, or else the name of one that came before `failure`. */
+  /**
+   * For an invalid run: whether it had only known failures, or else the name of a known failure that preceded
+   * `failure`.
+   */
   isKnown: z.boolean().optional(),
   after: z.string().optional(),
   doubt: doubtSchema.optional(),
@@ -118,7 +129,7 @@ const variedRunSchema = z.object({
   verdict: z.enum(['valid', 'unknown']),
   options: runOptionsSchema,
   judgesService: campaignRunSchema.shape.judgesService,
-  /** Records of older versions have no reason, and no doubt for thin evidence. */
+  /** In records of older versions, `reason` is missing, and a run with too little evidence has no `doubt`. */
   doubt: doubtSchema.partial({ reason: true }).extend({ replay: z.string() }).optional(),
 });
 
@@ -139,7 +150,7 @@ const certifyOptionsSchema = z.object({
   operationTimeoutMs: z.number(),
   recoveryMs: z.number(),
   checkBudgetMs: z.number(),
-  /** Absent in records of older versions, in which all plugins joined and no run was varied. */
+  /** Absent in records of older versions, which used all plugins and had no varied runs. */
   plugins: z.array(z.string()).optional(),
   variedRuns: z.number().int().optional(),
   drawnLoad: z.array(z.enum(LOAD_OPTIONS)).optional(),
@@ -172,9 +183,9 @@ const reachSchema = z.object({
   runs: z.number().int().positive(),
   classes: z.array(
     reachedSchema.extend({
-      /** Number of runs that reached the class. */
+      /** Number of runs that reached the coverage point. */
       runs: z.number().int().nonnegative(),
-      /** Folder of the first run that reached the class. Absent if none with a folder did. */
+      /** Folder of the first run that reached the coverage point. Absent if no run with a folder did. */
       example: z.string().optional(),
     }),
   ),
@@ -184,8 +195,8 @@ const reachSchema = z.object({
 const evidenceSchema = z.object({ verdict: verdictSchema, summary: z.string(), wayOut: z.string().optional() });
 
 /**
- * `results/<id>/campaign.json`: a certification, a hunt, an exploration or the proof of a fix. It is written again and
- * again, with `finished: false` until the last, so that a stopped campaign is recognizable.
+ * `results/<id>/campaign.json`: a certification, a hunt, an exploration or the proof of a fix. It is rewritten
+ * periodically, with `finished: false` until the last write, so that a stopped campaign is recognizable.
  */
 export const campaignRecordSchema = z.object({
   format: z.literal(1),
@@ -193,7 +204,7 @@ export const campaignRecordSchema = z.object({
   system: z.string(),
   words: nodeWordsSchema.optional(),
   backends: z.array(z.string()),
-  /** That of a certification, or `hunt`, `explore` or `prove-fix`. */
+  /** The profile of a certification, or `hunt`, `explore` or `prove-fix`. */
   profile: z.string(),
   seed: z.number().int().nonnegative(),
   /** ISO time of the start. */
@@ -208,10 +219,10 @@ export const campaignRecordSchema = z.object({
   tally: z.array(countSchema).optional(),
   /** The runs with a folder. A hunt and an exploration make too many to list: they have `tally` and `failures` instead. */
   runs: z.array(campaignRunSchema),
-  /** Without the known ones. */
+  /** Excludes known failures. */
   failures: z.array(foundFailureSchema).optional(),
   known: knownStateSchema.optional(),
-  /** Runs that found nothing, and tested too little or were not finished. A repetition has taken the place of each in `runs`. */
+  /** Runs that found nothing, and tested too little or did not finish. Each is replaced by a repetition in `runs`. */
   replaced: z.array(campaignRunSchema).optional(),
   /** Varied runs that failed are in `runs` instead. */
   varied: z.array(variedRunSchema).optional(),
@@ -229,7 +240,7 @@ export const campaignRecordSchema = z.object({
   hunt: huntStateSchema.optional(),
   exploration: explorationStateSchema.optional(),
   proof: proofStateSchema.optional(),
-  /** The figures of the server from which the runs in Docker follow. Of merged shards: those of the first. */
+  /** The server's figures, from which the runs in Docker are derived. For merged shards, those of the first shard. */
   calibration: calibrationSchema.optional(),
   /** Only in the record of a shard. */
   shard: shardSchema.optional(),
@@ -258,7 +269,10 @@ export type FoundFailure = z.infer<typeof foundFailureSchema>;
 type WithFolder = { readonly runId?: string | undefined } | undefined;
 type WithFolders = { readonly runIds?: readonly string[] | undefined };
 
-/** Where a record names runs. In `hunt.json`, `runs` are counts, and `error` has the runs that were not judged. */
+/**
+ * The fields in which a record refers to runs. In `hunt.json`, `runs` holds counts, and `error` has the runs that were
+ * not judged.
+ */
 export interface RunOwner {
   readonly runs?: readonly WithFolder[] | Readonly<Record<string, number>>;
   readonly replaced?: readonly WithFolder[] | undefined;

@@ -29,12 +29,12 @@ export interface Keep {
   readonly sinceMs?: number;
 }
 
-/** A result that changed this recently and is not finished may still be written. */
+/** An unfinished result that changed this recently may still be in progress. */
 const IN_PROGRESS_MS = 60 * 60 * 1000;
 
 /**
- * The results to delete, oldest first. Keeps the target of `latest`, and results that may still be written. A campaign or hunt is
- * kept or deleted together with its runs. Other folders are never deleted.
+ * The results to delete, oldest first. Keeps the target of `latest`, and results that may still be in progress. A
+ * campaign or hunt is kept or deleted together with its runs. Other folders are never deleted.
  */
 export function resultsToDelete(store: ResultsStore, keep: Keep, nowMs: number): StoredResult[] {
   const results = store.names().flatMap((id) => resultIn(store, id) ?? []);
@@ -60,10 +60,10 @@ export function resultsToDelete(store: ResultsStore, keep: Keep, nowMs: number):
 }
 
 /**
- * Deletes a run, or a campaign or hunt with the runs that no other one needs. Returns the ids of what it deleted.
+ * Deletes a run, or a campaign or hunt together with the runs that no other result needs. Returns the deleted ids.
  *
- * @throws AssayError `not-found` if `id` is no result of Assay; `bad-argument` if it may still be written, or if it is a
- * part of a campaign or hunt
+ * @throws AssayError `not-found` if `id` is not a result of Assay; `bad-argument` if it may still be in progress, or if
+ * it is part of a campaign or hunt
  */
 export function deleteWithRuns(store: ResultsStore, id: string, nowMs: number): string[] {
   const results = store.names().flatMap((each) => resultIn(store, each) ?? []);
@@ -99,7 +99,7 @@ function mayBeInProgress({ finished, changedMs }: StoredResult, nowMs: number): 
   return !finished && changedMs > nowMs - IN_PROGRESS_MS;
 }
 
-/** Records that describe a result, and the record of a run. */
+/** The files that mark a folder as a result: the records of campaigns, and that of a run. */
 const RECORDS = [CAMPAIGN_FILES.json, HUNT_FILE, EXPLORATION_FILE, RUN_RECORD_FILE];
 
 /** Deletes a result. Its record goes last, so that an interrupted deletion can be repeated. */
@@ -115,7 +115,7 @@ export function deleteResult(store: ResultsStore, id: string): void {
 function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   const folder = join(store.path, id);
   const record = RECORDS.map((name) => recordIn(join(folder, name))).find((found) => found !== undefined);
-  // The id tells a record of Assay from a file of the same name, and a result from a copy in a folder of the user's.
+  // The id distinguishes Assay's record from another file of that name, and a result from a user's renamed copy.
   if (record?.format !== 1 || record.id !== id) return undefined;
   return {
     id,
@@ -125,7 +125,10 @@ function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   };
 }
 
-/** A run has its verdict before it writes its report and compresses its events, each into a temporary file. */
+/**
+ * Whether a run is still writing its report or compressing its events. It does both after its verdict, through
+ * temporary files.
+ */
 function isBeingReported(folder: string): boolean {
   const names = readdirSync(folder);
   return names.some((name) => name.endsWith('.tmp')) || (names.includes(HISTORY_FILE) && !names.includes(REPORT_FILE));

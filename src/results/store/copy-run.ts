@@ -3,9 +3,11 @@ import { basename, join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { type ResultsStore, RUN_RECORD_FILE } from './results.js';
 
-/** Copies a run from another results folder. Does nothing if that folder has not kept the run, or if the store has it already. */
+/**
+ * Copies a run from another results folder. Does nothing if that folder lacks the run, or if the store has it already.
+ */
 export function copyRun(results: string, runId: string, store: ResultsStore): void {
-  // The record may come from another machine: its names must not lead out of the folder.
+  // Guard against path traversal, because the record may come from another machine.
   if (basename(runId) !== runId) throw new AssayError('bad-file', `"${runId}" in ${results} is not the id of a run`);
   const from = join(results, runId);
   const to = join(store.path, runId);

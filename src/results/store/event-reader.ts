@@ -28,8 +28,8 @@ const CARRIAGE_RETURN = 0x0d;
 const MAX_LINE = 1 << 28;
 
 /**
- * Like {@link readEvents}, from the bytes of an open file. In batches, because a promise for each event would take
- * longer than reading it.
+ * Like {@link readEvents}, from the bytes of an open file. Yields batches, because a promise for each event would take
+ * longer than reading the event.
  */
 export async function* eventBatches(
   bytes: AsyncIterable<Uint8Array>,
@@ -40,11 +40,11 @@ export async function* eventBatches(
   const decoder = new TextDecoder();
   const filler = new Filler(file);
   let line = 0;
-  /** The beginning of a line that continues in the next piece. */
+  /** The beginning of a line that continues in the next chunk. */
   let begun: Uint8Array[] = [];
   let begunLength = 0;
-  // Decodes malformed lines and events that are not operations of clients. It is loaded only if needed, because its
-  // schemas take long to load. It is kept, because an import for each line takes twenty times as long as the line.
+  // The decoder for malformed lines and for events other than client operations. It is loaded lazily, because its
+  // schemas are slow to load. It is cached, because an import per line takes twenty times as long as decoding the line.
   let codec: typeof import('../../core/history/codec.js') | undefined;
   const decode = async (content: string): Promise<RunEvent> => {
     const event = operationLine(content);

@@ -4,18 +4,18 @@ import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { parseRecord } from './parse-record.js';
 import { failureSchema } from './schedule.js';
 
-/** The file that a campaign with a violation offers. */
+/** A campaign with a violation writes this file, which the user can pass to `--known`. */
 export const KNOWN_FILE = 'known-failures.json';
 
 const entrySchema = failureSchema.extend({
-  /** If given, the failure is known only in a run that had the known failure of this name before. */
+  /** If given, the failure counts as known only if the known failure of this name came earlier in the same run. */
   after: z.string().optional(),
   reason: z.string().trim().min(1, 'must say why this failure is accepted'),
-  /** Only for the reader. */
+  /** For human readers only. */
   example: z.string().optional(),
 });
 
-/** What `--known` gave a campaign, and what became of it. */
+/** The failures that `--known` gave a campaign, and how often they occurred. */
 export const knownStateSchema = z.object({
   file: z.string(),
   failures: z.array(

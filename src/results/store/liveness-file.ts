@@ -14,7 +14,7 @@ export function livenessText(events: readonly LivenessEvent[]): string {
 }
 
 /**
- * The events in a run's folder. None if it has no such file, as the runs of older releases.
+ * Reads the liveness events in a run's folder. Returns none if the file is missing, as in runs of older releases.
  *
  * @throws AssayError `bad-file`, naming file and line
  */

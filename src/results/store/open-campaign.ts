@@ -6,7 +6,7 @@ import { parseRecord } from './parse-record.js';
 import type { ResultsStore, RunFolder } from './results.js';
 
 /**
- * A campaign by its id, a unique beginning of its id, its folder, or `latest`.
+ * Opens a campaign by its id, a unique prefix of its id, its folder, or `latest`.
  *
  * @param command `latest` is the newest campaign that this command made, if there is one
  * @throws AssayError `not-found`, with names of existing campaigns, or `bad-file`
@@ -23,7 +23,7 @@ export async function openCampaign(
   return { folder, record: readCampaign(folder.file(CAMPAIGN_FILES.json)) };
 }
 
-/** Undefined if the folder has no readable campaign: an old one that was damaged must not end a new one. */
+/** Undefined if the folder has no readable campaign, so that a damaged old campaign cannot abort a new one. */
 export function campaignIn(store: ResultsStore, id: string): CampaignRecord | undefined {
   try {
     return readCampaign(join(store.path, id, CAMPAIGN_FILES.json));

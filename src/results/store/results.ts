@@ -142,7 +142,7 @@ export class ResultsStore {
   }
 
   /**
-   * A run, or a result of another kind, by its id, a unique beginning of its id, its path, or `latest`.
+   * Opens a run, or a result of another kind, by its id, a unique prefix of its id, its path, or `latest`.
    *
    * @throws AssayError `not-found`, with names of existing results
    */
@@ -205,8 +205,8 @@ export class ResultsStore {
 const NEWLINE = Uint8Array.of(0x0a);
 
 /**
- * Appends lines to a file so that what was written survives the harness: `immediate` hands each line to the system at
- * once (a SIGKILL loses nothing), `buffered` gathers 64 KiB (for traces).
+ * Appends lines to a file so that they survive a crash of the harness. `immediate` passes each line to the OS at once,
+ * so a SIGKILL loses nothing. `buffered` buffers 64 KiB, and is used for traces.
  */
 export class LineWriter {
   private readonly descriptor: number;

@@ -47,15 +47,15 @@ const coverageClassSchema = z.object({
   guard: z.boolean().optional(),
 });
 
-/** A class of steps, outcomes or states, and how often the run reached it. */
+/** A coverage point (a kind of step, outcome or state), and how often the run reached it. */
 export const reachedSchema = coverageClassSchema.extend({ times: z.number().int().nonnegative() });
 
 export const checkResultSchema = z.object({
   checker: z.string(),
   verdict: verdictSchema,
-  /** Why a valid check has no tick: it had nothing to judge, or saw something suspicious. */
+  /** Why a valid check gets no check mark: it had nothing to judge, or saw something suspicious. */
   caveat: z.enum(['not-judged', 'warning']).optional(),
-  /** The first step that it warns of. */
+  /** The first step that the check warns about. */
   suspect: z.object({ timeUs: z.number(), node: z.string().optional() }).optional(),
   /** Why the verdict is unknown. Absent: the checker could not decide. */
   reason: z.enum(DOUBT_REASONS).optional(),
@@ -94,7 +94,7 @@ export const runOptionsSchema = z.object({
   systemOptions: z.record(z.string(), z.unknown()),
   backend: z.string(),
   nodes: z.number().int().min(1).max(99),
-  /** Written by the run, if its nodes are `n0`, `n1`, … Absent: they begin with `n1`. */
+  /** Set by the run if its nodes are `n0`, `n1`, … If absent, they begin with `n1`. */
   firstNode: z.literal(0).optional(),
   workload: z.string(),
   workloadOptions: z.record(z.string(), z.unknown()),
@@ -113,16 +113,17 @@ export const runOptionsSchema = z.object({
   /** Time within which the cluster must serve again after all faults are healed. */
   recoveryMs: z.number().positive(),
   concurrency: z.number().int().min(1),
-  /** Further clients for each node, which stay with it. Absent: none. */
+  /** Number of extra clients per node that are pinned to that node. Absent: none. */
   nodeClients: z.number().int().min(0).max(100).optional(),
   /** Time in which the servers must start. Absent: the backend's limit. */
   startTimeoutMs: z.number().positive().optional(),
   /**
-   * Whether the check `membership` judges the run, and ends the wait for a change that is stuck. Runs and schedules from before
-   * that check have other events. Default: true, except with a schedule that `shows` a violation.
+   * Whether the check `membership` judges the run, and stops waiting for a stuck membership change. Runs and schedules
+   * that predate that check replay to the same events only without it. Default: true, except with a schedule that
+   * `shows` a violation.
    */
   judgesChanges: z.boolean().optional(),
-  /** Operations a second of all processes together, on an open-loop schedule. */
+  /** Operations per second of all processes together, on an open-loop schedule. */
   rate: z.number().positive().max(1_000_000),
   operationTimeoutMs: z.number().positive(),
   checkBudgetMs: z.number().positive(),
@@ -133,7 +134,10 @@ export const runOptionsSchema = z.object({
 
 export type RunOptions = z.infer<typeof runOptionsSchema>;
 
-/** Whether its nemeses play sequences. The load then lasts until they have ended, and the time limit is only its least length. */
+/**
+ * Whether the run's nemeses play sequences. The load then lasts until they have ended, and the time limit is only its
+ * minimum length.
+ */
 export function hasSequences({ nemeses }: Pick<RunOptions, 'nemeses'>): boolean {
   return sequencesIn({ nemeses }) > 0;
 }
@@ -142,12 +146,12 @@ export function sequencesIn({ nemeses }: Pick<RunOptions, 'nemeses'>): number {
   return nemeses.filter(({ options }) => options.after === 'calm').length;
 }
 
-/** Number of all client processes at a time. */
+/** Total number of concurrent client processes. */
 export function processesOf({ concurrency, nodes, nodeClients = 0 }: RunOptions): number {
   return concurrency + nodes * nodeClients;
 }
 
-/** Why a run was cut off, after how many events of history and trace, and the time of the latest. */
+/** Why a run was cut off, after how many events of history and trace, and the time of the last event. */
 const cutSchema = z.object({
   reason: z.enum(['violation', 'events', 'time']),
   events: z.number().int().nonnegative(),
@@ -162,15 +166,17 @@ export const runRecordSchema = z.object({
   options: runOptionsSchema,
   /** Absent for the default words (`LEADER_WORDS`). */
   words: nodeWordsSchema.optional(),
-  /** Name of the user's specification whose steps the trace has. None of them is then a built-in protocol's. */
+  /**
+   * Name of the user's specification to which the trace's steps belong. If set, no step belongs to a built-in protocol.
+   */
   ownSpecification: z.string().optional(),
   /** The known bug with which the nodes started (`--mutant`), if it is a patch. */
   mutant: z.object({ name: z.string(), summary: z.string(), origin: z.string(), patch: z.string() }).optional(),
-  /** True if the checkers of the trace could take the run's time for that of the nodes' clocks. */
+  /** True if the trace checkers could assume that the nodes' clocks show the run's time. */
   steadyClocks: z.boolean().optional(),
-  /** Whether the checkers of its trace could judge timers. Absent in runs from before they did. */
+  /** Whether the trace checkers could judge timers. Absent in runs that predate those checks. */
   virtualTime: z.boolean().optional(),
-  /** The folder from which the paths in the options count. Only if the nodes are programs. */
+  /** The base folder for relative paths in the options. Only if the nodes are programs. */
   workingFolder: z.string().optional(),
   /** ISO time of the start. */
   startedAt: z.string(),
@@ -179,11 +185,11 @@ export const runRecordSchema = z.object({
   durationUs: z.number(),
   wallMs: z.number(),
   verdict: verdictSchema,
-  /** The reasons for the verdict, one sentence an item. */
+  /** The reasons for the verdict, one sentence per item. */
   narrative: z.array(z.string()),
-  /** What led to the violation, one event an item. Only of a run whose schedule is to show one. */
+  /** What led to the violation, one event per item. Only for a run whose schedule is meant to show a violation. */
   story: z.array(z.string()).optional(),
-  /** Whether the violation occurred again with the same seed. Only of a run that a campaign tried twice. */
+  /** Whether the violation occurred again with the same seed. Only for a run that a campaign tried twice. */
   reproduced: z.boolean().optional(),
   checks: z.array(checkResultSchema),
   /** `shed`: operations that were due while every process was busy, and so were dropped. */
@@ -199,7 +205,7 @@ export const runRecordSchema = z.object({
     traceEvents: z.number(),
     /** How often a known bug (`--mutant`) took effect at each node, as far as the nodes reported it. */
     bugEffects: z.record(z.string(), z.number()).optional(),
-    /** Nodes that were made to lie, in the order in which they were turned; see `core/history/traitors.ts`. */
+    /** Nodes that were made to lie, in the order in which they became traitors; see `core/history/traitors.ts`. */
     treasons: z.array(traitorPeriodSchema).readonly().optional(),
   }),
   /** Versions, kernel, image: what a reader needs in order to trust or to repeat the run. */
@@ -208,7 +214,7 @@ export const runRecordSchema = z.object({
   replay: z.string(),
   /** SHA-256 of all events but `UseConfiguration`. Only in the simulator, where equal seeds give equal hashes. */
   streamHash: z.string().optional(),
-  /** Absent if the run went on to its end. */
+  /** Absent if the run was not cut off. */
   cutOff: cutSchema.optional(),
   /** Failure of the harness. A run with an error is never valid. */
   error: z.object({ code: z.string(), message: z.string(), wayOut: z.string().optional() }).optional(),

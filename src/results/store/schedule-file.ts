@@ -16,7 +16,7 @@ const fileSchema = runOptionsSchema
   .extend({ format: z.literal(1), schedule: scheduleSchema })
   .strict();
 
-/** Everything that repeats the run, with one line for each fault and operation. */
+/** Serializes everything needed to repeat the run, with one line for each fault and operation. */
 export function scheduleText({ nemeses: _, schedule, ...options }: ScheduledRun): string {
   const inLines = (value: unknown) =>
     Array.isArray(value) && value.length > 0

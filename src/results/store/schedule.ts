@@ -35,12 +35,15 @@ const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
 const scheduledFaultSchema = z
   .strictObject({
     fromUs: timeUs,
-    /** When the fault is healed, at the earliest when its probe has ended. Null: it lasts to the end of the run. */
+    /** When the fault is healed, but never before its probe has ended. Null: it lasts to the end of the run. */
     untilUs: timeUs.nullable(),
     /** The nemesis that chose the fault. Only a label. */
     nemesis: z.string(),
     fault: faultSchema,
-    /** Who led when the fault began. If another node leads then, the two swap their parts in this fault and the later ones. */
+    /**
+     * The leader when the fault began. If another node leads in a replay, the two swap roles in this fault and all
+     * later ones.
+     */
     leader: z.string().optional(),
   })
   .refine(({ fromUs, untilUs }) => untilUs === null || untilUs >= fromUs, {
@@ -51,14 +54,14 @@ const scheduledFaultSchema = z
 /** Which rule a run broke (`CommitQuorum`, `stale-read`), which checker noticed it, and at which kind of step. */
 export const failureSchema = z.object({ rule: z.string(), checker: z.string(), place: z.string().optional() });
 
-/** Faults and operations at fixed times, which count from the start of the load. It takes the place of a run's nemeses. */
+/** Faults and operations at fixed times, relative to the start of the load. A schedule replaces a run's nemeses. */
 export const scheduleSchema = z.strictObject({
-  /** The violation that the schedule is to show. The run's story ends with it. */
+  /** The violation that the schedule is meant to show. The run's story ends with it. */
   shows: failureSchema.strict().optional(),
   faults: z.array(scheduledFaultSchema),
   /**
-   * The operations of the load, each by its place among those that the workload draws, from 0. The workload learns that the
-   * others failed. Absent: all, at the run's rate.
+   * The operations to invoke, each by its zero-based index among those that the workload draws. The workload is told
+   * that the others failed. Absent: all, at the run's rate.
    */
   operations: z
     .array(z.strictObject({ atUs: timeUs, number: z.number().int().min(0).max(10_000_000) }))
@@ -70,7 +73,7 @@ export const scheduleSchema = z.strictObject({
       'must be in the order of time, with rising numbers',
     )
     .optional(),
-  /** Another number gives the cluster other timeouts and delays, and leaves the operations as they are. */
+  /** Changing this number gives the cluster different timeouts and delays, but the same operations. */
   timing: z.number().int().nonnegative().optional(),
   /** The hash of the guest's program with which the schedule showed its violation. */
   programHash: z.string().optional(),

@@ -7,7 +7,7 @@ const natural = z.number().int().nonnegative();
 /** The one workload of all runs of a campaign, with the options that the user gave. */
 export const chosenWorkloadSchema = z.object({ name: z.string(), options: z.record(z.string(), z.unknown()) });
 
-/** How fast real nodes were seen to be. */
+/** The measured timing of real nodes. */
 const timingSchema = z.object({
   /** From the loss of the leader to the next update that succeeds. */
   electionMs: natural,
@@ -33,7 +33,7 @@ export const searchSchema = z.object({
   systemOptions: z.record(z.string(), z.unknown()),
   nodes: z.number().int().optional(),
   workload: chosenWorkloadSchema.optional(),
-  /** Of a hunt: `--without` and `--posix-disk`. */
+  /** Hunts only: `--without` and `--posix-disk`. */
   without: z.array(z.string()).optional(),
   posixDisk: z.boolean().optional(),
   /** What the user gave for runs on servers. */
@@ -42,13 +42,16 @@ export const searchSchema = z.object({
   /** Operations and injected faults of all runs. */
   operations: natural,
   faults: natural,
-  /** Schedules that a cluster played after its first: a run with four sequences of faults adds three. */
+  /** Extra schedules that clusters played after their first one: a run with four sequences of faults adds three. */
   laterSchedules: natural.optional(),
   /** Runs of guests that gave the same events when they were made twice. */
   twice: natural.optional(),
-  /** Only of runs that no seed repeats, and of guests. */
+  /** Only for runs that cannot be replayed, and for runs of guests. */
   warnings: z.array(warningSchema).optional(),
-  /** Runs in which the nodes' messages were read as Raft's, the others, and what the check of messages lacked in those. */
+  /**
+   * The number of runs whose messages could be read as Raft's, the number of the others, and what the check of messages
+   * lacked in the others.
+   */
   messages: z.object({ read: natural, unread: natural, lacked: z.string().optional() }).optional(),
   /** Id of the search that this one has resumed. */
   continues: z.string().optional(),
@@ -57,28 +60,31 @@ export const searchSchema = z.object({
 export const huntStateSchema = z.object({
   /** False if no checker read the nodes' traces. */
   traces: z.boolean().optional(),
-  /** Number of the last run that is over, also if another shard made it. */
+  /** Number of the last finished run, even if another shard made it. */
   lastRun: natural,
   /** The last run of each shard, if the hunt was merged from shards that ended at different runs. 0: the shard was missing. */
   ends: z.array(natural).optional(),
-  /** What its first runs measured, if the hunt scales its faults by that. */
+  /** The timing that the hunt's first runs measured, if it scales its faults to that. */
   timing: timingSchema.optional(),
-  /** Of guests: the hash of their program, and the last run before a resumed hunt found another. */
+  /** For guests: the hash of their program, and the last run before a resumed hunt found that it had changed. */
   programHash: z.string().optional(),
   changedAfter: natural.optional(),
-  /** The single measurements. `timing` is the middle one. */
+  /** The individual measurements. `timing` is their median. */
   measured: z.array(timingSchema).optional(),
   /** Runs in which a checker warned, each with a hash of the kind of its warnings. Further runs vary them. */
   suspects: z.array(z.object({ sign: z.number(), options: runOptionsSchema })).optional(),
-  /** What the runs reached. */
+  /** The coverage points that the runs reached. */
   reached: z.array(z.string()),
-  /** Runs that reached something first in their lane, and what that was. New runs are variations of them. */
+  /**
+   * Runs that were the first in their lane to reach some coverage points, with those points. New runs are variations of
+   * them.
+   */
   leads: z.array(z.object({ run: natural, options: runOptionsSchema, reached: z.array(z.string()).optional() })),
 });
 
 /** The next run of the systematic search. */
 const placeSchema = z.object({
-  /** The search is trying the schedules with up to this many faults, and has tried so many of them. */
+  /** The search is trying the schedules with up to `faults` faults, and has tried `tried` of them. */
   faults: z.number().int().positive(),
   tried: natural,
   /** For each fault of the run, its index among those that could be added. */
@@ -90,12 +96,15 @@ export const explorationStateSchema = z.object({
   faults: natural.optional(),
   /** All schedules with up to this many faults were tried. */
   complete: z.object({ faults: natural, schedules: natural }).optional(),
-  /** Where the exploration goes on. */
+  /** Where the exploration resumes. */
   position: z.object({
-    /** Hash of the moments of the run without faults. With other moments, a path would mean another schedule. */
+    /**
+     * Hash of the moments of the run without faults. If the moments changed, a saved path would mean a different
+     * schedule.
+     */
     fingerprint: z.number().optional(),
     systematic: placeSchema,
-    /** Number of turns that are over, and of the runs of the next one that were counted. */
+    /** Number of finished turns, and of the runs of the next turn that were already counted. */
     turns: natural,
     runsOfTurn: natural,
   }),
@@ -107,7 +116,7 @@ export const proofStateSchema = z.object({
   causes: z.array(z.string()),
   /** How often the failure was seen, or how often it is assumed to occur. */
   rate: z.union([z.object({ failed: natural, runs: natural }), z.object({ assumed: z.number() })]),
-  /** Clean runs that give 99 % confidence, and runs with new seeds that are made. */
+  /** The number of clean runs that gives 99 % confidence, and the number of runs to make with new seeds. */
   needed: natural,
   runs: natural,
   /** Whether to continue after a violation, in order to measure how often it occurs. */

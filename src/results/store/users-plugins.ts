@@ -3,7 +3,7 @@ import { z } from 'zod';
 const usersPluginSchema = z.object({
   kind: z.enum(['system', 'workload', 'nemesis']),
   name: z.string(),
-  /** Whether Assay has one of its own with this name. */
+  /** Whether Assay has a built-in plugin with this name. */
   replacesBuiltIn: z.boolean().optional(),
 });
 

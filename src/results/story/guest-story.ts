@@ -12,13 +12,13 @@ import { provenAtUs } from '../verdict/findings.js';
 import { describeDiskLoss } from '../words/describe-disk-loss.js';
 import { named, type StoryEvent } from './story-event.js';
 
-/** How many of the last messages and log lines a story tells, and how many are kept to choose from. */
+/** How many of the last messages and log lines a story includes, and how many are kept to choose from. */
 const MOST = { messages: 4, lines: 3, losses: 3, kept: 20_000, characters: 120 } as const;
 
 /** A crash this soon after a step may have cut a sequence of steps short. */
 const SOON_US = 5000;
 
-/** A kind of message or line is routine if it makes up more than this share of many. */
+/** A kind of message or log line is routine if it exceeds both this share of the total and this count. */
 const ROUTINE = { share: 0.15, times: 12 } as const;
 
 const DONE: Readonly<Record<string, string>> = {
@@ -38,7 +38,10 @@ interface Sign {
   readonly to?: NodeId[];
 }
 
-/** What guests did, for a story: the disk step before each crash, what the disk lost, and the last messages and log lines that were no routine. */
+/**
+ * Collects what guests did, for a story: the disk step before each crash, what the disk lost, and the last unusual
+ * messages and log lines.
+ */
 export class GuestStory {
   private readonly messages = new Signs();
   private readonly lines = new Signs();
@@ -83,7 +86,8 @@ export class GuestStory {
     const isRelevant = ({ timeUs, node }: Pick<Sign, 'timeUs' | 'node'>) =>
       timeUs <= endUs && (nodes.length === 0 || nodes.includes(node));
     const sent = broadcasts(this.messages.unusual()).filter(isRelevant);
-    // Tells what the node sent just before the crash, such as a vote: after a missing sync, it may contradict that.
+    // Include what the node sent just before the crash, such as a vote: after a missing fsync, it may contradict that
+    // message.
     const crash = this.crashes.findLast(isRelevant);
     const promise = sent.filter(({ timeUs, node }) => node === crash?.node && timeUs <= crash.timeUs).slice(-1);
     return [
@@ -113,7 +117,10 @@ class Signs {
     if (this.latest.push(sign) > MOST.kept) this.latest.splice(0, MOST.kept / 2);
   }
 
-  /** Of routine signs, only those with which a node begins or resumes the routine, such as a new leader's first heartbeat. */
+  /**
+   * Drops routine messages and lines, except where a node begins or resumes the routine, such as a new leader's first
+   * heartbeat.
+   */
   unusual(): Sign[] {
     const most = Math.max(ROUTINE.times, ROUTINE.share * this.total);
     const before = new Map<string, string>();
@@ -138,7 +145,7 @@ function broadcasts(messages: readonly Sign[]): Sign[] {
   return joined;
 }
 
-/** Fit for one line of a terminal. */
+/** Makes a text fit on one line of a terminal. */
 function short(text: string): string {
   const plain = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, ' ')

@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { doing, named, numbered, type StoryEvent, stretches } from './story-event.js';
 
-/** How far the replicas came with one proposal of one view. */
+/** How far the replicas got with one proposal of one view. */
 interface Proposal {
   readonly timeUs: Micros;
   readonly view: number;
@@ -15,11 +15,11 @@ interface Proposal {
   readonly CommittedLocal: Set<NodeId>;
 }
 
-/** View changes, and how far each batch came. Batches with the same fate share a sentence. */
+/** View changes, and how far each batch got. Batches with the same fate share a sentence. */
 export function pbftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
   const proposals = new Map<string, Proposal>();
   const firstDigests = new Map<number, string>();
-  /** Steps that several replicas take, by their words. */
+  /** Steps that several replicas take, keyed by their description. */
   const shared = new Map<string, { timeUs: Micros; one: string; nodes: NodeId[] }>();
   const share = ({ node, timeUs }: TraceEvent, verb: string, rest: string) => {
     const step = shared.get(`${verb} ${rest}`) ?? { timeUs, one: `${verb}s ${rest}`, nodes: [] };

@@ -24,7 +24,7 @@ interface Leadership {
   committed: number;
 }
 
-/** Elections, and how far each leader's entries came. Entries with the same fate share a sentence. */
+/** Elections, and how far each leader's entries got. Entries with the same fate share a sentence. */
 export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
   const events: StoryEvent[] = [];
   const leaderships: Leadership[] = [];
@@ -77,7 +77,7 @@ export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
   return [...events, ...campaigns.values(), ...leaderships.flatMap(entryEvents)];
 }
 
-/** The fields without which a step cannot be told. A user's Raft need not record them. */
+/** The fields that a step needs in order to appear in a story. A user's Raft need not record them. */
 const NEEDED: Readonly<Record<string, readonly string[]>> = {
   InitState: ['snapshotIndex', 'log'],
   BecomeCandidate: ['term'],

@@ -28,7 +28,7 @@ export function numbered(one: string, several: string, from: number, to: number)
   return from === to ? `${one} ${from}` : `${several} ${from} ${to === from + 1 ? 'and' : 'to'} ${to}`;
 }
 
-/** Divides a list where an item does not continue the one before it. */
+/** Splits a list wherever an item does not continue the previous one. */
 export function stretches<Item>(
   items: Iterable<Item>,
   continues: (before: Item, item: Item) => boolean,

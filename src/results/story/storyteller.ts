@@ -24,19 +24,19 @@ export function storyText(story: readonly string[]): string {
 }
 
 /**
- * Tells in sentences what led to a violation: faults, leaders, how far entries came, and the operations that prove it. It keeps
- * the run's events in memory, except for messages, so it is for short runs.
+ * Describes in sentences what led to a violation: faults, leaders, how far entries got, and the operations that prove
+ * it. It keeps the run's events in memory, except for messages, so it is for short runs.
  */
 export class Storyteller {
   private readonly trace: TraceEvent[] = [];
   private readonly faults: FaultEvent[] = [];
   private readonly operations: (InvokeEvent | CompletionEvent)[] = [];
-  /** For systems whose trace tells nothing: when a node first reported that it leads. */
+  /** When each node first reported itself as leader, for systems whose trace does not show that. */
   private readonly reportedLeaders: StoryEvent[] = [];
   private readonly leading = new Map<NodeId, string>();
 
   /**
-   * @param ownSteps tells the trace, if its steps are those of a user's specification
+   * @param ownSteps describes the trace if its steps belong to a user's specification
    * @param guessesRoles whether the nodes' status is only a guess
    */
   constructor(
@@ -56,9 +56,9 @@ export class Storyteller {
   }
 
   /**
-   * Undefined if the run did not break the rule.
+   * Returns the story, or undefined if the run did not break the rule.
    *
-   * @param witness knows more of the run than its events say
+   * @param witness adds story events that the run's events do not contain
    */
   tell(
     checks: RunRecord['checks'],
@@ -87,7 +87,10 @@ export class Storyteller {
     );
   }
 
-  /** Guesses waver during elections. Only the one at the start of a fault says whom that hit. */
+  /**
+   * The leaders to mention. Guessed roles fluctuate during elections, so only the guess at the start of each fault is
+   * used: it shows which node the fault hit.
+   */
   private leaders(): StoryEvent[] {
     if (!this.guessesRoles) return this.reportedLeaders;
     return this.faults

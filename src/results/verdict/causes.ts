@@ -12,7 +12,7 @@ export interface Cause {
   readonly shortest: CampaignRun;
 }
 
-/** Why runs were not valid: violations first, and of these the most frequent cause. */
+/** Groups the runs that were not valid by cause: violations first, the most frequent cause first. */
 export function causesOf(runs: readonly CampaignRun[]): Cause[] {
   const groups: CampaignRun[][] = [];
   for (const run of runs.filter(({ verdict }) => verdict !== 'valid')) {
@@ -30,8 +30,9 @@ export function causesOf(runs: readonly CampaignRun[]): Cause[] {
 }
 
 /**
- * Simulated runs first, because their seeds repeat them exactly; then the fewest faults, then the shortest time. Real time
- * would prefer the run with the most faults, whose cluster does the least work, and would differ between machines.
+ * Simulated runs first, because their seeds repeat them exactly; then the fewest faults, then the shortest time.
+ * Sorting by wall-clock time would favour the run with the most faults, whose cluster does the least work, and would
+ * differ between machines.
  */
 function bySimplicity(left: CampaignRun, right: CampaignRun): number {
   const faultsOf = ({ counts }: CampaignRun) =>

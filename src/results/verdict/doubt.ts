@@ -6,7 +6,7 @@ import { NOT_READY } from './slow-service.js';
 
 export type { Doubt };
 
-/** A run with several doubts has the first of these reasons. What may be a bug comes before what is bad luck. */
+/** If a run is unknown for several reasons, the first in this list counts. Possible bugs come before bad luck. */
 const GRAVEST_FIRST: readonly DoubtReason[] = [
   'harness',
   'not-deterministic',
@@ -37,8 +37,9 @@ export function doubtOf({
 }
 
 /**
- * Whether another run may take the place of one with this doubt. That must not hide what may be a bug. In virtual time, no busy
- * machine spoils a probe: if one fails there, the system or the fault is wrong.
+ * Whether a run with this doubt may be replaced by another. A replacement must not hide a possible bug. For example, a
+ * busy machine cannot spoil a probe in virtual time, so a failed probe there means that the system or the fault is
+ * wrong.
  */
 export function mayRepeat(
   doubt: Pick<Doubt, 'reason'> | undefined,
@@ -48,7 +49,7 @@ export function mayRepeat(
   return reason === 'thin-evidence' || reason === 'overloaded' || (reason === 'probe-failed' && !traits.virtualTime);
 }
 
-/** Each reason as it follows a number of runs: "3 with too little evidence". */
+/** The wording of each reason after a number of runs: "3 with too little evidence". */
 export const REASON_WORDS: Readonly<Record<Doubt['reason'], string>> = {
   'thin-evidence': 'with too little evidence',
   undecided: 'undecided',

@@ -36,7 +36,10 @@ export function failureIn({ checker, anomaly }: Finding): Failure {
   return failureOf({ rule: anomaly.kind, checker, place: anomaly.place });
 }
 
-/** The rule that was broken first, the worst that its checker saw later, and what clients saw, each at whichever place. */
+/**
+ * Up to three failures, without their places: the rule that was broken first, the worst violation that its checker
+ * found, and the first violation that clients saw.
+ */
 export function causeAndHarm({ checks }: Pick<RunRecord, 'checks'>): Failure[] {
   const findings = findingsOf(checks);
   const [cause] = findings;

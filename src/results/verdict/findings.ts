@@ -10,7 +10,7 @@ import { restsOnStatusAlone, STATUS_ALONE } from './status-alone.js';
 type Check = RunRecord['checks'][number];
 type Anomaly = Check['anomalies'][number];
 
-/** All anomalies of one kind that one checker found, told once. */
+/** All anomalies of one kind that one checker found, reported as one. */
 export interface Finding {
   readonly checker: string;
   /** The earliest of them. */
@@ -75,7 +75,7 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
       const effect = effectOf(cause, later, checks);
       const sentences = [`${dated(cause.anomaly)}${brokenRule(cause.anomaly)}.`];
       const { answers, faults } = cause.anomaly.circumstances ?? {};
-      // "The answer" is that of the sentence before.
+      // This sentence must directly follow the anomaly that its words "The answer" refer to.
       if (answers) sentences.push(answers);
       if (effect) sentences.push(`${timeBetween(cause.anomaly, effect)}: ${effect.title}.`);
       if (!answers && effect?.circumstances?.answers) sentences.push(effect.circumstances.answers);
@@ -104,7 +104,7 @@ export function causeNameOf({
   return cause?.anomaly.kind ?? checks.find((check) => verdict !== 'valid' && check.verdict === verdict)?.checker;
 }
 
-/** What clients saw of the cause; if they saw nothing, the worst that the same checker found. */
+/** The effect of the cause that clients saw. If they saw none, the worst anomaly that the same checker found. */
 function effectOf(cause: Finding, later: readonly Finding[], checks: readonly Check[]): Anomaly | undefined {
   const seen = later.find(({ anomaly }) => anomaly.operations.length > 0);
   if (seen || cause.anomaly.operations.length > 0) return seen?.anomaly;
@@ -138,7 +138,7 @@ export function shownAtUs({ operations, fromUs, toUs }: Anomaly): Micros | undef
   return operations.length > 0 ? (toUs ?? fromUs) : fromUs;
 }
 
-/** When everything has happened that proves the violation. Infinity if that is known only at the end of the run. */
+/** The time by which the violation is proven. Infinity if that is known only at the end of the run. */
 export function provenAtUs({ fromUs, toUs }: Anomaly): Micros {
   return toUs ?? fromUs ?? Number.POSITIVE_INFINITY;
 }
@@ -148,10 +148,10 @@ function orderOf(anomaly: Anomaly): number {
   return shownAtUs(anomaly) ?? Number.POSITIVE_INFINITY;
 }
 
-/** In the order of time. Of simultaneous items, the first stays first. */
+/** Sorts items by time. The sort is stable. */
 export function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => Anomaly): Item[] {
   const timed = items.map((item) => ({ item, atUs: orderOf(anomalyOf(item)) }));
-  // Infinity minus Infinity is no number.
+  // Test for equality first, because Infinity minus Infinity is NaN.
   return timed.sort((left, right) => (left.atUs === right.atUs ? 0 : left.atUs - right.atUs)).map(({ item }) => item);
 }
 
@@ -165,7 +165,7 @@ function capital(text: string): string {
   return /^(process|no|the|every|all|a|an) /.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
 }
 
-/** How often a failure occurred again in runs that no seed repeats. */
+/** Describes how often a failure recurred in runs that cannot be replayed exactly. */
 export function describeComeback({ failed, runs }: { readonly failed: number; readonly runs: number }): string {
   const often = `The failure came back in ${failed} of ${count(runs, 'repetition')}.`;
   return failed > 0
@@ -173,7 +173,10 @@ export function describeComeback({ failed, runs }: { readonly failed: number; re
     : `${often} That does not refute it: real time decides, and the first run keeps its history.`;
 }
 
-/** Whether a user's specification was executed, in one sentence. None for a system that has no specification of a user's choice. */
+/**
+ * Says in one sentence whether a user's specification was executed. Empty if the user chose no specification for the
+ * system.
+ */
 export function judgesOf(checks: RunRecord['checks']): string[] {
   return [...new Set(checks.flatMap(({ facts }) => facts[JUDGED_BY] ?? []).map(String))];
 }

@@ -5,17 +5,18 @@ import { describeReasons, runsIn, type Tally } from './tally.js';
 
 /** What a campaign demands of its runs, besides that none finds a violation. */
 export interface Standard {
-  /** The runs that an unfinished campaign did not make could have found a violation. */
+  /** An unfinished campaign cannot be valid, because its remaining runs could have found a violation. */
   readonly finished: boolean;
-  /** Whether the runs together tested what the campaign set out to test. Absent: nothing is demanded of them together. */
+  /** Whether the runs together tested what the campaign set out to test. If absent, there is no such requirement. */
   readonly evidence?: CampaignEvidence | undefined;
   /** Share of the runs that must be valid. Default: none. */
   readonly leastValid?: number;
 }
 
 /**
- * The verdict of a set of runs, for every kind of campaign. One violation makes it invalid. Otherwise it is unknown if a required run
- * is, if the harness failed in a run that was not repeated, if a seed gave other events, if a guest spun, if too few runs are valid, if the evidence does not suffice, or if it is unfinished.
+ * The verdict of a set of runs, for every kind of campaign. One violation makes it invalid. Otherwise it is unknown if
+ * a required run is unknown, the harness failed in a run that was not repeated, a run was not deterministic, a guest
+ * spun, too few runs are valid, the evidence is insufficient, or the campaign is unfinished.
  */
 export function judge(
   tally: Tally,

@@ -14,7 +14,7 @@ type Checks = RunRecord['checks'];
 type Anomaly = Checks[number]['anomalies'][number];
 
 export interface SetAside {
-  /** Places in the list of the known failures that the run had. */
+  /** The known failures that the run had, as indexes into the list. */
   readonly known: readonly number[];
   /** The run's checks without these failures and their consequences. */
   readonly checks: Checks;
@@ -23,8 +23,9 @@ export interface SetAside {
 }
 
 /**
- * Takes the known failures out of a run's checks. After one, its checker no longer knows the nodes' state, and service may suffer:
- * what these checkers find later counts as its consequence. Every other violation stays, and so does every other crash.
+ * Removes the known failures from a run's checks. After a known failure, its checker no longer knows the nodes' state,
+ * and service may suffer. So later findings of that checker and of the checkers of service count as its consequences.
+ * Every other violation stays, and so does every other crash.
  */
 export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAside {
   const all = checks.flatMap(({ checker, verdict, anomalies }) =>
@@ -43,7 +44,7 @@ export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAsid
     if (at >= 0) known.add(at);
     return at >= 0;
   };
-  // Two checkers of a trace may each refuse the same step, under names of their own.
+  // Two trace checkers may each reject the same step, under different rule names.
   const stepOf = ({ place, fromUs, nodes }: Anomaly) =>
     place && fromUs !== undefined && `${place} ${fromUs} ${nodes?.[0]}`;
   const refused = new Set<unknown>();
@@ -72,14 +73,14 @@ export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAsid
   return { known: [...known], checks: rest, after };
 }
 
-/** The verdict of the runs that did not end with known failures alone. Without any such run, it is unknown. */
+/** The verdict without the runs that had only known failures. It is unknown if no other run is left. */
 export function verdictWithout(known: Pick<KnownState, 'runs'>, tally: Tally, standard: Standard): Verdict {
   if (byVerdict(tally).invalid > known.runs) return 'invalid';
   const others = tally.filter(({ verdict }) => verdict !== 'invalid');
   return judge(others, standard).verdict;
 }
 
-/** The verdict by which CI goes. */
+/** The verdict that CI acts on: it ignores known failures. */
 export function decisiveVerdict({ verdict, known }: Pick<CampaignRecord, 'verdict' | 'known'>): Verdict {
   return known?.verdict ?? verdict;
 }
@@ -101,7 +102,10 @@ export function describeKnown(entry: KnownState['failures'][number], campaign: C
   return `${name} did not occur in ${count(runsIn(tallyOf(campaign)), 'run')}; if it is mended, remove it from the file`;
 }
 
-/** The known failures, and an entry without a reason for each new one. Empty if there is no new one. */
+/**
+ * The entries to offer for `--known`: the known failures, plus an entry without a reason for each new one. Empty if
+ * there is no new one.
+ */
 export function offeredEntries({ known, failures = [], runs }: CampaignRecord): KnownFailure[] {
   const listed = runs.flatMap(({ failure, after, headline, isKnown }) =>
     failure && !isKnown ? [{ ...failure, after, headline }] : [],

@@ -1,7 +1,7 @@
 import type { Caveat, Verdict } from '../../core/contracts/checker.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 
-/** What stands before a check: its verdict, or the caveat of a valid check. */
+/** The label shown before a check: its verdict, or the caveat of a valid check. */
 export type Mark = Verdict | Caveat;
 
 interface Check {
@@ -11,7 +11,7 @@ interface Check {
   readonly summary: string;
 }
 
-/** Results that older versions stored have no caveats. Their summaries tell which they would have. */
+/** Results from older versions have no caveats, so these patterns infer them from the summaries. */
 const TOLD_BY_SUMMARY: readonly (readonly [RegExp, Caveat])[] = [
   [/^(Not judged:|Outages were not judged|Faults changed so often|The servers' logs tell too little)/, 'not-judged'],
   [/ reported to be .* that order them\.$/, 'warning'],
@@ -36,7 +36,7 @@ export function describeCaveats(checks: readonly Check[]): string[] {
 export interface SharedCaveat<Run> {
   readonly checker: string;
   readonly caveat: Caveat;
-  /** "in 3 of 40 runs": of those that had this checker. */
+  /** "in 3 of 40 runs", out of the runs that had this checker. */
   readonly share: string;
   /** Whether every run that had this checker had the caveat. */
   readonly isInAll: boolean;

@@ -15,8 +15,8 @@ export const NOT_READY = 'not-ready';
 const NOT_SLOW: readonly string[] = [STUCK, NEVER_SUCCEEDED];
 
 /**
- * Whether the run is invalid only because its service was slow, which more load than the system was made for may excuse. A cluster
- * that is stuck is not slow. Only a run in virtual time that has no `error` has looked for that.
+ * Whether the run is invalid only because its service was slow, which overload may excuse. A stuck cluster does not
+ * count as slow, but only a run in virtual time without an `error` has checked for that.
  */
 export function isOnlySlow({ verdict, checks }: Pick<RunRecord, 'verdict' | 'checks'>): boolean {
   const violated = checks.filter((check) => check.verdict === 'invalid');

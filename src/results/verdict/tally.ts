@@ -52,11 +52,11 @@ export function tallyOf(campaign: CampaignRecord): Tally {
 /** The tally of a campaign that lists each run. */
 export function tallyOfLists({ runs, replaced = [], varied = [], profile }: CampaignRecord): Count[] {
   const stored = (run: CampaignRun, role: Count['role']) => countOf({ ...run, doubt: doubtOfListed(run) }, role);
-  // A proof needs a number of clean runs. Others that had bad luck do not weaken them.
+  // A proof only needs enough clean runs, so extra runs that were inconclusive by bad luck do not count against it.
   const isSpare = (run: CampaignRun) =>
     (profile === 'prove-fix' &&
       ['thin-evidence', 'probe-failed', 'overloaded'].includes(doubtOfListed(run)?.reason ?? '')) ||
-    // It is among the runs for which there was no time.
+    // A run that the budget stopped is listed with those that were skipped for lack of time.
     run.stoppedBy === 'budget';
   return sumOf([
     ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
@@ -82,7 +82,7 @@ function doubtOfVaried({ doubt }: VariedRun): Doubt {
   return { ...doubt, reason: doubt.reason ?? (doubt.checker === 'evidence' ? 'node-not-back' : 'undecided') };
 }
 
-/** Number of the runs in the rows that `has` chooses. */
+/** Total number of runs in the rows for which `has` is true. */
 export function runsIn(tally: Tally, has: (row: Count) => boolean = () => true): number {
   return tally.reduce((sum, row) => sum + (has(row) ? row.runs : 0), 0);
 }
@@ -117,7 +117,10 @@ export function describeTally(tally: Tally): string {
   );
 }
 
-/** What a headline with the number of valid runs leaves out: "The others: 1 invalid, 2 unknown (2 with too little evidence)." */
+/**
+ * Completes a headline that gives the number of valid runs: "The others: 1 invalid, 2 unknown (2 with too little
+ * evidence)."
+ */
 export function describeOthers(tally: Tally): string | undefined {
   const { invalid, unknown } = byVerdict(tally);
   if (unknown === 0) return undefined;
@@ -125,7 +128,7 @@ export function describeOthers(tally: Tally): string | undefined {
   return `The ${invalid + unknown === 1 ? 'other' : 'others'}: ${others}.${describeRepeated(tally)}`;
 }
 
-/** What a headline with the number of all runs leaves out: "2 of them were unknown (2 with too little evidence)." */
+/** Completes a headline that gives the number of all runs: "2 of them were unknown (2 with too little evidence)." */
 export function describeUnknown(tally: Tally): string | undefined {
   const { unknown } = byVerdict(tally);
   if (unknown === 0) return undefined;
@@ -137,7 +140,9 @@ function describeRepeated(tally: Tally): string {
   return replaced > 0 ? ` ${grouped(replaced)} of the unknown runs ${replaced === 1 ? 'was' : 'were'} repeated.` : '';
 }
 
-/** When an unfinished campaign was stopped. It gives no second count of the runs that were made: "with 3 runs still to make". */
+/**
+ * Says when an unfinished campaign was stopped, without repeating the number of runs made: "with 3 runs still to make".
+ */
 export function describeStop(campaign: CampaignRecord): string {
   const { progress } = campaign;
   if (progress === undefined) return `after ${count(runsIn(tallyOf(campaign)), 'run')}`;

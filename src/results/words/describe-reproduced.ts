@@ -1,9 +1,9 @@
 import { leadOf, NOT_REPRODUCED } from '../verdict/findings.js';
 
 /**
- * Whether a failure occurred again with its seed. No sentence if that was not tried.
+ * Says whether a failure occurred again with its seed. Empty if that was not tried.
  *
- * @param beside the headline that the reader sees with it, which may say so already
+ * @param beside the headline shown next to it, which may already say so
  */
 export function describeReproduced(
   { reproduced }: { readonly reproduced?: boolean | undefined },

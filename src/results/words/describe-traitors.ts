@@ -3,7 +3,7 @@ import { count } from '../../core/kernel/count.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { byNumber } from './describe-fault.js';
 
-/** Most periods that one paragraph names. */
+/** How many periods one paragraph names at most. */
 const MAX_NAMED = 4;
 
 /** "n3 was a traitor from 3.20 s to 8.10 s (equivocate, 41 misdeeds)." */

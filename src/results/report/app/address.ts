@@ -1,7 +1,7 @@
 import type { Span } from '../run-view/anomaly-span.js';
 import { NO_FILTER, type OperationFilter } from './operation-filter.js';
 
-/** What the page's address says about the timeline, so that a copied address opens the same place. */
+/** The timeline state that is kept in the page's URL, so that a copied URL opens the same view. */
 export interface Place {
   readonly span?: Span | undefined;
   readonly filter: OperationFilter;

@@ -29,7 +29,7 @@ export class CommitTrack implements Track {
       // The track's title occupies the space above.
       if (y(mark) > 24) context.fillText(mark.toLocaleString('en'), left - 8, y(mark) + 4);
     }
-    // A line of one pixel is drawn several times faster, which matters when it has many corners.
+    // A one-pixel line is several times faster to draw, which matters when it has many corners.
     context.lineWidth = high - low > 50 ? 1 : 1.5;
     for (const [number, node] of this.view.nodes.entries()) {
       const { timeUs, index } = node.commit;

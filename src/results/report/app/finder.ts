@@ -4,7 +4,7 @@ import type { OperationColumns } from '../run-view/run-view.js';
 import { button, element } from './dom.js';
 import type { OperationFilter } from './operation-filter.js';
 
-/** The most suggestions for a field. Any other name can be typed. */
+/** The maximum number of suggestions for a field. Any other name can still be typed. */
 const MAX_SUGGESTIONS = 300;
 
 interface FinderActions {

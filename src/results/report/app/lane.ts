@@ -2,10 +2,10 @@ import type { Span } from '../run-view/anomaly-span.js';
 import type { OperationColumns } from '../run-view/run-view.js';
 import { NarrowBars } from './narrow-bars.js';
 
-/** Bars of at most so many pixels show their outcome by their colour alone. */
+/** Bars up to this many pixels wide show their outcome by colour alone. */
 export const NARROW = 5;
 
-/** The operations of one lane. Their times lie side by side in memory, because each frame reads all of them. */
+/** The operations of one lane. Their times are stored in contiguous arrays, because each frame reads all of them. */
 export class Lane {
   private readonly invokeUs: Float64Array;
   private readonly endUs: Float64Array;
@@ -21,7 +21,7 @@ export class Lane {
     this.outcome = new Uint8Array(rows.map((row) => outcome[row] ?? 0));
   }
 
-  /** The rows of the first and the last operation of a time. If there is none, both are the one before. */
+  /** The rows of the first and the last operation in a time span. If it has none, both are the preceding operation. */
   ends({ fromUs, toUs }: Span): [first: number | undefined, last: number | undefined] {
     const last = Math.max(
       0,
@@ -32,8 +32,8 @@ export class Lane {
   }
 
   /**
-   * The operations of a time: the rows of the wide ones, and the others as joined bars. A bar's look is the outcome's number,
-   * doubled, plus 1 if the operation is dimmed.
+   * The operations in a time span: the rows of the wide ones, and the narrow ones as merged bars. A bar's look is 2 ×
+   * the outcome's index, plus 1 if the operation is dimmed.
    */
   bars({ fromUs, toUs }: Span, pixels: number, dimmed: Uint8Array): { wide: number[]; narrow: NarrowBars } {
     const { rows, invokeUs, endUs, outcome } = this;

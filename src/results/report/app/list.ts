@@ -22,9 +22,9 @@ function allRows(): HTMLElement[] {
   return [...document.querySelectorAll<HTMLElement>('[data-row]')];
 }
 
-/** Asks the server to delete a result, and removes the rows of what it deleted. Tells the reader why if it did not. */
+/** Asks the server to delete a result, and removes the deleted rows. If the server refuses, shows the reason. */
 async function deleteResult(id: string): Promise<void> {
-  // Under the page's own policy, some browsers hide the origin that the server checks.
+  // Under the page's own referrer policy, some browsers omit the origin, which the server checks.
   const response = await fetch(encodeURIComponent(id), { method: 'DELETE', referrerPolicy: 'same-origin' }).catch(
     () => undefined,
   );

@@ -10,7 +10,7 @@ const HARNESS = 'Assay';
 
 type Line = LogLine | Note;
 
-/** The nodes' logs and the harness's notes of the time that the timeline shows. */
+/** The nodes' logs and the harness's notes for the time span that the timeline shows. */
 export class LogPanel {
   readonly element: HTMLElement;
   private readonly lines: readonly Line[];
@@ -25,7 +25,7 @@ export class LogPanel {
   private readonly list = element('ol', { tabindex: '0', 'aria-label': 'Lines of the logs' });
   private readonly earlier = button('‹', 'Previous lines', () => this.showFrom(this.first - PAGE));
   private readonly later = button('›', 'Next lines', () => this.showFrom(this.first + PAGE));
-  /** The lines that fit the fields, of the whole run. */
+  /** All lines of the run that match the filter fields. */
   private found: readonly Line[];
   private first = 0;
   private followed = '';
@@ -53,7 +53,7 @@ export class LogPanel {
     );
   }
 
-  /** Shows the lines of the timeline's time, if that has changed. */
+  /** Shows the lines of the timeline's visible span, if that span has changed. */
   follow(): void {
     const span = `${this.viewport.fromUs} ${this.viewport.toUs}`;
     if (span !== this.followed) this.showVisible();
@@ -92,7 +92,7 @@ export class LogPanel {
     this.list.scrollTop = 0;
   }
 
-  /** What a node writes while it is stopped after the run counts to the run's last moment. */
+  /** Lines that a node logs during its shutdown after the run belong to the run's last moment. */
   private isVisible({ timeUs }: Line): boolean {
     return timeUs >= this.viewport.fromUs && Math.min(timeUs, this.view.endUs) <= this.viewport.toUs;
   }

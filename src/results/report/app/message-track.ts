@@ -9,11 +9,11 @@ import type { RunView } from '../run-view/run-view.js';
 import { type Frame, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const TOP = 30;
-/** A lost message ends here, as a share of its way. */
+/** Where the arrow of a lost message ends, as a share of its full length. */
 const LOST_AT = 0.62;
-/** With more messages in sight, heads of arrows and steps would only blot the drawing. */
+/** With more messages in view, arrowheads and steps would only clutter the drawing. */
 const MAX_DETAILED = 400;
-/** The pointer finds what is at most so many pixels away. */
+/** The hit radius of the pointer, in pixels. */
 const REACH = 5;
 
 type Arrow = readonly [fromX: number, fromY: number, toX: number, toY: number];
@@ -48,7 +48,7 @@ export class MessageTrack implements Track {
     context.lineWidth = isDetailed ? 1.4 : 1;
     for (const message of inSight) {
       const arrow = this.arrowOf(message, x);
-      // Of a crowd, arrows on the same pixels are drawn once.
+      // In a crowded view, arrows on the same pixels are drawn only once.
       const pixels = `${arrow[0] >> 1} ${arrow[1]} ${arrow[2] >> 1} ${arrow[3]}`;
       if (!isDetailed && drawn.has(pixels)) continue;
       drawn.add(pixels);
@@ -76,7 +76,7 @@ export class MessageTrack implements Track {
     return best && messageHit(best);
   }
 
-  /** A node's line is strong where the page has its messages, and shaded while the node is killed or paused. */
+  /** A node's line is bold where the page has its messages, and shaded while the node is killed or paused. */
   private drawNodes({ context, palette, scene, left, right, x }: Frame): void {
     const { traffic, faults } = this.view;
     const band = ({ fromUs, toUs }: { fromUs: number; toUs: number }, y: number, height: number) => {
@@ -102,7 +102,10 @@ export class MessageTrack implements Track {
     context.fillText('Shown only where the lines are strong.', left, 16);
   }
 
-  /** Messages that leave or arrive in the visible time. The many that wait for a paused node would cover them. */
+  /**
+   * Messages that are sent or arrive in the visible span. Those that only cross it are omitted, because the many that
+   * wait for a paused node would hide the rest.
+   */
   private inSight({ scene: { viewport } }: Pick<Frame, 'scene'>): Message[] {
     const isVisible = (timeUs: number) => timeUs >= viewport.fromUs && timeUs <= viewport.toUs;
     return this.view.traffic.messages.filter(

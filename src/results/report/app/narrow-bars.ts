@@ -2,11 +2,11 @@
 const GAP = 0.5;
 
 /**
- * Joins narrow bars of the same look that touch, because a page with 150,000 operations cannot draw each by itself.
- * Bars arrive in the order of their starts.
+ * Merges adjacent narrow bars of the same look, because a page with 150,000 operations cannot draw them one by one.
+ * Bars must be added in the order of their starts.
  */
 export class NarrowBars {
-  /** By look: the ends of its joined bars so far, from and to by turns. */
+  /** For each look: the ends of its merged bars so far, as [from, to, from, to, …]. */
   private readonly ends: number[][] = [];
 
   add(look: number, from: number, width: number): void {

@@ -1,13 +1,13 @@
 import { OUTCOMES } from '../../words/describe-operation.js';
 import type { OperationColumns } from '../run-view/run-view.js';
 
-/** What the reader looks for. An empty text stands for anything. */
+/** What the reader searches for. An empty string matches anything. */
 export interface OperationFilter {
   readonly key: string;
   readonly process: string;
   readonly f: string;
   readonly outcome: string;
-  /** A part of the argument, the result or the error that is a word of its own: "14" does not find 140. */
+  /** A whole word in the argument, the result or the error: "14" does not find 140. */
   readonly value: string;
 }
 

@@ -122,7 +122,7 @@ export class OperationTrack implements Track {
     for (const row of this.byLane[index]?.rows ?? []) {
       const from = frame.x(this.operations.invokeUs[row] ?? 0);
       const to = frame.x(this.operations.endUs[row] ?? 0);
-      // An operation that proves an anomaly wins over neighbours that share its pixel.
+      // An operation that proves an anomaly takes priority over neighbours on the same pixel.
       const distance = Math.max(from - x, x - to, 0) - (frame.scene.forcing.has(row) ? 2 : 0);
       if (distance < nearest) {
         nearest = distance;

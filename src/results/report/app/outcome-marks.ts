@@ -2,12 +2,14 @@ import type { OutcomeName } from '../../words/describe-operation.js';
 import { OUTCOMES } from '../../words/describe-operation.js';
 import type { Palette } from './palette.js';
 
-/** Marks lie on a grid of so many pixels. Of several with the same look in one cell, only one is drawn. */
+/** The size of a grid cell, in pixels. Marks with the same look in one cell are drawn once. */
 const CELL = 2;
 
 /** The marks of a scatter plot of operations. The time to draw them depends on the plot's size, not on their number. */
 export class OutcomeMarks {
-  /** For each cell, row by row, a bit for each look: one for each outcome when dimmed, then one for each when not. */
+  /**
+   * A bit mask for each cell, row by row. It has one bit per look: first the dimmed outcomes, then the undimmed ones.
+   */
   private cells = new Uint8Array(0);
   private columns = 0;
   private looks = 0;
@@ -41,7 +43,7 @@ export class OutcomeMarks {
     context.globalAlpha = 1;
   }
 
-  /** Neighbours in a row become one bar: their shapes could not be told apart. */
+  /** Adjacent marks in a row are drawn as one bar, because their shapes could not be told apart anyway. */
   private drawLook(context: CanvasRenderingContext2D, look: number, outcome: OutcomeName): void {
     const { cells, columns } = this;
     for (let cell = 0; cell < cells.length; cell++) {

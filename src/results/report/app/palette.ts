@@ -17,7 +17,7 @@ export class Palette {
 
 const NODE_LINES = ['node-1', 'node-2', 'node-3', 'node-4', 'node-5', 'node-6', 'node-7'] as const;
 
-/** The colour of a node's line. An eighth node has the colour of the first. */
+/** The colour of a node's line. The colours repeat after seven nodes. */
 export function nodeColour(index: number): ColourName {
   return NODE_LINES[index % NODE_LINES.length] ?? 'node-1';
 }

@@ -17,7 +17,7 @@ if (root && data) {
 /** Reads JSON that is compressed with gzip and written in base64. */
 async function unpacked(base64: string): Promise<unknown> {
   const letters = atob(base64);
-  // `Uint8Array.from` would first make a list of millions of letters.
+  // `Uint8Array.from` would first build an array of millions of characters.
   const bytes = new Uint8Array(letters.length);
   for (let index = 0; index < bytes.length; index++) bytes[index] = letters.charCodeAt(index);
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).json();

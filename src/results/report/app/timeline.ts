@@ -28,7 +28,7 @@ export class Timeline {
   private readonly anomalies: readonly Span[];
   private nextAnomaly = 0;
   private scheduled = false;
-  /** The place that the page's address names, or would name if the reader had moved the timeline. */
+  /** The URL fragment that the page has, or would have if the reader had moved the timeline. */
   private fragment = '';
   private pauseTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -39,7 +39,7 @@ export class Timeline {
     const anomalies = view.run.checks.flatMap((check, c) =>
       check.anomalies.map((anomaly, a) => ({ anomaly, rows: view.anomalyOperations[c]?.[a] ?? [] })),
     );
-    // In the order of the page, which tells the cause first.
+    // In the same order as on the page, where the cause comes first.
     this.anomalies = inTime(anomalies, ({ anomaly }) => anomaly).flatMap(
       ({ anomaly, rows }) => anomalySpan(view, anomaly, rows) ?? [],
     );
@@ -78,7 +78,7 @@ export class Timeline {
       showNextAnomaly: () => this.showNextAnomaly(),
       redraw: () => this.redraw(),
     });
-    // A few notes alone do not earn a part of the timeline's width.
+    // The log panel goes beside the timeline only if there are logs. A few notes do not justify the width.
     const desk = element(
       'div',
       { class: this.view.logs.length > 0 ? 'desk beside' : 'desk' },
@@ -87,7 +87,7 @@ export class Timeline {
     );
     this.root.replaceChildren(bar, this.finder.element, desk, controlsHelp());
     this.showPinned(undefined);
-    // The first drawing of the whole run is slow, because the browser compiles its loops. That belongs to loading.
+    // Draw the whole run once during loading, because the first drawing is slow while the browser compiles its loops.
     this.draw();
     this.find(NO_FILTER);
     this.listen();
@@ -133,7 +133,9 @@ export class Timeline {
     });
   }
 
-  /** The address and the logs follow when the reader pauses: browsers limit how often a page may change its address. */
+  /**
+   * Updates the URL and the logs once the reader pauses, because browsers limit how often a page may change its URL.
+   */
   private followLater(): void {
     clearTimeout(this.pauseTimer);
     this.pauseTimer = setTimeout(() => {
@@ -152,7 +154,7 @@ export class Timeline {
     this.redraw();
   }
 
-  /** Puts a time into the middle, and shows at most a second. */
+  /** Centres the timeline on a time, and shows at most a second. */
   private goTo(timeUs: number): void {
     const halfUs = Math.min(this.scene.viewport.spanUs, 1_000_000) / 2;
     this.scene.viewport.show(timeUs - halfUs, timeUs + halfUs);
@@ -244,7 +246,7 @@ export class Timeline {
     else this.tooltip.hide();
   }
 
-  /** Carries out what a key stands for. False for any other key. */
+  /** Handles a key press. Returns false if the key has no binding. */
   private pressed(key: string): boolean {
     const { viewport } = this.scene;
     const middle = (viewport.fromUs + viewport.toUs) / 2;

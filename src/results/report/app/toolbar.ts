@@ -33,7 +33,7 @@ export function toolbar(scene: Scene, { anomalies, showNextAnomaly, redraw }: To
     const text = anomalies === 1 ? 'Show the anomaly' : 'Next anomaly';
     bar.append(button(text, text, showNextAnomaly));
   }
-  // A server of results writes the page again for another time. A file can only say how.
+  // `assay serve` can render the page again around another time. A page opened from a file can only say how to do that.
   const isSampled = view.operations.total > view.operations.process.length;
   const hasTrace = view.run.counts.traceEvents > 0 && !view.traceMissing;
   if (location.protocol !== 'file:' && (isSampled || hasTrace || view.omissions.length > 0)) {

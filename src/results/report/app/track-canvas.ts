@@ -45,7 +45,9 @@ export class TrackCanvas {
   readonly height: number;
   private readonly tracks: readonly PlacedTrack[];
   private readonly spansUnderFault: readonly { fromUs: number; toUs: number }[];
-  /** The canvas's width at the last drawing. Asking the document for it at every operation would be slow. */
+  /**
+   * The canvas's width at the last drawing, cached because reading it from the DOM for every operation would be slow.
+   */
   private width = 0;
 
   constructor(private readonly scene: Scene) {

@@ -22,7 +22,10 @@ export interface Scene {
   /** Times of anomalies that have no operations. */
   readonly moments: readonly number[];
   filter: OperationFilter;
-  /** For each operation 1 if it does not fit the filter. Always there, so that a first search needs no new compilation. */
+  /**
+   * For each operation: 1 if it does not match the filter. Always present, so that the first search does not make the
+   * browser recompile the drawing code.
+   */
   readonly dimmed: Uint8Array;
   pinned: Hit | undefined;
 }

@@ -19,7 +19,7 @@ import { foldedCommand } from './folded-command.js';
 import { isCertification, kindOf } from './kind.js';
 import { sumCounts } from './sum-counts.js';
 
-/** The verdict in a word. A campaign that was stopped may have one all the same: it may have found a violation. */
+/** The verdict in a word. Even a stopped campaign has a verdict if it found a violation. */
 export function verdictWordOf({ finished, verdict }: CampaignRecord): string {
   return finished || verdict !== 'unknown' ? VERDICT_WORDS[verdict] : 'Unfinished';
 }

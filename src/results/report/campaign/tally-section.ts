@@ -7,7 +7,7 @@ import { foldedCommand } from './folded-command.js';
 import { reportOf } from './report-link.js';
 import { describeUnknownRuns, effectOf, unknownRows } from './unknown-runs.js';
 
-/** The most reports that a row links to. */
+/** How many reports a row links to at most. */
 const MAX_LINKS = 10;
 
 /** Every run that was made, and the unknown ones by reason. */

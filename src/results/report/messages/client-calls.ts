@@ -2,13 +2,13 @@ import { outcomeOf, textOf, wordOf } from '../run-view/operation-rows.js';
 import type { OperationColumns } from '../run-view/run-view.js';
 import type { ClientCall, Exchange } from './messages.js';
 
-/** The most operations in one figure, and the most of them if none proves the anomaly. */
+/** The maximum number of operations in one figure: with and without operations that prove the anomaly. */
 const MAX_PROVING = 6;
 const MAX_OTHERS = 2;
 
 /**
- * The operations to draw with an exchange: those of its time that prove the anomaly. If a node's step is the anomaly, the
- * last ones that began before it.
+ * Picks the operations to draw with an exchange: those in its time span that prove the anomaly. If the anomaly is a
+ * node's step, picks the last operations that began before it.
  */
 export function clientCalls(
   operations: OperationColumns,

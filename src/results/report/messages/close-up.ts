@@ -1,7 +1,7 @@
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Exchange, Traffic } from './messages.js';
 
-/** So many messages are readable in one figure. */
+/** How many messages one figure can show legibly. */
 export const FIGURE_MESSAGES = 40;
 /** The share of the shown messages that were sent before the moment: causes come first. */
 export const SHARE_BEFORE = 0.8;

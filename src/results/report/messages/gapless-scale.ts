@@ -3,7 +3,7 @@ import type { Micros } from '../../../core/kernel/units.js';
 /** A pause counts as at most this many times the usual pause between two events. */
 const LONGEST_PAUSE = 6;
 
-/** Places times on an axis from 0 to 1. Long pauses without events are shortened, so that what happened has room. */
+/** Maps times to an axis from 0 to 1. Long gaps without events are compressed, to leave room for the events. */
 export function gaplessScale(times: readonly Micros[]): (timeUs: Micros) => number {
   const sorted = [...new Set(times)].sort((left, right) => left - right);
   const pauses = sorted.slice(1).map((timeUs, index) => timeUs - (sorted[index] ?? 0));

@@ -14,7 +14,7 @@ export interface Message {
   readonly content: string;
 }
 
-/** A step of a node that is no message. */
+/** A step of a node other than sending or receiving a message. */
 export interface LocalStep {
   readonly node: NodeId;
   readonly timeUs: Micros;

@@ -1,6 +1,6 @@
 import type { Traffic } from './messages.js';
 
-/** Traffic as a page stores it: by column and with differences instead of times, which compresses far better. */
+/** Traffic as a page stores it: by column and with delta-encoded times, which compresses far better. */
 export interface PackedTraffic {
   readonly spans: Traffic['spans'];
   readonly messages: Columns<[from: string, to: string, type: string]> & {

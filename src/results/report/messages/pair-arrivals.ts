@@ -1,13 +1,14 @@
 import type { Micros } from '../../../core/kernel/units.js';
 
-/** Equal messages that are sent within this time travel together. One that is sent later is a retransmission. */
+/** Identical messages sent within this time are in flight together. One that is sent later is a retransmission. */
 const TOGETHER_US = 5000;
 
 /**
- * When each of several equal messages on one link arrived, or undefined if it did not. Both lists are in the order of time.
+ * Matches the sends of identical messages on one link with their arrivals. Returns each send's arrival time, or
+ * undefined if it was lost. Both lists are in time order.
  *
- * A trace cannot tell equal messages apart. Those that travel together are taken to arrive in order. Otherwise an arrival
- * belongs to the latest one before it, because a node repeats a message when the first was lost.
+ * A trace cannot tell identical messages apart. Those in flight together are assumed to arrive in order. Otherwise an
+ * arrival belongs to the latest send before it, because a node retransmits when the first message was lost.
  */
 export function pairArrivals(sentUs: readonly Micros[], arrivalsUs: readonly Micros[]): (Micros | undefined)[] {
   const received = sentUs.map((): Micros | undefined => undefined);

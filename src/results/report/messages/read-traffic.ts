@@ -7,7 +7,10 @@ import { messageOn, stepOn, type TraceLine, visitTrace } from './trace-lines.js'
 
 /** Messages that are sent further from a moment than this are not shown with it. */
 const NEAR_US = 10_000_000;
-/** A message that needs longer counts as lost. One to a paused node waits until the pause ends. */
+/**
+ * A message that takes longer counts as lost. The limit is high, because a message to a paused node waits until the
+ * pause ends.
+ */
 const LONGEST_FLIGHT_US = 30_000_000;
 /** Longer contents are cut: a message may hold a whole log. */
 const MAX_CONTENT = 600;
@@ -18,7 +21,7 @@ export interface Focus {
   readonly messages: number;
 }
 
-/** All sendings and arrivals of one content on one link. */
+/** All sends and arrivals of identical messages on one link. */
 interface Copies {
   readonly message: Omit<Message, 'sentUs' | 'receivedUs'>;
   readonly sent: Pick<TraceLine, 'number' | 'timeUs'>[];
@@ -26,8 +29,8 @@ interface Copies {
 }
 
 /**
- * Reads the messages and steps around several moments, in bounded memory. It reads the trace twice, because the events of
- * different nodes may be anywhere in the file: an arrival may stand before its sending.
+ * Reads the messages and steps around several moments, in bounded memory. It reads the trace twice, because the events
+ * of different nodes may be anywhere in the file: an arrival may precede its send.
  */
 export async function readTraffic(traceFile: string, foci: readonly Focus[]): Promise<Traffic> {
   const { sendings, spans } = await chooseSendings(traceFile, foci);
@@ -69,7 +72,7 @@ export async function readTraffic(traceFile: string, foci: readonly Focus[]): Pr
   };
 }
 
-/** The lines that send the messages to show, by their numbers, and the times that they cover. */
+/** Picks the messages to show. Returns the line numbers of their sends, and the time spans that they cover. */
 async function chooseSendings(
   traceFile: string,
   foci: readonly Focus[],

@@ -5,7 +5,7 @@ import { readLineBatches } from '../../../core/reading/line-reader.js';
 import { stepName } from '../run-view/event-lines.js';
 import type { LocalStep, Message } from './messages.js';
 
-/** A line of a trace, with what can be told without decoding it. */
+/** A line of a trace, with the fields that can be extracted without parsing it. */
 export interface TraceLine {
   readonly text: string;
   readonly number: number;

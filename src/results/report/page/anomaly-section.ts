@@ -9,14 +9,16 @@ import { html, type Markup } from './markup.js';
 import { messagesFigure } from './messages-figure.js';
 import { miniTimeline } from './mini-timeline.js';
 
-/** The most findings below the first, and the most further anomalies of one finding, that the page lists. */
+/** How many items the page lists at most: findings after the first, and further anomalies of one finding. */
 const MAX_MORE = 40;
 /** The timeline shows this much before a further anomaly: a few round trips. */
 const CLOSE_US = 40_000;
 
 type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
 
-/** The cause in full, and what followed folded, in the order of time. Undefined for a run without anomalies. */
+/**
+ * Shows the cause in full, and then its consequences collapsed, in time order. Undefined for a run without anomalies.
+ */
 export function anomalySection(view: RunView): Markup | undefined {
   const { checks } = view.run;
   const rowsOf = new Map(
@@ -50,7 +52,7 @@ function kindOf({ checker, anomaly, times }: Finding): Markup {
   return html`<span class="kind">${checker} / ${anomaly.kind}${times > 1 ? `, ${count(times, 'time')}` : ''}</span>`;
 }
 
-/** Anomalies of a kind whose first one is told in full. */
+/** Lists the further anomalies of a kind whose first one is shown in full. */
 function othersOf(others: readonly Anomaly[], times: number): Markup | undefined {
   if (others.length === 0) return undefined;
   const listed = others.slice(0, MAX_MORE);
@@ -78,7 +80,7 @@ ${messagesFigure(exchange, view, { calls: clientCalls(view.operations, rows, exc
 function anomalyBody(view: RunView, anomaly: Anomaly, rows: readonly number[]): Markup {
   const span = anomalySpan(view, anomaly, rows);
   const ordered = [...rows].sort((a, b) => a - b);
-  // A story has one step for each operation. What the checker concludes from them can wait until after the drawing.
+  // A story has one step for each operation. The checker's conclusions from them go below the drawing.
   const { length } = anomaly.operations;
   const steps = length > 0 && span ? anomaly.story.slice(0, length) : anomaly.story;
   const remarks = anomaly.story.slice(steps.length);

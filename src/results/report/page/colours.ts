@@ -62,7 +62,7 @@ const FAULTS = {
   'on-traitor': ['#ffffff', '#2b0f1b'],
 } as const satisfies Record<FaultColour | 'on-traitor', Shades>;
 
-/** The nodes' lines. An eighth node has the colour of the first. */
+/** The nodes' lines. The colours repeat after seven nodes. */
 const NODE_LINES = {
   'node-1': ['#2d6fb0', '#74abea'],
   'node-2': ['#b5562b', '#e58e62'],

@@ -1,6 +1,6 @@
 import { type Fragment, html } from './markup.js';
 
-/** A command that breaks between its words, and not after the dashes of an option. */
+/** Renders a command so that lines break between its words, not after the dashes of an option. */
 export function commandWords(command: string): Fragment {
   return command
     .split(/(--[\w-]+)/)

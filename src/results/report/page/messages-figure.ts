@@ -12,14 +12,14 @@ const WIDTH = 1120;
 const GUTTER = 104;
 const RIGHT = 20;
 const MARGIN = 24;
-/** Least distance of two times above the drawing. */
+/** The minimum distance between two time labels above the drawing. */
 const MARK_ROOM = 120;
 const TOP = 44;
 const ROW = 58;
 const CLIENT_ROW = 36;
-/** The most steps that one dot tells. */
+/** How many steps one dot lists at most. */
 const MAX_STEPS = 8;
-/** A lost message ends here, as a share of its way. */
+/** Where the arrow of a lost message ends, as a share of its full length. */
 const LOST_AT = 0.62;
 
 export interface FigureExtras {
@@ -114,7 +114,9 @@ interface Layout {
   isShown(timeUs: number): boolean;
 }
 
-/** A bar on the client's line. The arrows are upright, because a history does not say when the node saw the request. */
+/**
+ * A bar on the client's line. The arrows are vertical, because a history does not say when the node saw the request.
+ */
 function clientCall(
   { client, node, invokeUs, endUs, isAnswered, text, proves }: ClientCall,
   { x, rows, isShown }: Layout,
@@ -132,7 +134,7 @@ function clientCall(
 <text x="${isLeft ? x(invokeUs) + 4 : x(endUs) - 5}" y="${y + 18}" text-anchor="${isLeft ? 'start' : 'end'}" font-size="12" stroke="none" fill="var(--ink)">${text.length > 32 ? `${text.slice(0, 31)}…` : text}</text></g>`;
 }
 
-/** Times to write above the drawing: those of events, with room for each text. */
+/** Picks the event times to label above the drawing, far enough apart for their labels. */
 function marksOf(times: readonly number[], x: (timeUs: number) => number): number[] {
   const marks: number[] = [];
   for (const timeUs of [...times].sort((left, right) => left - right)) {

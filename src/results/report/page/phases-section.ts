@@ -59,7 +59,7 @@ function stretchTable(phases: PhasesView, { reasons, rows }: PhaseStretch, index
 ${Number.isFinite(fromUs) ? html`<p class="mini-actions"><button type="button" data-jump="${Math.max(0, Math.round(fromUs - 20_000))},${Math.round(toUs + 60_000)}">Show on the timeline</button></p>` : undefined}</details>`;
 }
 
-/** Rows for the views whose first own sequence number lies after `before` and not after `sequence`. */
+/** Rows for the views whose first new sequence number is greater than `before` and at most `sequence`. */
 function viewsBetween(phases: PhasesView, before: number, sequence: number): Markup | undefined {
   const changes = phases.viewChanges.filter(({ first }) => before < first && first <= sequence);
   if (changes.length === 0) return undefined;

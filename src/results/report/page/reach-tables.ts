@@ -2,12 +2,12 @@ import type { Reached } from '../../../core/contracts/coverage.js';
 import { grouped } from '../../../core/kernel/count.js';
 import { html, type Markup } from './markup.js';
 
-/** `where` is for campaigns: the number of runs that reached the class, with a link to the first. */
+/** `where` is for campaigns: the number of runs that reached the coverage point, with a link to the first. */
 interface Row extends Reached {
   readonly where?: Markup;
 }
 
-/** What each kind of class is called. The tables have this order. */
+/** The title for each kind of coverage point. The tables have this order. */
 const TITLES = {
   state: 'states of the cluster',
   outcome: 'outcomes of guards',
@@ -15,11 +15,11 @@ const TITLES = {
 } as const satisfies Record<Reached['kind'], string>;
 
 /**
- * A table of the classes that were never reached, followed by tables of those that were.
+ * A table of the coverage points that were never reached, followed by tables of those that were.
  *
- * @param open whether the first table is unfolded: true for a campaign, which has not tested these classes; false for a
- *   single run, which need not reach everything
- * @param where title of the column with the runs that reached a class
+ * @param open whether the first table is expanded: true for a campaign, which has not tested these points; false for a
+ * single run, which need not reach everything
+ * @param where title of the column with the runs that reached a coverage point
  */
 export function reachTables(rows: readonly Row[], { open, where }: { open: boolean; where?: string }): Markup {
   const never = rows.filter(({ times }) => times === 0);
@@ -41,7 +41,7 @@ function folded(title: string, content: Markup, open: boolean): Markup {
   return html`<details class="more reach"${open ? html` open` : undefined}><summary>${title}</summary>${content}</details>`;
 }
 
-/** Classes that a certification must reach come first and stand out. */
+/** Coverage points that a certification must reach come first and stand out. */
 function missedTable(rows: readonly Row[]): Markup {
   const notable = rows.filter(({ rarity }) => rarity !== undefined);
   const others = rows.filter(({ rarity }) => rarity === undefined);

@@ -4,7 +4,7 @@ import { html, type Markup } from './markup.js';
 
 type States = NonNullable<RunRecord['checks'][number]['anomalies'][number]['states']>;
 
-/** The most changes to draw. The last ones explain the violation. */
+/** The maximum number of changes to draw. The last ones explain the violation. */
 const MAX_CHANGES = 5;
 
 /** What the object held after each operation that changed it, and the answer that no order of the operations explains. */

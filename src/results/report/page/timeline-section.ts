@@ -4,7 +4,7 @@ import { formatTime } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 
-/** The place of the zoomable timeline, which `app/timeline.ts` draws, with what the timeline leaves out. */
+/** The container of the zoomable timeline, which `app/timeline.ts` draws, and a note on what the timeline omits. */
 export function timelineSection(view: RunView): Markup {
   const { omissions, notes, words, traitors } = view;
   const asTraitor = traitors.length > 0 ? ', its time as a traitor' : '';

@@ -32,7 +32,7 @@ const MAX_CELLS = 1600;
 const MAX_VIEW_CHANGES = 8;
 const MAX_PROPOSED_TWICE = 6;
 
-/** Reads a trace for the first time, to choose the sequence numbers to show and to collect the view changes. */
+/** The first pass over a trace: chooses the sequence numbers to show, and collects the view changes. */
 export class PhaseSurvey {
   readonly viewChanges: ViewChanges;
   /** The highest sequence number; 0 if the trace has none. */
@@ -80,7 +80,7 @@ export class PhaseSurvey {
     }
   }
 
-  /** The sequence numbers to show. Each reason is given at the sequence number that it is about. */
+  /** The sequence numbers to show. Each reason is attached to the sequence number that it concerns. */
   choose(): ReadonlyMap<number, readonly Reason[]> {
     const chosen = new Map<number, Reason[]>();
     for (const { at, before, after, reason: text, urgent = false } of this.wanted()) {

@@ -24,7 +24,7 @@ interface Row {
   readonly cells: Map<NodeId, Cell>;
 }
 
-/** Reads a trace for the second time: how far each replica got with the batches of the chosen sequence numbers. */
+/** The second pass over a trace: finds how far each replica got with the batches of the chosen sequence numbers. */
 export class PhaseTable {
   private readonly rows: ReadonlyMap<number, Row>;
   private readonly installed = new Map<NodeId, { readonly sequence: number; readonly timeUs: number }[]>();

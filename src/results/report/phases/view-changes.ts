@@ -14,8 +14,8 @@ interface View {
 }
 
 /**
- * Collects for each view: the first replica that requested it, the replicas that entered it, and the batches taken
- * over.
+ * Collects for each view: the first replica that requested it, the replicas that entered it, and the batches carried
+ * over from earlier views.
  */
 export class ViewChanges {
   /** Number of view changes that are left out because there are too many. */

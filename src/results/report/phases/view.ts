@@ -35,11 +35,11 @@ export interface PhaseRow {
 export interface PhaseCell {
   /** For each phase: when the replica first reached it. */
   readonly timesUs: readonly (number | undefined)[];
-  /** Index into {@link PHASES} of the last phase reached; -1 if the replica only got the batch within another's state. */
+  /** Index into {@link PHASES} of the last phase reached; -1 if the replica got the batch only by state transfer. */
   readonly furthest: number;
-  /** When the replica installed another's state that includes the batch. */
+  /** When the replica installed a transferred state that includes the batch. */
   readonly installedUs: number | undefined;
-  /** Digest of the batch that got furthest; '' if the replica only got it within another's state. */
+  /** Digest of the batch that got furthest; '' if the replica got it only by state transfer. */
   readonly digest: string;
   /** Digests of all batches that it had for this sequence number, in order of arrival. */
   readonly digests: readonly string[];
@@ -56,7 +56,7 @@ export interface ViewChange {
   readonly began: readonly NodeTime[];
   /** Number of batches of earlier views that the new view proposes again. */
   readonly takenOver: number;
-  /** The first sequence number after those that it took over. */
+  /** The first sequence number after the batches that the view carried over. */
   readonly first: number;
 }
 

@@ -23,9 +23,12 @@ import { OperationSample } from './operation-sample.js';
 import type { RunView } from './run-view.js';
 
 export interface ViewLimits {
-  /** The page shows every operation of a run that has at most so many. Default 200,000. */
+  /** The page shows every operation if the run has at most this many. Default 200,000. */
   readonly maxWhole?: number;
-  /** A time of which the page shows all operations, messages, logs and phases of batches, besides its own choice. */
+  /**
+   * A time around which the page shows all operations, messages, logs and phases of batches, in addition to its usual
+   * selection.
+   */
   readonly aroundUs?: number;
 }
 

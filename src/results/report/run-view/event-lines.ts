@@ -4,8 +4,8 @@ import { messageOf } from '../../../core/kernel/errors.js';
 import { type Line, readLineBatches } from '../../../core/reading/line-reader.js';
 
 /**
- * The name of the step on a raw line of a trace. Most lines are messages; their name saves decoding them. For a step in a Raft
- * group, it is the name of Raft's step.
+ * Extracts the step's name from a raw trace line, so that the many lines with messages need not be parsed. For a step
+ * in a Raft group, returns the name of the inner Raft step.
  */
 export function stepName(line: string): string {
   const name = nameAfter(line, 0);
@@ -27,7 +27,7 @@ function nameAfter(line: string, from: number): string {
   return line.slice(start, line.indexOf('"', start));
 }
 
-/** Unreadable parts of a file of events. */
+/** The unreadable parts of an event file. */
 export interface Damage {
   /** Number of unreadable lines. A killed harness leaves at most one: its last, cut off. */
   lines: number;
@@ -39,7 +39,7 @@ export interface Damage {
  * Visits the events of an NDJSON file. A damaged file is no error, because a report matters most after something went
  * wrong: unreadable lines are skipped and counted, and a missing file has no events.
  *
- * @param wanted says of a raw line whether to decode it
+ * @param wanted decides from a raw line whether to parse it
  */
 export async function visitEvents(
   file: string,

@@ -6,7 +6,10 @@ import type { FaultWindow } from './run-view.js';
 
 /** Faults beyond this number are only counted. */
 const MAX_FAULTS = 3000;
-/** The times of at least so many acknowledgements are kept, to count those during a fault's probe. */
+/**
+ * The times of at least this many recent acknowledgements are kept, to count those that happened during a fault's
+ * probe.
+ */
 const RECENT = 100_000;
 
 interface OpenWindow {
@@ -69,7 +72,7 @@ export class FaultWindows {
   /**
    * All faults, in the order in which they began. One that was never healed lasts until `endUs`.
    *
-   * @param idleUs the times at which treasons were recorded that had no effect
+   * @param idleUs the times of the Byzantine faults that had no effect
    */
   list(endUs: number, idleUs: ReadonlySet<number>): FaultWindow[] {
     const all = [...this.windows.values()].sort((left, right) => left.window.fromUs - right.window.fromUs);

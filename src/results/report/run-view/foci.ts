@@ -3,7 +3,9 @@ import type { RunRecord } from '../../store/run-record.js';
 import { findingsOf, shownAtUs } from '../../verdict/findings.js';
 import type { Focus } from '../messages/read-traffic.js';
 
-/** Numbers of messages. Only the cause has many, because a campaign writes hundreds of reports. */
+/**
+ * How many messages to show around an anomaly. Only the cause gets many, because a campaign writes hundreds of reports.
+ */
 const AROUND_CAUSE = 3000;
 const AROUND_OTHERS = 100;
 const MAX_ANOMALIES = 60;

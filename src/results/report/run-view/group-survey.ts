@@ -10,7 +10,7 @@ interface Group {
   readonly committed: Map<string, number>;
 }
 
-/** Tells the Raft groups apart, if the nodes take part in several: their leaders, terms and progress. */
+/** Collects the leaders, terms and progress of each Raft group, if the nodes take part in several. */
 export class GroupSurvey {
   private readonly groups = new Map<string, Group>();
 

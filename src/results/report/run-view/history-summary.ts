@@ -10,7 +10,7 @@ import type { Note, PhaseSpan } from './run-view.js';
 /** Notes beyond this number are only counted. */
 const MAX_NOTES = 300;
 
-/** The first reading of a run's history: collects everything that the page shows, except the single operations. */
+/** The first pass over a run's history: collects everything that the page shows, except the individual operations. */
 export class HistorySummary {
   readonly faults = new FaultWindows();
   readonly load = new LoadSummary();

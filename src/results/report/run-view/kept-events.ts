@@ -18,7 +18,10 @@ export interface RunOutline {
   readonly steps: readonly RunEvent[];
 }
 
-/** Keeps the outline of a run while it is recorded. Reading it from the files again takes a tenth of a simulated run's time. */
+/**
+ * Keeps the outline of a run in memory while it is recorded. Reading it back from the files would take a tenth of a
+ * simulated run's time.
+ */
 export class KeptEvents {
   private kept: { history: RunEvent[]; steps: RunEvent[] } | undefined = { history: [], steps: [] };
   private bytes = 0;

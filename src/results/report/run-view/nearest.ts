@@ -1,4 +1,6 @@
-/** Keeps the items of a stream that have the smallest distances, in bounded memory. Of equals, the first stays. */
+/**
+ * Keeps the items of a stream that have the smallest distances, in bounded memory. On a tie, the earlier item stays.
+ */
 export class Nearest<Item> {
   private readonly kept: { readonly distance: number; readonly item: Item }[] = [];
 

@@ -9,12 +9,14 @@ import { describeLogLine } from '../../words/describe-log-line.js';
 import { Nearest } from './nearest.js';
 import type { LogLine } from './run-view.js';
 
-/** The most lines of all nodes together. Each node has an equal share, so that a talkative one hides no other. */
+/**
+ * The line limit for all nodes together. Each node has an equal share, so that a noisy one cannot crowd out the others.
+ */
 const MAX_LINES = 20_000;
 
 /**
- * The logs that a run stored, in the order of time, and what is left out. Of a long log, the lines nearest to one of
- * `momentsUs` are kept. Never throws.
+ * Reads a run's stored logs in time order, and reports what it omitted. From a long log, it keeps the lines nearest to
+ * one of `momentsUs`. Never throws.
  */
 export async function readNodeLogs(
   folder: string,
@@ -47,7 +49,7 @@ export async function readNodeLogs(
   return { lines: lines.sort((left, right) => left.timeUs - right.timeUs), omissions };
 }
 
-/** Line by line, `n1.times` has the times of `n1.log`. */
+/** Each line of `n1.times` is the time of the same line in `n1.log`. */
 async function* timedLines(folder: string, node: NodeId): AsyncGenerator<LogLine> {
   const base = join(folder, 'nodes', node);
   const times = existsSync(`${base}.times`) ? readLines(`${base}.times`) : undefined;

@@ -6,18 +6,18 @@ import { type ShownOperation, toColumns } from './operation-columns.js';
 import type { FaultWindow, OperationColumns } from './run-view.js';
 import { Sample } from './stream-summaries.js';
 
-/** The page shows every operation of a run that has at most so many. */
+/** The page shows every operation if the run has at most this many. */
 const MAX_WHOLE = 200_000;
 /**
- * Of a longer run, the page shows every operation that forces an anomaly, and a sample of each class below. The numbers
- * are the samples' largest sizes, as shares of {@link MAX_WHOLE}.
+ * For a longer run, the page shows every operation that proves an anomaly, and a sample of each class below. The
+ * numbers are the samples' maximum sizes, as shares of {@link MAX_WHOLE}.
  */
 const SHARES = { near: 0.45, unusual: 0.15, other: 0.15 };
-/** The page shows all operations of a chosen time, up to this long before and after it. */
+/** The page shows all operations within this distance of a chosen time. */
 const AROUND_US = 5_000_000;
-/** Of a run with a very high rate, the chosen time is shorter, so that it has about so many operations. */
+/** At a very high rate, the window around the chosen time shrinks to about this many operations. */
 const MAX_AROUND = 100_000;
-/** An operation is `near` an anomaly, or the beginning or end of a fault, if at most this much time lies between. */
+/** An operation is `near` if it is within this time of an anomaly, or of the start or end of a fault. */
 const NEAR_US = 300_000;
 
 interface SampleLimits {
@@ -29,12 +29,12 @@ interface SampleLimits {
   readonly slowUs: number;
   /** Default 200,000. */
   readonly maxWhole?: number | undefined;
-  /** A time of which the page shows all operations. */
+  /** A time around which the page shows all operations. */
   readonly aroundUs?: number | undefined;
   readonly endUs: number;
 }
 
-/** The second reading of a run's history: decides which operations the page shows. */
+/** The second pass over a run's history: decides which operations the page shows. */
 export class OperationSample {
   private readonly forcing: ReadonlySet<string>;
   private readonly boundaries: readonly number[];
@@ -82,7 +82,7 @@ export class OperationSample {
   }
 
   /**
-   * The shown operations, and for each anomaly of each check the rows of the operations that force it. Called once,
+   * The shown operations, and for each anomaly of each check the rows of the operations that prove it. Called once,
    * after the last event.
    */
   finish(
@@ -150,7 +150,7 @@ function share(sample: Sample<ShownOperation>): string {
   return `${((100 * kept) / sample.offered).toPrecision(2)} %`;
 }
 
-/** A process has one operation at a time, so its number and the time of the invocation name an operation. */
+/** A process has one operation at a time, so its number and the time of the invocation identify an operation. */
 function nameOf(process: number, invokeUs: number): string {
   return `${process}@${invokeUs}`;
 }

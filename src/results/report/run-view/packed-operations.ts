@@ -1,7 +1,7 @@
 import { type PackedTraffic, packTraffic } from '../messages/packed-traffic.js';
 import type { OperationColumns, RunView } from './run-view.js';
 
-/** The operations as the page stores them: with differences instead of times, which takes half the space. */
+/** The operations as the page stores them: with delta-encoded times, which takes half the space. */
 export interface PackedOperations extends Omit<OperationColumns, 'invokeUs' | 'dueUs' | 'endUs'> {
   /** Time since the invocation of the operation before. */
   readonly afterUs: readonly number[];
@@ -33,7 +33,10 @@ export function unpackOperations({ afterUs, waitUs, lastedUs, ...others }: Packe
   };
 }
 
-/** The part of a run's view that the page stores for the timeline, which draws no phases of batches. */
+/**
+ * The part of a run's view that the page embeds for the timeline. It omits the phases of batches, which the timeline
+ * does not draw.
+ */
 export type StoredView = Omit<RunView, 'operations' | 'batchPhases' | 'traffic'> & {
   readonly operations: PackedOperations;
   readonly traffic: PackedTraffic;

@@ -84,7 +84,7 @@ export interface FaultWindow {
   readonly fromUs: number;
   readonly toUs: number;
   readonly healed: boolean;
-  /** Whether the probe confirmed the fault, but the traitors that it made reported no misdeed. */
+  /** Whether the probe confirmed the fault, but its traitors reported no misbehaviour. */
   readonly idle?: boolean;
   readonly inject: { readonly confirmed: boolean; readonly detail: string };
   readonly heal?: { readonly confirmed: boolean; readonly detail: string };

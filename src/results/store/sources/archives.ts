@@ -8,7 +8,10 @@ import type { Source } from './source.js';
 
 /** Bytes to which any archive may unpack. A tar must be unpacked whole to list its files. */
 const UNPACKED = 2 ** 30;
-/** A larger archive may unpack to so many times its size. Logs shrink to a twentieth, one repeated byte to a thousandth. */
+/**
+ * Beyond that, an archive may unpack to this multiple of its size. Logs compress to a twentieth, a single repeated byte
+ * to a thousandth.
+ */
 const RATIO = 100;
 const MAX_ENTRIES = 200_000;
 

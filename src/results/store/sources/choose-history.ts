@@ -23,9 +23,9 @@ const IS_NONE = /^(results|test|config|options|package|run|trace|watch|kv)\b|^(R
 const ARCHIVE = /\.(tar|tgz|zip)$/;
 /** The folder of one client. */
 const OF_A_CLIENT = /client|worker|process/i;
-/** Most bytes of a file that is tested for being empty. */
+/** Only files up to this many bytes are tested for being empty. */
 const SMALL = 256;
-/** Most names in a sentence. */
+/** How many names a sentence lists at most. */
 const LISTED = 8;
 
 /**
@@ -42,7 +42,7 @@ export async function historyAmong(
   const [run, ...others] = usedRuns(files);
   if (run !== undefined && others.length > 0) throw severalRuns(where, [run, ...others]);
   const unnamed = files.filter(({ path, size }) => size > 0 && isNamedLike(MAY_BE_A_HISTORY, path));
-  // Beside an empty history.edn, one other file of records is the history.
+  // If history.edn is empty and exactly one other file holds records, that file is the history.
   const isOther =
     run === undefined || (isBlank(run) && unnamed.length === 1 && isNamedLike(HOLDS_RECORDS, unnamed[0]?.path));
   const watches = files.filter(({ path }) => nameOf(path) === WATCHES && OF_A_CLIENT.test(nameOf(folderOf(path))));
@@ -77,7 +77,7 @@ export async function filesOfOneRun(files: readonly Candidate[], choice: Choice)
   );
 }
 
-/** The runs among the files. Those with only empty files count if there is no other. */
+/** The runs among the files. Runs with only empty files count only if there is no other run. */
 function usedRuns(files: readonly Candidate[]): readonly StoredRun[] {
   const runs = runsAmong(files);
   return runs.every(isBlank) ? runs : runs.filter((run) => !isBlank(run));
@@ -110,7 +110,7 @@ function isNamedLike(pattern: RegExp, path = ''): boolean {
   return pattern.test(nameOf(path)) && !IS_NONE.test(nameOf(path));
 }
 
-/** Says which files are not read. Those that may be histories come first, and a folder stands for its files. */
+/** Notes which files are not read. Possible histories come first, and a folder is named instead of its files. */
 function noted(chosen: readonly Candidate[], all: readonly Candidate[], { note }: Choice): readonly Candidate[] {
   const read = new Set(chosen.map(({ path }) => path));
   const others = all.filter(({ path }) => !read.has(path));

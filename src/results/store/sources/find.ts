@@ -20,13 +20,13 @@ interface Target {
 
 /**
  * Finds the files of one run's history from what the user typed: files, a folder, an archive, or `-` for standard
- * input. It tells `choice.note` about every file that it passes over.
+ * input. It reports every skipped file to `choice.note`.
  *
  * @throws AssayError `not-found` or `bad-file`, with what was found instead
  */
 export async function findHistory(names: readonly string[], choice: Choice = {}): Promise<readonly Source[]> {
   if (names.length === 0) throw new AssayError('bad-argument', 'no history is named', 'Name a file or a folder.');
-  // A shell's `store/*` names a run several times: by its folder and by links, which may lead nowhere in a copy.
+  // A shell's `store/*` names a run several times: by its folder and by links, which may dangle in a copied store.
   const isBrokenLink = (name: string) => LINKS.includes(basename(name)) && isEntry(name) && !isFolder(name);
   const broken = names.every(isBrokenLink) ? [] : names.filter(isBrokenLink);
   for (const name of broken) choice.note?.(`passed over ${name}, which leads to no folder`);
@@ -83,7 +83,10 @@ async function opened(file: Candidate, choice: Choice): Promise<readonly Candida
   }
 }
 
-/** Links come last, so that a file which several paths lead to has its own name. */
+/**
+ * Lists the files below a folder. Links are followed last, so that a file with several paths is listed under its real
+ * name.
+ */
 function filesBelow(top: string, seen: Set<string>, { note }: Choice): Candidate[] {
   const files: Candidate[] = [];
   const links: (readonly [path: string, depth: number])[] = [];
@@ -100,7 +103,7 @@ function filesBelow(top: string, seen: Set<string>, { note }: Choice): Candidate
   };
   search(top, 0);
   for (const [path, depth] of links) {
-    // A link to a folder above would lead to the other runs of a store.
+    // Skip links to an ancestor folder, which would lead to the other runs of a store.
     if (isFolder(path) && !`${realPath(top)}/`.startsWith(`${realPath(path)}/`.replace('//', '/'))) search(path, depth);
     else if (existsSync(path) && statSync(path).isFile()) files.push(...fileOnce(path, seen));
   }

@@ -33,7 +33,7 @@ const KEYS = 'independent';
 export const LINKS = ['latest', 'current'];
 const PACKED = /\.(gz|zst|xz|bz2|lz4)$/;
 
-/** The runs to which the files belong. A folder that repeats a run, or a part of one, is no run of its own. */
+/** Groups the files into runs. A folder that duplicates a run, or part of one, does not count as a run. */
 export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const marked = new Set(files.filter((file) => MARKS_OF_A_RUN.includes(nameOf(file.path))).map(folderOfFile));
   const forms = byFolder(

@@ -11,7 +11,7 @@ export interface Source {
   readonly key?: string;
   /** Whether Jepsen's folder `independent/` lies beside the file. */
   readonly hasKeys?: boolean;
-  /** The `jepsen.log` of the same run, which tells its options. */
+  /** The `jepsen.log` of the same run, which records its options. */
   readonly log?: Source;
   /** The `results.edn` of the same run. */
   readonly results?: Source;
@@ -19,7 +19,7 @@ export interface Source {
   bytes(): AsyncIterable<Uint8Array>;
 }
 
-/** A file, or a pipe, which a shell makes of `<(…)`. What was read from a pipe is kept in memory. */
+/** A file, or a pipe such as a shell's `<(…)`. What was read from a pipe is kept in memory. */
 export function fileSource(path: string): Source {
   const { size, ...stats } = statSync(path);
   const isPipe = (stats.mode & 0o170000) === 0o010000;

@@ -12,7 +12,7 @@ const CARRIAGE_RETURN = 0x0d;
 const SPACE = 0x20;
 const ESCAPE = 0x1b;
 
-/** A text without what copying, saving or printing added to it. */
+/** A text without the artefacts of copying, saving or printing it. */
 export interface CleanText {
   /** The beginning of the text, from its first line that is not blank. */
   readonly head: string;
@@ -31,7 +31,7 @@ export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string):
   const begun: Uint8Array[] = [];
   let length = 0;
   const filler = new Filler(file);
-  /** Number of pieces at the beginning that have nothing but blanks. */
+  /** Number of leading chunks that contain only whitespace. */
   let blank = 0;
   while (length < HEAD) {
     const next = await lines.next();
@@ -74,7 +74,7 @@ export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string):
   return { head: headOf(head), pieces: pieces(), notes };
 }
 
-/** The bytes from the first line on that is not blank. A very long run of blanks in that line is left out too. */
+/** Skips leading blank lines, and also a very long indentation of the first other line. */
 function withoutLeadingBlanks(bytes: Uint8Array): Uint8Array {
   let first = 0;
   while (first < bytes.length && isBlank(bytes[first] as number)) first++;

@@ -24,7 +24,7 @@ export class Decoration {
   private line = 0;
   private others = 0;
 
-  /** @param head the first lines of the text, after so many blank lines */
+  /** @param head the first lines of the text, after `blankLines` blank ones */
   constructor(head: string, blankLines: number) {
     this.windows = head.includes('\r\n') && !/(?:^|[^\r])\n/.test(head);
     const bare = withoutColours(head);

@@ -58,8 +58,8 @@ function converter(encoding: Encoding, start: Uint8Array): (piece: Uint8Array, l
 }
 
 /**
- * Replaces each byte that is not UTF-8 by U+FFFD and its two hexadecimal digits. Such bytes come from a legacy code
- * page or from damage. The digits keep different values different, whatever the code page was.
+ * Replaces each invalid UTF-8 byte with U+FFFD and its two hexadecimal digits. Such bytes come from a legacy code page
+ * or from damage. The digits keep distinct values distinct, whatever the code page was.
  */
 export function escapeInvalidBytes(bytes: Uint8Array): Uint8Array {
   if (isUtf8(bytes)) return bytes;

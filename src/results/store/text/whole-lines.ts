@@ -2,7 +2,7 @@ const NEWLINE = 0x0a;
 /** Bytes of a line that are held in memory. A longer line, such as an array of all operations, spans several pieces. */
 const LONGEST = 8 * 1024 * 1024;
 
-/** The same bytes in pieces that end at a line end or, within a very long line, between two characters. */
+/** Splits the same bytes into chunks that end at a line end or, within a very long line, between two characters. */
 export async function* wholeLines(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let begun: Uint8Array[] = [];
   let length = 0;
