@@ -7,22 +7,25 @@ import type { Cut } from '../results/store/run-record.js';
 
 export const CUT_OFF = 'cut-off';
 
-/** What ends a run before its time. */
+/** Limits that end a run early. */
 export interface RunLimits {
-  /** The most events of history and trace together. Unlike a time, it ends a simulated run at the same place on every machine. */
+  /**
+   * The maximum number of history and trace events together. Unlike a time limit, it ends a simulated run at the same
+   * point on every machine.
+   */
   readonly mostEvents?: number | undefined;
-  /** Whether the run ends soon after it has broken a rule of safety. */
+  /** Whether the run ends soon after a safety violation. */
   readonly endsAtViolation?: boolean | undefined;
   /** Real time that the run has left. */
   readonly leftMs?: (() => number) | undefined;
-  /** The run ends where an earlier one with the same events did. */
+  /** The cut of an earlier run with the same events. This run ends at the same point. */
   readonly repeats?: Cut | undefined;
 }
 
-/** Time that each checker gets although the run has none left. */
+/** The time that each checker still gets when the run has none left. */
 const LAST_CHECK_MS = 500;
 
-/** Time between two looks at the clock while a run waits. */
+/** How often the clock is polled while a run waits. */
 const LOOK_MS = 100;
 
 const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
@@ -59,7 +62,7 @@ export class CutOff {
     else if (this.events === mostEvents) this.end('events');
   }
 
-  /** Looks at the clock. A simulation leaves timers no turn for long, so it calls this. */
+  /** Checks the deadline. A simulation calls this itself, because it blocks timers for long periods. */
   look(): void {
     if (this.isLate()) this.end('time');
   }
@@ -71,7 +74,7 @@ export class CutOff {
     this.stop.abort();
   }
 
-  /** Performs a part of the run that a limit may end. The errors that follow from the cut are none. */
+  /** Performs a part of the run that a limit may end. Errors caused by the cut are ignored. */
   async during(part: () => Promise<void>): Promise<void> {
     const { usersSignal, limits } = this;
     const interrupt = () => this.stop.abort(usersSignal.reason);
@@ -91,7 +94,10 @@ export class CutOff {
     }
   }
 
-  /** The cluster with a clock that stops at the cut. In real time, clients and nemeses would go on after the run. */
+  /**
+   * Wraps the cluster with a clock that stops at the cut. Otherwise, in real time, clients and nemeses would continue
+   * after the run.
+   */
   withStoppingClock(cluster: Cluster): Cluster {
     const real = cluster.clock;
     const clock: Clock = {
@@ -103,12 +109,15 @@ export class CutOff {
     return Object.create(cluster, { clock: { value: clock } });
   }
 
-  /** The time for a checker that would have `wantedMs`. */
+  /** A checker's time budget: `wantedMs`, reduced if the run has less time left. */
   checkBudgetMs(wantedMs: number): number {
     return Math.min(wantedMs, Math.max(LAST_CHECK_MS, this.limits.leftMs?.() ?? wantedMs));
   }
 
-  /** The checks that hold if the run was cut off. One that the lack of time has left undecided cuts it off. */
+  /**
+   * The checks that still apply if the run was cut off; otherwise undefined. A run also counts as cut off if a check is
+   * undecided because time ran out.
+   */
   judged(checks: CheckResult[], checkers: readonly Checker[]): CheckResult[] | undefined {
     const isUndecided = ({ verdict, reason = 'undecided' }: CheckResult) =>
       verdict === 'unknown' && reason === 'undecided';
@@ -121,7 +130,7 @@ export class CutOff {
   }
 }
 
-/** The checks of a run that was cut off: those of safety, and one that says what is missing. */
+/** The checks of a run that was cut off: the safety checks, and one that says what is missing. */
 export function judgedForSafety(
   checks: readonly CheckResult[],
   checkers: readonly Checker[],

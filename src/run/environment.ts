@@ -14,7 +14,7 @@ export interface RunEnvironment {
   readonly store?: ResultsStore;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
-  /** Default: the run goes on to its end. */
+  /** Default: the run is not cut off. */
   readonly limits?: RunLimits | undefined;
   /** Receives every event of the history and the trace. */
   readonly onEvent?: (event: RunEvent) => void;
@@ -36,9 +36,11 @@ export interface RunEnvironment {
    * every valid run; a function decides for each run.
    */
   readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
-  /** Whether to leave out the long wait that tells a stuck cluster from a slow one, if the run is invalid either way. */
+  /**
+   * Whether to skip the long wait that distinguishes a stuck cluster from a slow one, if the run is invalid either way.
+   */
   readonly needsOnlyVerdict?: boolean;
-  /** Changes the checks before the verdict follows from them. */
+  /** A hook that may change the checks before the verdict is derived from them. */
   readonly review?: (checks: CheckResult[], error: RunRecord['error']) => CheckResult[];
   /** Changes the finished record before it is stored. */
   readonly amend?: (record: RunRecord) => RunRecord;

@@ -137,7 +137,7 @@ class Run {
         system.guessesRoles?.(plan.systemOptions),
       );
     const { limits = {} } = environment;
-    // Real nodes hand over their traces only when they are removed.
+    // Close the recorder at the cut only in virtual time: real nodes deliver their traces only when they are removed.
     this.cutOff = new CutOff(limits, environment.signal, () => {
       if (plan.traits.virtualTime) this.recorder.isClosed = true;
     });
@@ -146,7 +146,7 @@ class Run {
       onEvent: (event) => {
         this.storyteller?.observe(event);
         this.guestStory?.onEvent(event);
-        // The crash of a traitor is no violation.
+        // The crash checker needs the faults, because the crash of a traitor is not a violation.
         if (event.kind === 'fault') this.lateCrashes.observe(event);
         if (event.kind === 'fault') this.likelyCause.observe(event);
         this.circumstances.observe(event);
@@ -159,7 +159,7 @@ class Run {
       onStored: (event, bytes) => this.writer?.observe(event, bytes),
       folder: this.folder,
       hashed: plan.traits.replayable && (environment.hashed === true || this.folder !== undefined),
-      // A replay gives the end of the history too, unless a user's plugin makes it hang again.
+      // Buffering is safe if a replay can restore the end of the history. It cannot if a user's plugin hangs again.
       buffered: plan.traits.replayable && (environment.dropReplayableTrace === true || !options.usersPlugins),
       hasOwnSteps: this.ownSteps !== undefined,
       checkers,
@@ -190,7 +190,8 @@ class Run {
     const removeCluster = () => this.keepingError(() => this.cluster?.[Symbol.asyncDispose]());
     if (!virtualTime) this.livenessLog.measure();
     await this.keepingError(() => this.cutOff.during(() => this.runCluster()));
-    // Real nodes hand over their logs when they are removed. Simulated ones stand still, and rest only if the history is safe.
+    // Real nodes deliver their logs when they are removed, so their last phase comes before the checks. Simulated nodes
+    // stand still meanwhile, so theirs comes afterwards, and only if the history is safe.
     if (!virtualTime) {
       await this.rest([]);
       this.livenessLog.stopMeasuring();
@@ -297,7 +298,7 @@ class Run {
     }
   }
 
-  /** Those who follow what the nodes do, until the run is being judged. */
+  /** The listeners that observe the nodes until the run is being judged. */
   private nodeListeners(): Pick<ClusterOptions, 'onSend' | 'onLogLine' | 'onDiskStep' | 'onDiskLoss' | 'onCall'> {
     const { cues, recorder } = this;
     const awaited = new Set(this.plan.nemeses.map(({ cue }) => cue));
@@ -347,9 +348,9 @@ class Run {
   }
 
   /**
-   * Takes the cluster through the last phase, unless that can tell nothing.
+   * Takes the cluster through the last phase, unless that phase could show nothing new.
    *
-   * @param checks those that are known by now
+   * @param checks the results known so far
    */
   private async rest(checks: readonly CheckResult[]): Promise<void> {
     const { cluster, phases, livenessLog } = this;
@@ -357,7 +358,7 @@ class Run {
     if (skipped === undefined && cluster && phases) {
       this.progress.say('whether the cluster converges');
       const { throws } = this.plugins;
-      // The run gets a warning for that.
+      // If a plugin throws in this phase, the run gets a warning instead of an error.
       const hasThrown = () => this.plugins.throws > throws;
       try {
         await this.cutOff.during(() =>

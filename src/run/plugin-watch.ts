@@ -7,7 +7,7 @@ import { isUsers } from './catalogue/plugin-files.js';
 import { pluginStack } from './catalogue/plugin-stack.js';
 import type { RunPlan } from './plan/plan-run.js';
 
-/** Functions whose results have further functions of the plugin, and what to call these results. */
+/** Factory functions, whose results contain more of the plugin's functions, and the label for each result. */
 const MAKERS: Readonly<Record<string, string>> = {
   client: "its client's ",
   create: '',
@@ -25,8 +25,8 @@ interface Throws {
 }
 
 /**
- * Sees every exception of the user's plugins in one run, and so can say which plugin threw it. It changes nothing about what
- * the exception leads to: some end the run, and others only make the outcome of an operation unknown.
+ * Observes every exception of the user's plugins in one run, to report which plugin threw it. It does not change an
+ * exception's effect: some end the run, and others only make an operation's outcome unknown.
  */
 export class PluginWatch {
   /** By their description: "system mine threw in status". */
@@ -35,7 +35,7 @@ export class PluginWatch {
   /** @param onStray receives errors that nobody could catch, such as a rejected promise that nobody awaits */
   constructor(private readonly onStray: (error: AssayError) => void) {}
 
-  /** How often a plugin has thrown by mistake. */
+  /** How often plugins have thrown anything other than an `AssayError`. */
   get throws(): number {
     return [...this.thrown.values()].reduce(
       (sum, { first, times }) => (first instanceof AssayError ? sum : sum + times),
@@ -47,7 +47,7 @@ export class PluginWatch {
     return [...this.thrown.keys()].some((what) => what.endsWith(` threw in ${member}`));
   }
 
-  /** The plan with watched plugins in place of the user's. */
+  /** The plan with the user's plugins wrapped in watching proxies. */
   watching(plan: RunPlan): RunPlan {
     const watch = <T extends { readonly name: string }>(kind: string, plugin: T): T =>
       isUsers(plugin) ? this.watch(plugin, `${kind} ${plugin.name}`, '') : plugin;
@@ -69,14 +69,14 @@ export class PluginWatch {
       if (!(error instanceof AssayError)) {
         return new AssayError('plugin', `${asError(cause).message} (${what})`, undefined, { cause });
       }
-      // Its message names the plugin already. One of the code `plugin` gets the stack from its cause.
+      // The message already names the plugin. An error with the code `plugin` gets its stack from its cause.
       if (error.code === 'plugin') return error;
       return new AssayError(error.code, [error.message, ...pluginStack(cause)].join('\n'), error.wayOut);
     }
     return error;
   }
 
-  /** A warning about the exceptions in spite of which the run went on, if there were any. */
+  /** A warning about any exceptions that the run survived. */
   conclude(): CheckResult | undefined {
     const all = [...this.thrown].filter(([, { first }]) => !(first instanceof AssayError));
     if (all.length === 0) return undefined;

@@ -38,10 +38,13 @@ const EXPIRY_INTERVAL_US = 1_000_000;
 /** Higher than the id of any process of the load. */
 const FIRST_LATE_PROCESS = 1_000_000_000;
 
-/** On a machine that loses time, a quiet period grows to so many times its length, or by so much if that is more. */
+/**
+ * On a machine that loses time, a quiet period is extended to at most `times` its length, or by `moreUs` if that is
+ * longer.
+ */
 const MOST_QUIET = { times: 5, moreUs: usFromMs(30_000) } as const;
 
-/** So many operations are repeated at rest. With most workloads, an update is among them. */
+/** How many operations are repeated in the last phase. With most workloads, that includes an update. */
 const LONE_OPERATIONS = 4;
 
 interface PhasesContext {
@@ -154,7 +157,7 @@ export class RunPhases {
     return this.injector.calmFromUs;
   }
 
-  /** Whether to wait no longer for a change of the members that has been asked for since then. */
+  /** Whether to stop waiting for a membership change that has been requested since `askedUs`. */
   isChangeHopeless(askedUs: Micros): boolean {
     const { cluster, liveness } = this.context;
     const nowUs = cluster.clock.nowUs();
@@ -195,7 +198,7 @@ export class RunPhases {
     await Promise.all([faults, this.sequences.run(steps, faults), sleep(clock, loadEndUs - clock.nowUs())]);
 
     enter('heal');
-    // Their load must not delay the recovery.
+    // Stop the node clients now, so that their load does not delay the recovery.
     const nodeClientsEnded = this.nodeClients?.stop();
     await this.injector.healEverything();
 
@@ -223,7 +226,7 @@ export class RunPhases {
       untilUs: clock.nowUs() + usFromMs(recoveryMs),
       pauseUs: isSticky ? RETRY_PAUSES_US.sticky : RETRY_PAUSES_US.usual,
       isSticky,
-      // Waiting in virtual time costs nothing, and keeps the events of a seed.
+      // Keep waiting in virtual time: it costs nothing, and a seed's events stay the same.
       leavesNodeAtOnce: !plan.traits.virtualTime,
     };
     const refused = await load.performAll(this.finalReads, retries);
@@ -238,8 +241,8 @@ export class RunPhases {
   }
 
   /**
-   * The last phase, after {@link run}: without load, one client asks for what is still pending until the cluster has converged. In
-   * virtual time, a cluster that promises to serve lone requests is then examined.
+   * The last phase, after {@link run}: without load, one client issues the pending requests until the cluster has
+   * converged. In virtual time, a cluster that promises to serve lone requests is then examined.
    */
   async rest(): Promise<void> {
     const { plan, cluster, liveness, random, recordLater } = this.context;
@@ -258,7 +261,7 @@ export class RunPhases {
       ...{ ...common, asksEachNode, virtualTime: traits.virtualTime, operationTimeoutMs: options.operationTimeoutMs },
       newWorkload: () => createWorkload(plan, random.fork('second look')),
     });
-    // A run from before changes were judged keeps its verdict when it is repeated.
+    // A run that predates the check of membership changes keeps its verdict when it is replayed.
     const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;
     if (electionMs !== undefined && reportsLeader(plan) && settled && !convergence.failure) {
       await examine(loneRequests, { ...common, electionMs, reads: this.finalReads, operations: this.firstOperations });
@@ -276,7 +279,10 @@ export class RunPhases {
     this.syncs.stop();
   }
 
-  /** Waits without any request. On a real machine, time in which the harness or a node waited for it does not count. */
+  /**
+   * Waits without sending any request. On a real machine, time in which the harness or a node waited for the machine
+   * does not count.
+   */
   private leaveAlone(durationUs: Micros): Promise<void> {
     const { plan, cluster, liveness } = this.context;
     const { clock } = cluster;
@@ -291,7 +297,10 @@ export class RunPhases {
     return wait();
   }
 
-  /** Nodes that take their timers from the wall clock stand still until it shows again what it showed before a jump was undone. */
+  /**
+   * How long until the wall clocks catch up. After a forward jump is undone, nodes that take their timers from the wall
+   * clock stall until it reaches the jumped time again.
+   */
   private untilClocksCatchUp(): Micros {
     const { plan, cluster, note } = this.context;
     const leftUs = this.injector.latestWallUs - cluster.clock.nowUs();
@@ -331,7 +340,7 @@ export class RunPhases {
       newClient: (process) =>
         this.newClient(process, {
           timeoutMs: options.operationTimeoutMs,
-          // In the simulator it would change the events of a seed.
+          // Not set in the simulator, where it would change the events of a seed.
           ...(!plan.traits.replayable && { place: process % processesOf(options) }),
         }),
       onOutcome,

@@ -14,7 +14,10 @@ export function isCutShort({ error, cutOff }: RunRecord, signal: AbortSignal): b
   return cutOff?.reason === 'time' || (error !== undefined && signal.aborted);
 }
 
-/** Performs one of many runs on this thread. A run of servers has cost too much to be cut off for lack of time. */
+/**
+ * Performs one of many runs on this thread. A run of servers is never cut off for lack of time, because it has already
+ * cost too much.
+ */
 export async function performTrial(options: RunOptions, environment: TrialEnvironment): Promise<RunRecord> {
   const traits = traitsOf(options.backend, environment.catalogue);
   const given = runsServers(traits) ? undefined : environment.limits?.leftMs;

@@ -18,11 +18,12 @@ export interface TriedRun {
 }
 
 /**
- * Performs a replayable run in memory, and gives it a folder only if `keeps` says so: a report costs more than a short run.
+ * Performs a replayable run in memory, and gives it a folder only if `keeps` says so, because a report costs more than
+ * a short run.
  *
- * A run that is kept is performed again, unless it was cut short, and ends where it did. For a violation or a failure of the harness, `reproduced` says
- * whether it occurred again. The folder shows what was seen first, and is also written after the signal was aborted. The listeners
- * see only the first performance.
+ * A kept run is performed a second time up to the same point, unless it was cut short. For a violation or a harness
+ * failure, `reproduced` says whether it occurred again. The folder shows what was seen first, and is written even after
+ * the signal was aborted. The listeners see only the first execution.
  *
  * @throws AssayError as `executeRun` does
  */
@@ -43,10 +44,11 @@ export async function tryRun(
       },
     });
     if (!keeps(first)) return { record: first, isStored: false };
-    // A violation that only the second performance shows was seen once, too.
+    // Keep the second execution if it equals the first, or if only the second shows a violation: that one really
+    // happened too.
     const stands = (second: RunRecord) =>
       isSameRun(first, second) || (first.verdict !== 'invalid' && second.verdict === 'invalid' && keeps(second));
-    // If the second performance cannot even start, the first is still stored.
+    // If the second execution cannot even start, the first is still stored.
     const again = isCutShort(first, environment.signal)
       ? undefined
       : await performTrial(options, {
@@ -82,10 +84,10 @@ function isSameRun(left: RunRecord, right: RunRecord): boolean {
   return isDeepStrictEqual(outcomeOf(left), outcomeOf(right));
 }
 
-/** The record, saying whether another performance of the same seed had its failure too. */
+/** Adds to the record whether another execution with the same seed had the same failure. */
 function comparedWith(record: RunRecord, other: RunRecord): RunRecord {
   const { streamHash: _, ...unhashed } = record;
-  // A hash would promise that a replay gives these events.
+  // Drop the hash if the runs differ, because it would promise that a replay gives these events.
   const told = isSameRun(record, other) ? record : unhashed;
   const reproduced = hasFailureOf(record, other);
   if (reproduced === undefined) return told;

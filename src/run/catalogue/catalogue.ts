@@ -37,13 +37,16 @@ export interface Catalogue {
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly nemeses: ReadonlyMap<string, Nemesis>;
   readonly backends: ReadonlyMap<string, Backend>;
-  /** Files of the user's folder that gave no plugin. Default: none. */
+  /** Plugin files in the user's folder that failed to load. Default: none. */
   readonly broken?: readonly BrokenFile[];
 }
 
 export interface BrokenFile {
   readonly kind: PluginKind;
-  /** The names that its plugin may have. The catalogue has none of them, so that no other plugin takes its place. */
+  /**
+   * The names that the file's plugin may have. They are removed from the catalogue, so that no other plugin is silently
+   * used instead.
+   */
   readonly names: readonly string[];
   readonly error: AssayError;
 }
@@ -54,7 +57,7 @@ export type PluginFiles = Readonly<Record<PluginKind, readonly string[]>>;
 /** The broken files of each loaded map of plugins, for {@link find}. */
 const brokenIn = new WeakMap<object, readonly BrokenFile[]>();
 
-/** A map of these plugins in the place of `original`. {@link find} still names the broken files of that. */
+/** Builds a map that replaces `original` and inherits its broken files, so that {@link find} can still report them. */
 export function inPlaceOf<T>(original: object, plugins: Iterable<readonly [string, T]>): Map<string, T> {
   const map = new Map(plugins);
   brokenIn.set(map, brokenIn.get(original) ?? []);
@@ -63,8 +66,9 @@ export function inPlaceOf<T>(original: object, plugins: Iterable<readonly [strin
 
 /**
  * Loads Assay's own plugins and the user's: the default export of each file in `systems/`, `workloads/` and `nemeses/`
- * of `folder`. Both are loaded in the same way, so a user's plugin can do whatever Assay's own can. It also takes the place
- * of Assay's own of the same name. A file that gives no plugin is listed as `broken`, and stops only what needs it.
+ * of `folder`. Both are loaded in the same way, so a user's plugin can do whatever a built-in one can. It also
+ * overrides a built-in plugin of the same name. A file that fails to load is listed as `broken`, and blocks only the
+ * commands that need it.
  *
  * @param folder undefined for Assay's own plugins alone
  * @param admits whether a file of the user's may be imported. Default: all may.
@@ -104,7 +108,7 @@ async function catalogueOf(filesOf: (kind: PluginKind) => readonly string[]): Pr
   };
 }
 
-/** A plugin of the user's takes the place of an earlier one of Assay's own. */
+/** Loads the plugins of one kind. A user's plugin overrides an earlier built-in one of the same name. */
 async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly string[]): Promise<Map<string, T>> {
   const plugins = new Map<string, T>();
   const broken: BrokenFile[] = [];
@@ -134,7 +138,7 @@ async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly stri
   return plugins;
 }
 
-/** Guesses the name of a plugin that does not load: that of its file, or one that its text gives. */
+/** Guesses the name of a plugin that does not load, from its file name and its source text. */
 function namesIn(file: string): string[] {
   try {
     const named = readFileSync(file, 'utf8').matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w-]+)['"`]/g);
@@ -152,7 +156,7 @@ export function requireUnbroken(catalogue: Catalogue, kinds: readonly PluginKind
 }
 
 /**
- * For work that uses every workload and nemesis, and would test less without one.
+ * For commands that use every workload and nemesis, and would silently test less if one were missing.
  *
  * @throws AssayError `plugin` if a file with one of them is broken
  */
@@ -170,7 +174,10 @@ export function withPlugins(catalogue: Catalogue, keeps: (plugin: Workload | Nem
   return { ...catalogue, workloads: kept(catalogue.workloads), nemeses: kept(catalogue.nemeses) };
 }
 
-/** The traits that a backend declares. Those of its name if it declares none, or if only a stored run knows it. */
+/**
+ * The traits that a backend declares. Falls back to a lookup by name if it declares none, or is known only from a
+ * stored run.
+ */
 export function traitsOf(backend: string, { backends }: Pick<Catalogue, 'backends'>): BackendTraits {
   return backends.get(backend)?.traits ?? traitsByName(backend);
 }
@@ -195,7 +202,7 @@ export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): Plugin
   const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };
   for (const kind of PLUGIN_KINDS) {
     for (const name of names[kind]) {
-      // The system brings such a workload with it.
+      // Such a workload is loaded with the system's file.
       if (kind === 'workloads' && system?.ownWorkloads?.includes(findWorkload(system, name, catalogue))) continue;
       const plugin = catalogue[kind].get(name);
       const file = plugin && fileOf(plugin);
@@ -206,7 +213,10 @@ export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): Plugin
   return files;
 }
 
-/** The node program finds its protocol by the system's name, so it would run Assay's own in place of a user's namesake. */
+/**
+ * The Docker backend, except that it refuses a user's hosted system. The node program looks up its protocol by the
+ * system's name, so it would run the built-in protocol instead of a user's with the same name.
+ */
 const containers: Backend = {
   ...dockerBackend,
   async abilities(system, wanted, systemOptions) {

@@ -14,13 +14,13 @@ import {
 } from './plugin-files.js';
 
 /**
- * A name may mean one of Assay's plugins or one of the user's. So results record which of their plugins were the user's, and
- * whatever reads or continues them gets the same ones.
+ * A plugin name may refer to a built-in plugin or to a user's. So results record which of their plugins were the
+ * user's, and commands that read or resume them get the same ones.
  */
 
 type Names = Partial<Record<PluginKind, Iterable<string>>>;
 
-/** Those of the named plugins that are the user's. */
+/** Filters the named plugins to the user's. */
 export function usersPluginsAmong(names: Names, catalogue: Catalogue): UsersPlugin[] {
   return PLUGIN_KINDS.flatMap((kind) =>
     [...new Set(names[kind])].flatMap((name) => {
@@ -45,7 +45,7 @@ export function usersPluginsOf(catalogue: Catalogue): UsersPlugin[] {
   return usersPluginsAmong(Object.fromEntries(PLUGIN_KINDS.map((kind) => [kind, catalogue[kind].keys()])), catalogue);
 }
 
-/** The catalogue with Assay's own plugins back in the places of those namesakes that `stays` does not keep. */
+/** Restores the built-in plugins that the user's plugins override, except where `stays` keeps the user's. */
 export async function withBuiltIns(
   catalogue: Catalogue,
   stays: (kind: PluginKind, name: string) => boolean,
@@ -69,11 +69,11 @@ export async function withBuiltIns(
 }
 
 /**
- * The catalogue in which each name means what it meant for a stored result.
+ * A catalogue in which each name resolves to the same plugin as it did for a stored result.
  *
  * @param what the result, for the error: its id or its file
  * @param used the user's plugins that the result lists
- * @throws AssayError `not-found` if the catalogue has only Assay's own namesake of one of them
+ * @throws AssayError `not-found` if one of them is missing and only the built-in plugin of its name exists
  */
 export function catalogueFor(
   what: string,
@@ -95,12 +95,12 @@ export function catalogueFor(
   return withBuiltIns(all, wasUsers);
 }
 
-/** {@link catalogueFor} a stored run. */
+/** {@link catalogueFor}, applied to a stored run. */
 export function catalogueForRun(record: RunRecord, all: Catalogue): Promise<Catalogue> {
   return catalogueFor(record.id, storedOptions(record).usersPlugins, all);
 }
 
-/** Like {@link catalogueForRun}, for judging the run again. That takes none of its nemeses, so they may be missing. */
+/** Like {@link catalogueForRun}, for judging the run again. Judging needs no nemeses, so they may be missing. */
 export function catalogueForJudging(record: RunRecord, all: Catalogue): Promise<Catalogue> {
   const used = storedOptions(record).usersPlugins?.filter(({ kind }) => kind !== 'nemesis');
   return catalogueFor(record.id, used, all);
@@ -113,7 +113,10 @@ const FIRST_PLUGINS: Readonly<Record<PluginKind, readonly string[]>> = {
   nemeses: ['byzantine', 'clock', 'kill', 'packet', 'partition', 'pause', 'power'],
 };
 
-/** The options of a stored run. One of the first version lists no plugins, but any that Assay lacked then was the user's. */
+/**
+ * The options of a stored run. Runs from the first version do not list the user's plugins, so any plugin that Assay
+ * lacked then is taken to be the user's.
+ */
 export function storedOptions({ options, finished, checks }: RunRecord): RunOptions {
   if (options.usersPlugins || !finished || checks.some(({ checker }) => checker === CRASHES)) return options;
   const names = namesOf(options);

@@ -61,13 +61,13 @@ function withNamedUnits({ shape }: OptionsSchema, given: Given): Record<string, 
   );
 }
 
-/** Turns a text into a boolean or a number if its field wants one, as `z.boolean()` and `z.number()` do. */
+/** Converts a string to a boolean or a number if its field needs one, as `z.boolean()` and `z.number()` do. */
 function withTypedValues({ shape }: OptionsSchema, given: Given): Record<string, unknown> {
   return mapValues(given, (text, name) => {
     const field = shape[name];
     if (typeof text !== 'string' || field === undefined) return text;
     const { success, data } = field.safeParse(text);
-    // `z.coerce.boolean()` takes every text that is not empty for true.
+    // `z.coerce.boolean()` turns every non-empty string into true, even "false".
     if (success && !(data === true && text === 'false')) return text;
     const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
     const types = [json, ...(json.anyOf ?? [])].flatMap(({ type }) => type ?? []);
@@ -77,7 +77,7 @@ function withTypedValues({ shape }: OptionsSchema, given: Given): Record<string,
   });
 }
 
-/** The value as given; for a plain number also its unit, which may be the mistake. */
+/** Formats the value as given. For a plain number it adds the unit, which may be the mistake. */
 function describeValue({ shape }: OptionsSchema, name: string, value: unknown): string {
   const given = JSON.stringify(value);
   if (!isPlainNumber(value) || !isDuration(shape[name])) return given;
@@ -88,7 +88,7 @@ function isPlainNumber(value: unknown): value is string {
   return typeof value === 'string' && PLAIN_NUMBER.test(value);
 }
 
-/** Results of {@link isDuration}: a campaign of short runs would spend a tenth of its time on them. */
+/** A cache for {@link isDuration}. Without it, a campaign of short runs would spend a tenth of its time there. */
 const knownDurations = new WeakMap<z.ZodType, boolean>();
 
 /** Whether the option was defined with `durationMs`. */

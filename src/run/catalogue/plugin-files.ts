@@ -52,26 +52,29 @@ export function stem(file: string): string {
 /** Each plugin that was loaded, with its file. */
 const sources = new Map<object, string>();
 
-/** Undefined for a plugin that a program made or copied. */
+/** Undefined for a plugin that was created or copied programmatically. */
 export function fileOf(plugin: object): string | undefined {
   return sources.get(plugin);
 }
 
-/** Whether a plugin is Assay's own, was found in the user's folder, or was made by a program. */
+/** Whether a plugin is built in, was found in the user's folder, or was created programmatically. */
 export function originOf(plugin: object): 'assay' | 'folder' | 'memory' {
   const file = sources.get(plugin);
   if (file === undefined) return 'memory';
   return isBuiltInFile(file) ? 'assay' : 'folder';
 }
 
-/** Whether the user wrote the plugin. A program's copy of one of Assay's own, such as `{ ...raft, defaultNodes: 3 }`, is not. */
+/**
+ * Whether the user wrote the plugin. A programmatic copy of a built-in one, such as `{ ...raft, defaultNodes: 3 }`,
+ * does not count.
+ */
 export function isUsers(plugin: Plugin): boolean {
   const origin = originOf(plugin);
   if (origin !== 'memory') return origin === 'folder';
   return !Object.values(plugin).some((part) => typeof part === 'function' && isPartOfBuiltIn(part, plugin.name));
 }
 
-/** Whether Assay's own plugin of this name is made of this function or object. */
+/** Whether this function or object is a member of the built-in plugin with this name. */
 export function isPartOfBuiltIn(part: unknown, name: string): boolean {
   return [...sources].some(
     ([plugin, file]) => stem(file) === name && isBuiltInFile(file) && Object.values(plugin).includes(part),
@@ -92,12 +95,12 @@ export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin
     throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
   }
   const plugin = asPlugin(exported, path, kind);
-  // A user's file may export one of Assay's own plugins again.
+  // A user's file may re-export a built-in plugin.
   if (!sources.has(plugin)) sources.set(plugin, path);
   return plugin;
 }
 
-/** What every command reads of every plugin, with the type of each member. */
+/** The members that every plugin must have, with their types, because every command reads them. */
 const MEMBERS = {
   systems: { client: 'function', offers: 'object', node: 'object' },
   workloads: { create: 'function', needs: 'object' },

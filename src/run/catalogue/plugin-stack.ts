@@ -15,7 +15,10 @@ export function withPluginStack({ code, message, cause }: AssayError): string {
   return [message, ...(code === 'plugin' && cause !== undefined ? pluginStack(cause) : [])].join('\n');
 }
 
-/** Blames a plugin for an exception whose stack leads through the user's code, or that is no error: Assay throws none such. */
+/**
+ * Blames a plugin for an exception whose stack includes the user's code, or that is not an `Error`: Assay throws only
+ * `Error`s.
+ */
 export function asPluginError(thrown: unknown): AssayError | undefined {
   if (thrown instanceof AssayError) return thrown;
   const error = asError(thrown);

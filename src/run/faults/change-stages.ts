@@ -3,7 +3,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Fault } from '../../core/ports/faults.js';
 import type { ChangeStage } from '../../core/ports/membership.js';
 
-/** The stage at which the fault keeps a change of the members. Its nodes are still members then. */
+/** The stage at which the fault holds a membership change. Its nodes are still members at that stage. */
 export function stageOf(fault: Fault): ChangeStage | undefined {
   return fault.kind === 'remove-member' ? fault.staysAt : undefined;
 }

@@ -17,16 +17,16 @@ import { MessageOrders, orderOption } from './message-orders.js';
 export const CUES = ['ack', 'message', 'disk', 'rare'] as const;
 export type Cue = (typeof CUES)[number];
 
-/** So many messages of one type in a row are cues. The second and third often end what the first began. */
+/** How many consecutive messages of one type are cues. The second and third often complete what the first began. */
 const FIRST_MESSAGES = 3;
 
-/** So many times in a run, an order of messages is rare. */
+/** An order of messages counts as rare for this many occurrences in a run. */
 const RARE_TIMES = 3;
 
-/** Later steps of one burst on a disk count as alike. */
+/** Disk steps beyond this position in a burst are counted together. */
 const LONGEST_BURST = 16;
 
-/** What even the most common disk step counts for, so that a wait ends. */
+/** The minimum weight of a disk step, however common it is, so that every wait ends. */
 const LEAST_WEIGHT = 0.02;
 
 /** What ended a wait. A client need not say which node answered. */
@@ -48,7 +48,7 @@ export class Cues {
   private readonly streaks = new Map<string, { readonly type: string; length: number }>();
   /** By node: its disk steps since it last sent a message. */
   private readonly bursts = new Map<NodeId, number>();
-  /** How often each kind of disk step was taken at each place of a burst. */
+  /** How often each kind of disk step was taken at each position in a burst. */
   private readonly steps = new Map<string, number>();
   /** How often each order of messages was sent. */
   private readonly orderTimes = new Map<string, number>();
@@ -68,7 +68,10 @@ export class Cues {
     this.give('message', from);
   }
 
-  /** A step that is ten times as common as the usual one counts a tenth. So a vote is hit as often as an append to the log. */
+  /**
+   * Signals a disk step, weighted by its rarity: one that is ten times as common as the median counts a tenth. So
+   * faults hit a vote as often as an append to the log.
+   */
   stepped(node: NodeId, step: string, path: string): void {
     const place = Math.min(LONGEST_BURST, (this.bursts.get(node) ?? 0) + 1);
     this.bursts.set(node, place);
@@ -81,7 +84,10 @@ export class Cues {
     this.give('disk', node, Math.min(1, Math.max(LEAST_WEIGHT, usual / times)));
   }
 
-  /** Such moments are few. So none is let pass, and all nemeses that wait get the same one: their faults meet. */
+  /**
+   * Signals a rare order of messages. These are few, so none is skipped, and every waiting nemesis gets the same one,
+   * which makes their faults coincide.
+   */
   private ordered(order: string, node: NodeId): void {
     const times = (this.orderTimes.get(order) ?? 0) + 1;
     this.orderTimes.set(order, times);

@@ -13,7 +13,7 @@ import {
 } from '../../core/ports/faults.js';
 import { stageOf } from './change-stages.js';
 
-/** Time after which the undo of a held change looks again whether other faults have given its nodes back. */
+/** How often the undo of a held membership change checks whether other faults have released its nodes. */
 const RETRY_US = 10_000;
 
 export interface ActiveFault {
@@ -27,7 +27,7 @@ interface InjectorContext {
   readonly clock: Clock;
   readonly faults: Faults;
   readonly record: (event: FaultEvent) => void;
-  /** Is told of each pause. The nodes resume when `beforeResume` has resolved. */
+  /** Hooks that are called for each pause. The nodes resume when `beforeResume` has resolved. */
   readonly pauses?: {
     beforePause(nodes: readonly NodeId[]): void;
     beforeResume(nodes: readonly NodeId[]): Promise<void> | undefined;
@@ -45,7 +45,7 @@ export class FaultInjector {
   private readonly away = new Set<NodeId>();
   /** Nodes that never come back: a lasting fault has taken them, or the harness has given up adding them again. */
   private readonly gone = new Set<NodeId>();
-  /** Nodes whose change of the members stays at a stage. Any fault may hit them, except another such change. */
+  /** Nodes whose membership change is held at a stage. Any fault may hit them, except another membership change. */
   private readonly held = new Set<NodeId>();
   private lastId = 0;
   private calmUs: Micros = 0;
@@ -70,7 +70,9 @@ export class FaultInjector {
     return this.jumpedUs;
   }
 
-  /** Waits while the caller's faults stay in force. Other faults that wait for the cluster do not give up meanwhile. */
+  /**
+   * Waits while the caller's faults stay in force. Other faults that wait for the cluster do not time out meanwhile.
+   */
   hold(durationUs: Micros): Promise<void> {
     const { clock } = this.context;
     this.calmUs = Math.max(this.calmUs, clock.nowUs() + durationUs);
@@ -98,7 +100,7 @@ export class FaultInjector {
     await this.healAll([...this.active.values()].filter(({ id }) => !this.lasting.has(id)));
   }
 
-  /** Heals the latest fault first, but adds members only when all others are healed: that needs a leader. */
+  /** Heals the latest fault first. Removed members are added back last, because that needs a leader. */
   async healAll(faults: readonly ActiveFault[]): Promise<void> {
     const isRemoval = ({ fault }: ActiveFault) => fault.kind === 'remove-member';
     const latestFirst = [...faults].reverse();
@@ -109,7 +111,7 @@ export class FaultInjector {
   async inject(nemesis: string, fault: Fault): Promise<ActiveFault> {
     const { faults, clock, record } = this.context;
     const id = ++this.lastId;
-    // Marked before the injection, because another nemesis must not choose the same node while the injection goes on.
+    // Mark the nodes before the injection, so that no other nemesis chooses them while it is in progress.
     for (const node of takenBy(fault)) this.away.add(node);
     if (fault.kind === 'pause') this.context.pauses?.beforePause(fault.nodes);
     const beganUs = clock.nowUs();
@@ -143,7 +145,7 @@ export class FaultInjector {
     record(event);
   }
 
-  /** The rest of a held change may empty the nodes' disks, so it must have the nodes to itself. */
+  /** Waits for exclusive use of the nodes, because finishing a held membership change may wipe their disks. */
   private async takeBack(nodes: readonly NodeId[]): Promise<void> {
     while (nodes.some((node) => this.away.has(node) && !this.gone.has(node))) await sleep(this.context.clock, RETRY_US);
     for (const node of nodes) {
@@ -152,7 +154,10 @@ export class FaultInjector {
     }
   }
 
-  /** A slow link or disk is in the way long before its probe ends. Other probes do not count: they may themselves wait for calm. */
+  /**
+   * Counts a running probe of a link or a slow disk as a disturbance, because the fault takes effect long before its
+   * probe ends. Other probes do not count: they may themselves wait for calm.
+   */
   private probing<Result>(fault: Fault, work: Promise<Result>): Promise<Result> {
     if ('links' in fault || fault.kind === 'disk-slow') {
       const end = () => this.measurements--;

@@ -21,7 +21,7 @@ interface SequencesContext {
   /** The longest wait for a cluster to serve. */
   readonly recoveryMs: number;
   readonly startTimeoutMs: number | undefined;
-  /** Lets the load go on with fresh keys. */
+  /** Makes the load continue with fresh keys. */
   readonly renewKeys: () => void;
   /** Whether the run has had the leader change and the operations under faults that it needs. */
   readonly hasEvidence: () => boolean;
@@ -31,7 +31,9 @@ interface SequencesContext {
 
 const POLL_US = usFromMs(20);
 
-/** How long a sequence waits for a cluster that serves to name one leader, and for a node that another fault has taken. */
+/**
+ * How long a sequence waits for a serving cluster to report a single leader, and for a node that another fault holds.
+ */
 const SETTLE_MS = 10_000;
 
 /** The longest time for which a fault waits for the run's evidence. */
@@ -39,7 +41,7 @@ const EVIDENCE_MS = 15_000;
 
 /** A step of a sequence whose faults have been injected. */
 interface Played {
-  /** Whether its time is over. Healing may take much longer. */
+  /** Whether the step's duration has passed. Healing may take much longer. */
   isReleased: boolean;
   /** With `until=end`: set when its turn to be healed has come. */
   mayEnd: boolean;
@@ -52,7 +54,7 @@ interface Played {
  * steps aim at the same node. Steps wait for events, not for the clock, so a slow machine does not change which faults meet.
  */
 export class FaultSequences {
-  /** By the node that answered: when the latest update that succeeded was invoked. */
+  /** For each answering node: when its latest successful update was invoked. */
   private readonly updatesUs = new Map<NodeId | undefined, Micros>();
 
   readonly progress = { begun: 0, of: 0 };
@@ -79,7 +81,8 @@ export class FaultSequences {
     const turns = random.fork('victims').shuffle(nodes);
     for (const [number, sequence] of sequencesOf(steps).entries()) {
       if (sequence[0]?.after === 'rounds') await rounds;
-      // With a fault that lasts, a further one may leave no quorum.
+      // Skip the extra fault if there is enough evidence, or if a lasting fault is active: a second one could leave no
+      // quorum.
       const isSpare = () => this.context.hasEvidence() || this.injector.inForce().length > 0;
       if (sequence[0]?.until === 'evidence' && isSpare()) continue;
       if (this.injector.hasLostNode) {
@@ -120,7 +123,7 @@ export class FaultSequences {
           note(`nemesis ${step.nemesis.name} found no fault for ${victim}, and is left out of its sequence`);
           continue;
         }
-        // A transfer of the leadership, for example, chooses another node.
+        // The first step may choose another node, as a leadership transfer does. The rest of the sequence follows it.
         if (place === 0) victim = onlyNodeOf(episode) ?? victim;
         played.push(await this.inject(step, episode, victim, previous, random.fork(`pace ${place}`)));
       }
@@ -136,9 +139,10 @@ export class FaultSequences {
   }
 
   /**
-   * A correct node may be unable to restart under the faults that wait for the end. So they end early if it takes too long.
+   * Waits until the steps are healed. A correct node may be unable to restart under the faults with `until=end`, so
+   * those end early if the wait takes too long.
    *
-   * @param victim is then started once more, because a start that has gone wrong may hang for ever
+   * @param victim is then restarted once more, because a failed start may hang forever
    */
   private async untilHealed(played: readonly Played[], victim: NodeId | undefined): Promise<void> {
     const { recoveryMs, startTimeoutMs = 0, note, signal } = this.context;
@@ -212,8 +216,8 @@ export class FaultSequences {
   }
 
   /**
-   * Waits until an update succeeds that was invoked after `fromUs`, and not at the node `without`. While that node goes on serving,
-   * clients may ask no other. Then it is enough that another leads.
+   * Waits for a successful update that was invoked after `fromUs`, at a node other than `without`. While that node
+   * still serves, clients may never ask another, so its updates also count once another node leads.
    */
   private untilServed(fromUs: Micros, without?: NodeId): Promise<boolean> {
     const isOther = (node: NodeId | undefined) =>
@@ -243,7 +247,7 @@ function sequencesOf(steps: readonly PlannedNemesis[]): PlannedNemesis[][] {
   return sequences;
 }
 
-/** The ends of the steps that do not wait for the end of their sequence. */
+/** The heal promises of the steps that do not wait for the end of their sequence. */
 function healing(played: readonly Played[]): Promise<void>[] {
   return played.filter(({ waitsForEnd }) => !waitsForEnd).map(({ healed }) => healed);
 }

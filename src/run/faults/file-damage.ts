@@ -15,7 +15,10 @@ export function cannotDamageFiles(who: string): AssayError {
   );
 }
 
-/** For the other backends. A user's nemesis may ask for damage without having declared it. */
+/**
+ * Rejects file damage, for backends without the simulator's file system. A user's nemesis may ask for damage without
+ * having declared it.
+ */
 export function refusingDamage(faults: Faults): Faults {
   return {
     inject: (fault) => (damagesFiles(fault) ? Promise.reject(cannotDamageFiles('a nemesis')) : faults.inject(fault)),

@@ -2,8 +2,8 @@ import { kindOfMessage } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 
 /**
- * Which kinds of messages each node sends one after the other. Without a trace, this is the best sign of a node's state: a vote
- * right after a snapshot, or a rejection right after a request for votes, shows a rare one.
+ * Tracks which kinds of messages each node sends consecutively. Without a trace, this is the best sign of a node's
+ * state: a vote right after a snapshot, or a rejection right after a request for votes, indicates a rare state.
  */
 export class MessageOrders {
   private readonly latest = new Map<NodeId, string>();

@@ -30,10 +30,10 @@ const MIN_PAUSE_MS = 1;
 /** Time after which a nemesis that found no target tries again. */
 const RETRY_MS = 250;
 
-/** How often a round that moves is asked. */
+/** How often a round whose faults move is polled for its next move. */
 const MOVES_MS = 20;
 
-/** How long the other nemeses leave the nodes alone for one that has never found a target. */
+/** How long the other nemeses hold back for a nemesis that has never found a target. */
 const COURTESY_MS = 30_000;
 
 /** A round lets a random number of cues pass, up to about as many as one election has, so that it may hit any of them. */
@@ -43,11 +43,13 @@ const SKIPPED_CUES_PER_NODE = 4;
 const MAX_DRAWS = 100;
 
 /**
- * Runs all nemeses of a run side by side. Each repeats its round: inject faults, hold them for `duration`, heal them,
+ * Runs all nemeses of a run concurrently. Each repeats its round: inject faults, hold them for `duration`, heal them,
  * pause for about `interval`. Each draws from its own fork of the run's seed.
  */
 export class NemesisRounds {
-  /** Nemeses that have not played a round yet because no node was left, by the time since when. */
+  /**
+   * Nemeses that have not played a round yet because no node was free, each with the time at which it began to wait.
+   */
   private readonly starving = new Map<PlannedNemesis, Micros>();
 
   constructor(
@@ -133,7 +135,10 @@ export class NemesisRounds {
     return () => draw(true);
   }
 
-  /** With many nemeses and few nodes, some would otherwise never inject a fault, and the run would be no evidence. */
+  /**
+   * Whether a nemesis is starving. With many nemeses and few nodes, some would otherwise never inject a fault, and the
+   * run would have too little evidence.
+   */
   private isAnyStarving(): boolean {
     const sinceUs = this.context.clock.nowUs() - usFromMs(COURTESY_MS);
     return [...this.starving.values()].some((beganUs) => beganUs > sinceUs);
@@ -170,7 +175,7 @@ export class NemesisRounds {
     }
   }
 
-  /** Holds the faults of a round that {@link Episode.moves}, and keeps those in force in `injected`. */
+  /** Holds the faults of a round that {@link Episode.moves}, and keeps `injected` up to date with the active ones. */
   private async holdMoving(
     planned: PlannedNemesis,
     episode: Episode,
@@ -194,8 +199,8 @@ export class NemesisRounds {
   }
 
   /**
-   * Waits for a fault that needs a leader, for `holdUs` at most. Then it heals the round's other faults: they may be the
-   * reason why the cluster has none.
+   * Waits up to `holdUs` for a fault that needs a leader. Then it heals the round's other faults, because they may be
+   * why the cluster has no leader.
    */
   private async healWhileWaiting(injection: Promise<unknown>, others: ActiveFault[], holdUs: Micros): Promise<void> {
     if (others.length === 0) return;

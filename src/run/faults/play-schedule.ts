@@ -7,7 +7,7 @@ import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import type { FaultInjector } from './fault-injector.js';
 import { Roles } from './roles.js';
 
-/** Time after which a fault looks again whether an earlier one has given its nodes back. */
+/** How often a fault checks whether an earlier fault has released its nodes. */
 const RETRY_US = 1000;
 
 interface ScheduleContext {
@@ -17,7 +17,7 @@ interface ScheduleContext {
   readonly leader: () => NodeId | undefined;
 }
 
-/** Injects and heals the faults at their times, which count from now. */
+/** Injects and heals the faults at their times, relative to now. */
 export async function playFaults(faults: readonly ScheduledFault[], context: ScheduleContext): Promise<void> {
   const { clock, injector, signal } = context;
   const startUs = clock.nowUs();
@@ -39,7 +39,8 @@ export async function playFaults(faults: readonly ScheduledFault[], context: Sch
 }
 
 /**
- * Draws the workload's operations, and skips those that the schedule does not list. After the last of the list, it skips none.
+ * Draws the workload's operations, and skips those that the schedule does not list. Once the list is exhausted, it
+ * skips no more.
  *
  * @param onSkipped tells the workload that the operation had no effect
  */

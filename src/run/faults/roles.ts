@@ -1,7 +1,10 @@
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Fault } from '../../core/ports/faults.js';
 
-/** The same fault for other nodes. A node that `rename` gives no name is left out. Undefined if the fault then hits nothing. */
+/**
+ * The same fault on other nodes. A node for which `rename` returns no name is dropped. Undefined if the fault then hits
+ * nothing.
+ */
 export function renamedFault(fault: Fault, rename: (node: NodeId) => readonly NodeId[]): Fault | undefined {
   if ('links' in fault) {
     const links = fault.links.flatMap((link) =>
@@ -14,14 +17,15 @@ export function renamedFault(fault: Fault, rename: (node: NodeId) => readonly No
 }
 
 /**
- * Says which node plays which of a schedule. Real nodes elect another leader each time, and a fault that hit the leader must do so
- * again. Two nodes swap their parts only when that is needed, so that a node that was cut off before is the same one later.
+ * Maps the nodes of a schedule to the nodes of this run. Real nodes elect a different leader each time, and a fault
+ * that hit the leader must do so again. Two nodes swap roles only when necessary, so that later faults still hit the
+ * node that was cut off earlier.
  */
 export class Roles {
-  /** By the name in the schedule. Absent: the node of that name. */
+  /** This run's node for each name in the schedule. If absent, it is the node of that name. */
   private readonly players = new Map<NodeId, NodeId>();
 
-  /** The fault for this run, in which `leader` leads where the schedule had `scheduled`. */
+  /** Adapts a fault to this run, in which `leader` leads where the schedule had `scheduled`. */
   cast(fault: Fault, scheduled: NodeId | undefined, leader: NodeId | undefined): Fault {
     if (scheduled !== undefined && leader !== undefined) {
       const [formerPart = leader] = [...this.players].find(([, player]) => player === leader) ?? [];

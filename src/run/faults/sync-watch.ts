@@ -1,10 +1,13 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 
-/** Longer than the time between two statuses, so that each measurement is recorded with one of them. */
+/** Longer than the interval between status polls, so that each measurement is recorded with a status. */
 const PAUSE_US = usFromMs(300);
 
-/** Measures how long the nodes' machine takes to sync a file. A server whose disk stalls still reports its status in time. */
+/**
+ * Measures the fsync latency on the nodes' machine. The status would not show a stalled disk, because the server still
+ * reports it in time.
+ */
 export class SyncWatch {
   private tookUs: Micros | undefined;
   private beganUs: Micros | undefined;

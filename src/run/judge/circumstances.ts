@@ -7,10 +7,10 @@ import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { Fault } from '../../core/ports/faults.js';
 import { describeFault } from '../../results/words/describe-fault.js';
 
-/** Most faults that a sentence names, and most characters for each. */
+/** How many faults a sentence names at most, and the maximum length of each. */
 const MOST_NAMED = 3;
 const LONGEST_FAULT = 60;
-/** After so many changes of node, no more are kept, so that memory does not grow with a run. */
+/** The limit on stored changes of the answering node, so that memory does not grow with a run. */
 const MOST_CHANGES = 200_000;
 
 interface Span {
@@ -36,7 +36,7 @@ export class Circumstances {
 
   observe(event: RunEvent): void {
     if (event.kind === 'ok') this.answered(event, event.node);
-    // A refusal or a timeout is no answer that could be wrong.
+    // A refusal or a timeout does not count as an answer, because it cannot be wrong.
     else if (event.kind === 'fail' || event.kind === 'info')
       this.answered(event, event.error === CAS_MISMATCH ? event.node : undefined);
     else if (event.kind === 'fault') this.observeFault(event);
@@ -98,7 +98,7 @@ export class Circumstances {
       const [last] = all.filter((span) => span.toUs < fromUs).sort((left, right) => right.toUs - left.toUs);
       return last ? `No fault was in force; the last was ${describeSpan(last)}.` : 'No fault had been injected yet.';
     }
-    // Of many, those under which one of the operations began say most.
+    // If there are many faults, prefer those that were active when one of the operations began.
     const rank = (span: Span) =>
       Number(!operations.some(({ invokeUs }) => span.fromUs <= invokeUs && invokeUs <= span.toUs));
     const named = during.toSorted((left, right) => rank(left) - rank(right)).slice(0, MOST_NAMED);

@@ -51,8 +51,8 @@ function textOf(message: unknown): string {
 }
 
 /**
- * Performs the run once in memory. The run that gets the returned environment is compared with it, and has the check
- * `determinism`, unless one of the two was ended early.
+ * Performs the run once in memory, and returns an environment for a second run. That run is compared with the first and
+ * gets the check `determinism`, unless either ended early.
  */
 export async function comparing<Environment extends TrialEnvironment>(
   options: RunOptions,
@@ -60,7 +60,7 @@ export async function comparing<Environment extends TrialEnvironment>(
 ): Promise<Environment> {
   const { catalogue, signal, onProgress = () => {}, limits: { leftMs, ...limits } = {} } = environment;
   const [first, second] = [new Happenings(), new Happenings()];
-  // The run that counts needs as much time as this one.
+  // Leave half of the time for the second run, which is the one that counts.
   const sparedMs = Math.min(Number.MAX_VALUE, leftMs?.() ?? 0) / 2;
   const half = { ...limits, leftMs: leftMs && (() => leftMs() - sparedMs) };
   const record = await performTrial(options, { catalogue, signal, onProgress, limits: half, ...first.listeners });
@@ -138,7 +138,10 @@ function senderOf({ what }: Happening): string {
   return what.replace(/ to \S+$/, '');
 }
 
-/** Within an hour of now, in seconds, milliseconds, microseconds or nanoseconds since 1970. */
+/**
+ * Whether the value looks like a real timestamp: within an hour of now, in seconds, milliseconds, microseconds or
+ * nanoseconds since 1970.
+ */
 function isRealTime(value: number): boolean {
   return [1e3, 1, 1e-3, 1e-6].some((ms) => Math.abs(value * ms - Date.now()) < 3_600_000);
 }

@@ -9,7 +9,7 @@ import { checkResultSchema } from '../../results/store/run-record.js';
 
 /** Extra time that a checker gets after its budget. Then the run stops waiting for it. */
 const GRACE_MS = 5000;
-/** The heap is looked at after every 4,096 events. */
+/** Heap usage is checked every 4,096 events. */
 const HEAP_LOOK = 0xfff;
 
 /**

@@ -7,7 +7,8 @@ import { type RunPlan, reportsLeader } from '../plan/plan-run.js';
 type Judged = Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' | 'traits'>;
 
 /**
- * The judge of a run's progress, and the checkers of what its nodes report: their terms, their progress and their leaders.
+ * Creates the liveness judge of a run, and the checkers of what its nodes report: their terms, their progress and their
+ * leaders.
  *
  * @param changesMembers whether the run changes the cluster's members
  */

@@ -11,7 +11,7 @@ import { describeTraitors } from '../../results/words/describe-traitors.js';
 import { withOptions } from '../record/replay-command.js';
 
 /**
- * What a run has to say, one sentence an item: the cause of the verdict and what it led to, what was run, and then what
+ * Summarizes a run, one sentence per item: the cause of the verdict and what it led to, what was run, and then what
  * each checker found.
  *
  * @param servedUs time from the start of the load to the end of the run

@@ -82,8 +82,8 @@ export function expectsLeaderChange(plan: RunPlan): boolean {
 }
 
 /**
- * Sequences wait for restarts, and some run at a rate that is meant to be more than the cluster can take. Each also waits until the
- * cluster serves. So they count as no faster than this.
+ * The highest rate that the evidence check expects from a run with sequences. Sequences wait for restarts and for the
+ * cluster to serve, and some deliberately run faster than the cluster can handle.
  */
 const RATE_OF_SEQUENCES = 20;
 

@@ -8,11 +8,11 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { quoteLogLine } from '../../core/kernel/log-lines.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 
-/** A node serves nobody if so many of its last operations in a row did not succeed. */
+/** A node counts as serving nobody after this many consecutive unsuccessful operations. */
 const LEAST_FAILURES = 3;
-/** A line is repeated if it occurs so often. */
+/** A line counts as repeated if it occurs this often. */
 const LEAST_TIMES = 3;
-/** Most lines at the end of a log that are compared. */
+/** How many lines at the end of a log are compared at most. */
 const MOST_LINES = 20_000;
 const SOUNDS_WRONG = /error|exception|fail|fatal|panic|refus|denied|cannot|unable|warn/i;
 
@@ -48,7 +48,7 @@ export class UnservingNodes {
   addTo(checks: CheckResult[], logs: ReadonlyMap<NodeId, ServerLog>): CheckResult[] {
     const open = checks.filter(({ verdict }) => verdict !== 'valid');
     const blamed = open.find(({ facts }) => !(LIKELY_CAUSE in facts));
-    // That check has a better cause, and quotes the log itself.
+    // The streams check gives a better cause, and quotes the log itself.
     if (blamed === undefined || open.some(({ checker }) => checker === STREAMS)) return checks;
     const isUnserving = (node: NodeId) => !this.hasServed || (this.nodes.get(node)?.failures ?? 0) >= LEAST_FAILURES;
     const isOutage = !this.hasServed || [...this.nodes.keys()].every(isUnserving);
@@ -62,7 +62,7 @@ export class UnservingNodes {
     if (worst === undefined || most === undefined) return checks;
     const lastUs = this.nodes.get(worst.node)?.lastUs;
     const quote = ({ text, times }: Repeated) => `${quoteLogLine(text)} (${grouped(times)} times)`;
-    // A node that logs each message repeats those lines most.
+    // Also look for an error line: in a node that logs every message, those routine lines are the most repeated.
     const wrong = worst.lines.find(({ text }) => SOUNDS_WRONG.test(text));
     const cause = `${worst.node} served nobody${lastUs === undefined ? '' : ` after ${showTime(lastUs)}`}. The line that its log repeats most is ${quote(most)}${wrong && wrong !== most ? `; of its errors, ${quote(wrong)}` : ''}.`;
     return checks.map((check) =>

@@ -6,20 +6,20 @@ import type { RunPlan } from '../plan/plan-run.js';
 import { createWorkloadAndCheckers } from './run-checkers.js';
 
 /**
- * Number of events at which the run so far is first judged, and the factor to the next time. Where nodes cost no more than
- * checkers, only a long run gains by it.
+ * The number of events at which the run so far is first judged, and the factor by which that number grows. If the nodes
+ * cost no more than the checkers, stopping early pays off only for a long run.
  */
 const LOOKS = { ofCostlyNodes: 128, ofCheapNodes: 50_000, growth: 2 } as const;
 
-/** Time for each checker in one look. In real time, clients wait meanwhile. */
+/** The time for each checker in one interim check. In real time, clients wait meanwhile. */
 const LOOK_MS = 50;
 
-/** Beyond so many events, the run is no longer held in memory for that. */
+/** Beyond this many events, the run is no longer kept in memory for interim checks. */
 const MOST_HELD = 200_000;
 
 /**
- * Notices during a run that it has broken a rule of safety. Some checkers know that at once. For the others, fresh ones judge the
- * run so far, whenever it has doubled. The verdict is still that of the run's own checkers.
+ * Detects a safety violation while the run is in progress. Some checkers report one at once. For the others, fresh
+ * instances judge the run so far whenever its length has doubled. The verdict still comes from the run's own checkers.
  */
 export class ViolationWatch {
   private readonly prompt: readonly Checker[];
@@ -43,7 +43,7 @@ export class ViolationWatch {
   observe(event: RunEvent): void {
     this.events++;
     if (event.kind !== 'trace' || this.holdsTrace) this.held?.push(event);
-    // A node's step has several events, and all checkers of the trace shall see all of them.
+    // Do not stop at a trace event: a node's step has several events, and every trace checker must see all of them.
     if (event.kind === 'trace') return;
     for (const checker of this.prompt) if (checker.hasViolation?.()) this.onViolation();
     const { held } = this;

@@ -29,7 +29,7 @@ export interface ClientLoadContext {
   /** If the run has further clients: the first process of these, and the number of all. */
   readonly processes?: { readonly first: ProcessId; readonly all: number };
   readonly operationTimeoutMs: number;
-  /** For clients that stay with one node: chooses among the free ones. Default: the one that became free last. */
+  /** For clients that stay with one node: picks a free client at random. Default: the one that became free last. */
   readonly choice?: Random | undefined;
   readonly newClient: (process: ProcessId) => Client;
   readonly onOutcome: (operation: Operation, answer: Answer, invokedUs: Micros) => void;
@@ -39,9 +39,12 @@ export interface ClientLoadContext {
 export interface Retries {
   readonly untilUs: Micros;
   readonly pauseUs: Micros;
-  /** Whether each client asks only one node. Default: a client does if that node refuses it at once, again and again. */
+  /**
+   * Whether each client asks only one node. Default: a client is assumed to if the same node repeatedly refuses it at
+   * once.
+   */
   readonly isSticky?: boolean;
-  /** Whether such a client gives a read up at the first failure. Default: it tries until `untilUs`. */
+  /** Whether such a client gives up on a read at the first failure. Default: it retries until `untilUs`. */
   readonly leavesNodeAtOnce?: boolean;
 }
 
@@ -116,7 +119,10 @@ export class ClientLoad {
     return this.workers.length - this.idle.length;
   }
 
-  /** Has the process that has been free for longest invoke the operation, so that all keep their connections. One must be free. */
+  /**
+   * Invokes the operation on the process that has been idle longest, so that all keep their connections alive. One must
+   * be idle.
+   */
   invokeNow(operation: Operation): void {
     const worker = this.idle.shift() as Worker;
     this.perform(worker, operation, () => this.release(worker));
@@ -137,7 +143,7 @@ export class ClientLoad {
   /**
    * Performs the operations in parallel. Each is retried until its outcome is `ok` or the time is `untilUs`.
    *
-   * @returns those that only one node has failed, and that any other may answer
+   * @returns the operations that failed at only one node, and that any other node may answer
    */
   async performAll(operations: readonly Operation[], retries: Retries): Promise<Operation[]> {
     const { clock, operationTimeoutMs } = this.context;
@@ -165,7 +171,10 @@ export class ClientLoad {
     return refused;
   }
 
-  /** Takes each operation from one client and node to the next until it succeeds. After `untilUs`, each of them still gets one try. */
+  /**
+   * Retries each operation with one client and node after another until it succeeds. After `untilUs`, each of them
+   * still gets one try.
+   */
   async performAnywhere(
     operations: readonly Operation[],
     nodes: readonly NodeId[],
@@ -230,7 +239,7 @@ export class ClientLoad {
 
   private complete(worker: Worker, invocation: Invocation, answer: Answer): void {
     const { clock, recorder, newClient, onOutcome, concurrency, processes } = this.context;
-    // An answer to an earlier operation comes too late.
+    // Ignore a late answer to an earlier operation.
     if (worker.outstanding !== invocation) return;
     const { operation, invokedUs, done } = invocation;
     worker.outstanding = undefined;

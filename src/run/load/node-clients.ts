@@ -7,14 +7,17 @@ import { sleep } from '../../core/ports/clock.js';
 import { processesOf, type RunOptions } from '../../results/store/run-record.js';
 import { ClientLoad, type ClientLoadContext } from './client-load.js';
 
-/** The clients of all nodes together add this share to the run's rate, but each team asks once to ten times a second. */
+/**
+ * The node clients together add this share to the run's rate, but each team sends between one and ten requests a
+ * second.
+ */
 const SHARE = 0.25;
 const GAP_US = { least: 100_000, most: 1_000_000 } as const;
 
 /** Time in which requests reach the socket of a paused node. */
 const ARRIVAL_US = usFromMs(150);
 
-/** So many operations are drawn to find a read. */
+/** How many operations are drawn at most to find a read. */
 const MOST_DRAWS = 6;
 
 const TICK_US = usFromMs(25);
@@ -38,10 +41,11 @@ interface Team {
 }
 
 /**
- * Clients that stay with one node. The others soon leave a node that is deposed, cut off or paused, and never see what it answers.
+ * Clients that are pinned to one node. Ordinary clients soon leave a node that is deposed, cut off or paused, and so
+ * never see what it answers.
  *
- * - Half of a node's clients read, so that updates which wait for a majority do not hold them all.
- * - While a request is stuck, the others of its team are spread over the time limit. So one is always free.
+ * - Half of a node's clients read, so that updates which wait for a majority do not block them all.
+ * - While a request is stuck, the team's further requests are spread over the timeout, so that one client is always free.
  * - During a pause, the readers keep their connections. They all ask just before the node resumes, when its state is oldest.
  */
 export class NodeClients {
@@ -91,7 +95,7 @@ export class NodeClients {
     for (const node of nodes) this.paused.add(node);
   }
 
-  /** Resolves when requests wait for the nodes. */
+  /** Sends requests to the paused nodes, and resolves once those are queued there. */
   async beforeResume(nodes: readonly NodeId[]): Promise<void> {
     for (const node of nodes) this.paused.delete(node);
     if (this.isOver) return;

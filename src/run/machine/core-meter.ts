@@ -3,11 +3,11 @@ import { cpus } from 'node:os';
 const TICK_MS = 500;
 
 /**
- * Measures which share of its cores the machine uses. Timers do not show that servers in containers lack cores: the kernel
- * prefers a process that mostly sleeps.
+ * Measures the machine's CPU utilization. Timer lag does not reveal that servers in containers are short of CPU,
+ * because the kernel favours a process that mostly sleeps.
  */
 export class CoreMeter {
-  /** The latest, oldest first. */
+  /** The most recent readings, oldest first. */
   private readonly readings = [read()];
   private readonly timer = setInterval(() => this.tick(), TICK_MS).unref();
 

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { CoreMeter } from './core-meter.js';
 import { LagMeter } from './lag-meter.js';
 
-/** Time after which it is worth asking again whether there is room. */
+/** How often to poll for room. */
 export const HEADROOM_POLL_MS = 100;
 
 const MOST_PER_CORE = 16;
@@ -14,18 +14,24 @@ const BYTES_PER_RUN = 384 * 2 ** 20;
 /** With a higher lag, processes queue for the cores. */
 const TOLERATED_LAG_MS = 4;
 
-/** Each core takes on a further run so often, because the load of a run shows only after its nodes have started. */
+/** Each core takes on one more run per this interval, because a run's load shows only after its nodes have started. */
 const START_MS = 1000;
 
-/** How long the load of servers is watched after their start, and the share of the cores that all of them may be expected to use. */
+/**
+ * How long to watch the load of servers after their start, and the highest expected CPU utilization of all servers
+ * together.
+ */
 const SERVERS = { watchedMs: 2000, mostCoreShare: 0.9 } as const;
 
-/** The memory of the machine, or of the container: that often sees all cores of its host, but has little memory. */
+/**
+ * The memory of the machine, or the container's limit: a container often sees all cores of its host, but has little
+ * memory.
+ */
 export function usableBytes(): number {
   return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }
 
-/** The most real-time runs at a time, unless the user gives a number. */
+/** The maximum number of concurrent real-time runs, unless the user gives one. */
 export function mostWaitingRuns(): number {
   return Math.max(1, Math.min(MOST_PER_CORE * availableParallelism(), Math.floor(usableBytes() / BYTES_PER_RUN)));
 }
@@ -40,7 +46,7 @@ export interface Machine {
   coreShare(): number;
 }
 
-/** Whether the machine takes a further run beside `running` others, of which the latest has started `sinceMs` ago. */
+/** Whether the machine can take another run beside `running` others, the latest of which started `sinceMs` ago. */
 export type Admission = (machine: Machine, running: number, sinceMs: number) => boolean;
 
 /** One run for each core, and more while the machine keeps up. */
@@ -72,7 +78,7 @@ const THIS_MACHINE: Machine = {
   },
 };
 
-/** Admits real-time runs, while the machine keeps up. It never ends one. */
+/** Lets real-time runs start as long as the machine keeps up. It never stops a run. */
 export class Headroom {
   private running = 0;
   private waiting = 0;
@@ -90,7 +96,10 @@ export class Headroom {
     return this.waiting === 0 && this.admits();
   }
 
-  /** For a run whose load does not show before its nodes have started. Its start counts from the first call of the returned function. */
+  /**
+   * Marks a run as starting, because its load shows only once its nodes are up. Its start time is the first call of the
+   * returned function.
+   */
   noteStarting(): () => void {
     const run = Symbol();
     this.starting.add(run);

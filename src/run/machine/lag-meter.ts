@@ -1,11 +1,11 @@
 const TICK_MS = 50;
 
 /**
- * Measures how late this thread's timers fire. That is how long a process that wakes up waits for a core, whether other runs,
- * other programs or the quota of a container are in its way.
+ * Measures how late this thread's timers fire. That is how long a waking process waits for a core, whether because of
+ * other runs, other programs or a container's CPU quota.
  */
 export class LagMeter {
-  /** The latest, oldest first. */
+  /** The most recent lags, oldest first. */
   private readonly lagsMs: number[] = [];
   private timer: NodeJS.Timeout;
 
@@ -14,12 +14,12 @@ export class LagMeter {
     this.timer = this.tick();
   }
 
-  /** The mean lag. Time before the meter began counts as none. */
+  /** The mean lag. The part of the window before the meter started counts as zero lag. */
   meanMs(): number {
     return this.lagsMs.reduce((sum, lagMs) => sum + lagMs, 0) / (this.windowMs / TICK_MS);
   }
 
-  /** The lag that three of four timers stay below. A single long task of this thread does not change it. */
+  /** The 75th percentile of the lag. A single long task on this thread does not change it. */
   usualMs(): number {
     return this.lagsMs.toSorted((left, right) => left - right)[Math.floor(0.75 * this.lagsMs.length)] ?? 0;
   }

@@ -5,13 +5,18 @@ import { CoreMeter } from './core-meter.js';
 
 const TICK_MS = 50;
 
-/** Lost time is summed over so long. A smaller share of it is what timers lose on an idle machine. */
+/**
+ * Lost time is summed per window of `ms`. Less than `leastShare` of a window is normal timer lag on an idle machine.
+ */
 const SAMPLE = { ms: 250, leastShare: 0.05 } as const;
 
-/** If the servers of several runs use so much of the cores, each is taken to lose half of its time. Timers do not show that. */
+/**
+ * If the servers of several runs use this share of the CPU, each run is assumed to lose half of its time. Timers do not
+ * show that loss.
+ */
 const CROWD = { share: 0.9, forMs: 2000, loses: 0.5 } as const;
 
-/** A machine that lost so much within so long was overloaded. */
+/** A machine counts as overloaded if it lost `lostMs` within `withinMs`. */
 const OVERLOAD = { lostMs: 1400, withinMs: 5000 } as const;
 
 /** Measures how much real time a run loses because the harness or its nodes wait for the machine. */

@@ -28,12 +28,15 @@ export interface PlannedNemesis {
   readonly cue?: Cue;
   /** With the cue `rare`: the only order of messages that counts. */
   readonly order?: string;
-  /** Of a step in a sequence: what its one round waits for, and what its faults wait for before their duration begins. */
+  /**
+   * For a step in a sequence: what its single round waits for, and what its faults wait for before their duration
+   * starts.
+   */
   readonly after?: Exclude<RoundOptions['after'], 'none'>;
   readonly until?: RoundOptions['until'];
   /** Kinds of fault that it may inject. Empty for a default nemesis if the backend can inject none. */
   readonly kinds: readonly FaultKind[];
-  /** Kinds of fault that it goes without, because the backend cannot inject them. */
+  /** Kinds of fault that it skips, because the backend cannot inject them. */
   readonly leftOut: readonly UnsupportedFault[];
   /** Options of the system that it changes when it restarts nodes. */
   readonly upgrade?: OptionValues;
@@ -43,7 +46,7 @@ export interface PlannedNemesis {
   readonly spec: RunOptions['nemeses'][number];
 }
 
-/** A kind of fault that a nemesis goes without. */
+/** A kind of fault that a nemesis skips. */
 export interface LeftOut extends UnsupportedFault {
   readonly nemesis: string;
 }
@@ -121,7 +124,10 @@ function schemaOf(nemesis: Nemesis): OptionsSchema {
   return schema;
 }
 
-/** Whether a plugin's own option keeps its meaning. Only the two that every nemesis has had from the start do not. */
+/**
+ * Whether the plugin's own option overrides the round option of the same name. `interval` and `duration` cannot be
+ * overridden, because every nemesis has always had them.
+ */
 function hasOwn({ options }: Nemesis, option: string): boolean {
   return option in options.shape && option !== 'interval' && option !== 'duration';
 }

@@ -28,7 +28,7 @@ export interface RunPlan {
   readonly workload: Workload;
   readonly workloadOptions: Record<string, unknown>;
   readonly nemeses: readonly PlannedNemesis[];
-  /** Faults that the run goes without, because the backend cannot inject them. */
+  /** Faults that the run skips, because the backend cannot inject them. */
   readonly leftOut: readonly LeftOut[];
 }
 
@@ -106,12 +106,15 @@ export function reportsLeader(plan: Pick<RunPlan, 'system' | 'systemOptions' | '
   return !isLeaderless(plan) && !plan.system.guessesRoles?.(plan.systemOptions);
 }
 
-/** Whether the run's time is that of every node's clock. */
+/** Whether every node's clock shows the run's time. */
 export function hasSteadyClocks(plan: RunPlan): boolean {
   return plan.traits.virtualTime && !plannedKinds(plan).includes('clock-rate');
 }
 
-/** A program can put a system into a catalogue without `defineSystem`. Nothing would then read its groups or its specification. */
+/**
+ * Rejects a system that was put into a catalogue without `defineSystem`, because its groups or its specification would
+ * be ignored.
+ */
 function requireFlat(system: System): void {
   const names = (system as { readonly specification?: unknown }).specification !== undefined;
   if (flatSystem(system) === system && !names) return;
@@ -135,7 +138,9 @@ function requireSize({ name, leastNodes = 1, mostNodes = Infinity, defaultNodes 
   );
 }
 
-/** The workloads whose functions the system's client offers. Of a system with workloads of its own, only the default. */
+/**
+ * The workloads whose functions the system's client offers. If the system has its own workloads, only its default one.
+ */
 export function workloadsFor({ offers, ownWorkloads }: System, { workloads }: Catalogue): Workload[] {
   if (ownWorkloads) return ownWorkloads.slice(0, 1);
   return [...workloads.values()].filter(({ needs }) => needs.every((f) => offers.includes(f)));

@@ -26,7 +26,7 @@ export function unsupportedFaults(
   abilities: Abilities,
 ): UnsupportedFault[] {
   const { essential } = nemesis;
-  // Nodes without threads lack nothing if it is left out.
+  // For nodes without threads, skipping this nemesis leaves nothing untested.
   if (nemesis.needsThreads && !hasThreads(abilities)) return [{ kind: 'pause', reason: NO_THREADS, isPointless: true }];
   const isPointless = essential !== undefined && !abilities[essential].able;
   return nemesis.needs(options).flatMap((kind) => {
@@ -36,7 +36,7 @@ export function unsupportedFaults(
   });
 }
 
-/** The faults to inject unless the user names others: not those under which correct nodes may fail. */
+/** The faults to inject unless the user names others. Excludes those under which correct nodes may fail. */
 export function byDefault(abilities: Abilities, system: System, systemOptions: Record<string, unknown>): Abilities {
   const spared = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
     .filter(([kind, { treatment }]) => treatment === 'left-out' && abilities[kind as FaultKind].able)
@@ -58,7 +58,7 @@ export function supportOf(nemesis: Nemesis, options: Record<string, unknown>, ab
   return { kinds: nemesis.needs(options).filter((kind) => leftOut.every((fault) => fault.kind !== kind)), leftOut };
 }
 
-/** The faults to name as not tested. Other nemeses may well inject the pointless ones. */
+/** The faults to report as not tested. Omits the pointless ones, which other nemeses may still inject. */
 export function ownCauses(faults: readonly UnsupportedFault[]): UnsupportedFault[] {
   return faults.filter(({ isPointless }) => !isPointless);
 }
@@ -80,7 +80,9 @@ export function kindChoices(nemesis: Nemesis): string[] {
   return choices instanceof z.ZodEnum ? choices.options.map(String) : [];
 }
 
-/** Why the backend cannot run the system at all. In that case it gives the same reason for every kind of fault. */
+/**
+ * Why the backend cannot run the system at all. That is the case if it gives the same reason for every kind of fault.
+ */
 export function whyNotRunnable(abilities: Abilities): string | undefined {
   const reasons = FAULT_KINDS.map((kind) => abilities[kind]).map((each) => (each.able ? undefined : each.reason));
   return new Set(reasons).size === 1 ? reasons[0] : undefined;

@@ -41,7 +41,7 @@ export function validateRunOptions(
   );
 }
 
-/** Programs can pass any values; the command line has checked its own. */
+/** Validates the options, because library callers can pass any values. The command line has checked its own. */
 function requireWellFormed(options: RunOptions): void {
   const issue = runOptionsSchema.safeParse(options).error?.issues[0];
   if (issue === undefined) return;

@@ -8,7 +8,10 @@ import { HISTORY_FILE, LineWriter, RunFolder, TRACE_FILE } from '../../results/s
 /** Some 50 MB. Few runs of a hunt have more. */
 const MOST_IN_MEMORY = 200_000;
 
-/** Holds the events of a run that may never get a folder. Encoding them is costly, so only a long run's go to temporary files. */
+/**
+ * Buffers the events of a run that may never get a folder. Serializing them is costly, so only a long run spills to
+ * temporary files.
+ */
 export class HeldEvents implements Disposable {
   private events: RunEvent[] = [];
   private overflow: RunFolder | undefined;

@@ -2,10 +2,13 @@ import type { RunEnvironment } from '../environment.js';
 
 const NAMES = ['onEvent', 'onSend', 'onLogLine', 'onDiskStep', 'onDiskLoss', 'onCall'] as const;
 
-/** What follows a run while it goes on. */
+/** The callbacks that observe a run in progress. */
 export type Listeners = Pick<RunEnvironment, (typeof NAMES)[number]>;
 
-/** Calls the listeners of all. One that none has stays absent, so that a backend need not prepare its arguments. */
+/**
+ * Combines sets of listeners. A callback that no set has stays absent, so that a backend need not prepare its
+ * arguments.
+ */
 export function joinListeners(...all: readonly (Listeners | undefined)[]): Listeners {
   const joined = NAMES.flatMap((name) => {
     const each = all.flatMap((listeners) => listeners?.[name] ?? []) as ((...args: unknown[]) => void)[];

@@ -16,7 +16,7 @@ export interface Progress {
   readonly elapsedUs: Micros;
   /** Planned length of the load phase. */
   readonly totalUs: Micros;
-  /** Of a run with sequences, whose load lasts as long as their steps do. */
+  /** For a run with sequences, whose load lasts as long as their steps do. */
   readonly steps?: { readonly begun: number; readonly of: number };
   readonly ok: number;
   readonly fail: number;
@@ -48,7 +48,7 @@ export class ProgressReporter {
     return setInterval(() => this.report(), INTERVAL_MS);
   }
 
-  /** Reports if that is due. For a simulation, in which the timer gets no turn. */
+  /** Reports if a report is due. A simulation calls this, because it blocks the timer. */
   reportIfDue(): void {
     if (performance.now() - this.reportedMs >= INTERVAL_MS) this.report();
   }

@@ -10,7 +10,7 @@ import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../../resu
 interface RecorderOptions {
   readonly folder?: RunFolder | undefined;
   readonly hashed: boolean;
-  /** Whether the history is written in pieces, so that a killed harness may lose its end. */
+  /** Whether writes of the history are buffered, so that a killed harness may lose its end. */
   readonly buffered?: boolean;
   /** Whether the nodes' steps are those of a user's specification. */
   readonly hasOwnSteps?: boolean;
@@ -28,7 +28,7 @@ export class Recorder {
   private readonly history: LineWriter | undefined;
   private readonly trace: LineWriter | undefined;
   private readonly hash = createHash('sha256');
-  /** Lines on their way to the hash. Hashing each by itself takes several times as long. */
+  /** Buffers lines for the hash. Hashing them one by one takes several times as long. */
   private readonly unhashed: ByteBatch | undefined;
   private readonly historyCheckers: readonly Checker[];
   private readonly traceCheckers: readonly Checker[];
@@ -63,7 +63,10 @@ export class Recorder {
     this.write(event, this.trace);
   };
 
-  /** Ends the hash as if the run ended now. Stored hashes of runs that gave up their final reads here must still match. */
+  /**
+   * Finalizes the hash as if the run ended now. Older versions gave up their final reads at this point, and their
+   * stored hashes must still match.
+   */
   endHash(timeUs: Micros): void {
     this.unhashed?.add(eventBytes({ kind: 'phase', timeUs, phase: 'end' }));
     this.isHashEnded = true;
@@ -91,7 +94,10 @@ export class Recorder {
     this.options.onStored?.(event, line.length);
   }
 
-  /** Stored hashes of runs from before this step must still match. The events that it follows from are hashed. */
+  /**
+   * Whether to leave the event out of the hash, so that hashes stored before such events existed still match. The
+   * events from which it is derived are hashed.
+   */
   private isNewerThanHashes(event: RunEvent): boolean {
     if (this.isHashEnded) return true;
     return event.kind === 'trace' && event.name === 'UseConfiguration' && !this.options.hasOwnSteps;

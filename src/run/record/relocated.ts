@@ -4,7 +4,10 @@ import { MEMBERSHIP } from '../../checkers/liveness/membership-changes.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { quote } from './replay-command.js';
 
-/** The options that give the events of a stored run. Without the check `membership`, it waited longer for a change that was stuck. */
+/**
+ * The options that reproduce the events of a stored run. A run from before the check `membership` waited longer for a
+ * stuck change, so its replay must too.
+ */
 export function optionsToRepeat({ options, checks, counts }: RunRecord): RunOptions {
   const mayHaveWaited = 'remove-member' in counts.faults && checks.some(({ facts }) => Number(facts.failedProbes) > 0);
   const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
@@ -12,8 +15,8 @@ export function optionsToRepeat({ options, checks, counts }: RunRecord): RunOpti
 }
 
 /**
- * The options of a stored run, for the current folder. A file that they name and that is not here gets its path in the folder from
- * which the run was started, if it is still there.
+ * Adapts a stored run's options to the current folder. A file that they name and that is missing here is looked up in
+ * the folder from which the run was started.
  */
 export function relocated<Options extends RunOptions>(
   options: Options,
@@ -24,7 +27,7 @@ export function relocated<Options extends RunOptions>(
     const there = resolve(workingFolder, path);
     return !existsSync(path) && existsSync(there) && statSync(there).isFile() ? there : undefined;
   };
-  // Among a program's arguments, a plain word such as `raft` may be meant as a word.
+  // Among a program's arguments, a plain word such as `raft` need not be a path, so it stays.
   const movedWord = (word: string): string => {
     const path = /[./]/.test(word) ? moved(word) : undefined;
     return path === undefined ? word : quote(path);

@@ -1,7 +1,7 @@
 import type { ServerLog } from '../../core/contracts/server-logs.js';
 import type { RunEvent } from '../../core/history/events.js';
 
-/** A server tells its version within so many lines of its start. */
+/** A server logs its version within this many lines of its start. */
 const FIRST_LINES = 200;
 const MOST_VERSIONS = 5;
 const NUMBER = String.raw`v?(\d+\.\d+(?:\.\d+)*(?:[-+][\w.+~-]*\w)?)`;
@@ -9,7 +9,7 @@ const NUMBER = String.raw`v?(\d+\.\d+(?:\.\d+)*(?:[-+][\w.+~-]*\w)?)`;
 const LABELLED = new RegExp(String.raw`(?:([a-z][a-z\d]*)[ ._-]?)?version["']?[ :=]+["']?${NUMBER}`, 'gi');
 /** "starting PostgreSQL 15.3" */
 const STARTING = new RegExp(String.raw`\bstarting ([a-z][\w-]*) ${NUMBER}`, 'gi');
-/** Words before the version of something else than the server. */
+/** Words that precede the version of something other than the server. */
 const OF_OTHERS =
   /^(go|java|jvm|jdk|runtime|python|node|rustc?|erlang|otp|gcc|(open)?ssl|tls|os|linux|kernel|protocol|api|cluster|storage|schema|format|config|min|max|minimum|maximum|compatibility|lib\w*|zlib|wsrep|galera|provider|innodb|jetty|netty|grpc|raft|sqlite)$/i;
 
@@ -22,7 +22,7 @@ export class ServerVersions {
     if (this.reported.size < MOST_VERSIONS) this.reported.add(event.status.version);
   }
 
-  /** The fact `server version` of a run's record. Empty if nothing tells it. */
+  /** The fact `server version` of a run's record. Empty if the version is unknown. */
   facts(system: string, logs: Iterable<ServerLog>): Record<string, string> {
     if (this.reported.size > 0) return { 'server version': [...this.reported].sort().join(', ') };
     const logged = [...new Set([...logs].flatMap((log) => versionsIn(log, system)))].slice(0, MOST_VERSIONS);
@@ -30,7 +30,7 @@ export class ServerVersions {
   }
 }
 
-/** The version at the start of the log, and those that later starts give in the same words. */
+/** The version at the start of the log, and those that restarts log with the same wording. */
 function versionsIn({ lines }: ServerLog, system: string): string[] {
   const found = lines.slice(0, FIRST_LINES).flatMap(({ text }) => mentionsIn(text));
   const first = found.find(({ of }) => of === system.toLowerCase()) ?? found[0];

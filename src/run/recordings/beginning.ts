@@ -1,6 +1,6 @@
 import type { Source } from '../../results/store/sources/source.js';
 
-/** Jepsen's log and results describe their test within so many characters. */
+/** Jepsen's log and results describe their test within this many characters. */
 const CHARACTERS = 200_000;
 
 /** The text at the beginning of a file that may be large. */

@@ -42,7 +42,7 @@ export async function checkFile(target: string | readonly string[], given: Check
   return { ...whole, notes: [...notes, ...whole.notes] };
 }
 
-/** The files of a history, and remarks on those that were passed over. */
+/** The files of a history, and notes on the files that were skipped. */
 interface Found {
   readonly files: readonly Source[];
   readonly notes: string[];
@@ -71,7 +71,7 @@ async function withAllAnswers(
     if (error instanceof AssayError) return undefined;
     throw error;
   });
-  // A file that was cut off would hide the end of the run.
+  // Accept the other file only if it has as many operations: a truncated one would hide the end of the run.
   return other?.operations === checked.operations ? other : undefined;
 }
 
@@ -103,7 +103,7 @@ async function checkInOrder(files: readonly Source[], options: ReadOptions): Pro
 
 type ReadOptions = CheckOptions & Pick<ImportOptions, 'refused'>;
 
-/** Models of numbers, to which additions are made. */
+/** Models of numbers that clients add to. */
 const SUMS: readonly ModelName[] = ['counter', 'bounded-counter', 'final-reads', 'monotonic'];
 
 /** Number of events from which the model is guessed. */

@@ -70,7 +70,7 @@ export function knownOptions(given: CheckOptions): { readonly options: CheckOpti
   return { options: { ...given, ...(model && { model }), dialect: Object.fromEntries(dialect) }, notes };
 }
 
-/** @throws AssayError `bad-argument` for a level that does not exist: no history would violate it */
+/** @throws AssayError `bad-argument` for an unknown level, which no history could violate */
 export function knownLevel(level: IsolationLevel): IsolationLevel {
   return ISOLATION_LEVELS.includes(level) ? level : refuse('isolation', level, ISOLATION_LEVELS);
 }

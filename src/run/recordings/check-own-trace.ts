@@ -10,7 +10,7 @@ import { membersOf } from './check-trace-files.js';
 import { type CheckedTrace, checkedTrace, requireFewNodes } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
 
-/** An event's position is its line, plus so much for each file before its own. */
+/** An event's position is its line number, plus this offset for each earlier file. */
 const LINES = 2 ** 40;
 
 const HEADER = z.object({

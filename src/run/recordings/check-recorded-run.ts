@@ -83,7 +83,7 @@ function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): 
   return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
 }
 
-/** What the checker of an older release found when it asked the cluster again after the run. No file has these events. */
+/** A violation that an older release found by querying the cluster after the run. No file has those events. */
 function violationAfterHistory({ checks, durationUs }: RunRecord, judged: CheckResult): CheckResult | undefined {
   if (judged.verdict === 'invalid') return undefined;
   const { checker } = judged;
@@ -95,13 +95,16 @@ function violationAfterHistory({ checks, durationUs }: RunRecord, judged: CheckR
 /** The violations that the run's checkers found in its trace. They remain violations after the trace was deleted. */
 function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]): readonly CheckResult[] {
   const ofTrace = checkers.filter((checker) => checker.reads === 'trace').map(({ name }) => name);
-  // The checker of steps hands a trace that lacks some to that of partial traces.
+  // A `-steps` checker delegates an incomplete trace to its `-partial` checker, so accept both names.
   const isOfTrace = (checker: string) =>
     ofTrace.includes(checker) || ofTrace.includes(checker.replace(/-partial$/, '-steps'));
   return checks.filter(({ checker, verdict }) => verdict === 'invalid' && isOfTrace(checker)) as CheckResult[];
 }
 
-/** What the run found in the output of programs, in a second performance, or, in an older release, at rest. The history does not show it, so the run's verdict stands. */
+/**
+ * Findings that the history cannot show: in the output of programs, in the determinism check or, in an older release,
+ * in the last phase. The run's recorded verdict on them stands.
+ */
 function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
   const isJudged = (name: string) => name === EVIDENCE || judged.some(({ checker }) => checker === name);
   if (!nodeTraitsOf(system).program) {

@@ -42,7 +42,7 @@ export async function checkTraceFiles(files: readonly string[], options: TraceFi
     : checkPartialTrace(trace, specification.survey(), options);
 }
 
-/** Checks a trace of Raft as far as it goes. If it turns out to be complete, it is checked as such. */
+/** Checks a Raft trace as far as its steps allow. If it turns out to be complete, it gets the full check. */
 async function checkPartialTrace(
   files: TraceFiles,
   survey: PartialTraceSurvey,
@@ -74,7 +74,7 @@ async function checkPartialTrace(
   return { ...checkedTrace(files, { nodes, events, checks: [check] }), ...(parts && { parts }) };
 }
 
-/** Reads the files once. Returns the reader, which knows what else they had. */
+/** Reads the files once. Returns the reader, which knows what they contained besides steps. */
 async function eachStep(files: TraceFiles, take: (event: PartialTraceEvent) => void): Promise<TraceFileReader> {
   const reader = new TraceFileReader();
   await files.eachLine((text, file, line) => {

@@ -17,7 +17,7 @@ export interface CheckedTrace {
   readonly events: number;
   readonly checks: readonly CheckResult[];
   readonly notes: readonly string[];
-  /** Of the one check of a partial trace, if some rules were not checked. */
+  /** For a partial trace: the parts of its check's summary, if some rules were not checked. */
   readonly parts?: SummaryParts;
 }
 
@@ -31,12 +31,15 @@ export function checkedTrace(
 
 interface Options {
   readonly budgetMs: number;
-  /** Whether Raft's reader has read the files before. It has then read their headers, and named what it does not know. */
+  /**
+   * Whether Raft's reader has already read the files. If so, it has read their headers and reported unknown content.
+   */
   readonly wasSurveyed?: boolean;
 }
 
 /**
- * Passes the steps of a complete trace to its checkers. What the protocol does not have is named in the files' notes.
+ * Passes the steps of a complete trace to its checkers. Content that the protocol does not have is reported in the
+ * files' notes.
  *
  * @throws AssayError `bad-file`, naming file and line, if a step lacks what a checker needs
  */
@@ -80,13 +83,16 @@ export async function checkTraceSteps(
   return checkedTrace(files, { nodes, events, checks: checks.map((check) => withRemark(check, remark)) });
 }
 
-/** Only a checker of steps claims to have judged every event. */
+/** Adds the remark only to a `-steps` check, because only that claims to have judged every event. */
 function withRemark(check: CheckResult, remark: string): CheckResult {
   if (!check.checker.endsWith('-steps')) return check;
   return { ...check, summary: `${check.summary}${remark}`, ...(check.verdict === 'valid' && { caveat: 'warning' }) };
 }
 
-/** The checkers trust the fields of a step, because they also judge running clusters, where that is faster. */
+/**
+ * The error for a checker that threw on a step. For speed, the checkers do not validate a step's fields, because they
+ * also judge running clusters.
+ */
 function unchecked(what: string, { name }: Checker, cause: unknown): AssayError {
   if (cause instanceof AssayError) return cause;
   return new AssayError(

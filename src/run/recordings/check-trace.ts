@@ -20,8 +20,8 @@ export interface TraceOptions {
   /** System whose trace checkers judge a single file. A run's folder names its own system. */
   readonly system?: string | undefined;
   /**
-   * The protocol against whose specification the trace is checked: `raft`, `pbft`, or a user's file. Default: for a run that of its system,
-   * for files `raft`.
+   * The specification to check the trace against: `raft`, `pbft`, or a user's file. Default: the system's for a run,
+   * and `raft` for files.
    */
   readonly spec?: string | undefined;
   /** Number of nodes of the cluster, if there is no run record. Default: the nodes that the trace mentions. */
@@ -113,7 +113,7 @@ function requireFiles(targets: readonly string[], { system }: TraceOptions): voi
 
 /**
  * Nodes that recorded an event, and nodes to which a message was sent, even if they have no trace of their own. With
- * `size`, they are n1, n2 and so on, unless the trace has just so many names of its own.
+ * `size`, they are n1, n2 and so on, unless the trace names exactly `size` nodes.
  */
 async function nodesOf(trace: TraceFiles, size: number | undefined): Promise<NodeId[]> {
   const nodes = new Set<NodeId>();

@@ -31,7 +31,8 @@ export class NeverSucceeded {
   }
 
   /**
-   * Maelstrom fails such a run, so its folder is invalid, or unknown if a few tries may have been unlucky. Any other history gets a note.
+   * Maelstrom fails a run in which a kind of operation never succeeded. So a Maelstrom folder is invalid, or unknown if
+   * there were so few tries that it may be bad luck. Any other history gets a note.
    *
    * @param file undefined if only a model was asked for
    */

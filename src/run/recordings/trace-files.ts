@@ -16,7 +16,7 @@ type LineReader = (text: string, file: string, line: number) => boolean;
 
 /** The files of one trace. They can be read more than once, even if they are pipes. */
 export class TraceFiles {
-  /** What was skipped or ignored. Each reading adds the same. */
+  /** What was skipped or ignored. It is a set, because each pass adds the same notes. */
   readonly notes: Set<string>;
   private readonly piped = new Map<string, readonly (readonly Line[])[]>();
 

@@ -2,10 +2,10 @@ import type { RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import type { ModelName } from './history-models.js';
 
-/** Most functions that a note names. */
+/** How many functions a note names at most. */
 const MAX_NAMED = 8;
 
-/** Models that judge one function and pass over all others, which the other models refuse. */
+/** Models that judge one function and ignore all others. The other models reject unknown functions. */
 const ONLY: Partial<Record<ModelName, { readonly f: string; readonly what: string }>> = {
   'list-append': { f: 'txn', what: 'transactions' },
   'rw-register': { f: 'txn', what: 'transactions' },
@@ -13,7 +13,7 @@ const ONLY: Partial<Record<ModelName, { readonly f: string; readonly what: strin
   'unique-ids': { f: 'generate', what: 'generate' },
 };
 
-/** Counts the events of a history that its model passes over. */
+/** Counts the events of a history that its model ignores. */
 export class UnjudgedEvents {
   private readonly functions = new Set<string>();
   private operations = 0;

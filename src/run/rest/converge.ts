@@ -25,12 +25,15 @@ export interface ConvergeContext {
   readonly operationTimeoutMs: number;
   /** Whether a request that failed goes to the next node. */
   readonly asksEachNode: boolean;
-  /** A new one: that of the run has ended. */
+  /** Creates a fresh workload, because the run's own has ended. */
   readonly newWorkload: () => WorkloadRun;
   readonly newClient: (context: Pick<ClientContext<unknown>, 'timeoutMs' | 'home'>) => Client;
 }
 
-/** Does what is still pending, with one client and no other load, until the cluster has converged or its time is up. */
+/**
+ * Issues the requests that are still pending, with one client and no other load, until the cluster has converged or
+ * time is up.
+ */
 export async function converge(convergence: Convergence, context: ConvergeContext): Promise<void> {
   const asker = new Asker(context);
   try {

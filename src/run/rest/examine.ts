@@ -11,7 +11,9 @@ import type { Requests } from '../../core/ports/requests.js';
 import { closeClient } from '../load/client-load.js';
 import type { ObservedCluster } from './observed-cluster.js';
 
-/** While waiting for the nodes to agree: polls of the status during one election's time, and polls before giving up. */
+/**
+ * While waiting for the nodes to agree: the number of status polls per election time, and the total before giving up.
+ */
 const POLLS = { inElection: 8, most: 80 } as const;
 
 const TIMEOUT_MS = 5000;
@@ -28,7 +30,7 @@ export interface ExamineContext {
   readonly newClient: (context: Pick<ClientContext<unknown>, 'requests' | 'timeoutMs' | 'home'>) => Client;
 }
 
-/** Asks a cluster that has converged for one thing at a time, and tries again what the judge finds wrong. */
+/** Sends a converged cluster one request at a time, and retries whatever the judge finds wrong. */
 export function examine(judge: LoneRequests, context: ExamineContext): Promise<void> {
   return new Examination(judge, context).run();
 }
@@ -78,7 +80,7 @@ class Examination {
     return undefined;
   }
 
-  /** Requests whose loss is recorded, if it belongs to this try. */
+  /** Wraps the requests to record those that are lost, unless a later try has begun. */
   private requestsFor(what: () => string): Requests {
     const { observed } = this.context;
     const { clock, requests } = observed.cluster;
@@ -109,7 +111,7 @@ class Examination {
     await this.askToTransfer(leader, leader);
     await Promise.all([
       this.transfer(leader, follower),
-      // Sent a little later, so that it meets the transfer.
+      // Sent a little later, so that it arrives during the transfer.
       observed.sleep(usFromMs(1)).then(() => this.askToChange(leader, { change: 'add', node: follower })),
     ]);
   }
@@ -139,18 +141,18 @@ class Examination {
     }
   }
 
-  /** A new leader, which no client has asked for anything, removes a node and adds it again. */
+  /** Has a new leader, which has had no client request yet, remove a node and add it again. */
   private async changes({ leader: node, followers: [follower = node] }: Agreement): Promise<void> {
     const { system, observed } = this.context;
     await this.askToChange(follower, { change: 'add', node });
     const hasMoved = system.transferLeadership && (await this.transfer(node, follower));
     const [leader, member] = hasMoved ? [follower, node] : [node, follower];
-    // Only the backend can empty a disk.
+    // Skip the removal if the node must return with an empty disk, because only the backend can wipe it.
     const away: MembershipChange[] = system.returnsEmpty ? [] : [{ change: 'remove', node: member }];
     if (system.changeStages?.includes('joint'))
       away.unshift(...away.map((each) => ({ ...each, staysJoint: true }) as const));
     const back = (['add', 'promote'] as const).map((change) => ({ change, node: member }));
-    // All are asked for, so that the next try finds the node in the cluster.
+    // Request every change even if one fails, so that the next try finds the node in the cluster.
     for (const change of [...away, ...back]) {
       const reply = await this.askToChange(leader, change);
       if (reply)

@@ -8,7 +8,7 @@ import { withLateStartsExcused, withRealTimersBlamed } from '../../results/verdi
 import type { RunEnvironment } from '../environment.js';
 import { LostTime } from '../machine/lost-time.js';
 
-/** Records what only the rules about progress read: the machine's lag and the run's last phase. */
+/** Records the events that only the liveness rules read: the machine's lag and the run's last phase. */
 export class LivenessLog {
   readonly events: LivenessEvent[] = [];
   private lostTime: LostTime | undefined;
@@ -43,7 +43,10 @@ export class LivenessLog {
     this.record({ kind: 'rested', timeUs, skipped: reason });
   }
 
-  /** The run's checks, with what the last phase showed and with the excuses that the machine gave. */
+  /**
+   * The run's checks, updated with the results of the last phase and with any overload of the machine that excuses
+   * them.
+   */
   conclude(judged: readonly CheckResult[], error: RunRecord['error']): CheckResult[] {
     const checks = withRealTimersBlamed(this.liveness.conclude(judged));
     const overload = this.lostTime?.overload;
