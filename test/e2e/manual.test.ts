@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
@@ -43,6 +44,20 @@ describe('assay docs', () => {
     [['paxos-steps', 'nemesis'], /NAME-steps.*injects faults/s],
   ])('prints %j', async (topics, text) => {
     expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });
+  });
+
+  it('says that the manual is missing from a stripped installation, which still prints verdicts', async () => {
+    const cwd = temporaryFolder();
+    for (const name of ['dist', 'package.json']) cpSync(join(PACKAGE_ROOT, name), join(cwd, name), { recursive: true });
+    symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(cwd, 'node_modules'));
+    const stripped = (args: string) =>
+      execa(process.execPath, ['dist/src/cli/main.js', ...args.split(' ')], { cwd, reject: false });
+    expect(await stripped('docs')).toMatchObject({
+      exitCode: 254,
+      stderr: expect.stringContaining('manual is missing'),
+    });
+    const failed = await stripped('run raft --nodes 3 --time-limit 2s --seed 1 --reads follower');
+    expect(failed).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('Replay:') });
   });
 
   it('suggests a topic for a misspelt one', async () => {

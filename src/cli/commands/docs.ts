@@ -11,7 +11,10 @@ import type { Session } from '../session.js';
 /** `assay docs [topic...]`: prints chapters of the manual, or the entries of checks, rules and words. */
 export function addDocs(program: Command, session: Session): void {
   program.command('docs [topic...]').action((names: string[]) => {
-    const topics = [...readManual(), ...protocolRules()];
+    const manual = readManual();
+    if (manual.length === 0)
+      throw new AssayError('not-found', `the manual is missing from ${packageFolder()}`, 'Install Assay again.');
+    const topics = [...manual, ...protocolRules()];
     // Several words may be one topic, such as "known failures".
     const whole = names.join(' ') || CONTENTS;
     const asked = findTopics(topics, whole).length > 0 ? [whole] : names;

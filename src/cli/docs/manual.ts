@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageFolder } from '../../backends/package-files.js';
 
@@ -25,9 +25,10 @@ const ROW = /^\| (`\w[^`]*`) \|.*/gm;
 /** A name that a sentence defines in passing: "no id is returned twice (`repeated-id`)". */
 const ASIDE = /\(`([\w-]+)`\)/g;
 
-/** All chapters, sections and entries of the manual, in its order. */
+/** All chapters, sections and entries of the manual, in its order. None if the installation was stripped of its docs. */
 export function readManual(): Topic[] {
   const folder = join(packageFolder(), FOLDER);
+  if (!existsSync(folder)) return [];
   const files = readdirSync(folder).filter((file) => file.endsWith('.md'));
   return files.sort().flatMap((file) => topicsOf(file, readFileSync(join(folder, file), 'utf8')));
 }
