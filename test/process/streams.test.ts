@@ -25,6 +25,20 @@ describe.concurrent("a node's streams", () => {
     context.expect(linesOf('n1').join()).toBe(Array.from({ length: 20_000 }, (_, index) => index + 1).join());
   });
 
+  it('lose nothing of that burst if the harness takes seconds to read it', { concurrent: false }, async (context) => {
+    let read = 0;
+    const { wires, crashes } = await lineCluster(context, 'read go; seq 10000', {
+      exchange: () => ({
+        read() {
+          if (++read % 250 === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 70);
+        },
+      }),
+    });
+    wires.write('n1', 'go');
+    await eventually(() => crashes.length > 0);
+    context.expect(read).toBe(10_000);
+  });
+
   it('drop a line that is too long, and the verdict names the node', async (context) => {
     const script = `head -c 300000 /dev/zero | tr '\\0' x; echo; echo next; exec cat`;
     const { heard, finish } = await lineCluster(context, script, { limits: { line: 100_000 } });

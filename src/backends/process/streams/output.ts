@@ -12,9 +12,10 @@ import { FloodWatch } from './flood-watch.js';
 const LINES_PER_TURN = 250;
 const ASK_FOR_ROOM_MS = 5;
 /**
- * Timeout for draining the output of an ended process. A descendant that could not be killed may hold the stream open.
+ * Limits for draining the output of an ended process, since a descendant that could not be killed may hold the stream
+ * open. The harness gives up after this time without progress, or once it has read more than a pipe can hold.
  */
-const REST_MS = 2000;
+const REST = { idleMs: 2000, bytes: 2 ** 20 } as const;
 
 export interface OutputPorts {
   readonly clock: Clock;
@@ -36,6 +37,7 @@ export class Output {
   private reading: Promise<void> | undefined;
   private isAbandoned = false;
   private lines = 0;
+  private bytesTaken = 0;
 
   constructor(
     private readonly node: NodeId,
@@ -67,13 +69,16 @@ export class Output {
    * @param endedByItself if false, a last line without a newline was cut off by the kill, and is dropped
    */
   async close(endedByItself: boolean): Promise<Finding[]> {
-    const timer = setTimeout(() => {
-      this.isAbandoned = true;
-      this.stream.destroy();
-    }, REST_MS);
+    const mostBytes = this.bytesTaken + REST.bytes;
+    let seen = this.bytesTaken;
+    const timer = setInterval(() => {
+      this.isAbandoned ||= this.bytesTaken === seen || this.bytesTaken > mostBytes;
+      seen = this.bytesTaken;
+      if (this.isAbandoned) this.stream.destroy();
+    }, REST.idleMs);
     await this.closed;
     await this.reading;
-    clearTimeout(timer);
+    clearInterval(timer);
     if (endedByItself && !this.isAbandoned) this.splitter.finish();
     const { count, beginning } = this.splitter.tooLong;
     if (count === 0) return this.flood.findings();
@@ -108,6 +113,7 @@ export class Output {
   private take(bytes: Buffer): Buffer {
     this.lines = 0;
     const rest = this.splitter.push(bytes, LINES_PER_TURN);
+    this.bytesTaken += bytes.length - rest.length;
     this.flood.count(this.lines, bytes.length - rest.length);
     if (this.lines > 0) this.lastLineUs = this.ports.clock.nowUs();
     return rest;
