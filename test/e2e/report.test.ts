@@ -391,7 +391,10 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
       expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe('Invalid');
       await page.goBack();
       await page.getByRole('link', { name: /^Campaign/ }).click();
-      await page.getByRole('link', { name: 'Valid', exact: true }).first().click();
+      await page
+        .getByRole('link', { name: /^Valid, 1 run/ })
+        .first()
+        .click();
       expect(page.url()).toBe(`${server.url}valid/report.html`);
       expect(complaints).toEqual([]);
       expect(requests.filter((url) => !url.startsWith(server.url) && !url.startsWith('data:'))).toEqual([]);
