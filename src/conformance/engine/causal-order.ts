@@ -24,8 +24,8 @@ const RECENT = 1 << 12;
  */
 export class CausalOrder<Message extends Addressed> {
   /**
-   * For each node, its buffered events, starting at the first receipt whose send has not been read yet. Events before
-   * `next` are already delivered.
+   * One queue of buffered events per node. A queue is blocked at its first receipt whose send has not been read yet.
+   * Events before the index `next` are already delivered.
    */
   private readonly queues: { events: ReadEvent<Message>[]; next: number }[];
   private readonly links: { newer: Set<number>; older: Set<number> }[] = [];

@@ -1,8 +1,9 @@
 import type { Micros } from '../../core/kernel/units.js';
 
 /**
- * By default, every step is followed by a cut until both the number of steps and the length of the cluster's JSON
- * exceed this. Then cuts become sparser, so that checking stays linear in time although the states keep growing.
+ * Threshold for thinning out cuts. By default a cut follows every step. Once the number of steps and the length of the
+ * cluster's JSON both exceed this value, cuts become sparser. That keeps checking linear in time although the states
+ * keep growing.
  */
 const SMALL = 2048;
 

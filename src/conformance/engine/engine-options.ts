@@ -10,17 +10,23 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly nodes: readonly NodeId[];
   readonly mapping: TraceMapping<Node, Message, Shared>;
   /**
-   * Whether the events of all nodes arrive in the order in which they happened. Default: only each node's own events
-   * are in order.
+   * Whether the events of all nodes arrive in the order in which they happened. Default: false, so only each node's own
+   * events are assumed to be in order.
    */
   readonly inOrder?: boolean | undefined;
-  /** Whether all nodes' times come from one clock. Default: true. Otherwise the check cannot detect forged messages. */
+  /**
+   * Whether the timestamps of all nodes come from one clock. Default: true. With separate clocks, the check cannot tell
+   * a forged message from a send that a killed node failed to record.
+   */
   readonly oneClock?: boolean | undefined;
   /** Whether events are {@link inOrder} and none is missing. A receipt without a send is then refused immediately. */
   readonly isComplete?: boolean | undefined;
-  /** Whether a user wrote the specification. An unreadable event may then be a step that the engine missed. */
+  /**
+   * Whether the specification is a user's, not a built-in one. If so, an event that the engine cannot read may be a
+   * real step, and later refusals of that node may be false positives.
+   */
   readonly isOwn?: boolean | undefined;
-  /** A reader that other checkers share. */
+  /** The reader that parses the events. Pass one to share the parsing with other checkers. */
   readonly reader?: TraceReader | undefined;
   /**
    * Set for a trace that is read from files. Reports then show file positions instead of times, and times do not affect
@@ -33,7 +39,7 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly watcher?: Watcher<Node, Message> | undefined;
 }
 
-/** Callbacks around each event. The event itself is the node's `current`. */
+/** Callbacks before and after each event. They find the event in `node.current`. */
 export interface Watcher<Node, Message extends Addressed> {
   beforeEvent(node: Watched<Node, Message>): void;
   afterEvent(node: Watched<Node, Message>): void;
@@ -45,6 +51,9 @@ export type Watched<Node, Message extends Addressed> = Readonly<
 
 export interface WrittenTrace {
   readonly placeOf: PlaceOf;
-  /** Whether the sender's trace is known to continue past this event of the receiver. */
+  /**
+   * Whether the sender's trace is known to continue after the receiver's event number `eventNumber`. If so, a missing
+   * send cannot be explained by a truncated trace.
+   */
   outlasts(sender: number, receiver: number, eventNumber: number): boolean;
 }

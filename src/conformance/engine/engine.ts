@@ -35,20 +35,20 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   readonly copy: (node: Node) => Node;
   events = 0;
   /**
-   * Number of events that the mapping does not know or whose node is not in the cluster, and the first few unknown
-   * event names.
+   * `foreign` counts the events that the mapping does not know, or whose node is not in the cluster. `foreignNames`
+   * keeps the first few unknown event names, for the summary.
    */
   foreign = 0;
   readonly foreignNames = new Map<string, string>();
   /**
-   * Nodes that had an unknown event, or received a message without a type, before any refusal. Their states may have
-   * missed a step.
+   * Nodes whose state in the specification may have missed a step: before any refusal, they recorded an unknown event
+   * or received a message without a type.
    */
   readonly misread = new Set<number>();
   /** Messages that the mapping cannot read. */
   unread = 0;
   uncompared = 0;
-  /** Cuts that were due, but not known to be consistent. */
+  /** Number of cuts that were due but skipped, because the nodes' states were not known to be consistent. */
   skippedCuts = 0;
   hasSkippedLastCut = false;
   /**
@@ -59,7 +59,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   /** Events that were not judged, because their node had become a traitor. */
   ofTraitors = 0;
   /**
-   * Describes an error that the specification or the mapping threw although no step was refused. Checking stops there.
+   * Describes an error that the specification or the mapping threw, unless an earlier refused step explains it. Once
+   * this is set, no more events are checked.
    */
   failure: string | undefined;
   private readonly mapping: TraceMapping<Node, Message, Shared>;
@@ -129,8 +130,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
   finish(): void {
     const { order } = this;
     this.guarded(() => {
-      // A killed process may not have recorded a send. The last consistent cut is then here, before its receipt is
-      // flushed.
+      // Check the invariants before flushing the buffered receipts. A killed process may not have recorded a send, and
+      // then no cut after the flush is consistent.
       if (order?.isEmpty === false) this.cut();
       order?.flush();
       this.refusals.violations.step = undefined;
@@ -255,8 +256,8 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     const { overhear } = this.mapping.specification;
     if (rule.note) this.shared = rule.note(this.shared, input, step);
     if (overhear) for (const message of step.sends) this.shared = overhear(this.shared, message);
-    // A trace need not record its sends, so register the step's messages here. A mapping has its own `digest` only if
-    // its nodes do record sends.
+    // Count the step's messages as sent, because a trace need not record its sends. Skip this if the mapping has its
+    // own `digest`: the nodes of such a mapping do record their sends.
     if (this.mapping.digest === undefined) for (const message of step.sends) this.noteSent(message);
     this.invariants.judgeStep(step, timeUs);
     this.options.onStep?.(rule.name, input, step, timeUs);

@@ -18,7 +18,7 @@ export interface Surroundings<Node, Message extends Addressed, Shared> {
   copy(node: Node): Node;
   same(specified: Message, recorded: Message): boolean;
   mayResend(event: ReadEvent<Message>): boolean;
-  /** Whether it is certain, even without the outbox, that no step sent this message. */
+  /** Whether no step can have sent this message. This does not rely on the outbox, which may have dropped messages. */
   knowsUnsent(event: ReadEvent<Message>): boolean;
   /** Called after each step. */
   taken(rule: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
@@ -32,7 +32,7 @@ interface Due<Message> {
   readonly eventNumber: number;
 }
 
-/** A new value of a variable. */
+/** A change of a variable that the specification has made and the trace has yet to show. */
 interface Expected<Node, Message> extends Due<Message> {
   readonly variable: keyof Node & string;
   readonly former: unknown;
@@ -41,7 +41,7 @@ interface Expected<Node, Message> extends Due<Message> {
 
 const NO_PARAMETERS = {};
 
-/** One node's state in the specification, which follows its trace. */
+/** Replays one node's trace, and holds that node's state in the specification. */
 export class FollowedNode<Node, Message extends Addressed, Shared> implements TracedNode<Node, Message> {
   /** How many times the node has started in the trace. */
   starts = 0;
@@ -53,7 +53,10 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   private before: Node;
   /** The last rule that was taken. */
   private taken: string | undefined;
-  /** The last received message, the node's state when it arrived, and the state in which its last handler was tried. */
+  /**
+   * The last received message. `arrivedIn` is the node's state when the message arrived, and `receivedIn` is the state
+   * in which the last handler was tried on it.
+   */
   received: Message | undefined;
   private arrivedIn: Node;
   private receivedIn: Node;
@@ -159,7 +162,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     }
   }
 
-  /** Refused unless this handler took the last step. */
+  /** Checks that the handler `name` took the last step, and refuses the current event otherwise. */
   handledBy(name: string): void {
     if (this.taken !== name) this.refuse(name, `not to take ${name} for the last message`);
   }
@@ -281,7 +284,10 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     this.expected = this.expected.filter(({ variable }) => !(variable in claimed));
   }
 
-  /** The rule that a refusal names, and its guard that failed for the last message. */
+  /**
+   * Chooses the rule that a refusal names. If that rule is a handler, also finds the guard that the last received
+   * message failed.
+   */
   private blame(given: string | undefined): Pick<Refusal<Node>, 'rule' | 'guard'> {
     const { received, self } = this;
     const { rules } = this.engine;

@@ -20,7 +20,7 @@ export class Invariants<Node, Message extends Addressed, Shared> {
     private readonly specification: Specification<Node, Message, Shared>,
     private readonly ids: readonly NodeId[],
     private readonly refusals: Refusals<Node, Message>,
-    /** The place of the current event in its file, if there is one. */
+    /** Returns the current event's position in its file, or undefined if the trace is not read from files. */
     private readonly place: () => string | undefined,
   ) {
     this.mayViolate = mayViolateOf(specification.stepInvariants);

@@ -4,20 +4,20 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { OF_EVERY_EVENT } from './refusals.js';
 
 /**
- * An event that can be neither accepted nor refused, because it lacks something. The error message is shown after the
- * event's position.
+ * Thrown for an event that can be neither accepted nor refused, for example because a parameter is missing. The report
+ * shows the error message after the event's position.
  */
 export class UnreadableEvent extends Error {}
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * For this many of an action's first events, its `choices` are called to learn the parameter types. Later they are
- * called only on a mismatch, because a large state can have many choices.
+ * The types of an action's parameters are learned by calling its `choices`. This happens for the action's first
+ * `CONSULTED` events, and later only on a type mismatch, because a large state can have many choices.
  */
 const CONSULTED = 8;
 
-/** Reads the events that need no mapping, because they name the specification's own actions, messages and variables. */
+/** Reads events that use the specification's own names for actions, messages and variables, and so need no mapping. */
 export class PlainEvents<Node, Message extends Addressed, Shared> {
   /** For each action: the types that each parameter has in the model's choices, and a counter for {@link CONSULTED}. */
   private readonly known = new Map<string, { readonly types: Map<string, Set<string>>; consulted: number }>();
@@ -27,7 +27,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
     private readonly ids: readonly NodeId[],
   ) {}
 
-  /** Undefined if the content has no type. */
+  /** Converts a recorded message to the specification's form. Returns undefined if the content has no `type` field. */
   message(content: unknown, from: number, to: number): Message | undefined {
     if (typeOf(content) !== 'an object' || !('type' in (content as Fields))) return undefined;
     const { from: _from, to: _to, ...fields } = content as Fields;
@@ -121,7 +121,7 @@ function learn(types: Map<string, Set<string>>, choices: () => readonly Fields[]
   try {
     listed = choices() ?? [];
   } catch {
-    // `choices` is written for the model's bounds, so it may throw in a trace that exceeds them.
+    // Ignore the error: `choices` is written for the model's bounds, so it may throw in a trace that exceeds them.
   }
   for (const choice of listed) {
     if (typeOf(choice) !== 'an object') continue;

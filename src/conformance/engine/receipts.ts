@@ -17,12 +17,9 @@ export class Receipts<Node, Message extends Addressed, Shared> {
   total = 0;
   /** Receipts whose sends may be missing from the trace. */
   unobserved = 0;
-  /** For a trace read from files: the position of the first such receipt. */
+  /** For a trace read from files: the file position of the first receipt that is counted in `unobserved`. */
   firstUnsent: string | undefined;
-  /**
-   * For a trace read from files: for each link, the number of the receiver's latest event that received a message with
-   * a known send.
-   */
+  /** For a trace read from files: per link, the event number of the latest receipt whose send is in the trace. */
   private readonly heard: number[] = [];
   /** Time of each node's latest start. */
   private readonly startsUs: Micros[] = [];
@@ -55,8 +52,9 @@ export class Receipts<Node, Message extends Addressed, Shared> {
   }
 
   /**
-   * Whether every received message was sent, or its sender has restarted since and so may have lost the end of its
-   * trace. The order of restart and receipt is known only if all nodes share one clock.
+   * Whether every receipt is explained: either the message was sent, or its sender has restarted since and so may have
+   * lost the end of its trace. A restart counts only if all nodes share one clock, because otherwise its order relative
+   * to the receipt is unknown.
    */
   get areExplained(): boolean {
     const { sent, startsUs, options } = this;

@@ -26,7 +26,7 @@ export type PlaceOf = (node: number, eventNumber: number) => string;
 
 export const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
 
-/** The refused steps of a trace, in words. */
+/** Collects the refused steps of a trace, and describes them for the report. */
 export class Refusals<Node, Message extends Addressed> {
   readonly violations = new Violations();
   total = 0;
@@ -77,13 +77,13 @@ export class Refusals<Node, Message extends Addressed> {
     return this.named(`in the state ${variables.map(([name, value]) => `${name} = ${value}`).join(', ')}`);
   }
 
-  /** "commitIndex = 5" */
+  /** Describes a variable and its value: "commitIndex = 5". */
   variable(node: Node, name: string): string {
     const value = this.mapping.specification.words.node(node)[name] ?? JSON.stringify(node[name as keyof Node]);
     return `${name} = ${value}`;
   }
 
-  /** "enter term 4" */
+  /** Describes the change of a variable as a verb phrase: "enter term 4". */
   change(node: Node, name: keyof Node & string, former: unknown): string {
     return this.named(this.mapping.describeChange?.(name, node, former) ?? `record ${this.variable(node, name)}`);
   }

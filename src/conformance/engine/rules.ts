@@ -8,7 +8,7 @@ export interface CountedRule<Node, Message, Shared> {
   /** Finds the first of the rule's guards that fails. */
   readonly firstFailed: FirstFailed<Node>;
   readonly isHandler: boolean;
-  /** Whether the invariants judge the cluster after this step. */
+  /** Whether to check the state invariants on the whole cluster after each step of this rule. */
   readonly cuts: boolean;
   times: number;
 }
@@ -40,7 +40,9 @@ export class Rules<Node, Message extends Addressed, Shared> {
     return this.byName.get(name);
   }
 
-  /** Throws if the specification has no such action or handler, which means that the mapping is wrong. */
+  /**
+   * Looks up an action or a handler. Throws if the specification has none of this name, which is a bug in the mapping.
+   */
   named(name: string): CountedRule<Node, Message, Shared> {
     const found = this.byName.get(name);
     if (found === undefined) throw new Error(`${this.specification.name} has no action or handler ${name}`);

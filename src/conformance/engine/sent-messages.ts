@@ -2,7 +2,7 @@ import type { Addressed } from '../../../spec/specification.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 
-/** Words of the Bloom filter: 1 MiB. Each digest sets two bits of one word. */
+/** Size of the Bloom filter in 32-bit words (1 MiB). Each digest sets two bits of one word. */
 const WORDS = 1 << 18;
 const RECENT = 1 << 9;
 
@@ -25,16 +25,21 @@ export interface Unsent<Message> {
 /**
  * The set of sent messages, as a Bloom filter of their digests, in constant memory. The filter has no false negatives,
  * so a sent message is never reported as forged. A forged message is missed with probability {@link chanceUnnoticed}.
- * The network may duplicate messages, so sends and receipts are not counted.
+ * One send explains any number of receipts, because the network may duplicate messages.
  */
 export class SentMessages<Message extends Addressed> {
   private readonly words = new Int32Array(WORDS);
-  /** The filter does not fit in the CPU cache. So writes are batched, and lookups try the recent digests first. */
+  /**
+   * A small cache of the latest digests, which lookups try first. The filter itself does not fit in the CPU cache, so
+   * writes to it are also batched.
+   */
   private readonly recent = new Int32Array(RECENT);
   private readonly batch = new Int32Array(RECENT);
   private batched = 0;
   private waiting: Unsent<Message>[] = [];
-  /** Number of receipts that were dropped before their sends were read. */
+  /**
+   * Number of waiting receipts that were dropped because the buffer was full, and so were never matched with a send.
+   */
   dropped = 0;
 
   add(digest: number): void {
@@ -66,7 +71,10 @@ export class SentMessages<Message extends Addressed> {
     this.waiting.push(receipt);
   }
 
-  /** Drops the waiting receipts of messages that claim to be from this node. */
+  /**
+   * Drops the waiting receipts of messages that name this node as their sender. Called when the node becomes a traitor,
+   * whose sends are not checked.
+   */
   excuse(sender: number): void {
     this.waiting = this.waiting.filter(({ message }) => message.from !== sender);
   }
@@ -86,7 +94,7 @@ export class SentMessages<Message extends Addressed> {
   }
 }
 
-/** {@link SentMessages.chanceUnnoticed} is estimated from one word in this many. */
+/** Sampling step: {@link SentMessages.chanceUnnoticed} is estimated from every 16th word of the filter. */
 const SAMPLED = 16;
 
 /** The two bits that a digest sets in its word. Other bits of the digest choose the word. */

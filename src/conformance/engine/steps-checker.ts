@@ -15,8 +15,8 @@ export interface StepsOptions<Node, Message extends Addressed, Shared> extends E
   /** The result of an independent check of the same invariants: see {@link withSecondOpinion}. */
   secondOpinion?(budgetMs: number): CheckResult | Promise<CheckResult>;
   /**
-   * The coverage points that the trace reached, given those of the specification's steps and guards. Default:
-   * `ofSpecification` unchanged.
+   * Returns the coverage points to report. `ofSpecification` has the points for the specification's steps and guards,
+   * and is reported unchanged by default.
    */
   coverage?(ofSpecification: Reached[], engine: Engine<Node, Message, Shared>): Reached[];
   /**
@@ -53,8 +53,8 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
 }
 
 /**
- * Pairs a hand-written check of the invariants with the check of the steps. If the two disagree, the latter reports a
- * harness failure.
+ * Pairs `safety`, a hand-written check of the invariants, with the steps checker. If the two disagree, the steps
+ * checker reports a harness failure.
  */
 export function withSecondOpinion(
   safety: Checker,
@@ -138,7 +138,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   });
 }
 
-/** Why the check itself cannot be trusted, in a trace without a refused step. */
+/** For a trace without a refused step: returns why the check itself cannot be trusted, or undefined if it can. */
 function harnessFailure<Node, Message extends Addressed, Shared>(
   { failure, invariants, skippedCuts, foreign, unread }: Engine<Node, Message, Shared>,
   { title, mapping: { specification } }: StepsOptions<Node, Message, Shared>,
@@ -153,7 +153,8 @@ function harnessFailure<Node, Message extends Addressed, Shared>(
   }
   const names = [...specification.invariants, ...specification.stepInvariants].map(({ name }) => name);
   const found = second.anomalies.find(({ kind }) => names.includes(kind));
-  // A check that saw only a part of the trace contradicts nothing.
+  // Report no disagreement if the engine skipped cuts or events: it may have missed the violation for that reason
+  // alone.
   if (found === undefined || skippedCuts + foreign + unread > 0) return undefined;
   return `The two checks disagree: by ${second.checker}, ${found.title} (${found.kind}), but the specification allows every step and its invariants hold.`;
 }

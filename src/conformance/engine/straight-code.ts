@@ -42,8 +42,8 @@ export function firstFailedOf<Node>(rule: string, guards: readonly Guard<Node, u
 }
 
 /**
- * An equivalent effect. If features have extended the effect, the result calls each part directly instead of looping
- * over them.
+ * Returns a faster equivalent of `effect`. If features have extended the effect, the result calls each part directly
+ * instead of looping over the parts.
  */
 export function straightEffect<Effect extends Transition<never, never, never>['effect']>(
   rule: string,

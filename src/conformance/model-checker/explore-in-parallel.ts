@@ -17,9 +17,15 @@ export interface ParallelOptions extends Limits {
 }
 
 const FIRST_CAPACITY = 1 << 16;
-/** Factor by which the set of visited states may exceed its nominal capacity before there is a chance to grow it. */
+/**
+ * The set of visited states can be resized only while the workers pause. Until the next pause, it may exceed its
+ * nominal capacity by this factor.
+ */
 const OVERFULL = 1.5;
-/** Average number of open states per worker below which balancing is not worth its cost. */
+/**
+ * Workers are balanced only if they average at least this many open states. With fewer, moving states costs more than
+ * it saves.
+ */
 const MIN_OPEN_TO_BALANCE = 200;
 /** A busy worker with more open states than this is interrupted, to share them with an idle worker. */
 const MIN_OPEN_TO_INTERRUPT = 4000;
@@ -168,7 +174,7 @@ class ParallelExploration {
     };
   }
 
-  /** An explorer on this thread, to replay a counterexample. */
+  /** Creates an explorer on this thread, to replay a counterexample. */
   private explorer() {
     return new Explorer(specificationOf(this.options.model), this.options, this.visited);
   }

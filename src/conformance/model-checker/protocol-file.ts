@@ -11,12 +11,12 @@ const CORRECT_IT = 'Correct the file: see `assay docs models`.';
 
 const loaded = new Map<string, AnyProtocol>();
 
-/** Whether the user names a file, and not a built-in protocol. */
+/** Whether the argument is a file path, and not the name of a built-in protocol. */
 export function namesFile(name: string): boolean {
   return /[./\\]/.test(name);
 }
 
-/** The hint for the error about a name that is neither a file nor one of the `known` protocols. */
+/** Builds the hint of the error for a name that is neither a file nor one of the `known` protocols. */
 export function otherProtocols(name: string, known: Iterable<string>): string {
   const wayOut = didYouMean(name, known);
   return wayOut.endsWith('?') ? wayOut : `${wayOut} Your own is a file, such as ./paxos.ts.`;
@@ -32,7 +32,7 @@ export function refuseTla(file: string): void {
   );
 }
 
-/** Undefined unless this thread has loaded the file. */
+/** The protocol that {@link loadProtocol} loaded from this file. Undefined if this thread has not loaded the file. */
 export function loadedProtocol(file: string): AnyProtocol | undefined {
   return loaded.get(resolve(file));
 }

@@ -14,7 +14,7 @@ export interface Ended<Result> {
   readonly endedBy: 'timeout' | 'signal' | undefined;
 }
 
-/** Time for which a search may block this thread, and so delay its signal handlers. */
+/** How long a search may block this thread. Signal handlers cannot run meanwhile. */
 const MAX_BLOCKING_MS = 50;
 
 /**
@@ -36,7 +36,7 @@ export async function runWithLimits<Progress, Result>(
       const now = performance.now();
       if (now - pausedAt >= MAX_BLOCKING_MS) {
         onProgress(slice.value);
-        // Signal handlers run only here.
+        // Yield to the event loop, so that signal handlers can run.
         await setImmediate();
         pausedAt = now;
       }

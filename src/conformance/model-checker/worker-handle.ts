@@ -52,10 +52,12 @@ export class WorkerHandle {
   }
 }
 
-/** Starts the compiled worker program, or in a checkout its TypeScript source with tsx. */
+/**
+ * Starts a worker thread. The built package runs the compiled program; a checkout runs the TypeScript source with tsx.
+ */
 function startWorker(settings: WorkerSettings): Worker {
   const fromSource = import.meta.url.endsWith('.ts');
   const program = new URL(fromSource ? './worker-from-source.mjs' : './worker.js', import.meta.url);
-  // The worker must not inherit this process's flags, for example a test runner's loader.
+  // Pass an empty `execArgv`, so that the worker does not inherit this process's flags, such as a test runner's loader.
   return new Worker(program, { workerData: settings, execArgv: [] });
 }

@@ -20,12 +20,12 @@ export const COUNTERS = { distinct: 0, generated: 1, open: 2, found: 3, count: 4
 export type Request =
   | {
       readonly kind: 'work';
-      /** Memory of the visited states. It changes when the memory grows. */
+      /** The shared memory that holds the visited states. It is a new buffer after each `grow`. */
       readonly visited: SharedArrayBuffer;
       /** Number of new states after which the worker must stop, because the memory may have to grow. */
       readonly room: number;
     }
-  /** Copies one of `parts` parts of the visited states to larger memory. */
+  /** Copies a share of the visited states to a larger buffer. The work is split into `parts` shares, one per worker. */
   | {
       readonly kind: 'grow';
       readonly from: SharedArrayBuffer;
@@ -37,11 +37,11 @@ export type Request =
   | { readonly kind: 'begin'; readonly visited: SharedArrayBuffer }
   /** Continues with the states found for the next level. */
   | { readonly kind: 'next-level' }
-  /** Returns at most `count` open states, which another worker then receives. */
+  /** Hands over at most `count` open states. The main thread passes them to another worker with `receive`. */
   | { readonly kind: 'give'; readonly count: number }
   | { readonly kind: 'receive'; readonly states: PortableStates };
 
-/** The answer to a request: the worker's state after it. */
+/** A worker's answer to a request: its counters and findings after handling the request. */
 export interface Answer {
   /** Number of states of this level that were not expanded yet. */
   readonly open: number;

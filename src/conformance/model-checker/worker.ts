@@ -57,7 +57,7 @@ function work({ visited, room }: Request & { readonly kind: 'work' }): void {
     counters[COUNTERS.generated] = explorer.generated;
     counters[COUNTERS.open] = explorer.open;
     counters[COUNTERS.found] = explorer.found;
-    // The other workers need not finish the level: no other violation has a shorter counterexample.
+    // On a violation, stop all workers. The rest of this level cannot contain a shorter counterexample.
     if (explorer.violated) Atomics.store(stop, 0, 1);
   }
 }

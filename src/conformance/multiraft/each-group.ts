@@ -4,9 +4,11 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
 
 export interface OfGroups {
-  /** The name of the per-group checker, which the checker that combines the groups' results also uses. */
+  /**
+   * The name of a checker that runs once per group. The checker that combines the groups' results has the same name.
+   */
   readonly name: string;
-  /** What holds if every group is valid: "Raft's safety properties hold". */
+  /** The start of the summary if every group is valid: "Raft's safety properties hold". */
   readonly ifValid: string;
 }
 
@@ -44,9 +46,11 @@ export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Che
 }
 
 /**
- * Combines the verdicts of all groups. An unknown verdict of a group that serves keys is ignored: the group may have
- * been created just before the end, so that some nodes never started it. A missing node trace still shows up in the
- * group `map`. A harness failure counts in any group.
+ * Combines the verdicts of all groups. Any invalid group makes the result invalid.
+ *
+ * An unknown verdict of a data group is ignored: the group may have been created just before the end of the run, so
+ * that some nodes never started it. An unknown verdict of the group named `map` counts, so a node whose trace is
+ * missing is still noticed. A harness failure counts in any group.
  */
 function together(
   checker: string,

@@ -22,7 +22,10 @@ interface Replica {
   lastTaken: number;
 }
 
-/** A step that is legal only if some replica took an earlier step of the same range move. */
+/**
+ * A step of a range move that is legal only after an earlier step of that move on some replica. For example, a take
+ * requires a release.
+ */
 interface Claim {
   readonly rule: Rule;
   readonly move: number;
@@ -185,7 +188,7 @@ class MultiRaftSafety implements Checker {
   }
 }
 
-/** What remains of `range` without `gone`. */
+/** Subtracts the slots of `gone` from `range`. The result has zero, one or two ranges. */
 function without(range: SlotRange, gone: SlotRange): SlotRange[] {
   if (gone.to <= range.from || range.to <= gone.from) return [range];
   return [

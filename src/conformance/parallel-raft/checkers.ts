@@ -7,19 +7,25 @@ import { parallelRaftSafety } from './safety/parallel-raft-safety.js';
 
 /** What the check of a trace must know about an implementation of ParallelRaft. */
 export interface ParallelRaftCheckSettings {
-  /** How many preceding entries an entry may overtake if it does not conflict with them. */
+  /**
+   * The size of the look-behind window: an entry may be executed before this many preceding entries, if it does not
+   * conflict with them.
+   */
   readonly lookBehind: number;
-  /** How many of the entries that a snapshot covers stay in the log. Default: all. */
+  /** How many entries a node keeps in its log although a snapshot covers them. Default: all. */
   readonly trailingEntries?: number;
 }
 
 /**
- * The check keeps at least this many entries that a snapshot covers, because a trace file does not record its nodes'
- * options.
+ * The minimum number of entries that the check keeps although a snapshot covers them. It is generous, because a trace
+ * file does not record how many its nodes keep.
  */
 const KEPT = 4096;
 
-/** The handlers that are tried on every message. Only for these does a trace show which guard rejected a message. */
+/**
+ * Matches the coverage points of the handlers that the mapping tries on every message of their type. Only for these
+ * handlers does a trace show which guard rejected a message.
+ */
 const TRIED = /^Handle(AnswerVote|ReportEntry):/;
 
 /** The checkers for a complete trace of ParallelRaft. */

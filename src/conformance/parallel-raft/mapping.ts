@@ -23,7 +23,8 @@ type Traced = TracedNode<Node, Message>;
 type Events = { readonly [Event in TraceEvent as Event['name']]?: (node: Traced, event: Event) => void };
 
 /**
- * Context for a node's later events: the message that it is handling, and the last vote and report that it relied on.
+ * What the mapping remembers about a node between events: the message that the node is handling, and the last vote and
+ * report that it sent or acted on. These two must survive a restart.
  */
 interface Context {
   message?: Message | undefined;
@@ -44,7 +45,10 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
   );
   const contextOf = ({ self }: Traced) => contexts[self] as Context;
 
-  /** The message that the node is handling, if it has one of these types. Otherwise refuses the step. */
+  /**
+   * Returns the message that the node is handling, if it has one of these types. Otherwise refuses the step and returns
+   * undefined.
+   */
   function handling(node: Traced, handler: string, ...types: Message['type'][]): Message | undefined {
     const { message } = contextOf(node);
     if (message !== undefined && types.includes(message.type)) return message;
@@ -112,7 +116,8 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       const accepted: Entry[] = [];
       for (const entry of entries) {
         const sent = message.entries.find((each) => sameEntry(each, entry));
-        // A message in a stored trace lacks its entries' keys and conflicts, so take them from this event.
+        // Fall back to the event's own entry: in a stored trace, the entries of a message lack their keys and
+        // conflicts.
         if (sent !== undefined) accepted.push(sent.conflicts ? sent : entry);
       }
       if (accepted.length === entries.length)
@@ -155,7 +160,8 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       if (type === 'AnswerVote' || type === 'ReportEntries') {
         if (message.term <= node.state.currentTerm) node.receive(message);
       } else if (type === 'AskForVote') {
-        // A node records no event when it grants the same vote again.
+        // Take the handler now if the node has already voted for this candidate: it records no `Vote` event when it
+        // grants the same vote again.
         if (node.state.votedFor === from && node.allows('HandleAskForVote', message))
           node.take('HandleAskForVote', message);
       } else if (type !== 'Rejection') node.beforeNext((next) => report(node, message, next));
@@ -184,8 +190,9 @@ const SENDERS: Readonly<Record<Message['type'], string>> = {
 };
 
 /**
- * A follower also answers a message that adds nothing to its log. The trace shows that answer later, after the disk has
- * synced.
+ * Takes the `ReportEntries` step for a leader's message that adds nothing to the follower's log. The follower answers
+ * such a message too, but the trace shows the answer only later, after the disk has synced. `name` is the follower's
+ * next event.
  */
 function report(node: Traced, news: Message, { name }: TracedEvent): void {
   if (name === 'BecomeFollower') node.beforeNext((next) => report(node, news, next));

@@ -43,7 +43,10 @@ function isList(list: unknown): boolean {
   return Array.isArray(list) && !list.includes(null);
 }
 
-/** Leaves out the keys and conflicts of entries, which a stored trace does not repeat in each message. */
+/**
+ * Hashes a message. Leaves out the keys and conflicts of its entries, because a stored trace does not repeat them in
+ * each message.
+ */
 export function digestOf(message: Message): number {
   let hash = mixed(mixed(mixed(message.type.length, message.from), message.to), message.term);
   if (message.type === 'Rejection') return hash;

@@ -5,7 +5,10 @@ import { pbftSteps } from './pbft-steps.js';
 import { PbftReader } from './reader.js';
 import { pbftSafety } from './safety/pbft-safety.js';
 
-/** What the check of a trace must know about an implementation of PBFT. Rules that need an absent setting are not checked. */
+/**
+ * What the trace checkers must know about an implementation of PBFT. If a setting is absent, the rules that need it are
+ * not checked.
+ */
 export interface PbftCheckSettings {
   readonly authentication: 'signatures' | 'macs';
   /** How many sequence numbers above the stable checkpoint may be in use. */

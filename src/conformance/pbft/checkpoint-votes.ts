@@ -2,17 +2,27 @@ import { readStateProof } from './message.js';
 import { type Mismatch, mismatchOf } from './mismatch.js';
 import type { PbftReader } from './reader.js';
 
-/** Number of checkpoints whose votes are kept. Without a limit, traitors could fill the memory with invented ones. */
+/**
+ * Maximum number of checkpoints whose votes are kept. Without a limit, traitors could fill the memory with invented
+ * checkpoints.
+ */
 const REMEMBERED = 512;
 
 /**
- * The CHECKPOINTs that a replica received, as messages or inside a proof. Those in a proof may be forged, because traces
- * do not show signatures. A relayed proof is the exception: a replica records it only if all of it is authentic.
+ * The CHECKPOINTs that a replica received, as separate messages or inside a proof. A CHECKPOINT inside a proof may be
+ * forged, and the trace cannot tell, because it does not show signatures. A relayed proof (`StableProof`) is the
+ * exception: a replica records one only after verifying all its signatures.
  */
 export class CheckpointVotes {
-  /** By sequence number, digest and author: whether the CHECKPOINT arrived as a message. */
+  /**
+   * The received votes, by sequence number, digest and author. The value is true if the CHECKPOINT arrived as a
+   * separate message, and false if only inside a proof.
+   */
   private readonly heard = new Map<number, Map<string, Map<number, boolean>>>();
-  /** Whether some votes were dropped at the limit. If so, any CHECKPOINT may have been received. */
+  /**
+   * Whether votes were dropped because of {@link REMEMBERED}. From then on, the check assumes that any CHECKPOINT may
+   * have been received.
+   */
   private overflowed = false;
   /**
    * The latest checkpoint for which the replica has matching digests from a quorum, possibly counting its own
@@ -64,8 +74,8 @@ export class CheckpointVotes {
   }
 
   /**
-   * How the CHECKPOINT that the author really sent differs from this one. Undefined if none arrived for this sequence
-   * number.
+   * Describes how the CHECKPOINT received from `author` differs from `digest`. Undefined if the author sent none for
+   * this sequence number.
    */
   mismatch(sequence: number, digest: string, author: number): Mismatch | undefined {
     const came = [...(this.heard.get(sequence) ?? [])].filter(([, authors]) => authors.has(author));
@@ -75,7 +85,10 @@ export class CheckpointVotes {
     );
   }
 
-  /** After a restart, the replica may still have earlier CHECKPOINTs, but only inside a proof that it had written to disk. */
+  /**
+   * Marks all votes as received only inside a proof. After a restart, the replica still has a CHECKPOINT only if it was
+   * part of a proof on its disk.
+   */
   restart(): void {
     for (const digests of this.heard.values()) {
       for (const authors of digests.values()) for (const author of authors.keys()) authors.set(author, false);

@@ -33,7 +33,10 @@ export interface Cluster {
   readonly signatures: Signatures | undefined;
 }
 
-/** The anomaly kind for each action or guard whose kind is not simply the action's name. */
+/**
+ * Maps actions and guards to the anomaly kind under which their refusals are reported. By default, the kind is the
+ * action's name.
+ */
 const KINDS = {
   ...{ AcceptCarried: 'AcceptPrePrepare', Prepared: 'HandlePrepare', CommittedLocal: 'HandleCommit' },
   ...{ TakeCheckpoint: 'Execute', StabilizeCheckpoint: 'HandleCheckpoint', AnnounceView: 'NewView' },
@@ -44,8 +47,9 @@ const KINDS = {
 };
 
 /**
- * Maps PBFT's events to steps of `spec/pbft`. A `Receive` only puts its message in the replica's mailbox. A later event
- * that counts the message runs its handler, and then the action that the event names.
+ * Maps PBFT's events to steps of `spec/pbft`. A `Receive` only puts its message in the replica's mailbox. The message's
+ * handler runs later, at the event that counts the message, just before that event's own action. For example,
+ * `Prepared` runs `HandlePrepare` for each vote that it lists, and then the action `Prepared`.
  */
 export function pbftMapping(
   cluster: Cluster,
@@ -81,7 +85,10 @@ export function pbftMapping(
     node.take(name, { sequence, view, digest });
   }
 
-  /** Delivers the CHECKPOINTs that the replica may have for this checkpoint. */
+  /**
+   * Runs `HandleCheckpoint` for each CHECKPOINT with this sequence number and digest that the replica may have
+   * received.
+   */
   function countCheckpoints(node: Node, { sequence, history }: CheckpointOf): void {
     for (const from of setting.honest) {
       const vote = { from, to: node.self, type: 'Checkpoint', sequence, history };
@@ -128,7 +135,8 @@ export function pbftMapping(
       } satisfies Recovery);
       mailbox.start(hasRestarted(node.state));
       mailbox.forgetUpTo(stable);
-      // The replica may have sent any vote that it finds on its disk.
+      // Count every vote that the replica recovered from disk as sent, because it may have been sent before the
+      // restart.
       for (const vote of accepted) mailbox.tellVote({ from: node.self, to: node.self, type: 'Prepare', ...vote });
       for (const vote of prepared) mailbox.tellVote({ from: node.self, to: node.self, type: 'Commit', ...vote });
     },
@@ -156,7 +164,8 @@ export function pbftMapping(
       const { view } = state;
       const { last, votes } = mailboxOf(node);
       const names = readRequests(last);
-      // A pre-prepare that overtook its NEW-VIEW is handled after it.
+      // The batch must come from the last received message, or from a pre-prepare that arrived before its NEW-VIEW and
+      // is handled only now.
       const wasEarly = ({ sequence }: { readonly sequence: number }) =>
         votes.find({ from: primaryIn(setting, view), to: self, type: 'PrePrepare', view, sequence, digest })?.isEarly;
       const isReceived = names
@@ -225,7 +234,8 @@ export function pbftMapping(
       const fitting = mailboxOf(node).newViews.filter(
         (message) => message.from === primary && beganWith(beginning, message),
       );
-      // The reference enters a view immediately, so it must have rejected any earlier NEW-VIEW with the same content.
+      // Choose the NEW-VIEW that the replica acted on. The reference implementation enters a view immediately, so for
+      // it only the last matching one counts. Other implementations may have acted on any valid one.
       const valid =
         setting.bounds.trace === 'exact' ? undefined : fitting.find((message) => node.allows('HandleNewView', message));
       if (fitting.length > 0) return node.take('HandleNewView', valid ?? fitting.at(-1));
@@ -266,7 +276,8 @@ export function pbftMapping(
       const { message: content } = event as Event<'Receive'>;
       mailbox.hear(node.state, message, content);
       node.defer(message);
-      // The proof of a checkpoint moves the high watermark without an event.
+      // If this message completes the proof of a checkpoint, deliver the CHECKPOINTs now. The proof moves the high
+      // watermark, but the replica records no event for that.
       const { proved } = mailbox.checkpoints;
       if (proved > provedBy(node.state))
         countCheckpoints(node, { sequence: proved, history: (content as { digest: string }).digest });
@@ -285,10 +296,12 @@ export function pbftMapping(
         );
       }
       if (node.trySend(message)) return;
-      // Many votes may queue behind a slow disk, while later views replace the assignments that they were for.
+      // Accept a message that the outbox may have dropped. Many votes can queue behind a slow disk while later views
+      // replace their assignments, so `SendAgain` no longer allows them.
       if (node.mayHaveSent(message) && !node.allows('SendAgain', message)) return node.send(message);
       if (message.type !== 'NewView') return node.take('SendAgain', message);
-      // After a restart, the primary may never have sent its VIEW-CHANGE as a separate message.
+      // Record the primary's own VIEW-CHANGE as signed. After a restart, the primary may never have sent it as a
+      // separate message.
       for (const change of message.viewChanges) if (change.replica === self) signatures?.add(self, change);
       if (message.view < state.view) node.take('SendAgain', message);
       else announce(node, message);

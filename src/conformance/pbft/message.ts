@@ -59,8 +59,8 @@ type Fields = { readonly [key: string]: unknown };
  */
 
 /**
- * Cache. In the simulator, senders, receivers and NEW-VIEWs share one VIEW-CHANGE object, which may have hundreds of
- * certificates.
+ * Caches parsed VIEW-CHANGEs, which may have hundreds of certificates. In the simulator, senders, receivers and
+ * NEW-VIEWs share one object, so it is parsed only once.
  */
 const readBefore = new WeakMap<Fields, ViewChangeRef | undefined>();
 
@@ -114,7 +114,7 @@ export function readStatus(message: unknown): StatusRef | undefined {
   return isOne ? { view, active, stable, executed } : undefined;
 }
 
-/** The sequence numbers that a STATUS asks for. */
+/** The sequence numbers whose batches the author of a STATUS reports as missing. */
 export function readMissing(message: unknown): readonly unknown[] {
   const { missing } = fieldsOf(message);
   return Array.isArray(missing) ? missing : [];

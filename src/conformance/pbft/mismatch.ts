@@ -1,6 +1,6 @@
 /**
- * The view and digest that a vote gives for its sequence number. Messages without a view all use the same placeholder
- * view.
+ * The view and digest that a vote gives for its sequence number. For messages that have no view, callers pass a
+ * constant.
  */
 export interface Content {
   readonly view: number;
@@ -9,13 +9,16 @@ export interface Content {
 
 /** How the actual message differs from the one that a replica counted. */
 export interface Mismatch {
-  /** "with another digest" */
+  /** The difference in short, for a title: "with another digest". */
   readonly brief: string;
-  /** "with digest 5f2a" */
+  /** The difference with its value, for a story: "with digest 5f2a". */
   readonly exact: string;
 }
 
-/** Compares `counted` with the most similar of the `real` messages. Undefined if there were none. */
+/**
+ * Compares the vote that a replica `counted` with the most similar of the messages that it received (`real`). Undefined
+ * if `real` is empty.
+ */
 export function mismatchOf(counted: Content, real: readonly Content[]): Mismatch | undefined {
   const ofView = real.find(({ view }) => view === counted.view);
   if (ofView) return { brief: 'with another digest', exact: `with digest ${ofView.digest}` };

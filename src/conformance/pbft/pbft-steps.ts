@@ -36,9 +36,9 @@ export interface PbftStepsContext {
   /** Whether all nodes' times come from one clock. Default: true. Otherwise, forged messages are not reported. */
   readonly oneClock?: boolean | undefined;
   /**
-   * Whether the replicas must behave like the reference PBFT where the papers leave a choice: they keep proposals that
-   * they cannot authenticate, need no acknowledgements of VIEW-CHANGEs, and ask for what they lack in STATUS messages.
-   * Default: false.
+   * Whether the replicas must behave like Assay's reference PBFT where the papers leave a choice. The reference keeps
+   * proposals that it cannot authenticate yet, needs no acknowledgements of VIEW-CHANGEs, and asks for missing messages
+   * in its STATUS messages. Default: false.
    */
   readonly isReference?: boolean | undefined;
   /** The result of `pbft-safety` for the same trace. */
@@ -53,8 +53,8 @@ export interface PbftStepsContext {
 const LARGE_WINDOW = 4096;
 
 /**
- * The invariants that both checkers judge in full. The specification sees neither the requests in a batch nor the
- * service's state.
+ * The invariants that both `pbft-steps` and `pbft-safety` check in full. The others cannot be compared, because the
+ * specification sees neither the requests in a batch nor the service's state.
  */
 const JUDGED_BY_BOTH = [
   'Agreement',
@@ -64,7 +64,10 @@ const JUDGED_BY_BOTH = [
   'WatermarksHold',
 ];
 
-/** The specification's bounds for a trace, which supplies all step parameters. */
+/**
+ * The specification's bounds for checking a trace. Most are infinite, because the trace supplies the parameters of
+ * every step.
+ */
 export function tracedBounds(context: PbftStepsContext): PbftBounds {
   const { nodes, authentication, logWindow = LARGE_WINDOW, checkpointInterval = 1, isReference } = context;
   const unbounded = Number.POSITIVE_INFINITY;
@@ -84,8 +87,8 @@ export function tracedBounds(context: PbftStepsContext): PbftBounds {
 
 /**
  * Replays each event of an honest replica as a step of `spec/pbft`, and checks the duties that are not in the
- * specification. A replica is a traitor from its first `Turn` with a behaviour. Time is linear in the length of the
- * trace.
+ * specification. A replica counts as a traitor from its first `Turn` event whose `behaviour` is not null. Time is
+ * linear in the length of the trace.
  */
 export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(context.nodes)): Checker {
   const {
@@ -110,8 +113,9 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
   const coverage = new PbftCoverage(cluster);
 
   /**
-   * Drops the findings of `pbft-safety` if there are more than f traitors, or a violation that only it can see. They
-   * then do not contradict this check.
+   * Prepares the result of `pbft-safety` for comparison with this check. Its anomalies are dropped if there are more
+   * than f traitors, or if one of them is of a kind that the specification cannot see. In both cases, the two checks
+   * may differ without either being wrong.
    */
   const comparable = (second: CheckResult): CheckResult => {
     const isTolerated = mailboxes.filter(({ isTraitor }) => isTraitor).length <= setting.quorums.faulty;
@@ -122,7 +126,8 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
 
   const steps = stepsChecker({
     ...{ name: 'pbft-steps', title: 'PBFT', nodes, reader, inOrder, oneClock, isComplete: inOrder },
-    // In a trace, no replica is a traitor from the start, so no node is null.
+    // The cast is safe: only a replica that is a traitor from the start has a null state, and a trace has no such
+    // replica.
     mapping: pbftMapping(cluster, specify(bounds, defect) as Specification<Replica, PbftMessage, Facts>),
     watcher: watcherOf(duties, coverage),
     ...(secondOpinion && { secondOpinion: (budgetMs: number) => then(secondOpinion(budgetMs), comparable) }),

@@ -53,7 +53,8 @@ class PbftTraceSurvey implements TraceSurvey {
   }
 
   /**
-   * A trace records neither the log window nor the skew between the nodes' clocks, so the checkers do not rely on them.
+   * Creates checkers that assume neither a log window nor a common clock, because a trace file records neither the
+   * window nor the clock skew.
    */
   checkers(nodes: readonly NodeId[]): Checker[] {
     const reader = new PbftReader(nodes);

@@ -14,7 +14,10 @@ export function describeState({
   return `${active ? 'in view' : 'in no view, waiting for view'} ${view}, stable checkpoint ${low}, executed up to ${executed.length}`;
 }
 
-/** What a replica did. Undefined for messages, which the specification describes. */
+/**
+ * Describes what a replica did in an event. Returns undefined for sends and receipts, which the specification
+ * describes.
+ */
 export function describeEvent(traced: TracedEvent): string | undefined {
   const event = traced as PbftStep;
   const digest = 'digest' in event ? `digest ${shortened(event.digest)}` : '';

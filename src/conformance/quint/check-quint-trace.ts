@@ -53,7 +53,10 @@ export async function checkQuintTrace(
   return { file: names.join(', '), verdict: check.verdict, nodes, events, checks: [check], notes };
 }
 
-/** Checks a converted trace. If the conversion stopped early, the rest is unchecked, so the verdict cannot be valid. */
+/**
+ * Checks a Raft trace that was converted to Quint actions. If the conversion stopped early, the rest is unchecked, so a
+ * valid verdict becomes unknown.
+ */
 export function checkConverted(converted: Converted, options: QuintTraceOptions, notes: string[]): CheckResult {
   const { events, constants, read, used, end } = converted;
   let specification: QuintSpecification;

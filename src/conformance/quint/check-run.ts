@@ -11,7 +11,7 @@ import { convertRaft, isOwnTrace } from './reference-raft.js';
 import { QuintSpecification } from './specification.js';
 
 export interface QuintRunOptions extends Omit<QuintTraceOptions, 'spec' | 'nodes'> {
-  /** A path from the current folder, or a file URL. */
+  /** The Quint file: a path relative to the working directory, or a file URL. */
   readonly quint: string | URL;
 }
 

@@ -13,21 +13,24 @@ import { Stories } from './stories.js';
 import { Values } from './values.js';
 
 export interface CheckerOptions {
-  /** Action that gives the first state. Default: `init`. */
+  /** The action that produces the initial state. Default: `init`. */
   readonly init?: string | undefined;
   /**
-   * The action through which every event is taken. By default an event's own action is called directly, and `step` is
-   * used only where that is not possible.
+   * The top-level action through which to take every event. By default, an event's own action is called directly, and
+   * the action `step` is used only where that is not possible.
    */
   readonly step?: string | undefined;
   readonly invariants?: readonly string[] | undefined;
-  /** Largest number of states that may fit the trace at one point. */
+  /**
+   * Maximum number of specification states that may match the trace at any one point. Beyond it, the verdict is
+   * unknown.
+   */
   readonly maxStates?: number | undefined;
 }
 
 export const DEFAULT_MAX_STATES = 10_000;
 const CHECKER = 'quint-steps';
-/** The search for an order of several files gives up after this many times `--max-states` dead ends. */
+/** Limits the search for an interleaving of several files: it gives up after this number × `--max-states` dead ends. */
 const DEAD_ENDS_PER_STATE = 10;
 
 /**
@@ -126,7 +129,8 @@ export function checkEvents(
 }
 
 /**
- * Builds the initial step. Each file may begin with an `init` event that gives the values it knows; these are merged.
+ * Builds the initial step. Each file may begin with an `init` event that gives some of the initial values. The values
+ * of all files are merged.
  */
 function firstStep(steps: Steps, files: readonly (readonly QuintEvent[])[], implied: QuintEvent): Step {
   const given = files.flatMap(([event]) => (event?.action === implied.action ? [steps.of(event)] : []));
@@ -159,7 +163,10 @@ function actionOf(specification: QuintSpecification, flag: string, name: string)
   throw new AssayError('unknown-name', message, `Name one with ${flag}. ${nearest(name, actions)}`);
 }
 
-/** The top-level action that covers all steps. It is required only if `--step` names it or the trace is ITF. */
+/**
+ * Finds the top-level action that covers all steps. A missing one is an error only if `--step` names it or the trace is
+ * in ITF.
+ */
 function stepOf(
   specification: QuintSpecification,
   named: string | undefined,

@@ -9,15 +9,18 @@ export interface Call {
   readonly args: readonly Value[];
 }
 
-/** Values for `nondet` variables: by name, then by the id of each definition of that name whose type fits the value. */
+/**
+ * The values that a trace gives to `nondet` variables, by name. Several definitions may share a name, so the inner map
+ * has an entry for the id of each definition whose type fits the value.
+ */
 export type Picks = ReadonlyMap<string, ReadonlyMap<bigint, Value>>;
 
 /** What a trace says about the nondeterministic choices within a step. */
 export interface Guide {
   readonly picks?: Picks | undefined;
-  /** A call that the step makes. */
+  /** The event's action and arguments, which the step must call. */
   readonly call?: Call | undefined;
-  /** Values of variables after the step, by their place in the state. */
+  /** The known values of variables after the step, by their index in the state. */
   readonly after?: readonly (Value | undefined)[];
 }
 
@@ -29,7 +32,7 @@ export type Failure = (
   | { readonly kind: 'large-set'; readonly id: bigint; readonly name: string }
   | { readonly kind: 'error'; readonly error: QuintError }
 ) & {
-  /** False if the step failed before it made the guide's call. */
+  /** False if the evaluation failed before it reached the call in {@link Guide.call}. */
   readonly isGuided: boolean;
 };
 
@@ -104,7 +107,7 @@ export class Choices {
     this.called.add(withoutModules(name));
     const { call } = this.guide;
     if (call?.definition.id !== definition.id) return;
-    // Instances of one module share their definitions, and differ in their names.
+    // Compare the names too: instances of one module share their definitions, and differ only in their names.
     if (!isSameName(call.name, name) && !isSameName(name, call.name)) return;
     const given = args();
     this.madeCall ||= call.args.every((arg, place) => arg.equals(given[place]));

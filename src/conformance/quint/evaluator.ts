@@ -24,17 +24,18 @@ export interface Variable {
 
 /** The result of one combination of choices. */
 export type Outcome =
-  /** `after` lacks the variables that were not assigned. */
+  /** The action was taken. `after` is undefined for each variable that it did not assign. */
   | { readonly kind: 'taken'; readonly after: readonly (Value | undefined)[]; readonly called: ReadonlySet<string> }
   | { readonly kind: 'failed'; readonly failure: Failure }
-  /** The action does not make the call or the picks that the guide asks for. */
+  /** This combination of choices does not make the call or the picks that the trace recorded (see {@link Guide}). */
   | { readonly kind: 'elsewhere' };
 
 const COMPARISONS = ['eq', 'neq', 'ilt', 'ilte', 'igt', 'igte', 'in', 'contains', 'subseteq'];
 
 /**
- * Wraps Quint's evaluator. It replaces the operators that choose at random or hide why they are false: `any`, `nondet`,
- * `all` and `and`. Quint itself still computes all values.
+ * Wraps Quint's evaluator, so that choices can be enumerated and failures explained. It replaces `any` and `nondet`,
+ * which choose at random, and `all` and `and`, which do not say which condition was false. Quint itself still computes
+ * all values.
  */
 export class Evaluator {
   readonly variables: readonly Variable[];
@@ -60,7 +61,8 @@ export class Evaluator {
     this.builder = builder;
     this.syntax = new Syntax(table);
     this.context = new quint.Context(quint.noExecutionListener as Context['recorder'], () => 0n, builder.varStorage);
-    // The builder has one memo for the main module, and one for each instance.
+    // Install our {@link Memo} everywhere: the builder has one memo for the main module, and one for each module
+    // instance.
     const newMemo = () => new Memo((id) => this.replacement(id));
     builder.memo = newMemo();
     builder.memoByInstance = new Memo(newMemo);
@@ -70,7 +72,7 @@ export class Evaluator {
     this.build(init);
     const { vars, nextVars } = builder.varStorage;
     const sorted = [...vars].sort(([, one], [, other]) => (one.name < other.name ? -1 : 1));
-    // A key is the id of the variable's definition, followed by its instances.
+    // Extract the definition ids. Each key is the id of the variable's definition, followed by `#` and its instances.
     const ids = sorted.map(([key]) => BigInt(key.split('#')[0] as string));
     this.registers = sorted.map(([key, now], place) => ({
       id: ids[place] as bigint,
@@ -143,7 +145,8 @@ export class Evaluator {
     if (definition?.kind === 'def' && definition.qualifier === 'action') return this.call(ex, definition);
     if (ex.kind === 'name') return undefined;
     if (ex.opcode === 'actionAll' || ex.opcode === 'and') return this.all(ex);
-    // Without assignments, `any` is a plain disjunction, which may also be negated.
+    // Replace `any` only if it assigns or picks something. Otherwise it is a plain disjunction, which may even be
+    // negated.
     if (ex.opcode === 'actionAny' && this.syntax.isAction(ex)) return this.any(ex);
 
     // Skip `q::debug`, which would print to stdout.
@@ -233,8 +236,8 @@ export class Evaluator {
   }
 
   /**
-   * The calls of the guide's action within `ex`, provided that the step has none outside `ex` and so must make one of
-   * these. Otherwise empty.
+   * Returns the calls of the event's action inside `ex`, if the step has no such call outside `ex`. The evaluation must
+   * then reach one of them, so other branches can be pruned. Otherwise returns an empty list.
    */
   private requiredCalls(ex: QuintEx): readonly QuintEx[] {
     const { call } = this.choices.guide;

@@ -23,17 +23,22 @@ const EVENT = z.object({
     .nullish(),
 });
 
-/** One step, as a trace has it. */
+/** One event of a trace, parsed but not yet resolved against the specification. */
 export type QuintEvent = z.output<typeof EVENT> & {
-  /** "n1.ndjson, line 4" */
+  /** The event's position, for messages: "n1.ndjson, line 4". */
   readonly place: string;
   /** For an ITF state: the name of an action that the step called. */
   readonly label?: string | undefined;
-  /** Whether the event is an ITF state. Quint may record picks there that it later discarded. */
+  /**
+   * Whether the event is an ITF state. Its picks are then only hints, because Quint may record picks that it later
+   * discarded.
+   */
   readonly isItf?: true;
 };
 
-/** A line of a file, or an element if the file is one JSON array. */
+/**
+ * One JSON value of a trace file, with its position: a line, or an array element if the whole file is one JSON array.
+ */
 export interface Recorded {
   readonly json: unknown;
   readonly line: number;
@@ -92,7 +97,7 @@ export function eventsOf(file: string, records: readonly Recorded[], notes: stri
   return events;
 }
 
-/** The states of a trace in the Informal Trace Format, if the file is one. */
+/** Returns the list of states if the file is in Quint's Informal Trace Format (ITF), and otherwise undefined. */
 export function itfStatesOf(records: readonly Recorded[]): readonly unknown[] | undefined {
   const json = records.length === 1 ? records[0]?.json : undefined;
   return isObject(json) && !('action' in json) && Array.isArray(json.states) ? json.states : undefined;

@@ -33,7 +33,7 @@ export type Reason = { readonly before: State } & (
 
 export interface Difference {
   readonly observed: Observed;
-  /** Undefined if the specification's state has no such part. */
+  /** The value in the specification's state. Undefined if that state has no such part. */
   readonly specified: Value | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface Difference {
 export type Stop =
   | Violation
   | { readonly kind: 'refused'; readonly step: Step; readonly reasons: readonly Reason[]; readonly from: number }
-  /** If `reason` is absent, the step has too many choices or results. */
+  /** The step could be neither taken nor refused. If `reason` is absent, it has too many choices or results. */
   | {
       readonly kind: 'undecided';
       readonly step: Step;
@@ -62,7 +62,7 @@ export interface Rules {
   readonly maxStates: number;
 }
 
-/** One event may have this many combinations of choices for each state that `maxStates` allows. */
+/** Limits the work per event: at most this number × `maxStates` combinations of choices are evaluated. */
 const CHOICES_PER_STATE = 20;
 const MOST_REASONS = 200;
 /**
@@ -77,7 +77,7 @@ export class Follower {
   mostCandidates = 1;
   /** Combinations of choices that were evaluated. */
   evaluations = 0;
-  /** Steps of ITF that are possible, but not with the recorded picks. */
+  /** Steps of an ITF trace that the specification allows only with other picks than the recorded ones. */
   readonly withOtherPicks = new Set<Step>();
   /**
    * Actions that do not assign all variables, in a specification without `step`. The unassigned variables kept their
@@ -91,7 +91,10 @@ export class Follower {
     private readonly rules: Rules,
   ) {}
 
-  /** The candidates after a step. Before `init`, there is one, with an empty state. */
+  /**
+   * Takes a step from each candidate, and returns the resulting candidates or the reason to stop. For `init`, pass a
+   * single candidate with an empty state.
+   */
   take(candidates: readonly Candidate[], step: Step): readonly Candidate[] | Stop {
     const through = candidates[0]?.state.length === 0 ? undefined : this.rules.step;
     const isOther = through !== undefined && through.definition.id !== step.call.definition.id;
@@ -123,7 +126,8 @@ export class Follower {
       (_, place) =>
         step.observed.find(({ variable, selectors }) => variable === place && selectors.length === 0)?.value,
     );
-    // If the event gives all variables, one combination of choices that yields their values is enough.
+    // If the event gives the values of all variables, stop at the first combination of choices that yields them: any
+    // other would lead to the same state.
     const isComplete = !after.includes(undefined);
     const found = new Candidates();
     const reasons: Reason[] = [];
@@ -169,7 +173,10 @@ export class Follower {
     return differences.length === 0 ? undefined : { kind: 'differs', differences, before };
   }
 
-  /** An invariant counts as violated only if it is violated on every path that fits the events. */
+  /**
+   * Checks the invariants in each candidate. Reports a violation only if every path that fits the events violates an
+   * invariant.
+   */
   private judge(candidates: readonly Candidate[], step: Step): readonly Candidate[] | Stop {
     const judged: Candidate[] = [];
     for (const candidate of candidates) {
@@ -200,7 +207,7 @@ class Candidates {
   private readonly places = new Map<number, number[]>();
 
   add(candidate: Candidate): void {
-    // Most steps have one result, which needs no hash.
+    // Skip hashing for the first candidate, because most steps have only one result.
     if (this.all.length === 0) {
       this.all.push(candidate);
       return;
@@ -228,7 +235,7 @@ function leavesDoubt(reason: Reason): boolean {
   return failure.kind === 'large-set' || (failure.kind === 'error' && !UNDEFINED.includes(failure.error.code));
 }
 
-/** Keeps only the reasons of the combinations that came closest to the event. */
+/** Adds `reason` to `reasons`, which keeps only the combinations of choices that came closest to matching the event. */
 function keep(reasons: Reason[], reason: Reason): void {
   const lead = reasons[0] === undefined ? 1 : closeness(reason) - closeness(reasons[0]);
   if (lead > 0) reasons.length = 0;

@@ -11,10 +11,16 @@ import type * as Values from '@informalsystems/quint/dist/src/runtime/impl/runti
 import type * as Trace from '@informalsystems/quint/dist/src/runtime/trace.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 
-/** Pinned, because Quint does not export its evaluator: Assay loads internal files, which another version may move. */
+/**
+ * The one supported version of Quint. Quint does not export its evaluator, so Assay loads internal files, which another
+ * version may move.
+ */
 export const QUINT_VERSION = '0.33.1';
 const PACKAGE = '@informalsystems/quint';
-/** Pinned, because Quint's version range for this dependency also matches 0.5.0-dev, which cannot be loaded. */
+/**
+ * The version of Quint's dependency antlr4ts to install. It is pinned because Quint's own range also matches 0.5.0-dev,
+ * which cannot be loaded.
+ */
 const ANTLR_VERSION = '0.5.0-alpha.4';
 const INSTALL = `npm install --save-dev --save-exact ${PACKAGE}@${QUINT_VERSION} antlr4ts@${ANTLR_VERSION}`;
 

@@ -2,7 +2,7 @@ import type { Candidate, Follower, Stop } from './follower.js';
 import { hashOf, isSameState } from './states.js';
 import type { Step } from './steps.js';
 
-/** How far the files of a trace could be followed. */
+/** The result of replaying the files of a trace: all steps were taken, or the search stopped. */
 export type Followed =
   | { readonly kind: 'followed'; readonly candidates: readonly Candidate[] }
   | {
@@ -11,7 +11,7 @@ export type Followed =
       readonly taken: number;
       /** What blocked the next step of each file at that point. */
       readonly stops: readonly Stop[];
-      /** Why another order may still fit. */
+      /** Set if the search was inconclusive, so that some order may still fit. Says why. */
       readonly doubt?: Stop | 'too-many-orders' | undefined;
     };
 
@@ -85,8 +85,8 @@ function takenAt({ cursors }: Point): number {
 }
 
 /**
- * The files whose step may come next, in reverse order of trial. The file with the smallest share of its steps taken is
- * tried first.
+ * Returns the files whose next step may be taken now. The caller pops them from the end, and so first tries the file
+ * that has made the least relative progress.
  */
 function nextFiles(files: readonly (readonly Step[])[], cursors: readonly number[]): number[] {
   const waiting = files.flatMap((steps, file) => {
@@ -104,7 +104,10 @@ function nextFiles(files: readonly (readonly Step[])[], cursors: readonly number
     .map(({ file }) => file);
 }
 
-/** Whether this point has not been visited yet. Different orders often lead to the same point. */
+/**
+ * Marks this point of the search as visited, and returns whether it is new. Different orders often lead to the same
+ * point.
+ */
 function isNew(
   seen: Map<string, (readonly Candidate[])[]>,
   cursors: readonly number[],

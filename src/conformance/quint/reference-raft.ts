@@ -34,7 +34,7 @@ interface Entry {
   readonly value: number;
 }
 
-/** A server's state in the specification, as far as the arguments of later steps depend on it. */
+/** The parts of a server's state in the specification that are needed to compute the arguments of later steps. */
 interface Server {
   readonly name: string;
   readonly self: number;
@@ -94,7 +94,9 @@ export function convertRaft(records: readonly Recorded[]): Converted {
   return { events, constants, read, used, end };
 }
 
-/** The reference begins in term 0, and the specification in term 1. */
+/**
+ * Converts a term of the trace to the specification's. Assay's Raft starts in term 0, and the specification in term 1.
+ */
 const specified = (term: number): number => term + 1;
 
 class Conversion {
@@ -135,7 +137,7 @@ class Conversion {
       case 'Receive':
         return this.receive(server, this.server(event.from), event.message as Message);
       case 'UpdateTerm':
-        // The specification looks only at the term of this message.
+        // Pass a dummy message body: `UpdateTerm` reads only the message's term.
         this.handle(
           'UpdateTerm',
           server,
@@ -196,7 +198,10 @@ class Conversion {
     return undefined;
   }
 
-  /** Also used for a node that steps down within its term, because the specification has no other step for that. */
+  /**
+   * Emits a `Restart`. Also used for a node that steps down within its term, because the specification has no other
+   * step for that.
+   */
   private restart(server: Server, after = {}): void {
     this.emit('Restart', server, [server.self], after);
     Object.assign(server, { role: 'follower', commitIndex: 0 });
@@ -247,7 +252,10 @@ class Conversion {
     return undefined;
   }
 
-  /** Emits exchanges of one entry each, in which the leader moves to `index` and the follower accepts that entry. */
+  /**
+   * Emits the AppendEntries exchanges that replicate the entry at `index`. The specification sends one entry per
+   * request, so the leader's `nextIndex` first moves to `index` one exchange at a time.
+   */
   private replicate(leader: Server, follower: Server, index: number, after: Readonly<Record<string, unknown>>): void {
     for (let next = leader.nextIndex[follower.self] ?? index; ; next += next < index ? 1 : -1) {
       const success = next <= index;
@@ -274,8 +282,8 @@ class Conversion {
   }
 
   /**
-   * In the specification, the leader learns of each accepted entry immediately, so it may commit further than the real
-   * node did.
+   * Emits `AdvanceCommitIndex`. The resulting commit index may exceed `index`, because in the specification the leader
+   * learns of each accepted entry immediately.
    */
   private commit(leader: Server, index: number): void {
     if (index <= leader.commitIndex) return;

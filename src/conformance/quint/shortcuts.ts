@@ -3,13 +3,15 @@ import type { EvalFunction } from '@informalsystems/quint/dist/src/runtime/impl/
 import type { Quint } from './library.js';
 import type { Value } from './values.js';
 
-/** Sets smaller than this are copied as Quint does it, which preserves the order in which Quint folds them. */
+/**
+ * Sets smaller than this are still copied, as Quint does. That preserves the order in which Quint folds their elements.
+ */
 const LARGE = 32;
 
 /**
- * Quint copies the whole set for `set.union(few)`, `set.exclude(few)` and `map.keys().contains(key)`. Specifications do
- * this to the set of all messages in every step, which would take quadratic time. These shortcuts give the same values
- * without copying.
+ * Returns a faster evaluation of `set.union(few)`, `set.exclude(few)` and `map.keys().contains(key)`, or undefined for
+ * any other expression. Quint copies the whole set for each of these. Specifications apply them to the set of all
+ * messages in every step, which would take quadratic time. The shortcuts give the same values without copying.
  */
 export function shortcut(
   { opcode, args }: QuintApp,

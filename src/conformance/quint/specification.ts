@@ -73,13 +73,13 @@ export class QuintSpecification {
     return this.types.get(id)?.type ?? { kind: 'var', name: 'any' };
   }
 
-  /** "commit.qnt, line 12" */
+  /** The source position of a definition or an expression: "commit.qnt, line 12". */
   placeOf(id: bigint | undefined): string {
     const place = id === undefined ? undefined : this.places.get(id);
     return place === undefined ? this.file : `${place.source}, line ${place.start.line + 1}`;
   }
 
-  /** "`votes == NODES` (commit.qnt, line 12)" */
+  /** Quotes an expression with its position: "`votes == NODES` (commit.qnt, line 12)". */
   quote(id: bigint): string {
     return `\`${this.textOf(id)}\` (${this.placeOf(id)})`;
   }
@@ -88,7 +88,7 @@ export class QuintSpecification {
   textOf(id: bigint): string {
     const place = this.places.get(id);
     if (place?.end === undefined) return '…';
-    // Quint counts code points.
+    // Slice by code points, because Quint's positions count those, not UTF-16 units.
     const characters = [...(this.texts.get(place.source) ?? '')].slice(place.start.index, place.end.index + 1);
     const text = characters
       .join('')
@@ -101,7 +101,7 @@ export class QuintSpecification {
     const { quint, file } = this;
     const files = quint.fileSourceResolver();
     const parsed = this.parseFile(text, file);
-    // Quint ignores syntax errors in imported files, so each is first parsed alone.
+    // Parse each imported file separately first, because Quint ignores syntax errors in imported files.
     const load: typeof files.load = (path) =>
       files.load(path).map((code) => {
         const imported = withoutMarks(code);

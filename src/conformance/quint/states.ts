@@ -3,7 +3,10 @@ import type { Value } from './values.js';
 /** The value of each variable, in the order of the evaluator's `variables`. Empty before `init`. */
 export type State = readonly Value[];
 
-/** A node of the tree in which Immutable.js keeps a map. A changed map shares all but a few nodes with the old one. */
+/**
+ * A node of the tree in which Immutable.js stores a map. An updated map shares all but a few nodes with the old one, so
+ * the nodes' hashes can be cached.
+ */
 interface TreeNode {
   readonly nodes?: readonly (TreeNode | undefined)[];
   readonly entries?: readonly Entry[];
@@ -27,8 +30,8 @@ export function isSameState(one: State, other: State): boolean {
 }
 
 /**
- * Takes time proportional to what changed since the previous state. Quint's own hash takes time proportional to the
- * size of each changed set or map.
+ * Hashes a state in time proportional to what changed since the previous state. Quint's own hash would take time
+ * proportional to the whole size of each changed set or map.
  */
 export function hashOf(values: Iterable<Value>): number {
   let hash = 0;

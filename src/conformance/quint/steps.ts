@@ -25,9 +25,9 @@ export interface Observed extends Part {
 }
 
 interface Part {
-  /** As the trace names it: `nodes[1].term`. */
+  /** The variable or its part, as the trace names it: `nodes[1].term`. */
   readonly path: string;
-  /** The variable's place in a state. */
+  /** The variable's index in a state. */
   readonly variable: number;
   /** The accessors that lead from the variable down to the part. Each returns undefined if there is no such element. */
   readonly selectors: readonly ((whole: Value) => Value | undefined)[];
@@ -112,7 +112,10 @@ export class Steps {
     });
   }
 
-  /** Several `nondet` definitions may have one name, and different types. */
+  /**
+   * Converts a recorded pick for each `nondet` definition of that name whose type fits. Several definitions may share a
+   * name but differ in type.
+   */
   private pickOf(name: string, json: unknown): Map<bigint, Value> {
     const values = new Map<bigint, Value>();
     let problem: unknown;

@@ -25,7 +25,7 @@ export class Stories {
     private readonly stepName: string,
   ) {}
 
-  /** "n1.ndjson, line 4: vote("n1") of n1" */
+  /** Describes a step with its position: "n1.ndjson, line 4: vote("n1") of node n1". */
   step({ event, call, picks }: Step): string {
     const args = call.args.length > 0 ? `(${call.args.map((arg) => this.values.show(arg)).join(', ')})` : '';
     const picked = [...picks].map(

@@ -29,7 +29,7 @@ export class Syntax {
     return body !== undefined && this.passesOn(body);
   }
 
-  /** Ids of the variables that `ex` always sets to the pick: `x' = pick`. */
+  /** Ids of the variables to which `ex` always assigns the `nondet` variable `pick`, as in `x' = pick`. */
   assignedTo(pick: bigint, ex: QuintEx): bigint[] {
     if (ex.kind === 'let') return this.assignedTo(pick, ex.expr);
     if (ex.kind !== 'app') return [];
@@ -52,7 +52,10 @@ export class Syntax {
     return calls;
   }
 
-  /** The argument position in which all these calls pass the pick itself, if there is one. */
+  /**
+   * If all these calls pass the `nondet` variable `pick` directly as an argument, in the same position, returns that
+   * position.
+   */
   argumentFor(pick: bigint, calls: readonly QuintEx[]): number | undefined {
     const [place = -1, ...others] = calls.map((call) =>
       call.kind === 'app' ? call.args.findIndex(({ id }) => this.table.get(id)?.id === pick) : -1,

@@ -6,7 +6,7 @@ import type { QuintSpecification } from './specification.js';
 
 export type Value = RuntimeValue;
 
-/** JSON that does not fit a type. The message says which part, and what it should be. */
+/** Thrown for JSON that does not fit a Quint type. The message says which part is wrong, and what it should be. */
 export class Misfit extends Error {}
 
 const ANY: QuintType = { kind: 'var', name: 'any' };
@@ -94,14 +94,17 @@ export class Values {
     }
   }
 
-  /** Converts a JSON property name to a map key. The name is the string or label itself, or else is parsed as JSON. */
+  /**
+   * Converts a JSON property name to a map key. For string keys, the name is used as it is. Otherwise it is parsed as
+   * JSON, or failing that taken as the label of a variant.
+   */
   keyFrom(text: string, type: QuintType, at: string): Value {
     if (this.resolved(type).kind === 'str') return this.make.mkStr(text);
     let json: unknown = text;
     try {
       if (!/^-?\d+$/.test(text)) json = JSON.parse(text);
     } catch {
-      // Not JSON, so it is a label.
+      // The text is not JSON, so treat it as the label of a variant.
     }
     return this.from(json, type, at);
   }
@@ -122,8 +125,8 @@ export class Values {
   }
 
   /**
-   * Also compares the printed values, because Quint's comparison misses equal sets with different representations, such
-   * as `Set(Some(1.to(2)))`.
+   * Whether two values are equal. Falls back to comparing their printed forms, because Quint's comparison misses equal
+   * sets with different representations, such as `Set(Some(1.to(2)))`.
    */
   equal(one: Value, other: Value): boolean {
     return one === other || one.equals(other) || this.show(one) === this.show(other);
@@ -131,7 +134,8 @@ export class Values {
 }
 
 /**
- * The fields of a record, the positions of a tuple or the labels of a sum type. An inferred type may be open to others.
+ * The fields of a record, the positions of a tuple or the labels of a sum type. `isOpen` is true for an inferred type
+ * that allows further fields.
  */
 export function fieldsOf(row: Row): { fields: Map<string, QuintType>; isOpen: boolean } {
   const fields = new Map<string, QuintType>();

@@ -19,7 +19,7 @@ export interface RaftCheckSettings {
   readonly leases?: boolean | undefined;
   /** The maximum duration of a lease. If absent, the expiry of leases is not checked. */
   readonly leaseUs?: Micros | undefined;
-  /** The nodes' timeouts. Absent: their timers are not checked. */
+  /** The nodes' timeouts. If absent, their timers are not checked. */
   readonly timeouts?: Timeouts | undefined;
 }
 

@@ -16,9 +16,13 @@ import { configurationInWords, roleOf, voteInWords } from '../../../spec/raft/wo
 import { nodeName } from '../../../spec/specification.js';
 import { entries } from './describe-step.js';
 
-// What the specification allows in place of a refused event. Each text completes "to …".
+// These functions describe what the specification allows instead of a refused event. Each returns a verb phrase that
+// follows "to".
 
-/** Describes, as an action, how the variable gets its value in this state, or keeps it: "enter term 4". */
+/**
+ * Describes the change of a variable from `former` to its value in `server`: "enter term 4". If the value is unchanged,
+ * says why it must stay.
+ */
 export function describeChange(variable: keyof Server, server: Server, former: unknown): string | undefined {
   const { currentTerm, votedFor, log, commitIndex } = server;
   const isKept = server[variable] === former;
@@ -65,14 +69,20 @@ export function describeFollowing(server: Server, sender: number | undefined): s
     : `follow ${nodeName(sender)}, which sent the last message`;
 }
 
-/** Describes what a server must do with a message that promises more than is on its disk. */
+/**
+ * Describes the rule for a message that was sent too early: the server must wait until the state that the message
+ * promises is on disk.
+ */
 export function describeWait(message: RaftMessage, server: Server): string {
   const { currentTerm, votedFor } = diskOf(server);
   const disk = `term ${currentTerm}, ${voteInWords(votedFor)} and its log up to index ${durableIndexOf(server)}`;
   return `send this only once ${unsynced(message, server, false) ?? 'it'} is durable; its disk had ${disk}`;
 }
 
-/** Describes, as an action, sending the specified message instead of the recorded one. */
+/**
+ * Describes what the server should have sent instead of `recorded`. `specified` is undefined if it should have sent
+ * nothing.
+ */
 export function describeSend(specified: RaftMessage | undefined, recorded: RaftMessage): string {
   if (specified === undefined) {
     if (recorded.type === 'RequestVoteRequest') return 'ask for no votes, because it has not campaigned in that term';

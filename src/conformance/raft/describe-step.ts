@@ -66,7 +66,7 @@ function describeContent(content: unknown): string {
   return message === undefined ? 'a message of another kind' : describeMessage(message);
 }
 
-/** "AppendEntries of term 3 after index 7 of term 2 with 1 entry". */
+/** Describes a message: "AppendEntries of term 3 with 1 entry after index 7 of term 2, leaderCommit 5". */
 function describeMessage(message: TracedMessage): string {
   const of = `${message.type} of term ${message.term}`;
   switch (message.type) {
@@ -89,14 +89,19 @@ function describeMessage(message: TracedMessage): string {
   }
 }
 
-/** "follower in term 3, vote for n1, log to index 7 of term 2, commit index 5, applied 5". */
+/**
+ * Describes a server's state: "follower in term 3, vote for n1, log to index 7 of term 2, commit index 5, applied 5".
+ */
 export function describeServer(server: Server): string {
   const { currentTerm, votedFor, log, commitIndex } = server;
   const vote = votedFor === null ? 'no vote' : `vote for ${nodeName(votedFor)}`;
   return `${roleOf(server)} in term ${currentTerm}, ${vote}, log to index ${log.length} of term ${endOf(log).lastLogTerm}, commit index ${commitIndex}, applied ${appliedIndex(server)}`;
 }
 
-/** The anomaly kinds that differ from the name of the refused rule, keyed by guard, variable or rule. */
+/**
+ * Maps a guard, variable or rule to the anomaly kind under which its refusals are reported. By default, the kind is the
+ * rule's name.
+ */
 export const KINDS: Readonly<Record<string, string>> = {
   HasPreVotes: 'PreVote',
   IsNoLearner: 'LearnersFollow',

@@ -27,7 +27,10 @@ import { receiveRequest } from './vote-requests.js';
 
 type Events = { readonly [Step in RaftStep as Step['name']]?: (node: Node, event: Step) => void };
 
-/** Size of the window of recent commands in which a repeated command is recognized. Must be a power of two. */
+/**
+ * Number of recent commands that are remembered, to tell a `ClientRetry` from a new `ClientRequest`. Must be a power of
+ * two.
+ */
 const RECENT_COMMANDS = 1024;
 
 /**
@@ -44,11 +47,11 @@ export function raftMapping(
   const translation = new Translation(nodes);
   const commands = new Float64Array(RECENT_COMMANDS);
 
-  /** Each node's state when it was last leader in its current process. */
+  /** For each node: its last state as leader. Cleared when the node restarts. */
   const led: (Server | undefined)[] = [];
   /**
-   * For each node: the index from which a leader last replaced its entries, and the greatest length of a log that it
-   * lost that way.
+   * For each node whose log a leader has truncated: the index of the latest truncation (`from`), and the greatest
+   * length that the log had before any truncation.
    */
   const replaced: { readonly from: number; readonly length: number }[] = [];
   const mayStopLeading = ({ self, state }: Node): void => {
@@ -67,7 +70,7 @@ export function raftMapping(
     InitState(node, { term, votedFor, snapshotIndex, snapshotTerm, configuration, log, joinedIndex = 0 }) {
       node.start();
       led[node.self] = undefined;
-      // Restarts with the same disk repeat the same `joinedIndex`, so only a higher one means a lost disk.
+      // Take `LoseDisk` only if `joinedIndex` has risen. A restart with the same disk repeats the previous value.
       if (joinedIndex > (node.state.lostAt ?? 0)) node.take('LoseDisk', { joinedIndex });
       node.take('Restart', {
         currentTerm: term,
@@ -121,10 +124,12 @@ export function raftMapping(
       });
     },
     Durable(node, { term, votedFor, lastIndex: written }) {
-      // The sync may have written a longer log, which a leader has replaced since.
+      // The sync may have written a longer log that a leader has since truncated. Then only the entries before the
+      // truncation count as durable.
       const former = written > node.state.log.length ? replaced[node.self] : undefined;
       const lastIndex = former !== undefined && written <= former.length ? former.from - 1 : written;
-      // A sync that ends before the node records its new entries cannot have written any of them.
+      // Exclude entries that the specification has appended but the node has not recorded yet: this sync cannot have
+      // written them.
       const unwritten = firstUnshown(node, lastIndex) ?? lastIndex + 1;
       node.take('Durable', { currentTerm: term, votedFor: translation.vote(votedFor), lastIndex: unwritten - 1 });
     },
@@ -157,13 +162,14 @@ export function raftMapping(
     TransferLeadership: (node, event) =>
       input(node, event, 'TransferLeadership', { to: translation.server(event.target) }),
     ResumeLeadership: (node, event) => input(node, event, 'ResumeLeadership'),
-    // In the specification, the configuration follows from the log. `raft-safety` compares the two.
+    // Take no step: the specification derives the configuration from the log. `raft-safety` compares the recorded
+    // configuration with the log's.
     UseConfiguration: () => {},
   };
 
   /**
-   * Whether the node may have built this message while it still led. Such a message can wait for the disk while the
-   * node is deposed, which is equivalent to a network delay.
+   * Whether the node may have built this message while it was still leader. A message can wait for a disk sync and be
+   * sent after the node is deposed. That is legal, because it is equivalent to a network delay.
    */
   const leavesLate = ({ self, state }: Node, message: RaftMessage): boolean => {
     const former = led[self];
@@ -200,12 +206,15 @@ export function raftMapping(
   };
 }
 
-/** The sender of the last message, if it leads the node's term. */
+/** The sender of the last received message, if that message is from the leader of the node's current term. */
 function leaderHeard({ received, state }: Node): number | undefined {
   return received?.term === state.currentTerm && isFromLeader(received) ? received.from : undefined;
 }
 
-/** The action by which a leader appends this configuration. All such actions have the same guards. */
+/**
+ * Chooses the action by which a leader appends this configuration entry. All these actions have the same guards, so the
+ * choice does not affect the verdict.
+ */
 function actionOfChange(leader: Server, entry: Entry): string {
   const { configuration = [], next, learners = [] } = entry;
   const joined = membersOf(entry).filter((server) => !membersOf(leader).includes(server));

@@ -9,7 +9,7 @@ export class SafetyNode {
   mergeTerm = 0;
   readonly log = new Map<number, PlacedEntryRef>();
   executed = new Indexes();
-  /** What the node has acknowledged since it adopted the merged log of `acknowledgedTerm`. */
+  /** The indexes that the node has acknowledged since it adopted the merged log of `acknowledgedTerm`. */
   acknowledgedTerm = 0;
   acknowledged = new Indexes();
 

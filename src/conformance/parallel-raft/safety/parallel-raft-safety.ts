@@ -53,7 +53,7 @@ class ParallelRaftSafety implements Checker {
   private readonly merges: Merge[] = [];
   private events = 0;
   private executions = 0;
-  /** Number of entries that a node executed before an earlier one. */
+  /** Number of executions that were out of order: the node had not yet executed some earlier entry. */
   private overtaking = 0;
 
   constructor(
@@ -181,7 +181,10 @@ class ParallelRaftSafety implements Checker {
     node.executed.add(index);
   }
 
-  /** A state can be compared only if the node has executed everything up to one index, and nothing after it. */
+  /**
+   * Compares the node's state hash with those of other nodes at the same index. Skips the comparison while the executed
+   * indexes have a gap, because no single index then identifies the state.
+   */
   private compareStates(node: SafetyNode, hash: number, origin: 'applied' | 'installed' | 'recovered'): void {
     const { to, beyond } = node.executed;
     if (beyond.size > 0) return;

@@ -1,4 +1,4 @@
-/** The safety properties, the worst first, each with its source. Most are invariants of `spec/parallel-raft`. */
+/** The safety properties, most severe first, each with its source. Most are invariants of `spec/parallel-raft`. */
 export const SAFETY_RULES = {
   StateMachineSafety: 'PolarFS §4.4: two nodes never execute different entries at the same index.',
   ConflictsInOrder: 'PolarFS §4.2: every node executes entries that are in conflict in the order of the log.',

@@ -28,13 +28,13 @@ export interface DutySettings {
 /** A duty that a replica failed to fulfil. */
 export interface Lapse {
   readonly rule: Rule;
-  /** "only to enter view 3" */
+  /** What the replica should have done, for the report: "only to enter view 3". */
   readonly due: string;
   /** What the replica did: a clause without its subject. */
   readonly did: string;
   /** The event that gave rise to the duty, if that is not the current event. */
   readonly since?: { readonly eventNumber: number; readonly timeUs: Micros };
-  /** The lapse counts only if these replicas are honest. */
+  /** The other replicas whose messages created the duty. The lapse is reported only if all of them are honest. */
   readonly of?: readonly number[];
 }
 
@@ -81,7 +81,9 @@ export class Duties {
     else this.unobserved++;
   }
 
-  /** Reports a timer that fired early or late, unless a fault disturbed the replica's clock between these times. */
+  /**
+   * Reports a timer that fired early or late, unless a fault disturbed the replica's clock between `fromUs` and `toUs`.
+   */
   suspect(node: Node, fromUs: Micros, toUs: Micros, lapse: Lapse): void {
     const nodes = [this.cluster.nodes[node.self] as NodeId];
     this.timing.add({ nodes, fromUs, toUs }, () => this.anomalyOf(node, lapse));

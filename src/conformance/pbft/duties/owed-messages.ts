@@ -12,13 +12,15 @@ export interface Owed {
 }
 
 /**
- * The messages that a replica must retransmit. They may wait for its disk indefinitely, but they are sent in order. So
- * an owed message is overdue once the replica sends a message that it decided on later.
+ * Tracks the messages that a replica must retransmit. There is no deadline, because messages may wait for the disk
+ * indefinitely. But the replica sends messages in order. So an owed message is overdue once the replica sends another
+ * message that it decided to send later.
  */
 export class OwedMessages {
   /**
-   * Owed messages by receiver and key: `earlier` from before the replica decided on the message `witness`, `later` from
-   * after.
+   * Owed messages, by receiver and key. `witness` is the key of a new message that the replica has decided to send. The
+   * messages in `earlier` were owed before that decision, so they must be sent before the witness. Those in `later`
+   * became owed after it.
    */
   private earlier = new Map<string, Owed>();
   private later = new Map<string, Owed>();
@@ -33,14 +35,17 @@ export class OwedMessages {
     if (!this.later.has(name)) this.later.set(name, owed);
   }
 
-  /** Records that the replica has decided to send a message that it has not sent before. */
+  /**
+   * Records that the replica has decided to send a new message. That message becomes the witness, unless messages are
+   * still owed from before the current witness.
+   */
   decides(key: string): void {
     if (this.earlier.size > 0) return;
     [this.earlier, this.later] = [this.later, this.earlier];
     this.witness = key;
   }
 
-  /** Records a send. Returns an owed message that should have been sent before it, if any. */
+  /** Records a send. Returns an owed message that this send has overtaken, if there is one. */
   sends(to: number, key: string): Owed | undefined {
     this.earlier.delete(`${to} ${key}`);
     this.later.delete(`${to} ${key}`);

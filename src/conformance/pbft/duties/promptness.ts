@@ -24,21 +24,24 @@ import type { Duties, Lapse, Node } from './duties.js';
 interface Demand extends Pick<Lapse, 'since' | 'of'> {
   /** The rule of the specification that allows the step. */
   readonly name: string;
-  /** "enter view 3" */
+  /** The step, described for a report: "enter view 3". */
   readonly step: string;
   /** The cause of the demand: "the NEW-VIEW of n2". */
   readonly after?: string;
   isMet?(state: Replica): boolean;
 }
 
-/** The digest of the replica's own checkpoint, if it took one since its latest start that is not stable yet. */
+/**
+ * Returns the digest of the replica's own checkpoint at this sequence number. Undefined unless the replica took that
+ * checkpoint since its latest start and it is not stable yet.
+ */
 export function ownCheckpoint({ state, self }: Node, sequence: number): History | undefined {
   return state.checkpoints.find((votes) => votes.sequence === sequence && votes.replicas.includes(self))?.history;
 }
 
 /**
  * Checks that a replica acts promptly. The specification lets a replica wait forever, but a real one must take every
- * step that a message forces before it handles its next message. One instance follows one process.
+ * step that a message forces before it handles its next message. Each restart of the replica gets a new instance.
  */
 export class Promptness {
   /** The batches that the replica is known to have. */
@@ -47,8 +50,8 @@ export class Promptness {
   /** Sequence numbers at which something has changed since the last message. */
   private readonly touched: number[] = [];
   /**
-   * With MACs, by sequence number: the last pre-prepare that the replica received directly from the primary and could
-   * not accept yet.
+   * With MACs only: pre-prepares that the replica may be unable to authenticate until PREPAREs vouch for them. For each
+   * sequence number, the last one that came directly from the primary.
    */
   private readonly offered = new Map<number, PrePrepare>();
   /** The digests of the CHECKPOINTs that the replica must count, by sequence number and author. */
@@ -61,7 +64,9 @@ export class Promptness {
     private readonly mailbox: Mailbox,
   ) {}
 
-  /** Called when the replica receives its next message, by which time all demands must be met. */
+  /**
+   * Reports the demands that are not met. Called when the replica receives its next message, which is their deadline.
+   */
   settle(): void {
     const { demands, touched, node } = this;
     for (let sequence = touched.pop(); sequence !== undefined; sequence = touched.pop()) {
@@ -89,7 +94,10 @@ export class Promptness {
     this.demands.push(withFields(demand, { since: { eventNumber, timeUs: current.timeUs } }));
   }
 
-  /** §4.2: with enough votes a batch prepares or commits, and a decided batch is executed when it is next. */
+  /**
+   * Returns the step that is due at this sequence number, if any (§4.2). A batch with enough votes must prepare or
+   * commit, and a decided batch must be executed once it is next in order.
+   */
   private openAt(sequence: number): Demand | undefined {
     const { state, self } = this.node;
     const { view, executed, committed } = state;
@@ -153,7 +161,7 @@ export class Promptness {
         this.demandCounted(event.sequence);
         break;
       case 'StabilizeCheckpoint': {
-        // The replica may drop any batch that it no longer needs.
+        // Forget the batches that the replica no longer needs, because it may have dropped them.
         const needed = new Set(assignmentsOf(node.state).map(({ digest }) => digest));
         for (const digest of batches) if (digest !== null && !needed.has(digest)) batches.delete(digest);
         for (const known of [this.checkpoints, this.offered])
@@ -175,7 +183,8 @@ export class Promptness {
             state.view !== view ||
             proposals.every(({ sequence }) => sequence <= state.low || itemAt(state.slots, sequence)),
         });
-        // §4.4: a replica that has the view's checkpoint declares it stable. Otherwise it could vote below it again.
+        // §4.4: a replica that has taken the checkpoint with which the view begins must declare it stable. Otherwise it
+        // could vote below that checkpoint again.
         const own = ownCheckpoint(node, stable);
         const signers = this.others((other) => this.mailbox.checkpoints.mayHave(stable, own as string, other));
         if (isReference && own !== undefined && this.isQuorum(signers))
@@ -201,7 +210,8 @@ export class Promptness {
       case 'PrePrepare':
         if (from !== primaryIn(setting, message.view) || !state.active || message.view !== state.view) break;
         if (carriedAt(state, message.sequence) || !isWithin(setting, state, message.sequence)) break;
-        // Only the digest is signed, so a traitor that forwards the pre-prepare can attach another batch.
+        // Demand acceptance only if both author and carrier are honest. Only the digest is signed, so a traitor that
+        // forwards the pre-prepare can attach another batch.
         if (!setting.bounds.macs) this.demandAccept(message, [from, carrier], '');
         else if (carrier === from && duties.settings.isReference) this.offered.set(message.sequence, message);
         this.demandVouched(message.sequence);
@@ -223,7 +233,8 @@ export class Promptness {
         break;
       }
       case 'ViewChange': {
-        // §4.5.2: a replica joins a view change that f+1 others ask for, because one of them is honest.
+        // §4.5.2: a replica must join a view change once f+1 others have sent VIEW-CHANGEs for later views, because at
+        // least one of them is honest.
         const of = this.others((other) => (mailbox.viewChanges[other]?.latest ?? NONE) > state.view);
         const after = `VIEW-CHANGEs of ${duties.names(of)} for views after ${state.view}`;
         if (of.length >= setting.quorums.weak)
@@ -245,7 +256,8 @@ export class Promptness {
         break;
       }
       case 'Other': {
-        // A relayed proof counts as a whole, regardless of what its authors sent the replica earlier.
+        // A relayed proof that matches the replica's own checkpoint must make it stable, even if the proof's authors
+        // had sent the replica other digests before.
         const proven = message.kind === 'StableProof' ? mailbox.provenBy(state, content) : undefined;
         if (proven && ownCheckpoint(node, proven.sequence) === proven.history)
           this.demandStable('HandleCheckpoint', proven.sequence, 'a proof with the CHECKPOINTs of a quorum');
@@ -272,8 +284,8 @@ export class Promptness {
   }
 
   /**
-   * Thesis §3.2.2: requests that f+1 others have prepared are authentic, even if their MACs for this replica are
-   * invalid.
+   * Demands that the replica accept a pending pre-prepare once f+1 others have sent PREPAREs for it. Its requests are
+   * then authentic, even if their MACs for this replica are invalid (thesis §3.2.2).
    */
   private demandVouched(sequence: number): void {
     const offered = this.offered.get(sequence);
@@ -287,7 +299,8 @@ export class Promptness {
 
   private demandCounted(sequence: number): void {
     const own = ownCheckpoint(this.node, sequence);
-    // A traitor may have sent another digest before, when the checkpoint was too far ahead to be counted.
+    // The demand holds only if all these voters are honest. A traitor may have sent another digest earlier, while the
+    // checkpoint was too far ahead for this check to record the vote.
     const of = this.others((other) => this.checkpoints.get(sequence)?.[other] === own);
     if (own !== undefined && this.isQuorum(of))
       this.demandStable('HandleCheckpoint', sequence, `CHECKPOINTs of ${this.duties.names(of)}`, of);
@@ -303,7 +316,7 @@ export class Promptness {
     });
   }
 
-  /** §4.4: the primary begins its view once it has the VIEW-CHANGEs of a quorum of honest replicas. */
+  /** Demands that the primary begin its view once it has the VIEW-CHANGEs of a quorum of honest replicas (§4.4). */
   private demandBeginning(): void {
     const { duties, mailbox, toldViewChange: own } = this;
     const { setting } = duties.cluster;
@@ -312,7 +325,8 @@ export class Promptness {
     const of = this.others((other) => duties.isHonest(other) && mailbox.viewChanges[other]?.latest === view);
     if (!this.isQuorum(of)) return;
     if (setting.bounds.macs) {
-      // A quorum's claims may not be enough to decide what to propose. The primary then waits for more (thesis §3.2.4).
+      // With MACs, demand the view only if the VIEW-CHANGEs determine what to propose. Those of a quorum may not be
+      // enough, and the primary then waits for more (thesis §3.2.4).
       const claims = of.flatMap((other) => mailbox.viewChanges[other]?.only(view) ?? []);
       if (!duties.settings.isReference || own?.view !== view || claims.length + 1 < setting.quorums.quorum) return;
       if (planOf(setting, [own, ...claims]) === undefined) return;

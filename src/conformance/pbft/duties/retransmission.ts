@@ -49,15 +49,15 @@ interface Sends {
 }
 
 /**
- * Checks retransmission (thesis §4.5): replicas report their state in STATUS messages, and the others resend what they
- * lack. One instance follows one process.
+ * Checks retransmission (thesis §4.5): each replica reports its state in STATUS messages, and the others resend the
+ * messages that it lacks. Each restart of the replica gets a new instance.
  */
 export class Retransmission {
   private statuses = 0;
   /** The last STATUS that the replica received from each author. */
   private readonly lastStatuses: (StatusRef | undefined)[] = [];
   private readonly owed = new OwedMessages();
-  /** Its votes by sequence number. */
+  /** The replica's own votes and how often it sent each, by sequence number. */
   private readonly votes = new Map<number, Sends[]>();
   /**
    * The batches that the replica lacks and has not asked for, each with the number of STATUS messages that failed to
@@ -160,8 +160,8 @@ export class Retransmission {
       const did = `sent a STATUS that says: ${describeState({ view, active, low, executed: { length: executed } })}`;
       duties.report(node, { rule: STATUS, due: `only a STATUS that says: ${describeState(state)}`, did });
     }
-    // §4.4: the replica must ask for the next batch, in this STATUS or with a FETCH-BATCH. Below a stable checkpoint,
-    // it may fetch the state instead.
+    // Check that the replica asks for the next batch if it lacks it, in this STATUS or with a FETCH-BATCH (§4.4). It
+    // need not ask for a batch that a proven checkpoint covers, because it may fetch the state instead.
     const sequence = state.executed.length + 1;
     const digest = carriedAt(state, sequence)?.digest ?? null;
     const omitted = unasked.get(digest);
@@ -177,7 +177,10 @@ export class Retransmission {
       });
   }
 
-  /** Whatever another replica lacks in two consecutive STATUS messages must be retransmitted to it. */
+  /**
+   * Records a received STATUS. If its author lacks a message in two consecutive STATUS messages, this replica must
+   * retransmit that message.
+   */
   hearStatus(content: unknown, carrier: number): void {
     const { duties, node } = this;
     const { view, active, low, checkpoints } = node.state;
@@ -186,8 +189,8 @@ export class Retransmission {
     const author = duties.cluster.reader.placeOf((content as { readonly replica?: unknown }).replica);
     if (told === undefined || author < 0) return;
     const before = this.lastStatuses[author];
-    // A replica may ignore a STATUS that a traitor replays, or treat it as the latest one. So after a replay, the
-    // latest STATUS is unknown.
+    // Forget the author's latest STATUS if this one was replayed by a traitor. The replica may ignore the replay or
+    // treat it as the latest STATUS, and the check cannot tell which.
     this.lastStatuses[author] = carrier === author ? told : undefined;
     if (before === undefined || carrier !== author) return;
     const taken = [
@@ -208,7 +211,10 @@ export class Retransmission {
       this.owed.add({ to: author, key, what, timeUs: node.current.timeUs, eventNumber: node.eventNumber });
   }
 
-  /** The messages that the other replica needs for its next sequence number. Sending more at once is optional. */
+  /**
+   * The messages that the author of the STATUS `told` needs for its next sequence number. Only these must be
+   * retransmitted; sending later ones too is optional.
+   */
   private nextBatch(told: StatusRef, missing: readonly unknown[]): Lacked[] {
     const { state, self } = this.node;
     const { view, active } = state;

@@ -18,7 +18,10 @@ const NEW_VIEW_TIMER: Rule = {
 /** Tolerance: a replica may wait `factor` times its timeout, plus `rounds` rounds of STATUS messages. */
 const SLACK = { factor: 1.25, rounds: 3 } as const;
 
-/** Whether f+1 others may have asked the replica for this view or later ones. */
+/**
+ * Whether the replica may be joining a view change of others (§4.5.2): it may have received VIEW-CHANGEs from f+1
+ * replicas for this view or later ones, at least one for exactly this view.
+ */
 export function mayJoin({ viewChanges }: Mailbox, view: number, weak: number): boolean {
   return (
     viewChanges.some((heard) => heard.mayAskFor(view)) &&
@@ -28,9 +31,11 @@ export function mayJoin({ viewChanges }: Mailbox, view: number, weak: number): b
 
 /** Checks one replica's view-change timer (§4.5.2). */
 export class Timers {
-  /** Whether it has started a view change, and has neither made progress nor restarted since. */
+  /** Whether the replica has started a view change, and has neither made progress nor restarted since. */
   private isStalled = false;
-  /** The shortest timeout that the replica has used for a view change, and its latest one. */
+  /**
+   * The shortest timeout that the replica has used for a view change so far, and the timeout of its latest view change.
+   */
   private shortestUs = Number.POSITIVE_INFINITY;
   private timeoutUs: Micros | undefined;
   /** Number of STATUS messages that the replica has sent while its timer should have been running. */
@@ -50,7 +55,8 @@ export class Timers {
     if (name !== 'StartViewChange') return;
     const { view, timeoutUs } = event;
     const { duties, shortestUs } = this;
-    // The timeout may grow at any rate and be capped anywhere, so it only has to exceed the shortest one.
+    // Require only that a backed-off timeout exceeds the shortest one. An implementation may choose any growth rate and
+    // any cap.
     const isShort = timeoutUs !== undefined && timeoutUs <= shortestUs && Number.isFinite(shortestUs);
     if (this.isStalled && isShort && !mayJoin(this.mailbox, view, duties.cluster.setting.quorums.weak)) {
       duties.report(this.node, {
@@ -65,8 +71,9 @@ export class Timers {
   }
 
   /**
-   * Measures the wait in STATUS messages. Their timer uses the same clock as the view-change timer, even if that clock
-   * runs slow or the process is paused.
+   * Checks that the replica does not wait too long for a NEW-VIEW. The wait is measured by counting the STATUS messages
+   * that it sends. The STATUS timer shares its clock with the view-change timer, so the count is right even if that
+   * clock runs slow or the process is paused.
    */
   afterStatus(): void {
     const { duties, timeoutUs, mailbox } = this;

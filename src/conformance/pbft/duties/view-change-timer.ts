@@ -23,7 +23,10 @@ const SLACK = 1.25;
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-/** The view-change timer of one process, in virtual time: it must fire neither early nor late. */
+/**
+ * Checks that a replica's view-change timer fires neither early nor late. Needs virtual time. Each restart of the
+ * replica gets a new instance.
+ */
 export class ViewChangeTimer {
   private view: number;
   private isActive: boolean;
@@ -32,12 +35,15 @@ export class ViewChangeTimer {
    * earlier views.
    */
   private sinceUs: Micros = NEVER;
-  /** The timeout of the replica's latest view change, and whether there has been no progress since. */
+  /**
+   * The timeout of the replica's latest view change. `isStalled` is true if the replica has made no progress since that
+   * view change.
+   */
   private timeoutUs: Micros;
   private isStalled = false;
-  /** The clients whose requests it may be waiting for, the oldest first. */
+  /** The clients whose requests the replica may be waiting for, oldest first. */
   private readonly waiting = new Map<string, { readonly sinceUs: Micros; timestamp: number }>();
-  /** The time from which its timer has definitely been running. */
+  /** The time since which the replica's timer has certainly been running; `NEVER` if it may be stopped. */
   private runsUs: Micros = NEVER;
 
   constructor(
@@ -90,7 +96,10 @@ export class ViewChangeTimer {
     if (this.sinceUs === NEVER && this.mayQuorumHaveLeft()) this.sinceUs = timeUs;
   }
 
-  /** A client's later request replaces its earlier one, and may restart the timer. */
+  /**
+   * Records that the replica waits for a request. A client's later request replaces its earlier one, and may restart
+   * the timer.
+   */
   private waitsFor({ client, timestamp }: RequestRef, timeUs: Micros): void {
     const known = this.waiting.get(client);
     if (known === undefined) this.waiting.set(client, { sinceUs: timeUs, timestamp });

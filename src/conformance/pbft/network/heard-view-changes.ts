@@ -11,8 +11,9 @@ interface Heard {
 }
 
 /**
- * The VIEW-CHANGEs that a replica received from one sender. A traitor may send many different ones. The first are kept,
- * because a NEW-VIEW may contain them. If there were too many to keep, any other one may have been received as well.
+ * The VIEW-CHANGEs that a replica received from one sender. A traitor may send any number of different ones, so only
+ * the first {@link REMEMBERED} are kept: a NEW-VIEW may contain those. Once one is dropped, the check assumes that any
+ * VIEW-CHANGE up to its view may have been received.
  */
 export class HeardViewChanges {
   private kept: Heard[] = [];
@@ -40,7 +41,10 @@ export class HeardViewChanges {
     return first?.view === view && second === undefined && this.forgottenView < view ? first.change : undefined;
   }
 
-  /** A VIEW-CHANGE for this view that may have been received from the replica, or else one for a later view. */
+  /**
+   * Returns a VIEW-CHANGE of the sender for this view, or else one for a later view. If the one for this view may have
+   * been dropped, returns an empty placeholder.
+   */
   since(view: number, replica: number): SignedViewChange | undefined {
     const known = this.kept.find((each) => each.view === view)?.change;
     if (known === undefined && view <= this.forgottenView)

@@ -1,11 +1,16 @@
 import type { Commit, Decided, PrePrepare, Prepare } from '../../../../spec/pbft/messages.js';
 
-/** A decision holds in all views, so its view is 0 here. */
+/**
+ * A message that supports a digest at a sequence number. A DECIDED message holds in all views, so it gets view 0 here.
+ */
 export type Vote = PrePrepare | Prepare | Commit | (Decided & { readonly view: 0 });
 
 interface Heard {
   readonly vote: Vote;
-  /** Whether it arrived when the receiver could count it, and whether it arrived before its view began. */
+  /**
+   * `counts` is true if the vote arrived while the receiver could count it. `isEarly` is true if it arrived before the
+   * receiver had entered the vote's view.
+   */
   counts: boolean;
   isEarly: boolean;
 }
@@ -54,14 +59,14 @@ export class HeardVotes {
     return this.all(vote).filter(({ from }) => from === vote.from);
   }
 
-  /** Whether it may have been received. True if its author sent too many votes to keep them all. */
+  /** Whether this vote may have been received. Always true if its author sent too many votes to keep them all. */
   mayHave(vote: Vote): boolean {
     return this.find(vote) !== undefined || this.like(vote).length === REMEMBERED;
   }
 
   /**
-   * Number of matching votes that the receiver has to count: those whose author sent no other vote for this view or a
-   * later one.
+   * Counts the matching votes that the receiver cannot have ignored. Leaves out the vote of the replica `except`, and
+   * those of authors that also sent a different vote for this view or a later one.
    */
   certain(
     type: Vote['type'],

@@ -20,8 +20,8 @@ export function isWithin({ bounds }: Setting, state: Replica, sequence: number):
 }
 
 /**
- * Whether the replica must still keep this sequence number. Far below a proven checkpoint, it may drop it and fetch the
- * state instead.
+ * Whether the replica must still keep messages for this sequence number. If the number is a whole window below a proven
+ * checkpoint, the replica may drop them and fetch the state instead.
  */
 export function isKept(window: number, state: Replica, sequence: number): boolean {
   return sequence > Math.max(state.low, provedBy(state) - window);
@@ -39,11 +39,11 @@ export class Mailbox {
   /** By author: the valid VIEW-CHANGEs for views that the replica had not entered. */
   viewChanges: HeardViewChanges[] = [];
   newViews: NewViewMessage[] = [];
-  /** The last message, as the trace has it. */
+  /** The last received message, in the form in which the trace recorded it. */
   last: unknown;
   private toldView = 0;
   private toldStable = 0;
-  /** Its votes by sequence number. */
+  /** The votes that the replica has sent, by sequence number. */
   private readonly toldVotes = new Map<number, Vote[]>();
 
   constructor(
@@ -85,7 +85,8 @@ export class Mailbox {
         break;
       default: {
         const { sequence } = message;
-        // Votes that will not soon be between the watermarks are not kept, to limit the memory.
+        // To limit memory, drop votes at or below the low watermark, and those more than one window above the high
+        // watermark.
         if (sequence <= state.low || sequence > highWatermark(setting, state) + setting.bounds.window) break;
         const isDecision = message.type === 'Decided';
         const vote: Vote = isDecision ? { ...message, view: 0 } : message;
@@ -95,7 +96,10 @@ export class Mailbox {
     }
   }
 
-  /** The CHECKPOINTs in a proof may be forged, so the replica may count them but does not have to. */
+  /**
+   * Records the CHECKPOINTs inside a proof. They may be forged, so the replica is allowed to count them but is not
+   * required to.
+   */
   private hearProof(
     { low }: Replica,
     { stable, history, signers }: Pick<SignedViewChange, 'stable' | 'history' | 'signers'>,
@@ -104,7 +108,10 @@ export class Mailbox {
       if (author >= 0 && stable >= low) this.checkpoints.add(stable, history as string, author, false);
   }
 
-  /** Records a relayed proof. Returns its checkpoint, if that is after the stable one and a quorum has signed it. */
+  /**
+   * Records a relayed proof. Returns the proven checkpoint if it is later than the replica's stable one and a quorum
+   * has signed it.
+   */
   provenBy({ low }: Replica, message: unknown): { readonly sequence: number; readonly history: string } | undefined {
     const { sequence, digest } = message as { readonly sequence: number; readonly digest: string };
     const placeOf = (id: unknown): number => this.reader.placeOf(id);
@@ -121,7 +128,7 @@ export class Mailbox {
           ? message.view
           : 0;
     this.toldView = Math.max(this.toldView, view);
-    // A VIEW-CHANGE may name a later stable checkpoint whose state the replica lacks.
+    // Cap at the replica's own stable checkpoint: a VIEW-CHANGE may name a later one whose state the replica lacks.
     if (message.type === 'ViewChange')
       this.toldStable = Math.max(this.toldStable, Math.min(message.content.stable, low));
     if (isVote(message) && message.sequence > low) this.tellVote(message);
@@ -147,7 +154,7 @@ export class Mailbox {
     for (const sequence of this.toldVotes.keys()) if (sequence <= low) this.toldVotes.delete(sequence);
   }
 
-  /** Called when the replica starts: the messages in its memory are lost. */
+  /** Clears the received messages when the replica starts, because it kept them only in memory. */
   start(isRestart: boolean): void {
     this.hasRestarted = isRestart;
     this.votes = new HeardVotes();

@@ -46,8 +46,8 @@ export function messageFor(reader: PbftReader, carrier: number, to: number): Pbf
 }
 
 /**
- * Caches. In the simulator, senders, receivers and NEW-VIEWs share one VIEW-CHANGE object, which may have hundreds of
- * certificates.
+ * Caches for converted VIEW-CHANGEs and their hashes, since one may have hundreds of certificates. In the simulator,
+ * senders, receivers and NEW-VIEWs share one object, so the work is done only once.
  */
 const converted = new WeakMap<ViewChangeRef, SignedViewChange>();
 const hashes = new WeakMap<SignedViewChange['prepared'], number>();
@@ -76,7 +76,10 @@ function viewChangeFor(change: ViewChangeRef, reader: PbftReader): SignedViewCha
   return content;
 }
 
-/** A hash of the part of a VIEW-CHANGE that is compared with others. */
+/**
+ * Hashes the fields by which VIEW-CHANGEs are compared: the view, the stable checkpoint, and the prepared and
+ * pre-prepared batches.
+ */
 export function contentHash({ view, stable, prepared, prePrepared = [] }: SignedViewChange): number {
   const claims = hashes.get(prepared) ?? hashOfAll(hashOfAll(0, prepared), prePrepared);
   hashes.set(prepared, claims);

@@ -15,12 +15,15 @@ export class Signatures {
 
   constructor(private readonly mailboxes: readonly Mailbox[]) {}
 
-  /** From now on the replica may sign this pre-prepare or PREPARE, CHECKPOINT or VIEW-CHANGE. */
+  /**
+   * Records that `author` has made this statement (a pre-prepare, PREPARE, CHECKPOINT or VIEW-CHANGE), so that its
+   * signature counts as genuine from now on.
+   */
   add(author: number, statement: Statement): void {
     this.made.add(hashOfStatement(author, statement));
   }
 
-  /** The message, with the forgeries in its VIEW-CHANGEs marked. */
+  /** Returns the message with `forged` set on each VIEW-CHANGE that contains a forged signature. */
   verified<Message extends PbftMessage>(message: Message): Message {
     if (message.type === 'ViewChange') return { ...message, content: this.marked(message.content) };
     if (message.type !== 'NewView') return message;

@@ -9,7 +9,9 @@ function outcome(
   return { kind: 'outcome', name, statement, source, ...extra };
 }
 
-/** A coverage point for a lie that reaches an honest replica, which must reject it. */
+/**
+ * A coverage point that is reached when a traitor's invalid message arrives at an honest replica, which must reject it.
+ */
 function guard(name: string, source: string, statement: string): CoverageClass {
   return { ...outcome(name, source, statement), by: 'byzantine', guard: true };
 }

@@ -102,7 +102,7 @@ export class PbftCoverage {
   }
 }
 
-/** The coverage point that an event reaches by its name alone. */
+/** The coverage points that every event of a given name reaches, whatever its content. */
 const OF_EVENTS: Partial<Record<PbftStep['name'], ClassKey>> = {
   AcceptBatch: 'batchFetched',
   LearnDecision: 'decisionLearnt',

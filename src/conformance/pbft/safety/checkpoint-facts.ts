@@ -11,12 +11,14 @@ interface Holder {
   took: boolean;
 }
 
-/** An act that is allowed only if the checkpoint is stable. */
+/** A replica's action that is allowed only if the checkpoint is stable, such as installing its state. */
 interface Reliance {
   readonly replica: Replica;
   readonly digest: string | undefined;
   readonly timeUs: Micros;
-  /** The act without its subject: "installed the state of checkpoint", "entered view 3 with checkpoint". */
+  /**
+   * The action, as a clause without a subject: "installed the state of checkpoint", "entered view 3 with checkpoint".
+   */
   readonly did: string;
 }
 
@@ -37,7 +39,10 @@ export class CheckpointFacts {
 
   constructor(private readonly sequence: number) {}
 
-  /** `replica` has the checkpoint: it took it, installed it, or found it on its disk. */
+  /**
+   * Records that `replica` has the checkpoint, because it took it, installed it, or recovered it from disk. Reports a
+   * violation if an honest replica had another digest for it.
+   */
   holds(cluster: Replicas, replica: Replica, digest: string, timeUs: Micros, took = false): void {
     const { sequence, holders } = this;
     const other = holders.find((holder) => holder.digest !== digest);
@@ -65,7 +70,7 @@ export class CheckpointFacts {
     else this.counted.push(vote);
   }
 
-  /** Checks that the checkpoint was stable: a quorum had it, of which some may be traitors. */
+  /** Checks that the checkpoint was stable: a quorum took it. Known traitors count toward that quorum. */
   relies(cluster: Replicas, reliance: Reliance): void {
     if (this.isSupported(cluster, reliance.digest)) return;
     if (cluster.inOrder) this.failReliance(cluster, reliance);
@@ -77,7 +82,7 @@ export class CheckpointFacts {
     for (const vote of this.counted) if (!this.has(vote)) this.failVote(cluster, vote);
     for (const reliance of this.reliances) {
       if (this.isSupported(cluster, reliance.digest)) continue;
-      // Replicas whose events may be missing count as if they had taken the checkpoint.
+      // Report no violation if a replica may have taken the checkpoint in events that are missing from its trace.
       const unseen = cluster.all.filter((replica) => {
         const took = this.holders.some((holder) => holder.replica === replica && holder.took);
         return !took && !replica.turned && replica.mayHaveDoneUnseen(reliance.timeUs);

@@ -17,7 +17,10 @@ export function takeCheckpoint(
   cluster.checkpoint(sequence)?.holds(cluster, replica, digest, timeUs, true);
 }
 
-/** StableCheckpointCert: a quorum sent CHECKPOINTs, and its honest members had that checkpoint. */
+/**
+ * Checks the rule StableCheckpointCert: the replica received CHECKPOINTs from a quorum, and the quorum's honest members
+ * really had that checkpoint.
+ */
 export function stabilizeCheckpoint(
   cluster: PbftCluster,
   replica: Replica,

@@ -7,9 +7,11 @@ import type { SafetyRule } from './rules.js';
 import { ACCEPTED, type Claim, COMMIT_SENT, EXECUTED, PREPARE_SENT, PREPARED, type SequenceFacts } from './sequence.js';
 
 /**
- * Checks that the replica `by` did `what`, which the replica `told` relies on. If `by` is honest, its trace must show
- * the act. If events are in order, the act must already have happened. Otherwise it may still appear in the trace, so
- * the claim is checked later.
+ * Checks a claim that the replica `told` makes about the replica `by`, for example that `by` sent a COMMIT. `what` says
+ * which action is claimed. If `by` is honest, its trace must show that action.
+ *
+ * If events are in order, the action must already have been seen. Otherwise it may appear later in the trace, so the
+ * check is deferred.
  */
 export function claim(
   cluster: Replicas,
@@ -29,7 +31,8 @@ export function claim(
 
 /**
  * Checks the pending claims about a sequence number. Called before its facts are forgotten, and at the end of the
- * trace. Before the end, a replica that has decided on a vote may still send it once the vote is on disk.
+ * trace. Before the end, a vote also counts if the replica has decided on it but not sent it yet, because the send may
+ * be waiting for the disk.
  */
 export function settleClaims(cluster: Replicas, facts: SequenceFacts, isEnd: boolean): void {
   for (const open of facts.claims) {
@@ -44,7 +47,8 @@ export function settleClaims(cluster: Replicas, facts: SequenceFacts, isEnd: boo
 function fail(cluster: Replicas, facts: SequenceFacts, open: Claim): void {
   const { sequence } = facts;
   const { rule, by, what, view, digest, told, timeUs } = open;
-  // A replica with a later stable checkpoint need not prepare this any more.
+  // Accept the claim if the replica's stable checkpoint covers this sequence number: it then no longer needs to prepare
+  // it.
   if (what === PREPARED && by.stable >= sequence) return;
   const did = mismatchOf(open, facts.allDone(by, what));
   cluster.suspect(

@@ -19,13 +19,17 @@ export interface BegunView extends EnteredView {
   readonly timeUs: Micros;
 }
 
-/** The state of each replica so far, and facts about the cluster's whole history, which stay true. */
+/**
+ * Everything that `pbft-safety` knows: the current state of each replica, and facts about the cluster's history, such
+ * as who voted for what.
+ */
 export class PbftCluster extends Replicas {
   readonly states = new StateHashes();
   readonly requests = new RequestFacts();
   readonly checkpoints = new Map<number, CheckpointFacts>();
   /**
-   * The distinct beginnings of views. Several may have the same view number, because a traitor can begin a view twice.
+   * The different ways in which honest replicas entered views. Several may have the same view number, because a
+   * traitorous primary can send two different NEW-VIEWs.
    */
   views: BegunView[] = [];
   private readonly sequences = new Map<number, SequenceFacts>();
@@ -93,7 +97,9 @@ export class PbftCluster extends Replicas {
     this.floor = floor;
   }
 
-  /** Forgets views that all honest replicas have reached: nothing can commit below them any more. */
+  /**
+   * Forgets the views that all honest replicas have reached, because no batch can commit in an earlier view any more.
+   */
   forgetViews(): void {
     const least = Math.min(...this.honest().map(({ view }) => view));
     this.views = this.views.filter(({ view }) => view > least).slice(-KEPT_VIEWS);

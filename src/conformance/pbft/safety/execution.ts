@@ -72,7 +72,9 @@ export function learnDecision(
   decide(cluster, facts, { digest, by: replica, timeUs, how: 'learnt' });
 }
 
-/** Agreement: for the same batch, all replicas execute and skip the same requests. */
+/**
+ * Checks the rule Agreement for one batch: all replicas must execute the same requests of it, and skip the same ones.
+ */
 function sameExecution(cluster: PbftCluster, { sequence }: SequenceFacts, known: Execution, other: Execution): void {
   if (sameRequests(known.requests, other.requests) && sameRequests(known.skipped, other.skipped)) return;
   cluster.report(
@@ -88,7 +90,7 @@ function sameExecution(cluster: PbftCluster, { sequence }: SequenceFacts, known:
   );
 }
 
-/** StateHash: after each sequence number, all replicas have the same state. */
+/** Checks the rule StateHash: after each sequence number, all replicas must have the same state. */
 export function stateAfter(
   cluster: PbftCluster,
   replica: Replica,

@@ -28,7 +28,7 @@ export interface Suspicion extends Finding {
 /** Maximum number of suspicions that are kept for the end of the trace. */
 const HELD = 1024;
 
-/** The violations that were found, and those that depend on whether a replica turns out to be a traitor. */
+/** Collects violations, and holds back suspicions until it is known whether their replicas are traitors. */
 export class Findings {
   readonly violations = new Violations(Object.keys(SAFETY_RULES) as SafetyRule[]);
   private readonly held: Suspicion[] = [];

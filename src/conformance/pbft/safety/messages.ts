@@ -32,7 +32,7 @@ export function send(cluster: PbftCluster, replica: Replica, reader: PbftReader)
       const change = readViewChange(reader.message);
       if (change === undefined) break;
       replica.promisedView = Math.max(replica.promisedView, change.view);
-      // The VIEW-CHANGE may name a later stable checkpoint whose state the replica lacks.
+      // Cap at the replica's own stable checkpoint: the VIEW-CHANGE may name a later one whose state the replica lacks.
       replica.promisedStable = Math.max(replica.promisedStable, Math.min(change.stable, replica.stable));
       complete(cluster, replica, change, reader.timeUs);
       break;
@@ -44,8 +44,8 @@ export function send(cluster: PbftCluster, replica: Replica, reader: PbftReader)
 }
 
 /**
- * Checks OneVotePerPhase, and that the vote either belongs to the current view or was decided on while the replica was
- * in the vote's view.
+ * Checks a vote that the replica sends. It must not contradict an earlier vote (OneVotePerPhase). It must also be for
+ * the current view, unless the replica decided on it while it was still in the vote's view.
  */
 function vote(
   cluster: PbftCluster,
@@ -93,8 +93,8 @@ function vote(
 }
 
 /**
- * Checks ViewChangeComplete. The VIEW-CHANGE must also include batches for which the replica sent a COMMIT before a
- * restart.
+ * Checks the rule ViewChangeComplete: the VIEW-CHANGE must list every batch that the replica has prepared. That
+ * includes batches for which it sent a COMMIT before a restart.
  */
 function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef, timeUs: Micros): void {
   const told = new Map(change.prepared.map((claim) => [claim.sequence, claim]));
@@ -117,7 +117,10 @@ function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef,
   }
 }
 
-/** Records what a replica receives. Messages are authentic, so each one counts for its author. */
+/**
+ * Records a message that the replica receives. Messages are authenticated, so each one counts for its author, whichever
+ * replica delivered it.
+ */
 export function receive(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
   switch (reader.type) {
     case 'PrePrepare':
@@ -159,7 +162,10 @@ function hear(cluster: PbftCluster, replica: Replica, reader: PbftReader, what: 
   cluster.sequence(sequence)?.hears(replica, author, view, digest, what);
 }
 
-/** InstallStable: a relayed proof moves the watermarks, so a quorum must have taken its checkpoint. */
+/**
+ * Records a relayed proof, and checks the rule InstallStable. The proof moves the watermarks, so a quorum must really
+ * have taken its checkpoint.
+ */
 function hearRelayedProof(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
   const { sequence, digest, timeUs } = reader;
   if (sequence <= replica.stable || !replica.checkpointVotes.addRelayed(reader)) return;

@@ -23,16 +23,16 @@ export interface PbftSafetyContext {
 }
 
 /**
- * Checks PBFT's invariants over the traces of a whole cluster, and the duties of each replica that they depend on. Only
- * honest replicas are checked: a replica is a traitor from its first `Turn` with a behaviour, and what it did before
- * still counts.
+ * Checks PBFT's invariants over the traces of a whole cluster, and the per-replica rules that those invariants depend
+ * on. Only honest replicas are checked. A replica counts as a traitor from its first `Turn` event whose `behaviour` is
+ * not null; its earlier events still count.
  *
  * Each node's events must be in order, but events of different nodes may be interleaved in any way. A replica may then
  * be revealed as a traitor late, so violations that depend on its honesty are decided at the end.
  *
- * If a process was killed, the end of its trace may be missing. An act that may be missing is counted as `unobserved`,
- * not as a violation. Traces do not show whether a client really made a request: a forgery shows only as two different
- * requests with the same client and timestamp.
+ * If a process was killed, the end of its trace may be missing. An action that may be missing is counted as
+ * `unobserved`, not as a violation. Traces do not show whether a client really made a request: a forgery shows only as
+ * two different requests with the same client and timestamp.
  */
 export function pbftSafety(context: PbftSafetyContext, reader = new PbftReader(context.nodes)): Checker {
   return new PbftSafety(context, reader);

@@ -37,8 +37,8 @@ export function checkReceived(
   const { entered } = replica;
   const carried = what === PROPOSAL_HEARD && entered.view === view ? entered.proposals.get(sequence) : undefined;
   if (carried === digest) return;
-  // Votes this far ahead are not kept, so this one may have arrived. WatermarksHold already reports that the replica
-  // accepted the pre-prepare.
+  // Report nothing for a vote this far ahead: the check does not keep such votes, so this one may have arrived.
+  // WatermarksHold already reports that the replica accepted the pre-prepare.
   if (what !== DECISION_HEARD && cluster.window !== undefined && isFarAhead(cluster, replica, sequence)) return;
   const heard: Content[] = facts.allHeard(replica, voter.place, what);
   const came = mismatchOf(counted, carried === undefined ? heard : [{ view, digest: carried }]);

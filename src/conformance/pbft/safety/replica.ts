@@ -8,7 +8,7 @@ export interface Certificate {
   readonly digest: string;
 }
 
-/** A view as a replica entered it. */
+/** A view, with the checkpoint and proposals that it began with when a replica entered it. */
 export interface EnteredView {
   readonly view: number;
   /** min-s of the paper: the stable checkpoint with which the view begins. */
@@ -22,27 +22,30 @@ export class Replica {
   started = false;
   /** Whether the replica has restarted. */
   restarted = false;
-  /** Whether the replica has been a traitor. It then counts as one for the rest of the run. */
+  /** Whether the replica has turned traitor. It then counts as one for the rest of the run. */
   turned = false;
-  /** Time of its latest event. */
+  /** Time of the replica's latest event. */
   lastUs: Micros = Number.NEGATIVE_INFINITY;
   view = 0;
   active = true;
-  /** The highest view in its messages to others. It must not go back below that view. */
+  /** The highest view in the messages that the replica has sent. It must not restart in an earlier view. */
   promisedView = 0;
   entered: EnteredView = { view: 0, stable: 0, proposals: new Map() };
   stable = 0;
-  /** The highest stable checkpoint in its VIEW-CHANGEs. It must not go back below that checkpoint. */
+  /**
+   * The highest stable checkpoint in the VIEW-CHANGEs that the replica has sent. It must not restart with an earlier
+   * one.
+   */
   promisedStable = 0;
   executed = 0;
   /**
-   * By sequence number above the stable checkpoint: the last certificate that prepared since the replica's latest
-   * start.
+   * For each sequence number above the stable checkpoint: the last view and digest that the replica prepared since its
+   * latest start.
    */
   readonly prepared = new Map<number, Certificate>();
   /**
-   * By sequence number above the stable checkpoint: the last certificate for which it sent a COMMIT, even before a
-   * restart.
+   * For each sequence number above the stable checkpoint: the last view and digest for which the replica sent a COMMIT,
+   * even before a restart.
    */
   readonly committing = new Map<number, Certificate>();
   readonly checkpointVotes: CheckpointVotes;
@@ -57,7 +60,10 @@ export class Replica {
     this.checkpointVotes = new CheckpointVotes(quorum);
   }
 
-  /** Whether events before `timeUs` may be missing in its trace. */
+  /**
+   * Whether the replica's trace may lack events from before `timeUs`. This is possible if it restarted, never started,
+   * or recorded nothing after that time.
+   */
   mayHaveDoneUnseen(timeUs: Micros): boolean {
     return !this.inOrder && (this.restarted || !this.started || this.lastUs <= timeUs);
   }

@@ -10,15 +10,15 @@ interface KnownRequest {
   readonly digest: string;
   readonly by: Replica;
   readonly timeUs: Micros;
-  /** Sequence number at which it was executed; 0 if it was not yet. */
+  /** The sequence number at which the request was executed; 0 if it has not been executed yet. */
   executedAt: number;
 }
 
 /** The requests of one client. */
 interface KnownClient {
-  /** By timestamp, without those that have been forgotten. */
+  /** The client's requests by timestamp. Old ones are dropped, and only `past` remembers them. */
   readonly requests: Map<number, KnownRequest>;
-  /** The latest timestamp that was executed and then forgotten. */
+  /** The latest timestamp among the executed requests that were dropped from `requests`. */
   past: number;
 }
 
@@ -26,7 +26,7 @@ interface KnownBatch {
   requests: readonly RequestRef[] | undefined;
   by: Replica;
   timeUs: Micros;
-  /** The latest sequence number for which it was accepted. */
+  /** The latest sequence number for which a replica accepted the batch. */
   sequence: number;
 }
 
@@ -35,7 +35,7 @@ export class RequestFacts {
   private readonly clients = new Map<string, KnownClient>();
   private readonly batches = new Map<string, KnownBatch>();
 
-  /** A replica accepted a pre-prepare. `requests` is its batch, or null if the replica lacks it. */
+  /** Records that a replica accepted a pre-prepare. `requests` is its batch, or null if the replica lacks the batch. */
   accepts(
     cluster: Replicas,
     replica: Replica,
@@ -52,13 +52,16 @@ export class RequestFacts {
     if (requests !== null) this.learn(cluster, replica, digest, batch, requests, timeUs);
   }
 
-  /** A replica received the batch of a pre-prepare that it had accepted before. */
+  /** Records that a replica received the batch of a pre-prepare that it had accepted before. */
   learns(cluster: Replicas, replica: Replica, digest: string, requests: readonly RequestRef[], timeUs: Micros): void {
     const batch = this.batches.get(digest);
     if (batch !== undefined) this.learn(cluster, replica, digest, batch, requests, timeUs);
   }
 
-  /** Checks DigestBinding and, for new requests, Validity. */
+  /**
+   * Records the requests of a batch. Checks the rule DigestBinding if the batch is already known, and otherwise
+   * Validity.
+   */
   private learn(
     cluster: Replicas,
     replica: Replica,
@@ -88,8 +91,8 @@ export class RequestFacts {
   }
 
   /**
-   * Checks Validity as far as traces allow: a client uses each timestamp once, so of two different requests with the
-   * same timestamp, one is forged.
+   * Checks the rule Validity as far as traces allow. A client uses each timestamp once, so if two different requests
+   * have the same client and timestamp, one is forged.
    */
   private learnRequest(cluster: Replicas, replica: Replica, request: RequestRef, timeUs: Micros): void {
     const { client, timestamp, digest } = request;
@@ -112,8 +115,8 @@ export class RequestFacts {
   }
 
   /**
-   * Checks ExactlyOnce and the Validity of a batch's requests, when the batch is first executed anywhere in the
-   * cluster.
+   * Checks that a batch's execution has only requests of that batch (Validity), and none that was executed before
+   * (ExactlyOnce). Called only for the first replica that executes the sequence number.
    */
   executes(
     cluster: Replicas,
@@ -126,7 +129,8 @@ export class RequestFacts {
   ): void {
     const batch = this.batches.get(digest);
     const known = digest === NULL_DIGEST ? [] : batch?.requests;
-    // If a process was killed, the events that show the batch may be missing.
+    // Look for an executed request that is not in the batch. Skip this if the batch is unknown and events may be
+    // missing, as after a kill.
     const foreign =
       known === undefined && !cluster.inOrder
         ? undefined
@@ -180,7 +184,10 @@ export class RequestFacts {
     );
   }
 
-  /** Keeps only the latest timestamp of each client. Must be called before a sequence number is forgotten. */
+  /**
+   * Drops the requests executed at this sequence number, and keeps only each client's latest timestamp. Must be called
+   * before the sequence number is forgotten.
+   */
   settle({ execution }: SequenceFacts): void {
     for (const { client, timestamp } of execution?.requests ?? []) {
       const of = this.client(client);

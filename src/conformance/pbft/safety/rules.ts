@@ -10,7 +10,7 @@ const OF_THE_SPECIFICATION = Object.fromEntries(
 
 type ShownInvariant = Exclude<InvariantRuleName, 'ReplyCertificate'>;
 
-/** Duties of each replica, which the invariants depend on. */
+/** Per-replica rules that the invariants depend on. */
 const DUTIES = {
   StateHash: {
     section: '§4, §4.3',

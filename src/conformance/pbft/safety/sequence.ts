@@ -3,7 +3,7 @@ import type { Micros } from '../../../core/kernel/units.js';
 import type { Replica } from './replica.js';
 import type { SafetyRule } from './rules.js';
 
-/** Bits for what a replica did, or received from another one, for one view and digest. */
+/** Bit flags for `Act.what`: what a replica did, or received from another replica, for one view and digest. */
 export const ACCEPTED = 1;
 export const PREPARE_SENT = 2;
 export const PREPARED = 4;
@@ -11,12 +11,12 @@ export const COMMIT_SENT = 8;
 export const PROPOSAL_HEARD = 16;
 export const PREPARE_HEARD = 32;
 export const COMMIT_HEARD = 64;
-/** These two do not depend on a view: an executed batch is decided in all views. */
+/** The next two flags do not depend on a view, because an executed batch is decided in all views. */
 export const EXECUTED = 512;
 export const DECISION_HEARD = 1024;
 /**
- * Bits for acts that still bind a replica: it accepted or prepared since its latest start, or has told others that it
- * did. An act that a crash erased before others knew of it does not count.
+ * Flags for an accept or a prepare that still binds the replica. A restart clears them, unless the replica had already
+ * sent the corresponding vote: a replica may forget what no other replica knows.
  */
 export const STANDS_ACCEPTED = 128;
 export const STANDS_PREPARED = 256;
@@ -36,7 +36,9 @@ export interface Act {
  */
 const HEARD = 16;
 
-/** An act of the replica `by` that the replica `told` relies on, and that the trace has not shown yet. */
+/**
+ * A pending check: the replica `told` relies on an act of the replica `by`, but the trace has not shown that act yet.
+ */
 export interface Claim {
   readonly rule: SafetyRule;
   readonly by: Replica;
@@ -104,7 +106,7 @@ export class SequenceFacts {
     return undefined;
   }
 
-  /** The views and digests for which it did `what`. */
+  /** The views and digests for which the replica did `what`. */
   allDone({ place }: Replica, what: number): Act[] {
     return withBits(this.acts[place], what);
   }
@@ -117,7 +119,7 @@ export class SequenceFacts {
     }
   }
 
-  /** Records what `listener` received from the replica at place `author`. */
+  /** Records what `listener` received from the replica with index `author`. */
   hears(listener: Replica, author: number, view: number, digest: string, what: number): void {
     const place = listener.place * this.size + author;
     const first = this.hearsay[place];
@@ -126,12 +128,15 @@ export class SequenceFacts {
     else if (lengthOf(first) < HEARD) this.hearsay[place] = { view, digest, what, next: first };
   }
 
-  /** The views and digests for which `listener` received `what` from the replica at place `author`. */
+  /** The views and digests for which `listener` received `what` from the replica with index `author`. */
   allHeard(listener: Replica, author: number, what: number): Act[] {
     return withBits(this.hearsay[listener.place * this.size + author], what);
   }
 
-  /** Whether `listener` may have received this. True if too much was received to keep it all. */
+  /**
+   * Whether `listener` may have received `what` from `author` for this view and digest. Always true once the limit
+   * {@link HEARD} is reached.
+   */
   mayHaveHeard(listener: Replica, author: number, view: number, digest: string, what: number): boolean {
     const first = this.hearsay[listener.place * this.size + author];
     const act = find(first, view, digest);

@@ -45,7 +45,7 @@ export function acceptPrePrepare(
   cluster.requests.accepts(cluster, replica, digest, requests, sequence, timeUs);
 }
 
-/** PreparedUnique: in one view, a replica accepts one digest for a sequence number. */
+/** Checks the rule PreparedUnique for one replica: in one view, it may accept only one digest per sequence number. */
 export function acceptsOne(
   cluster: PbftCluster,
   replica: Replica,
@@ -86,7 +86,10 @@ export function prepared(cluster: PbftCluster, replica: Replica, step: Step<'Pre
   }
 }
 
-/** PreparedUnique: in one view, only one digest prepares for a sequence number, at all honest replicas together. */
+/**
+ * Checks the rule PreparedUnique across replicas: in one view, all honest replicas must prepare the same digest for a
+ * sequence number.
+ */
 export function preparedOnce(
   cluster: PbftCluster,
   replica: Replica,
@@ -139,7 +142,9 @@ export function committedLocal(
   }
 }
 
-/** Agreement: one digest for each sequence number, over all views. */
+/**
+ * Records a decision and checks the rule Agreement: only one digest may be decided per sequence number, in any view.
+ */
 export function decide(
   cluster: PbftCluster,
   facts: SequenceFacts,
@@ -164,7 +169,10 @@ export function decide(
   );
 }
 
-/** NewViewJustified: a new view begins with everything that committed in earlier views. */
+/**
+ * Checks the rule NewViewJustified: the view `begun` must begin with the batch that committed at this sequence number
+ * in an earlier view.
+ */
 export function carried(
   cluster: PbftCluster,
   { sequence }: SequenceFacts,
@@ -187,7 +195,7 @@ export function carried(
   );
 }
 
-/** NoVoteAfterViewChange and ViewMatch: a replica acts only in its current view. */
+/** Checks the rules NoVoteAfterViewChange and ViewMatch: a replica may act only in its current view. */
 export function takesPart(
   cluster: PbftCluster,
   replica: Replica,
@@ -209,7 +217,10 @@ export function takesPart(
   );
 }
 
-/** WatermarksHold. The replica may know a later stable checkpoint than its own, which raises the high watermark. */
+/**
+ * Checks the rule WatermarksHold. The high watermark is counted from the latest checkpoint that the replica can prove,
+ * which may be later than its own stable one.
+ */
 function withinWatermarks(cluster: PbftCluster, replica: Replica, sequence: number, timeUs: Micros): void {
   const { stable, proved } = replica;
   const high = cluster.window === undefined ? Number.POSITIVE_INFINITY : proved + cluster.window;

@@ -8,7 +8,10 @@ import { acceptsOne, carried, preparedOnce } from './slots.js';
 
 type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
-/** Checks a replica's start. After a restart, its state must not be older than what it has told others. */
+/**
+ * Checks a replica's start. After a restart, its view and stable checkpoint must not be older than those in the
+ * messages that it has sent.
+ */
 export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'InitReplica'>, timeUs: Micros): void {
   const { view, active, stable, digest, slots, stateHash } = step;
   if (replica.started) {
@@ -61,7 +64,8 @@ export function enterView(cluster: PbftCluster, replica: Replica, step: Step<'En
   replica.active = true;
   replica.entered = { view, stable, proposals };
   if (cluster.primaryOf(view) === replica) {
-    // Others rely on these proposals, even those that are below the primary's own stable checkpoint.
+    // Record the primary as having accepted all proposals, even those below its own stable checkpoint, because the
+    // backups count its pre-prepare for each.
     for (const [sequence, digest] of proposals) cluster.sequence(sequence)?.did(replica, view, digest, ACCEPTED);
   }
   const did = `entered view ${view} with checkpoint`;

@@ -14,11 +14,14 @@ interface Applied {
   readonly node: NodeId;
 }
 
-/** Facts about the whole cluster. They stay true, so nodes' traces may be read in any order. */
+/**
+ * Facts about the whole cluster, such as who led each term. Once true, a fact stays true, so the nodes' traces may be
+ * read in any order.
+ */
 export class Cluster {
   /** Leaders by term. */
   readonly leaders = new Map<number, Election>();
-  /** The highest index that a node had committed in each term, by term. */
+  /** For each term: the highest index that any node committed while in that term. */
   readonly commits = new Map<number, { readonly index: number; readonly node: NodeId }>();
   /** Terms of committed entries, by index. */
   readonly committedTerm = new ByIndex<{ readonly term: number; readonly node: NodeId }>();
@@ -55,7 +58,10 @@ export class Cluster {
     return known.node === node ? undefined : known.node;
   }
 
-  /** An entry that was committed in an earlier term and that a log up to `lastIndex` lacks. */
+  /**
+   * Checks a leader of `term` whose log ends at `lastIndex`. Returns an entry that was committed in an earlier term and
+   * lies beyond that log, if there is one.
+   */
   lackedBy(term: number, lastIndex: number): { index: number; term: number; node: NodeId } | undefined {
     if (lastIndex >= this.highestCommit) return undefined;
     for (const [earlier, { index, node }] of this.commits) {
@@ -64,7 +70,10 @@ export class Cluster {
     return undefined;
   }
 
-  /** A leader of a later term whose log lacks `index`, which was committed in `term`. */
+  /**
+   * Checks a commit of `index` in `term`. Returns a leader of a later term whose log was too short to contain that
+   * index, if there is one.
+   */
   lacking(term: number, index: number): { term: number; node: NodeId; lastIndex: number } | undefined {
     if (term >= this.latestLed) return undefined;
     for (const [later, { node, lastIndex }] of this.leaders) {

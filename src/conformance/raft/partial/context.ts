@@ -20,9 +20,12 @@ export interface Step {
   readonly rule: PartialRule;
   /** Whether the trace has enough to check the rule here. */
   readonly isChecked: boolean;
-  /** Whether the step contradicts its own line of the trace, so that no restart can explain a violation. */
+  /** Whether the step's own fields contradict each other, so that no unrecorded restart can explain the violation. */
   readonly isInexcusable?: boolean;
-  /** Whether the step contradicts what is durable, which a restart alone does not explain. */
+  /**
+   * Whether the step contradicts state that was durable. A restart alone cannot explain that; the node must have lost
+   * its disk.
+   */
   readonly contradictsDisk?: boolean;
   /** The variable whose value the step records. */
   readonly shows?: Variable;
@@ -30,7 +33,7 @@ export interface Step {
   readonly did: string;
   /** Returns the possible states after a step from `state`, or a string: what the specification allows instead. */
   readonly to: (state: PossibleState) => PossibleState | readonly PossibleState[] | string;
-  /** The state that the trace claims after a step that is not allowed. */
+  /** Returns the state that the trace claims after a refused step. Checking continues from there. */
   readonly claim: (state: PossibleState) => PossibleState;
 }
 
@@ -63,8 +66,8 @@ export function take(context: PartialContext, node: PartialNode, event: PartialT
     node.unseenSinceElection.clear();
     node.states = afterRestart;
   } else if (!node.isImpossible || event.name !== 'State') {
-    // A `State` event that contradicts itself is reported as such elsewhere, not here. A violated rule counts as
-    // checked.
+    // Report the violation, which also counts its rule as checked. The condition above skips a `State` event that
+    // contradicts itself, because that is reported elsewhere.
     if (!isChecked) findings.checked(rule);
     findings.add(node, event, { rule, did, allowed });
   }
