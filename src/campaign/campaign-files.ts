@@ -21,7 +21,10 @@ export interface Campaign {
 export type CampaignFrame = Pick<CampaignRecord, 'system' | 'backends' | 'profile' | 'seed' | 'command'> &
   Partial<CampaignRecord>;
 
-/** Creates the folder and the record of a campaign. Check its options first, so that a wrong one leaves no empty folder. */
+/**
+ * Creates the folder and the record of a campaign. Validate the campaign's options before calling this, so that an
+ * invalid option does not leave an empty folder behind.
+ */
 export function createCampaign(
   store: ResultsStore,
   frame: CampaignFrame,

@@ -52,7 +52,10 @@ export function runCampaign(
 /** Time between two writes of the record while no run is stored. Writing takes longer than a short run. */
 const WRITE_MS = 5000;
 
-/** Grace period for a search's simulated runs after the user has stopped it, because they may have found something. */
+/**
+ * How long a search's simulated runs may continue after the user interrupts the search. They may already have found a
+ * violation.
+ */
 const GRACE_MS = 10_000;
 
 const OUTLOOK_MS = 500;
@@ -66,8 +69,8 @@ interface Begun {
   readonly runs: RunSummary[];
   isOver: boolean;
   /**
-   * Whether the turn is counted as soon as it ends. A run on servers may last for minutes, and must not delay the
-   * report of a violation that a later run has found.
+   * Whether the turn is counted as soon as it ends, without waiting for earlier turns. Set for runs on servers: one may
+   * last for minutes, and must not delay the report of a violation that a later run has found.
    */
   readonly isUnordered?: boolean;
 }
@@ -77,7 +80,7 @@ class Loop {
   private readonly ledger: Ledger;
   private readonly budget: TimeBudget;
   private readonly elapsedMs: () => number;
-  /** Oldest first. */
+  /** The turns that have begun and are not yet counted, oldest first. */
   private readonly begun: Begun[] = [];
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];

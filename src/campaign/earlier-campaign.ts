@@ -3,7 +3,7 @@ import { campaignIn } from '../results/store/open-campaign.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { RUN_DEFAULTS } from '../run/plan/defaults.js';
 
-/** Commands of older versions have these flags even if the user gave none. */
+/** Flags that are ignored when commands are compared. Older versions recorded them even if the user gave none. */
 const DEFAULT_FLAGS: readonly string[] = [
   `concurrency ${RUN_DEFAULTS.concurrency}`,
   `rate ${RUN_DEFAULTS.rate}`,

@@ -13,7 +13,7 @@ import type { BudgetOptions, TimeBudget } from './time-budget.js';
 export interface Outlook {
   readonly spentMs: number;
   readonly leftMs: number;
-  /** Whether the estimate is based on a measurement of every backend of a certification. */
+  /** Whether the estimate is reliable: every backend of the certification has been measured. */
   readonly isSettled: boolean;
 }
 
@@ -23,13 +23,13 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly signal: AbortSignal;
   /** Performs only this part of the campaign. `mergeShards` joins the parts. */
   readonly shard?: Shard | undefined;
-  /** Set by the campaign, from `budgetMs`. */
+  /** The campaign creates this from `budgetMs`. */
   readonly budget?: TimeBudget;
   /** Number of runs after which a search ends, those of other shards included. */
   readonly runs?: number | undefined;
   /** Failures that are counted, but neither end nor fail the campaign. */
   readonly known?: KnownFailures | undefined;
-  /** Whether no further run begins after the first violation. */
+  /** If true, no new run starts after the first violation. */
   readonly failFast?: boolean | undefined;
   /**
    * Number of concurrent simulated runs. Default: 1, on the calling thread. Other threads load plugins from their
@@ -38,7 +38,7 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly jobs?: number | undefined;
   /** The maximum number of concurrent real-time runs. Fewer run if the machine is overloaded. Default: `jobs`. */
   readonly waitingJobs?: number | undefined;
-  /** Performs the runs instead of `jobs` threads. The caller closes it. */
+  /** A pool to use instead of creating one with `jobs` threads. The caller closes it. */
   readonly pool?: Pool | undefined;
   /** Whether a search shrinks its failures and tells their stories. Default: false. */
   readonly shrinks?: boolean | undefined;

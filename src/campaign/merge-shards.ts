@@ -36,7 +36,7 @@ interface ShardOnDisk {
 export interface MergedCampaign extends Campaign {
   /** Numbers of the shards that are missing. The campaign is then unfinished. */
   readonly missing: readonly number[];
-  /** Number of all shards. */
+  /** The total number of shards, including the missing ones. */
   readonly shards: number;
   /** The given folders that have no shard. */
   readonly withoutShards: readonly string[];
@@ -91,7 +91,7 @@ export async function mergeShards(
     ...{ shard: undefined, wallMs: endMs - startMs, leftOut: [...new Set(parts.flatMap(({ leftOut }) => leftOut))] },
     finished: missing.length === 0 && parts.every(({ finished }) => finished),
   };
-  // Copy the runs before creating the campaign's folder, so that a refused run leaves no empty folder.
+  // Copy the runs before creating the campaign's folder, so that a failed copy leaves no empty folder behind.
   const needed = new Set(storedRunsOf(whole));
   for (const { results, campaign } of shards) {
     for (const runId of storedRunsOf(campaign)) if (needed.has(runId)) copyRun(results, runId, store);

@@ -56,13 +56,15 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
   const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
   const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
-  // A search skips the long wait that tells a stuck cluster from a slow one. Its shrunk run answers that later.
+  // In a search, skip the long wait that distinguishes a stuck cluster from a slow one. The shrunk run settles that
+  // question later.
   const needsOnlyVerdict = judgesService && keeps !== 'always' && observes !== undefined;
   const once = { ...given, ...listeners, catalogue, limits, needsOnlyVerdict, dropReplayableTrace: true };
   const environment = request.twice ? await comparing(options, once) : once;
   const newIn = (record: RunRecord): RunRecord =>
     known.length === 0 ? record : { ...record, checks: setAside(record.checks, known).checks };
-  // An exploration injects faults to expose the harm of a broken rule, so it counts both the cause and the harm.
+  // An exploration injects faults to expose the harm that a broken rule does, so it counts both the broken rule and the
+  // harm as failures. Other runs count only their first failure.
   const failuresOf = (record: RunRecord): Failure[] =>
     observes === 'moments' ? causeAndHarm(newIn(record)) : [firstFailureOf(newIn(record)) ?? []].flat();
   const isExcused = (record: RunRecord): boolean => !judgesService && isOnlySlow(record);
@@ -106,8 +108,8 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   };
   if (isStored) return { ...summary, runId, record };
   if (!isExcused(record)) return summary;
-  // The slow service is excused. The verdict is unknown: a run that ended early has not checked whether its cluster was
-  // stuck.
+  // The run's only violation is slow service, which this request excuses. Report it as unknown, not valid: a run that
+  // ended early has not checked whether its cluster was stuck.
   const doubt = {
     reason: record.error ? 'harness' : 'excused',
     checker: run.failure?.checker,

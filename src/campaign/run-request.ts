@@ -4,15 +4,18 @@ import type { Failure } from '../results/verdict/failure.js';
 
 /** A run that a strategy proposes. It passes between threads. */
 export interface RunRequest {
-  /** "register × partition (sim)": unique in the campaign. */
+  /** Unique within the campaign, such as "register × partition (sim)". */
   readonly title: string;
   /** The run's position among the runs of all shards, if the strategy knows it. */
   readonly number?: number | undefined;
   readonly options: RunOptions;
   /**
-   * When to store the run in a folder, given that a report costs more than a short run. `failed`: if it finds a
-   * violation or the harness fails. `unless`: if it finds a failure other than these. A run that cannot be replayed
-   * always has a folder while it is in progress, and in a search until it is counted.
+   * Which runs are stored in a folder. Storing is selective because writing a report takes longer than a short run.
+   *
+   * `failed` stores the run if it finds a violation or the harness fails. `unless` stores it if it finds a failure that
+   * is not in the list.
+   *
+   * A run that cannot be replayed always has a folder while it is in progress, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
   /** Failures that do not end the run. Only its other failures count. */
@@ -26,7 +29,7 @@ export interface RunRequest {
   readonly endsEarly?: boolean | undefined;
   /** False: no checker reads the nodes' traces. Default: true. */
   readonly traces?: boolean | undefined;
-  /** True: the run is made twice, and has the check `determinism`. Default: false. */
+  /** If true, the run is performed twice, and the check `determinism` compares the two. Default: false. */
   readonly twice?: boolean | undefined;
   /**
    * For runs on servers: whether the run needs the machine to itself, because it takes measurements or uses all

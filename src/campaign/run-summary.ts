@@ -16,7 +16,7 @@ import type { RunRequest } from './run-request.js';
 
 /** How a run of a campaign ended. It passes between threads. */
 export interface RunSummary extends Omit<CampaignRun, 'runId'> {
-  /** Only if the run has a folder. */
+  /** Present only if the run has a folder. */
   readonly runId?: string | undefined;
   readonly number?: number;
   readonly options: RunOptions;
@@ -24,7 +24,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly failures: readonly Failure[];
   /** The known failures that occurred, as indexes into the request's list. */
   readonly known?: readonly number[];
-  /** Only if the run has a folder, or if the request names nothing else to observe. */
+  /** Present only if the run has a folder, or if the request has no `observes`. */
   readonly record?: RunRecord;
   readonly situations?: readonly string[];
   readonly warned?: Warned;
@@ -37,7 +37,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
 export interface Warned {
   readonly run: ScheduledRun;
   readonly nodes: readonly NodeId[];
-  /** Since the start of the load. */
+  /** The time of that step, from the start of the load. */
   readonly atUs: Micros;
   readonly node?: NodeId | undefined;
 }
@@ -96,7 +96,7 @@ export function notPerformed({ title, options }: RunRequest, message: string, st
   };
 }
 
-/** The summary of a run that did not end although its time was over. */
+/** The summary of a run that was abandoned because it was still in progress when its campaign ended. */
 export function givenUp(request: RunRequest): RunSummary {
   const summary = 'The run still went on when its campaign ended, so it was not judged.';
   return { ...notPerformed(request, summary, true), stoppedBy: 'budget', doubt: { reason: 'cut-off', summary } };
@@ -107,7 +107,9 @@ export function isRepeatedByResume({ stoppedBy, verdict }: Pick<CampaignRun, 'st
   return stoppedBy !== undefined && verdict !== 'invalid';
 }
 
-/** Whether the user or the budget stopped the run before it found anything. It says nothing about the system. */
+/**
+ * Whether the user or the budget stopped the run before it found a violation. Such a run says nothing about the system.
+ */
 export function isInterrupted(run: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): boolean {
   return run.stoppedBy !== 'harness' && isRepeatedByResume(run);
 }

@@ -149,7 +149,7 @@ export function searchFileOf(
 }
 
 /**
- * Converts the file of an older version's search into a campaign record.
+ * Converts a search file that an older version of Assay wrote into a campaign record.
  *
  * @param doubts the unknown runs for which the file gives a reason. The other unknown runs had too little evidence.
  */

@@ -20,7 +20,10 @@ export interface Strategy {
   readonly isUnordered?: boolean;
   /** The maximum number of runs in one turn. Default: 1. */
   readonly runsPerTurn?: number;
-  /** Default: the remaining runs are assumed to take as long on average as the earlier ones. */
+  /**
+   * Estimates the remaining time. Without it, the remaining runs are assumed to take as long on average as the earlier
+   * ones.
+   */
   readonly forecast?: Forecast;
 }
 
@@ -29,7 +32,7 @@ export interface Forecast {
   began(request: RunRequest, nowMs: number): void;
   /** @param wallMs undefined if the run was not made in full */
   end(request: RunRequest, wallMs: number | undefined): void;
-  /** Undefined until something is known. */
+  /** The estimated remaining time. Undefined until there is enough data. */
   leftMs(nowMs: number): number | undefined;
   isSettled(): boolean;
 }
@@ -49,13 +52,13 @@ export interface Turn {
    */
   learn(runs: readonly RunSummary[]): void;
   /**
-   * If given, it is called when the budget has no time for this turn, and a shorter turn may follow. Otherwise the
-   * campaign ends.
+   * Called when the budget has no time for this turn; the campaign then goes on to the next turn, which may be shorter.
+   * Without this callback, the campaign ends instead.
    */
   readonly leaveOut?: () => void;
 }
 
-/** The logic of one kind of campaign that needs only its record, and no plugin. */
+/** The rules for concluding and merging one kind of campaign. They need only the record, and no plugin. */
 export interface Rules {
   /** Whether the campaign has ended, and what it demands of its runs. */
   conclude(record: CampaignRecord): Standard & Pick<CampaignRecord, 'progress'>;
@@ -65,11 +68,11 @@ export interface Rules {
    * @param isWhole whether no shard is missing
    */
   merge?(shards: readonly CampaignRecord[], isWhole: boolean): Partial<CampaignRecord>;
-  /** A further file of the campaign's folder, and its content. */
+  /** An additional file to write into the campaign's folder: its name, and a function that gives its content. */
   readonly file?: { readonly name: string; of(record: CampaignRecord): object };
 }
 
-/** `propose` of a turn with one run. */
+/** Builds the `propose` function of a turn with a single run. */
 export function oneRun(request: () => RunRequest | Promise<RunRequest>): Turn['propose'] {
   return (before) => (before ? undefined : request());
 }

@@ -4,7 +4,7 @@ import type { RunOptions } from '../results/store/run-record.js';
 /** How far a run in progress may overrun the budget: a share of the budget, capped at `mostMs`. */
 const SLACK = { share: 0.04, mostMs: 10_000 } as const;
 
-/** The minimum time for judging a run that was cut off. It gets the slack once more if that is longer. */
+/** The minimum time for judging a run that was cut off. If the slack is longer, judging gets that much time instead. */
 const JUDGING_MS = 1500;
 
 /** The assumed overhead of a real-time run beyond its time limit, until the first one has ended. */
@@ -37,7 +37,7 @@ export class TimeBudget {
   readonly slackMs: number;
   private readonly nowMs: () => number;
   private readonly startedMs: number;
-  /** By backend. */
+  /** The cost of the runs so far, by backend. */
   private readonly costs = new Map<string, Costs>();
   private hasBegun = false;
 

@@ -30,7 +30,10 @@ export interface Chosen extends Partial<Pick<RunOptions, 'rate' | 'operationTime
   readonly calibration?: Calibration | undefined;
 }
 
-/** Measures a server in one run: clients ask as fast as they can, the leader is cut off, and a node is restarted. */
+/**
+ * Measures a server in one run: clients send operations as fast as they can, the leader is cut off, and a node is
+ * restarted.
+ */
 export class Calibrator {
   constructor(
     private readonly record: CampaignRecord,
@@ -71,10 +74,11 @@ export class Calibrator {
     };
   }
 
-  /** A run that ended early has measured nothing. */
+  /** Records the figures that the calibration run measured. Ignores a run that was stopped early. */
   learn({ stoppedBy, calibration = {} }: RunSummary): void {
     if (stoppedBy) return;
-    // Drop the measured rate if the user chose one: below the full rate, a server shows only that it keeps up.
+    // Drop the measured rate if the user chose one. The run then used the user's rate, so it shows only that the server
+    // keeps up with that rate, not what its maximum is.
     const { rate: _, ...times } = calibration;
     this.enter({ ...(this.chosen.rate === undefined ? calibration : times), ...this.chosen.calibration });
   }
@@ -112,8 +116,8 @@ export function withCalibration(
 }
 
 /**
- * Raises the time limit if the adapter refuses it. A run of fault sequences has a short time limit, because it lasts
- * until the sequences end anyway.
+ * Raises the time limit to 30 s if the adapter rejects the run as it is. A run of fault sequences normally has a short
+ * time limit, because it lasts until the sequences end anyway.
  */
 export function longEnough(options: RunOptions, catalogue: Catalogue): RunOptions {
   const system = find('system', options.system, catalogue.systems);

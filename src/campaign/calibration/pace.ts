@@ -12,26 +12,29 @@ export const WRITTEN_FOR_MS = 700;
 const USUAL_ELECTION_MS = 2500;
 
 /**
- * Bounds on the tempo, because a busy machine can make the one measured election slow. Faults that must outlast an
- * election also wait for its end, so the cap does not cut them short.
+ * Bounds on {@link Pace.tempo}. It comes from a single measured election, which a busy machine can make slow. The cap
+ * does not shorten faults that must outlast an election, because those also wait for the election to end.
  */
 const TEMPOS: Bounds = { from: 1, to: 12 };
 
-/** A server that takes 100 contended transactions a second may take 2,000 that do not conflict. */
+/**
+ * Bounds on {@link Pace.highestRate}. The lower bound is high because a server that sustains only 100 contended
+ * transactions a second may sustain 2,000 that do not conflict.
+ */
 const HIGHEST_RATES: Bounds = { from: 2000, to: 10_000 };
 
-/** Three for updates and three for reads. */
+/** Clients per node: three for updates and three for reads. */
 const NODE_CLIENTS = 6;
 
 /** The limits and rates of runs that suit a server. */
 export interface Pace {
-  /** Factor for the times of directed schedules. */
+  /** The factor by which the times in directed schedules are stretched to match this server's election time. */
   readonly tempo: number;
   /** Half the rate that the server sustains, and at most the default rate. */
   readonly rate: number;
   /**
-   * Above the rate that the server sustained, because other workloads may be lighter and the machine less busy.
-   * Operations for which no client is free are dropped.
+   * The rate of the fastest runs. It exceeds the measured rate, because other workloads may be lighter and the machine
+   * less busy. Operations for which no client is free are dropped.
    */
   readonly highestRate: number;
   readonly operationTimeoutMs: number;
@@ -42,7 +45,8 @@ export interface Pace {
 
 export function paceOf(calibration: Calibration): Pace {
   const { startMs = 0, restartMs = 0, electionMs = USUAL_ELECTION_MS, answerMs = 0, rate } = calibration;
-  // Never below the default: once the machine has been busy, clients with short timeouts keep a server overloaded.
+  // Never go below the default timeout. After a busy moment on the machine, clients with short timeouts would keep the
+  // server overloaded.
   const operationTimeoutMs = wholeSeconds(Math.max(RUN_DEFAULTS.operationTimeoutMs, 10 * answerMs));
   return {
     tempo: within(TEMPOS, electionMs / WRITTEN_FOR_MS),

@@ -27,7 +27,7 @@ export function hashPages(certificate: Certificate): Record<string, string> {
 export function comparePage(certificate: Certificate, name: string, bytes: Buffer): 'same' | 'same words' | 'changed' {
   const { pages, digest } = certificate;
   if (pages !== undefined) {
-    // Latin-1 keeps every byte.
+    // Decode as Latin-1, which round-trips every byte.
     const drafted = Buffer.from(bytes.toString('latin1').replace(digest, NO_DIGEST), 'latin1');
     // Check the signer separately: the digest does not cover the signature, so the page may name a signer that was
     // since removed from the certificate.

@@ -31,7 +31,7 @@ export function factsOf(campaign: CampaignRecord) {
   } satisfies Partial<Certificate>;
 }
 
-/** What was found, in words that promise no more than the runs show. */
+/** The certificate's one-sentence summary of what was found. It claims no more than the runs show. */
 export function statementOf(campaign: CampaignRecord): string {
   const { system, verdict, totals } = factsOf(campaign);
   const { runs, backends } = campaign;
@@ -45,7 +45,10 @@ export function statementOf(campaign: CampaignRecord): string {
   return `No violation in ${tested}, but this is too little evidence.`;
 }
 
-/** What weakens the verdict: violations that only the nodes' status shows or that did not repeat, warnings, and checks that judged nothing. */
+/**
+ * Lists the caveats that weaken the verdict: violations that only the nodes' status shows or that were not reproduced,
+ * warnings, and checks that judged nothing.
+ */
 export function caveatsOfCampaign({ runs }: Pick<CampaignRecord, 'runs'>): string[] {
   const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE)).length;
   const once = runs.filter(({ verdict, reproduced }) => verdict === 'invalid' && reproduced === false).length;

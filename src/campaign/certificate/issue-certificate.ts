@@ -36,7 +36,7 @@ export async function issueCertificate(
   const runs: Certificate['runs'] = [];
   for (const { runId, title, seed, verdict, reproduced } of campaign.runs) {
     const run = new RunFolder(join(results, runId));
-    // The shards of a merged campaign may have been kept without the folders of their runs.
+    // The run's folder may be missing: the shards of a merged campaign can be kept without their runs.
     const record = existsSync(run.file(RUN_RECORD_FILE)) ? await run.readRecord() : undefined;
     for (const [fact, value] of Object.entries(record?.facts ?? {})) {
       if (fact !== 'notTested' && fact !== 'notUsed') versions.set(fact, (versions.get(fact) ?? new Set()).add(value));
@@ -68,7 +68,7 @@ export async function issueCertificate(
   return certificate;
 }
 
-/** Leaves out the files that a killed harness left half written. */
+/** Hashes the files of a run, except the half-written `.tmp` files that a killed harness leaves behind. */
 async function hashRun(folder: string): Promise<Omit<CertifiedFolder, 'id'>> {
   const paths = filesIn(folder).filter((path) => !path.endsWith('.tmp'));
   const { [REPORT_FILE]: report, ...files } = await hashFiles(folder, paths);

@@ -34,7 +34,7 @@ export function publicLine(key: KeyObject): string {
   return `${KEY_TYPE} ${wireFormat(key).toString('base64')}`;
 }
 
-/** The reverse of {@link publicLine}. A comment may follow. */
+/** The reverse of {@link publicLine}. Ignores a comment after the key. */
 export function parsePublicLine(line: string): KeyObject {
   const [, base64 = ''] = /^\s*ssh-ed25519 ([A-Za-z0-9+/]{68})(?:\s|$)/.exec(line) ?? [];
   const reader = new WireReader(Buffer.from(base64, 'base64'));

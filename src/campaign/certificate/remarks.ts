@@ -4,7 +4,7 @@ export class Remarks {
   readonly changes: string[] = [];
   /** What should have been checked and could not be. */
   readonly unchecked: string[] = [];
-  /** Files that a reader may take for certified, although the certificate has no hash of them. */
+  /** Files that a reader may assume to be certified, although the certificate has no hash of them. */
   readonly uncovered: string[] = [];
   /** What this verification does not set out to check, such as traces that were not stored. */
   readonly leftOut: string[] = [];

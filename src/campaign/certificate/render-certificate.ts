@@ -8,7 +8,7 @@ import { describePlugins } from '../../results/store/users-plugins.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
 
-/** The certificate for a mail or a terminal. */
+/** Renders the certificate as plain text, for an email or a terminal. */
 export function renderCertificateText(certificate: Certificate): string {
   const { caveats = [], faults, notTested, runs } = certificate;
   const rows = rowsOf(certificate);

@@ -27,7 +27,10 @@ export async function hashFiles(folder: string, paths: readonly string[]): Promi
   return Object.fromEntries(hashes);
 }
 
-/** False for a pipe or a device, where a read might never end, and for a dangling link. */
+/**
+ * Whether the path is a regular file. False for a dangling link, and for a pipe or a device, where a read might never
+ * end.
+ */
 export function isFile(path: string): boolean {
   try {
     return statSync(path).isFile();

@@ -119,5 +119,5 @@ export const certificateSchema = z
 export type Certificate = z.infer<typeof certificateSchema>;
 export type CertifiedRun = Certificate['runs'][number];
 export type CertifiedFolder = z.infer<typeof runFolderSchema>;
-/** A certificate before it is sealed. */
+/** A certificate before its digest and signature are added. */
 export type CertificateContent = Omit<Certificate, 'digest' | 'signature'>;

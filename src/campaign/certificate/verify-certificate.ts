@@ -55,7 +55,7 @@ export async function verifyCertificate(file: string, options: VerifyOptions): P
   return { intact, certificate, ...remarks, withoutPlugins };
 }
 
-/** Enough for 50,000 runs. */
+/** Size limit for `certificate.json`. It is enough for 50,000 runs. */
 const MAX_MEGABYTES = 64;
 
 function readBytes(file: string): Buffer {

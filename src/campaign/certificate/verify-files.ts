@@ -100,7 +100,7 @@ class ResultFiles {
       return found[path] === hash ? [] : [`${id}/${path} was changed.`];
     });
     for (const path of paths.filter((each) => !Object.hasOwn(files, each) && each !== REPORT_FILE)) {
-      // A harness that is killed leaves a file half written.
+      // An added evidence file counts as a change, unless it is a half-written `.tmp` file left by a killed harness.
       if (IS_EVIDENCE.test(path) && !path.endsWith('.tmp')) changes.push(`${id}/${path} was added.`);
       else this.added.push(`${id}/${path}`);
     }
@@ -185,7 +185,7 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
   for (const run of certified) {
     if (!recorded.has(run)) changes.push(`The certificate has "${run}", but ${CAMPAIGN_FILES.json} has not.`);
   }
-  // Otherwise the history of a run could escape the checks because the certificate does not mention it.
+  // Compare in the other direction too. A run that the certificate omits would otherwise escape all checks.
   for (const run of recorded) {
     if (!certified.has(run)) changes.push(`${CAMPAIGN_FILES.json} has "${run}", but the certificate has not.`);
   }

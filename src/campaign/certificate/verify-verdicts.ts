@@ -48,7 +48,7 @@ export async function checkVerdicts(
         remarks.changes.push(`${run.id} is ${record.verdict}, but the certificate has ${run.verdict}.`);
         continue;
       }
-      // A record that names another backend must not make the verifier start containers.
+      // Replay only on a replayable backend, so that a record cannot make the verifier start containers.
       const isWished = repeats && traitsOf(record.options.backend, catalogue).replayable;
       const isRepeated = isWished && run.events !== undefined;
       if (isWished && !isRepeated) {
@@ -102,7 +102,7 @@ export async function checkVerdicts(
 function absentPlugins(record: RunRecord, catalogue: Catalogue, isRepeated: boolean): string[] {
   const named = ({ kind, name }: UsersPlugin) => `the ${kind} ${name}`;
   const present = usersPluginsOf(catalogue).map(named);
-  // Only a repetition needs the nemeses.
+  // Nemeses are needed only to replay the run, not to judge its history.
   const needed = (storedOptions(record).usersPlugins ?? []).filter(({ kind }) => isRepeated || kind !== 'nemesis');
   return needed.map(named).filter((plugin) => !present.includes(plugin));
 }

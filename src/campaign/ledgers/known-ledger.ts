@@ -5,7 +5,10 @@ import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
 import type { RunSummary } from '../run-summary.js';
 
-/** Gives a new campaign its known failures. A resumed one keeps its own. */
+/**
+ * Copies the known failures into a new campaign's record, and adds `--known` to its command. A resumed campaign keeps
+ * the list that it already has.
+ */
 export function enterKnown(record: CampaignRecord, given: KnownFailures | undefined, { systems }: Catalogue): void {
   if (given)
     record.known ??= {
@@ -31,7 +34,7 @@ export function countKnown({ known }: CampaignRecord, run: RunSummary): void {
   if (run.isKnown) known.runs++;
   for (const entry of known.failures.filter((_, at) => run.known?.includes(at))) {
     entry.runs++;
-    // Replaying a schedule needs a file, and this run has none.
+    // Keep a replay command only for runs without a schedule. Replaying a schedule needs a file, and none is stored.
     if (!run.options.schedule) entry.replay ??= run.replay;
   }
 }

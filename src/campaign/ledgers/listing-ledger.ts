@@ -39,7 +39,7 @@ export class ListingLedger implements Ledger {
   async settled(): Promise<void> {}
 }
 
-/** Titles of the runs that a resumed campaign does not make again. */
+/** The titles of the runs that are done, which a resumed campaign skips. */
 export function titlesMade({ runs, varied = [] }: CampaignRecord, isOpen = isRepeatedByResume): Set<string> {
   return new Set([...runs.filter((run) => !isOpen(run)), ...varied].map(({ title }) => title));
 }

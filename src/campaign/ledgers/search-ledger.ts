@@ -49,8 +49,8 @@ export class SearchLedger implements Ledger {
   }
 
   count(run: RunSummary): void {
-    // An interrupt stops a real-time run at once, so that run is not counted. A simulated run had a grace period, so it
-    // counts as one that did not end.
+    // Leave a real-time run out of the tally if the user interrupted it, because it was stopped at once. An interrupted
+    // simulated run first had a grace period, so it is counted as a run that did not end.
     if (!isInterrupted(run) || run.stoppedBy === 'budget') this.addToTally(run);
     else if (traitsOf(run.backend, this.environment.catalogue).virtualTime) this.addToTally({ ...run, doubt: UNENDED });
     for (const seen of run.failures) this.addFailure(seen, run);
@@ -130,8 +130,8 @@ export class SearchLedger implements Ledger {
     };
     if (failure.after !== after) delete failure.after;
     if (failure.runs++ === 0) record.failures = [...(record.failures ?? []), failure];
-    // Check the store, not the count: an earlier search may have recorded this failure and been killed before it stored
-    // the run.
+    // Test `isStored`, not the number of runs: an earlier search may have recorded this failure and been killed before
+    // it stored the run.
     if (isStored(failure)) return;
     failure.smallest = { options, runId, replay };
     environment.onFailure?.(failure);
@@ -141,7 +141,8 @@ export class SearchLedger implements Ledger {
   private async shrink(failure: FoundFailure, found: RunRecord): Promise<void> {
     const { record } = this;
     const { catalogue, store, signal, budget, headroom, onProgress } = this.environment;
-    // An exploration also looks for the consequences of a failure, so it shrinks every failure.
+    // Only hunts limit how many failures are shrunk. An exploration also looks for the consequences of a failure, so it
+    // shrinks all of them.
     const rank = record.hunt ? (record.failures?.indexOf(failure) ?? 0) : 0;
     if (rank >= MOST.shrunk) return;
     // Leave time to perform the smallest run once more, which stores it.

@@ -22,7 +22,7 @@ export const VIOLATION = 'violation';
  */
 const OCCURRENCES = 2;
 
-/** Collects the moments of a run between two times of its schedule. */
+/** Collects the moments of a run between `afterUs` and `untilUs`, both measured from the start of the load. */
 export class Moments {
   readonly all: Moment[] = [];
   private startUs = Number.POSITIVE_INFINITY;

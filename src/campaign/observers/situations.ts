@@ -9,7 +9,10 @@ import { ScheduleRecorder } from '../shrink/schedule-recorder.js';
 import { GuestSituations } from './guest-situations.js';
 import type { Observer } from './observer.js';
 
-/** Collects the actions, outcomes of guards and states that a run reaches, each with a magnitude: `state split vote ×4`. */
+/**
+ * Collects the coverage points that a run reaches: actions, outcomes of guards and cluster states. Each carries a rough
+ * count, as in `state split vote ×4`.
+ */
 export function situationsObserver({ options, traces = true }: RunRequest, catalogue: Catalogue): Observer {
   const orders = traces && catalogue.systems.get(options.system)?.traceSpecification ? undefined : sentOrders();
   if (hasGuests(options, catalogue)) {

@@ -7,7 +7,10 @@ import type { Calibration } from '../../results/store/calibration.js';
 import type { Timing } from '../../results/store/strategy-states.js';
 import type { Observer } from './observer.js';
 
-/** Time after the first success in which connections are made and code is compiled. */
+/**
+ * Successes this soon after the first one do not count toward the rate, because connections are still being opened and
+ * code compiled.
+ */
 const WARM_UP_US = 500_000;
 
 /** Measures how fast the nodes are, in a run that cuts off one leader after the other. It may also restart a node. */
@@ -17,7 +20,7 @@ export class TimingMeter {
   private readonly outagesUs: Micros[] = [];
   private loadUs: Micros | undefined;
   private firstSuccessUs: Micros | undefined;
-  /** Start of the latest cut, until an update has succeeded or the cut is healed. */
+  /** When the latest cut began. Reset once an update succeeds or the cut is healed. */
   private outageFromUs: Micros | undefined;
   private calmFromUs: Micros = 0;
   private hadCut = false;
@@ -51,12 +54,13 @@ export class TimingMeter {
       this.hadCut = true;
       this.cutOff = isolatedBy(event.fault);
       this.hasSuccessor = false;
-      // Before the first success, the fault may have hit a mere candidate.
+      // Time the outage only if a client has been served before. Until then, the cut may have hit a candidate and not a
+      // leader.
       if (this.firstSuccessUs !== undefined) this.outageFromUs = event.beganUs ?? timeUs;
       this.calmFromUs = Number.POSITIVE_INFINITY;
     } else if (event.kind === 'fault') {
-      // The cut was healed before any update succeeded. If the end of the run shortened it, it says nothing. If it was
-      // long, elections take at least that long.
+      // The cut is healed. If no update succeeded during it, its length is a lower bound on the election time. Record
+      // that bound only if it exceeds all elections so far, because the end of the run may have shortened the cut.
       const lastedUs = timeUs - (this.outageFromUs ?? timeUs);
       if (lastedUs > Math.max(this.firstSuccessUs ?? 0, ...this.outagesUs)) this.outagesUs.push(lastedUs);
       this.outageFromUs = undefined;
@@ -64,11 +68,11 @@ export class TimingMeter {
     }
   };
 
-  /** Undefined if the nodes never served a client. */
+  /** The measured election and answer times. Undefined if the nodes never served a client. */
   timing(): Timing | undefined {
     if (this.firstSuccessUs === undefined) return undefined;
-    // The first election counts only if there was no other, because many nodes start it immediately. Of two
-    // outages the shorter one counts, because a busy machine or a split vote can only add time.
+    // Use the median outage. Of two outages take the shorter, because a busy machine or a split vote can only add time.
+    // The election at startup is only a fallback, because many nodes begin it without waiting for a timeout.
     const electionUs = quantile(this.outagesUs, 0.49) ?? this.firstSuccessUs;
     const answerUs = quantile(this.answersUs, 0.8) ?? 0;
     return {
@@ -98,7 +102,7 @@ export class TimingMeter {
     if (this.calm.untilUs === undefined) this.calm.successesUs.push(timeUs);
     if (invokedUs >= this.calmFromUs && this.firstSuccessUs !== undefined) this.answersUs.push(timeUs - invokedUs);
     this.firstSuccessUs ??= timeUs - (this.loadUs ?? 0);
-    // Nodes may answer reads without a leader.
+    // Only an update that was invoked after the cut ends the outage. Nodes may answer reads without a leader.
     if (this.outageFromUs === undefined || invokedUs < this.outageFromUs || onlyReads(event)) return;
     if (node !== undefined && node === this.cutOff && !this.hasSuccessor) return;
     this.outagesUs.push(timeUs - this.outageFromUs);

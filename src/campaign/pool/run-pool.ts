@@ -13,7 +13,7 @@ import { givenUp, notPerformed, type RunSummary } from '../run-summary.js';
 import type { Job, News } from './run-worker.js';
 
 export interface PoolEnvironment extends RequestEnvironment {
-  /** Terminates the thread of a simulated run, unless the run has found a violation. */
+  /** When aborted, terminates the thread of a simulated run, unless the run has found a violation. */
   readonly overdue?: AbortSignal;
 }
 
@@ -35,16 +35,19 @@ const LONGEST_RUN_MS = 600_000;
  */
 const SUSPECT_RUN_MS = 60_000;
 
-/** Starting a thread costs as much CPU time as a real-time run, so idle threads are reused. */
+/** How long an idle thread is kept for reuse. Starting a thread costs as much CPU time as a real-time run. */
 const IDLE_MS = 120_000;
 
 type Threads = Piscina<Job, RunSummary | undefined>;
 
 /**
- * Performs simulated runs on up to `threads` threads, which load the plugins from their files. When there is headroom,
- * a real-time run gets its own thread, so that one run's checkers do not delay another's messages. The same goes for a
- * run on servers if its backend can share the machine. The calling thread performs all other runs sequentially, such as
- * those whose plugins exist only in memory.
+ * Decides on which thread each run is performed.
+ *
+ * Simulated runs share up to `threads` worker threads, which load the plugins from their files. A real-time run gets
+ * its own thread when the machine has headroom, so that one run's checkers do not delay another's messages. So does a
+ * run on servers, if its backend can share the machine.
+ *
+ * The calling thread performs all other runs sequentially, such as those whose plugins exist only in memory.
  */
 export class RunPool implements Pool {
   private computing: Threads | undefined;
@@ -101,8 +104,8 @@ export class RunPool implements Pool {
     const startMs = performance.now();
     const untilMs = Date.now() + (environment.leftMs?.() ?? Number.POSITIVE_INFINITY);
     try {
-      // If the run cannot start on a worker, retry on this thread, because some plugins load only on the main thread.
-      // Any other error is then thrown here.
+      // If the run cannot start on a worker, `onThread` returns undefined and the run is retried on this thread. Some
+      // plugins load only on the main thread; if the cause was something else, the retry throws that error.
       const summary =
         plugins &&
         (await this.onThread(
@@ -147,7 +150,8 @@ export class RunPool implements Pool {
       return this.waiting;
     }
     this.computing ??= startThreads({
-      // Piscina replaces a dead thread only up to the minimum. With no thread left, queued runs would never start.
+      // Set the minimum to the maximum, because Piscina replaces dead threads only up to `minThreads`. With no thread
+      // left, queued runs would never start.
       minThreads: this.threads,
       maxThreads: this.threads,
       // A run allocates some megabytes that live until it ends. With a larger young generation, the garbage collector
@@ -214,6 +218,6 @@ function startThreads(limits: ConstructorParameters<typeof Piscina>[0]): Threads
     // A thread must not inherit this process's flags, for example a test runner's loader.
     execArgv: [],
   });
-  // A thread that dies between two runs is replaced, and no run is lost.
+  // Ignore the error of a thread that dies between two runs: Piscina replaces it, and no run is lost.
   return piscina.on('error', () => {});
 }

@@ -13,7 +13,7 @@ export interface Job {
   /** The folder of all results. */
   readonly results: string;
   readonly isAmongServers: boolean;
-  /** When the run is cut off, in milliseconds since 1970. */
+  /** When the run is cut off, as a Unix time in milliseconds. */
   readonly untilMs: number;
   /** Receives the run's progress and violations. Any message from the other end interrupts the run. */
   readonly port?: MessagePort | undefined;
@@ -25,7 +25,7 @@ const QUIET_MS = 500;
 
 const catalogues = new Map<string, Catalogue>();
 
-/** Undefined if the run could not start on this thread. */
+/** Performs one run on this worker thread. Returns undefined if the run could not start here. */
 export default async function perform({
   request,
   plugins,

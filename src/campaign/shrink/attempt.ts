@@ -21,14 +21,17 @@ export interface FailingRun<Options extends RunOptions = RunOptions> {
   readonly isFirst: boolean;
   /** The same run with a schedule instead of its nemeses. */
   readonly scheduled: ScheduledRun;
-  /** When the violation was complete, from the start of the load. Negative before the load; Infinity if it has no time. */
+  /**
+   * The time at which the violation became provable, from the start of the load. Negative if that was before the load;
+   * Infinity if the violation has no time.
+   */
   readonly atUs: Micros;
-  /** Number of operations until then. */
+  /** The number of operations that were due by `atUs`. */
   readonly operations: number;
 }
 
 export interface AttemptEnvironment extends TrialEnvironment {
-  /** Called with each run that was stored, whatever it shows. */
+  /** Called with each run that was stored, whether or not it shows the failure. */
   readonly onStored?: (record: RunRecord) => void;
 }
 
@@ -52,7 +55,8 @@ export async function attempt<Options extends RunOptions>(
   if (record === undefined) return undefined;
   if (environment.store) environment.onStored?.(record);
   const run = failingRun(options, record, failure, recorder);
-  // A violation that happened before a guest began to spin counts: it is as reproducible as any in a simulated run.
+  // A run with an error does not count, with one exception: it found a violation before a guest began to loop forever
+  // (`spun`). That violation is as reproducible as any other in a simulated run.
   const isJudged = !record.error || (record.error.code === 'spun' && record.verdict === 'invalid');
   return isJudged && (run.isFirst || findingOf(record.checks, failure)) ? run : undefined;
 }

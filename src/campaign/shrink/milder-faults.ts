@@ -1,6 +1,8 @@
 import type { Fault, Link } from '../../core/ports/faults.js';
 
-/** A shorter delay no longer differs from the simulator's usual ones. */
+/**
+ * Delays are not halved below this value, because they would be indistinguishable from the simulator's normal delays.
+ */
 const SHORTEST_MS = 10;
 
 /**
@@ -27,7 +29,8 @@ function narrower(fault: Fault): Fault[] {
     const parts = [...linksBy('from', fault.links), ...linksBy('to', fault.links)];
     return parts.filter(({ length }) => length < fault.links.length).map((links) => ({ ...fault, links }));
   }
-  // Which nodes are members, and which versions they run, decides whether a correct cluster tolerates the later faults.
+  // Keep all nodes of a membership change or an upgrade. The members and their versions decide whether a correct
+  // cluster tolerates the later faults.
   if (fault.nodes.length === 1 || fault.kind === 'remove-member' || fault.kind === 'upgrade') return [];
   return fault.nodes.map((_, at) => ({ ...fault, nodes: fault.nodes.toSpliced(at, 1) }) as Fault);
 }

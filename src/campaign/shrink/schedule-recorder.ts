@@ -21,7 +21,7 @@ export class ScheduleRecorder {
   private readonly dueUs: Micros[] = [];
   /** Each node that began to lead, oldest first. */
   private readonly leaders: { readonly fromUs: Micros; readonly node: NodeId }[] = [];
-  /** The term of each node that says that it leads. */
+  /** The nodes that currently report themselves as leader, each with its term. */
   private readonly leading = new Map<NodeId, number>();
 
   readonly observe = (event: RunEvent): void => {
@@ -43,8 +43,8 @@ export class ScheduleRecorder {
   }
 
   /**
-   * The observed run with a schedule instead of its nemeses. Entries of a schedule that the run already had stay
-   * unchanged.
+   * Returns the run's options with the recorded schedule in place of its nemeses. If the run already had a schedule,
+   * that schedule's entries are kept.
    */
   scheduled(options: RunOptions, shows: Failure, programHash?: string): ScheduledRun {
     // If the run was interrupted before the heal, end its open faults at the last event: they were not meant to be

@@ -35,7 +35,10 @@ export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
 /** The maximum number of runs to spend on one story. */
 const STORY_RUNS = 1000;
 
-/** Time after which no further real-time run begins. `assay shrink` can continue from there. */
+/**
+ * The time limit for shrinking a real-time run: after it, no new attempt starts. `assay shrink` can continue from the
+ * result.
+ */
 const STORY_MS = 3 * 60_000;
 
 /**
@@ -68,7 +71,8 @@ export async function shrinkFailure(
   const divergence = await whyNotShrinkable(given, environment);
   const simpler = divergence ? undefined : await shrinkOptions(given, environment);
   const smallest = (await stored(simpler, environment)) ?? given;
-  // A story ends with an anomaly, and a user's checker may name none.
+  // Skip the story if the checker named no anomaly, which can happen with a user's checker. A story must end with an
+  // anomaly.
   const tellsStory = settings.tellsStory && findingOf(smallest.record.checks, failure) !== undefined;
   const scheduled = tellsStory && !divergence ? await shrinkSchedule(smallest, environment) : undefined;
   const told = (await stored(scheduled, environment)) ?? smallest;

@@ -12,10 +12,10 @@ import * as schedules from './simpler-schedules.js';
 
 export const SHRINK_BUDGET_MS = { simulated: 30_000, real: 30 * 60_000, waiting: 10 * 60_000 } as const;
 
-/** Enough to halve a list of faults several times. */
+/** The minimum number of attempts on a simulated schedule. It is enough to halve a list of faults several times. */
 export const LEAST_SIMULATED_RUNS = 40;
 
-/** Time in which real nodes elect their first leader. */
+/** The fault-free time to keep at the start of a run, so that real nodes can elect their first leader. */
 const LEAD_IN_MS = 5000;
 
 const OPTIONS: Stage<RunOptions> = {
@@ -69,7 +69,10 @@ const WAITING_SCHEDULE: Stage<ScheduledRun> = {
   leastNodes: 3,
 };
 
-/** For a failure that needs faults at moments which only its nemeses find, such as right after a message. */
+/**
+ * The fallback stage for a failure that no schedule reproduces. Such a failure needs faults at moments that only the
+ * nemeses can hit, such as right after a message.
+ */
 const WAITING_OPTIONS: Stage<RunOptions> = {
   ...WAITING_SCHEDULE,
   ways: [options.fewerNemeses, options.halved('timeLimitMs', 2 * LEAD_IN_MS), options.fewerNodes],
@@ -109,10 +112,11 @@ export async function shrinkOptions(
 }
 
 /**
- * Finds a small schedule with the same failure; its record has the story. Shrinks in the simulator if the system runs
- * there and the failure shows there, otherwise on the run's own backend. Returns undefined if even the unshrunk
- * schedule does not reproduce the failure, except for runs of child processes, which fall back to simplifying their
- * nemeses.
+ * Finds a small schedule with the same failure; the resulting run's record has the story. Shrinks in the simulator if
+ * the system runs there and the failure shows there, otherwise on the run's own backend.
+ *
+ * Returns undefined if even the unshrunk schedule does not reproduce the failure. For child processes, it first falls
+ * back to simplifying the run's nemeses.
  */
 export async function shrinkSchedule(
   found: FailingRun,
@@ -154,7 +158,8 @@ function isReplayable(run: FailingRun, { catalogue }: ShrinkEnvironment): boolea
 /** A backend that can run the system and replay its runs: the run's own, or else any. */
 async function simulatorFor(run: RunOptions, catalogue: Catalogue): Promise<string | undefined> {
   const system = find('system', run.system, catalogue.systems);
-  // A program may behave differently in the simulator, or not run there.
+  // Try no other backend for a program or an image: it may behave differently in the simulator, or not run there at
+  // all.
   const { program, image } = nodeTraitsOf(system);
   const others = (program ?? image) ? [] : catalogue.backends.keys();
   for (const name of [run.backend, ...others]) {

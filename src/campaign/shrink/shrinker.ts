@@ -14,9 +14,9 @@ interface Limits {
 
 /** One way to make a run simpler. */
 export interface Simplification<Options extends RunOptions> {
-  /** "fewer faults" */
+  /** For example, "fewer faults". */
   readonly name: string;
-  /** Simpler runs to try, the boldest first. */
+  /** Returns simpler runs to try, the biggest simplification first. */
   candidates(failing: Pick<FailingRun<Options>, 'options' | 'atUs'>, limits: Limits): Options[];
 }
 
@@ -27,11 +27,11 @@ export interface Stage<Options extends RunOptions> {
   readonly tries: { readonly given: number; readonly simpler: number };
   /** The stage ends after this many consecutive passes through `ways` without a success. */
   readonly idlePasses: number;
-  /** Real time after which no further run begins. There is always time for the first. */
+  /** The wall-clock time after which no new run starts. The first run is always performed. */
   readonly budgetMs: number;
   /**
-   * This many runs are made even if they exceed `budgetMs`, as runs of real servers do. The environment's budget
-   * overrides this.
+   * The minimum number of runs, even if they exceed `budgetMs`, as simulated runs of real servers do. Ignored if the
+   * environment sets its own `budgetMs`.
    */
   readonly leastRuns?: number;
   /** The budget as a number of runs, which gives the same result on every machine. */
@@ -47,7 +47,7 @@ export interface ShrinkEnvironment extends SideBySideEnvironment, Pick<Limits, '
   readonly leastNodes?: number | undefined;
   /** Called with how many tries of the given run reproduced the failure. */
   readonly onRepeated?: (tries: { failed: number; runs: number }) => void;
-  /** Called after each success, with the number of runs since the one before. */
+  /** Called after each successful simplification, with the number of runs since the previous one. */
   readonly onStep?: (step: { name: string; runs: number; options: RunOptions }) => void;
 }
 
@@ -114,7 +114,8 @@ export async function shrink<Options extends RunOptions>(
     const before = best;
     for (const way of stage.ways) {
       let candidates = way.candidates(best, limits);
-      // After a success, stay at the same index: the bolder candidates before it were just tried in vain.
+      // After a success, continue at the same index of the new list: the bigger simplifications before it have just
+      // been tried without success.
       for (let place = 0; place < candidates.length; ) {
         const next = candidates.slice(place, place + span);
         // If there are fewer candidates than free slots, each gets more tries.

@@ -13,8 +13,8 @@ export interface SideBySideEnvironment extends AttemptEnvironment {
 }
 
 /**
- * The limit on concurrent tries. A timing-dependent failure may show in only one run of five, but more runs than this
- * would delay each other on this thread.
+ * The limit on concurrent tries. Several tries help, because a timing-dependent failure may show in only one run of
+ * five. More than this many would delay each other on this thread.
  */
 export const MOST_AT_ONCE = 8;
 

@@ -2,7 +2,7 @@ import { msFromUs } from '../../core/kernel/units.js';
 import { hasSequences, type RunOptions } from '../../results/store/run-record.js';
 import type { Simplification } from './shrinker.js';
 
-/** Later operations and faults have no influence on the violation. */
+/** Ends the load right after the violation, because later operations and faults cannot have influenced it. */
 export const earlierEnd: Simplification<RunOptions> = {
   name: 'an earlier end',
   candidates({ options, atUs }) {
@@ -30,7 +30,7 @@ export function halved<Options extends RunOptions>(
   };
 }
 
-/** Two nodes less, so that an odd number stays odd; otherwise one. */
+/** Removes two nodes if the number is odd and above 3, so that it stays odd. Otherwise removes one. */
 export const fewerNodes: Simplification<RunOptions> = {
   name: 'fewer nodes',
   candidates({ options }, { leastNodes }) {
@@ -39,7 +39,10 @@ export const fewerNodes: Simplification<RunOptions> = {
   },
 };
 
-/** Resets one option at a time to its default, so that the others can go even if the violation needs one of them. */
+/**
+ * Resets options to their defaults, one per candidate. If the violation needs one option, the others can still be
+ * reset.
+ */
 export function fewerOptions<Options extends RunOptions>(
   field: 'systemOptions' | 'workloadOptions',
 ): Simplification<Options> {
@@ -55,7 +58,7 @@ export function fewerOptions<Options extends RunOptions>(
   };
 }
 
-/** Each nemesis injects its faults once. */
+/** Makes each nemesis inject its faults only once. */
 export const oneRound: Simplification<RunOptions> = {
   name: 'one round',
   candidates({ options }) {

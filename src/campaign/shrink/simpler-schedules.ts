@@ -10,7 +10,7 @@ import type { Simplification } from './shrinker.js';
 /** The maximum number of parts into which a list is split when one part is to be removed. */
 const MOST_PARTS = 32;
 
-/** Shorter pauses between faults are not worth a run. */
+/** Gaps between faults that are shorter than this are not worth a run to shorten further. */
 const SHORTEST_GAP_US = 200_000;
 
 /** Kinds of fault that a correct cluster tolerates only on a limited share of its nodes. */
@@ -67,13 +67,16 @@ export const fewerOperations: Simplification<ScheduledRun> = {
     const { operations: all = [] } = options.schedule;
     const sparse = [16, 4, 2].flatMap((nth) => (all.length > 2 * nth ? [all.filter((_, at) => at % nth === 0)] : []));
     const lists = all.length > 0 ? [[], ...sparse, ...shorterLists(all)] : [];
-    // The rate applies only to the operations after the schedule, while the cluster recovers.
+    // Also try a lower rate. It affects only the operations that follow the schedule, while the cluster recovers.
     const slower = options.rate > 10 ? [{ ...options, rate: Math.max(10, Math.round(options.rate / 4)) }] : [];
     return [...lists.map((operations) => withSchedule(options, { operations })), ...slower];
   },
 };
 
-/** Leaves out the beginning of the run with its faults, or half of the time between two changes of the faults. */
+/**
+ * Shortens the run in two ways: drops its beginning with the faults there, or halves a span during which no fault
+ * starts or ends.
+ */
 export const lessTime: Simplification<ScheduledRun> = {
   name: 'less time',
   candidates({ options, atUs }) {
@@ -92,7 +95,10 @@ export const lessTime: Simplification<ScheduledRun> = {
   },
 };
 
-/** Halves the times in which faults are in force: all at once, then each, the longest first. Faults overlap as before. */
+/**
+ * Halves the spans in which faults are active: first all of them together, then one at a time, the longest first.
+ * Faults still overlap as they did before.
+ */
 export function shorterFaults(leastMs: number): Simplification<ScheduledRun> {
   return {
     name: 'shorter faults',
@@ -140,7 +146,10 @@ function withSchedule(options: ScheduledRun, change: Partial<Schedule>): Schedul
   return { ...options, schedule: { ...options.schedule, ...change } };
 }
 
-/** The list without each half, then without each quarter, and so on (Zeller's delta debugging). Later parts go first. */
+/**
+ * Returns the list with each half removed in turn, then each quarter, and so on (Zeller's delta debugging). Later parts
+ * are removed first.
+ */
 function shorterLists<Item>(items: readonly Item[]): Item[][] {
   const lists: Item[][] = [];
   for (let parts = 2; parts <= MOST_PARTS && parts < 2 * items.length; parts *= 2) {
@@ -160,7 +169,7 @@ function lengthOf({ fromUs, toUs }: Span): Micros {
   return toUs - fromUs;
 }
 
-/** The times between two changes of the faults, from the start of the load to the violation. */
+/** Splits the time from the start of the load to the violation into spans during which no fault starts or ends. */
 function steadySpans({ schedule, timeLimitMs }: ScheduledRun, atUs: Micros): Span[] {
   const endUs = Math.min(Math.max(0, atUs), usFromMs(timeLimitMs));
   const changes = schedule.faults.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs ?? endUs]);
@@ -174,7 +183,10 @@ function withHalfOf(options: ScheduledRun, span: Span): ScheduledRun {
   return withoutTime(options, span.fromUs + quarterUs, span.fromUs + 3 * quarterUs);
 }
 
-/** Cuts a span of time out of the run, with its operations. Faults that began or ended within it do so at the cut. */
+/**
+ * Cuts a span of time out of the run, along with the operations in it. A fault that started or ended within the span
+ * now starts or ends at the cut.
+ */
 function withoutTime(options: ScheduledRun, fromUs: Micros, toUs: Micros): ScheduledRun {
   const moved = (timeUs: Micros) => (timeUs < toUs ? Math.min(timeUs, fromUs) : timeUs - (toUs - fromUs));
   const { faults, operations } = options.schedule;

@@ -9,7 +9,7 @@ import { strengthOf } from './milder-faults.js';
 const NOT_FIRST = 1e6;
 
 /**
- * Scores how much a reader must understand. Each simplification lowers one of the terms.
+ * Scores how complex a failing run is for a reader; lower is simpler. Each simplification lowers one term of the sum.
  *
  * @param isReplayable if false, the story and the operations vary randomly and do not count
  */

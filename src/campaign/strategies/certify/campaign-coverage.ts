@@ -24,7 +24,7 @@ export function reachOf(
   return classes.length > 0 ? { runs: 1, classes } : undefined;
 }
 
-/** What several runs or shards reached together. Undefined if none had a trace. */
+/** Merges the coverage of several runs or shards. Undefined if none had a trace. */
 export function sumOfReaches(all: readonly (CampaignReach | undefined)[]): CampaignReach | undefined {
   const reaches = all.filter((reach) => reach !== undefined);
   const classes = new Map<string, CampaignReach['classes'][number]>();

@@ -14,8 +14,8 @@ export interface CampaignStep extends RunRequest {
   /** Index among the runs that differ by their seeds alone. */
   readonly repetition: number;
   /**
-   * For runs on servers, whose `options` are uncalibrated: a label for the faults, and a function that gives the
-   * calibrated options.
+   * Only for runs on servers, whose `options` are not yet calibrated. `label` names the run's faults, and `optionsFor`
+   * returns the options for a given calibration.
    */
   readonly paced?: { readonly label: string; optionsFor(calibration: Calibration): RunOptions };
 }
@@ -56,7 +56,8 @@ function optionsOf(
     rate: options.rate,
     operationTimeoutMs: options.operationTimeoutMs,
     checkBudgetMs: options.checkBudgetMs,
-    // Depends on the campaign's seed and the run's title only, so that a new workload or nemesis changes no other run.
+    // Derive the seed only from the campaign's seed and the run's title, so that adding a workload or nemesis changes
+    // no other run.
     seed: hash32(`${title} #${run.repetition}`, options.seed % 0x1_0000_0000),
   };
 }
@@ -66,7 +67,7 @@ function labelOf(backend: string, { nemeses }: PlannedRun): string {
   return nemeses.map(({ name, options }) => (isPlain ? name : withOptions(name, options))).join(' + ') || 'no faults';
 }
 
-/** Strips the options from a workload as a stored plan lists it. */
+/** Returns the name of a workload in a stored plan, without the options that follow the colon. */
 export function workloadNameOf({ workload }: { readonly workload: string }): string {
   return workload.replace(/:.*/, '');
 }

@@ -62,20 +62,21 @@ export class CertifyStrategy implements Strategy {
     const made = titlesMade(record);
     const noTime = record.budget?.leftOut;
     const varied = steps.filter(isVaried);
-    // Varied runs go first, because they find the most bugs soonest. With a budget only some do, so that they do not
-    // use it up before each combination has been tried.
+    // Varied runs go first, because they find the most bugs soonest. With a budget, only some go first, so that time
+    // remains to try each combination of workload and nemesis.
     const first = noTime ? varied.slice(0, VARIED_RUNS.quick) : varied;
     for (const step of new Set([...first, ...(noTime ? broadFirst(steps, record.seed) : steps)])) {
       if (made.has(step.title)) continue;
       if (step.paced) yield* this.calibration(step);
       if (step.paced && record.calibration === undefined) {
-        // A server that did not start for its calibration would fail every run in the same way.
+        // Skip runs on a server that was not calibrated. If it did not start for the calibration, every run would fail
+        // in the same way; otherwise the run is listed as left out for lack of time.
         if (!this.hasFailedToMeasure(step)) noTime?.push(step.title);
         continue;
       }
       if (step.paced?.label === MEETINGS) this.notePairsLeftOut(step);
       yield this.turnOf(this.paced(step), () => noTime?.push(step.title));
-      // Repeats an inconclusive run now: after the last planned run, the budget may be used up.
+      // With a budget, repeat an inconclusive run right away. After the last planned run, no time may be left.
       if (noTime) yield* this.forEvidence(false);
     }
     yield 'wait';
@@ -141,8 +142,8 @@ export class CertifyStrategy implements Strategy {
     const { record } = this;
     const { runId, doubt } = run;
     if (run.record === undefined) return;
-    // A run that will be repeated must not count twice. A varied run's coverage counts only if all its checkers
-    // decided.
+    // Do not count the coverage of a run that will be repeated, or it would count twice. A varied run's coverage counts
+    // only if all its checkers reached a verdict.
     const counts = runId === undefined ? doubt === undefined || doubt.checker === 'evidence' : !isRepeatedByResume(run);
     if (counts) record.reach = sumOfReaches([record.reach, reachOf(run.record.checks, runId, wasVaried)]);
     const cause =
@@ -151,10 +152,11 @@ export class CertifyStrategy implements Strategy {
         : causesOf(record.runs).find(({ runs }) => runs.some((each) => each.runId === runId));
     if (runId === undefined || cause === undefined || cause.runs.length === 1) return;
     if (!traitsOf(run.backend, this.planned.catalogue).replayable || run.reproduced === false) return;
-    // The first run with a cause keeps its trace. Later ones add nothing that a replay could not restore.
+    // An earlier run has the same cause and keeps its trace, so delete this one's. A replay can restore it.
     const folder = new RunFolder(join(this.environment.store.path, runId));
     folder.remove(TRACE_FILE);
-    // A common bug fails most varied runs. The page of the campaign links to the simplest, which keeps its full report.
+    // Replace the report with a brief one, because a common bug fails most varied runs. The simplest of those runs
+    // keeps its full report, and the campaign's page links to it.
     const isBrief = wasVaried && run.verdict === 'invalid' && cause.shortest.runId !== runId;
     if (isBrief) folder.write(REPORT_FILE, renderBriefHtml(run.record));
   }

@@ -69,7 +69,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
   if (plan === undefined) throw cannotResume(record, 'certify');
   return folder.whileInUse(async () => {
     const all = await catalogueFor(folder.id, record.usersPlugins, given.catalogue);
-    // Records of older versions have neither option.
+    // Fall back to defaults, because the records of older versions lack these two options.
     const { plugins = usersPluginsIn(plan, all), variedRuns = 0 } = plan.options;
     const planned = await planCampaign({ ...plan.options, plugins, variedRuns }, all, plan, given);
     const now = planOf(planned);

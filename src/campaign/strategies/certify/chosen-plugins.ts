@@ -15,7 +15,7 @@ import { ownFlagName } from '../../../run/record/replay-command.js';
 
 export interface ChosenPlugins {
   readonly catalogue: Catalogue;
-  /** The names that select the same plugins again. */
+  /** The names to give to `--plugins` to select the same plugins again. */
   readonly names: string[];
   /** Whether the given names exclude plugins that would be used by default. */
   readonly isNarrowed: boolean;

@@ -7,21 +7,23 @@ import type { Forecast } from '../../strategy.js';
 /** The figures assumed for a server that has not been measured. */
 const USUAL = { startMs: 3000, restartMs: 1500, electionMs: 1500 } as const;
 
-/** The extra time of a real-time run beyond its start and its load, and of a fault beyond its duration. */
+/**
+ * Fixed overheads: what a real-time run takes beyond its startup and load, and what a fault takes beyond its duration.
+ */
 const OVERHEAD_MS = { run: 5000, fault: 400 } as const;
 
 /** Nemeses whose steps mostly end with a restart. */
 const RESTARTING: readonly string[] = ['kill', 'power', 'disk', 'upgrade', 'membership'];
 
-/** One idle second of a simulated node costs as much as this many operations. */
+/** One idle second of a simulated node takes as much CPU time as this many operations. */
 const IDLE_OPERATIONS = 20;
 
 /** How many simulated runs a settled estimate needs. The first ones are slower, because they also compile the code. */
 const LEAST_SIMULATED = 10;
 
 /**
- * Estimates the duration of a real-time run. Its sequences wait for elections and restarts, so its time limit says
- * little.
+ * Estimates the duration of a real-time run. The time limit alone is a poor estimate, because fault sequences also wait
+ * for elections and restarts.
  */
 export function expectedMs(options: RunOptions, calibration: Calibration = {}): number {
   const { startMs, restartMs, electionMs } = { ...USUAL, ...calibration } as Record<keyof typeof USUAL, number>;
@@ -85,7 +87,7 @@ export class CertificationForecast implements Forecast {
       const seen = this.seen.get(options.backend);
       if (virtualTime && !seen) return undefined;
       const wholeMs = this.workOf(options) * (seen ? seen.wallMs / seen.work : 1);
-      // A run that has exceeded its estimate still needs some time.
+      // Assume that at least a twentieth of a run remains, even if it has already exceeded its estimate.
       const ownMs = Math.max(wholeMs / 20, wholeMs - (nowMs - (this.startsMs.get(title) ?? nowMs)));
       sumMs += ownMs / (virtualTime ? this.jobs : alone ? 1 : (this.widths.get(options.backend) ?? 1));
       longestMs = Math.max(longestMs, ownMs);

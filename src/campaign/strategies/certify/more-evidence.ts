@@ -15,13 +15,13 @@ import { hardlyTested } from './operations-under-faults.js';
 import { SERVER_EFFORTS } from './profiles.js';
 import { longRounds, timeForRounds } from './server-runs.js';
 
-/** How often a run is repeated, and how many runs are added for one kind of fault. */
+/** The maximum number of times that a run is repeated, and of runs that are added for one kind of fault. */
 const MOST_AGAIN = 2;
 
 /**
- * The next run to add if the campaign's runs tested too little. That happens by chance: no fault lasts long enough to
- * depose a leader, faults overlap so that no client is served, or a busy machine spoils a probe. Returns undefined if
- * nothing is missing, or if more runs would not change the verdict.
+ * Returns the next run to add if the campaign's runs tested too little. That can happen by chance: no fault lasts long
+ * enough to depose a leader, faults overlap so that no client is served, or a busy machine spoils a probe. Returns
+ * undefined if nothing is missing, or if more runs would not change the verdict.
  *
  * @param faults the kinds of fault that must be tested. Empty while other planned runs, such as another shard's, may
  * still test them.
@@ -56,7 +56,10 @@ export function describeReplaced(replaced: readonly CampaignRun[]): string {
   return `${count(replaced.length, 'inconclusive run')} ${replaced.length === 1 ? 'was' : 'were'} repeated: ${ids}.`;
 }
 
-/** The runs of a single nemesis: of those that inject this kind of fault, the one with the fewest other kinds. */
+/**
+ * Builds extra runs that test one kind of fault. They use a single nemesis: of those that inject this kind, the one
+ * that injects the fewest other kinds.
+ */
 function runsWithOnly(
   kind: FaultKind,
   backend: string,

@@ -27,8 +27,8 @@ export interface CertifyOptions {
   /** Number of short runs with drawn options, clients and faults. Default: the profile's. */
   readonly variedRuns?: number | undefined;
   /**
-   * Which of the values above are defaults that the user did not choose. For these, varied runs draw their own values
-   * and runs on servers follow the calibration. Default: none.
+   * The load options above that the user left at their defaults. Varied runs draw their own values for these, and runs
+   * on servers derive them from the calibration. Default: none.
    */
   readonly drawnLoad?: readonly LoadOption[] | undefined;
   /** Figures of a server that override the measured ones. */

@@ -23,7 +23,7 @@ import { forSize } from './server-runs.js';
 import { olderRunsOf, serverSteps, simulatedSteps, steadySteps } from './server-steps.js';
 import { planVariedRuns } from './varied-runs.js';
 
-/** Whether the run's options were drawn. It gets a folder only if it fails. */
+/** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
 export function isVaried({ keeps }: RunRequest): boolean {
   return keeps === 'failed';
 }
@@ -44,7 +44,8 @@ export interface PlannedCampaign {
 }
 
 /**
- * The runs of a campaign. They depend on the options and the installed plugins alone, so that every shard plans the same.
+ * Plans the runs of a campaign. The plan depends only on the options and the installed plugins, so every shard computes
+ * the same one.
  *
  * @param earlier the plan of a campaign that is resumed. It gains no workload and no varied run, even if a new campaign would have more.
  * @throws AssayError for unknown names, bad options or an unusable backend

@@ -5,7 +5,10 @@ import { PROFILES, type ProfileName } from './profiles.js';
 
 type ReachedInRuns = CampaignReach['classes'][number];
 
-/** The rarest coverage points that each profile must reach. It must reach all more common ones, too. */
+/**
+ * For each profile, the highest rarity of coverage points that it must reach. It must also reach all more common
+ * points.
+ */
 export const RAREST_REQUIRED: Readonly<Record<ProfileName, Rarity>> = {
   quick: 'common',
   standard: 'uncommon',

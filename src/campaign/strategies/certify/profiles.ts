@@ -13,7 +13,10 @@ export interface Effort {
   readonly workloads: 'all' | 'first';
 }
 
-/** A virtual second costs little CPU time, and real-time runs can overlap. */
+/**
+ * The effort of each profile in the simulator (`virtual`) and with child processes (`waiting`). Both afford many runs:
+ * a virtual second costs little CPU time, and real-time runs can overlap.
+ */
 export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | 'waiting', Effort>>>> = {
   quick: {
     virtual: { timeLimitMs: 60_000, seeds: 1, workloads: 'all' },
@@ -29,7 +32,7 @@ export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | '
   },
 };
 
-/** What a profile does with servers, besides the sequences of faults. */
+/** Which runs a profile makes on servers, in addition to the fault sequences. */
 interface ServerEffort {
   /** The minimum duration of a run whose nemeses inject faults in random rounds. */
   readonly timeLimitMs: number;

@@ -75,7 +75,9 @@ export function matrixOf(
   };
 }
 
-/** `register` comes first, because most systems offer it. */
+/**
+ * The workloads that the system can run, or only the chosen one. `register` comes first, because most systems offer it.
+ */
 export function offeredWorkloads(system: System, catalogue: Catalogue, chosen?: Workload): Workload[] {
   return (chosen ? [chosen] : workloadsFor(system, catalogue)).sort(
     (a, b) => Number(b.name === 'register') - Number(a.name === 'register') || a.name.localeCompare(b.name),

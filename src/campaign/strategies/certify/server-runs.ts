@@ -15,16 +15,16 @@ import { asMs, within } from '../hunt/option-space.js';
 import { withoutSuccessor } from '../hunt/without-leader.js';
 import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
 
-/** A run of a certification on servers. Its times follow from the calibration. */
+/** A run of a certification on servers. Its fault times are derived from the calibration. */
 export interface ServerRun {
   readonly workload: string;
-  /** Its faults, in a few words that are unique for the workload. */
+  /** A short name for the run's faults, unique among the runs of the same workload. */
   readonly label: string;
   readonly repetition: number;
   readonly isAtHighestRate: boolean;
   /** The user's workload options override these. */
   readonly workloadOptions?: Workload['atHighestRate'];
-  /** Whether the system has no leader, or no other node takes over from it. */
+  /** True if the system has no leader, or if no other node can take over from the leader. */
   readonly hasNoSuccessor: boolean;
   faults(calibration: Calibration, random: Random): Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
 }
@@ -35,7 +35,7 @@ interface Servers {
   /** The faults to inject. */
   readonly abilities: Abilities;
   readonly catalogue: Catalogue;
-  /** The main one first. */
+  /** The main workload comes first. */
   readonly workloads: readonly Workload[];
   /** Whether the run that combines all faults is left to the simulator. */
   readonly isSimulated: boolean;
@@ -44,8 +44,8 @@ interface Servers {
 export const MEETINGS = 'every fault meets every other';
 
 /**
- * Whether restarts are too slow for a quick certification, which would spend most of an hour on the pairs of faults
- * that each need one.
+ * Whether restarts are too slow for a quick certification. Testing all pairs of faults that each need a restart would
+ * then take most of an hour.
  */
 export function restartsTooSlowly(profile: ProfileName, { restartMs = 0 }: Calibration): boolean {
   return profile === 'quick' && restartMs > 30_000;
@@ -63,14 +63,18 @@ export function simulatedMeetings(
 /** The minimum duration of the load. */
 const LEAST_MS = 6000;
 
-/** Time at the highest rate before the first fault. Some anomalies show once in thousands of transactions. */
+/**
+ * How long the load runs at the highest rate before the first fault. Transactional workloads get longer, because some
+ * anomalies show only once in thousands of transactions.
+ */
 const CALM = { usualMs: 3000, transactions: 20_000, transactionsMs: { from: 10_000, to: 45_000 } } as const;
 
 /** Runs that find most in the least time come first. */
 const ORDER = ['highest rate', 'classic sequences', 'some classic sequences'];
 
 /**
- * The main workload gets every sequence, and each other one gets some. Nemeses that sequences cannot aim at a node run alone.
+ * Plans the runs on servers. The main workload gets every fault sequence, and each other workload gets some. A nemesis
+ * that sequences cannot aim at a node gets a run of its own.
  */
 export function serverRunsOf(profile: ProfileName, servers: Servers): ServerRun[] {
   const { seeds } = SERVER_EFFORTS[profile];
@@ -171,12 +175,12 @@ function drawSteps(
   };
 }
 
-/** Rounds whose faults last for four elections, with equally long pauses. */
+/** Nemesis options for rounds in which a fault lasts four election times, followed by an equally long gap. */
 export function longRounds(tempo: number): { duration: string; interval: string } {
   return { duration: asMs(4 * WRITTEN_FOR_MS * tempo), interval: asMs(4 * WRITTEN_FOR_MS * tempo) };
 }
 
-/** Time for three rounds at least. */
+/** A time limit that fits three of the {@link longRounds}, and is at least `leastMs`. */
 export function timeForRounds(tempo: number, leastMs: number): number {
   return Math.max(leastMs, 1000 * Math.ceil((24 * WRITTEN_FOR_MS * tempo) / 1000));
 }

@@ -22,7 +22,7 @@ interface Place {
   /** The faults to inject. */
   readonly abilities: Abilities;
   readonly catalogue: Catalogue;
-  /** The only workload. */
+  /** The workload that the user chose for all runs, if any. */
   readonly chosen: Workload | undefined;
 }
 
@@ -42,7 +42,10 @@ export function serverSteps(options: CertifyOptions, backend: string, place: Pla
   });
 }
 
-/** If the backend is the simulator: the run that it takes over from the servers. */
+/**
+ * Plans the run that combines every fault with every other, if the simulator takes it over from the servers (see {@link
+ * sharesWithSimulator}). Empty for any other backend.
+ */
 export function simulatedSteps(
   options: CertifyOptions,
   backend: string,
@@ -59,8 +62,8 @@ export function simulatedSteps(
 }
 
 /**
- * The run that lets `steady-service` judge an outage. On servers it has the machine to itself, because a stall of the
- * machine ends the period that the check can judge.
+ * Plans the run in which the leader stays cut off long enough for the check `steady-service` to judge the outage. On
+ * servers, this run has the machine to itself, because a stall of the machine ends the period that the check can judge.
  */
 export function steadySteps(
   options: CertifyOptions,
@@ -104,8 +107,8 @@ function sharesWithSimulator(
 }
 
 /**
- * The limits and rates that the user gave. The adapter's own defaults count as given, except for its rate, which only
- * caps the usual rate.
+ * Collects the limits and rates that override the calibration: those that the user gave, and the adapter's own
+ * defaults. The adapter's default rate is an exception: it only caps the usual rate.
  */
 export function chosenIn(options: CertifyOptions, catalogue: Catalogue): Chosen {
   const { runDefaults = {} } = find('system', options.system, catalogue.systems);

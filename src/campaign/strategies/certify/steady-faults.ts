@@ -6,7 +6,10 @@ import { asMs } from '../hunt/option-space.js';
 
 export const STEADY = 'the leader stays cut off';
 
-/** The pause before the fault, and the fault's duration as a multiple of the longest allowed outage. */
+/**
+ * `beforeMs` is the fault-free time before the fault. `beyond` is the fault's duration, as a multiple of the longest
+ * allowed outage.
+ */
 const TIMES = { beforeMs: 2000, beyond: 1.25 } as const;
 
 interface Cluster {
@@ -34,7 +37,7 @@ export function steadyFaults({
   if (system.guessesRoles?.(systemOptions) || (isReal && steadiness.toleratedStallMs === undefined)) return undefined;
   return (operationTimeoutMs) => {
     const lastsMs = Math.ceil(TIMES.beyond * longestOutageMs({ ...steadiness, operationTimeoutMs, isReal }, nodes));
-    // The fault ends with the load.
+    // The fault's duration equals the time limit, so it lasts until the load ends.
     const timeLimitMs = 1000 * Math.ceil((2 * TIMES.beforeMs + lastsMs) / 1000);
     const options = { shape: 'isolate-leader', interval: asMs(TIMES.beforeMs), duration: asMs(timeLimitMs) };
     return { nemeses: [{ name: 'partition', options }], timeLimitMs };

@@ -14,7 +14,7 @@ import { type MeasuringEnvironment, measureGuests } from '../hunt/measure-guests
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 
-/** The maximum number of draws for one run. The user's choices may rule some out. */
+/** The maximum number of draws for one run. A draw is discarded if it conflicts with the user's options. */
 const MAX_DRAWINGS = 10;
 
 /**
@@ -24,9 +24,11 @@ const MAX_DRAWINGS = 10;
 const RARE_EVERY = 7;
 
 /**
- * Plans short runs as a hunt draws them, each with its own options, cluster, clients and fault times. The user's
- * choices are kept. Only an adapter with `intolerable` declares which options are safe, so any other adapter keeps its
- * options and, in the simulator, its number of nodes.
+ * Plans short runs the way a hunt draws them: each has its own options, cluster, clients and fault times. Values that
+ * the user chose are kept.
+ *
+ * System options are varied only if the adapter has `intolerable`, which declares which options are safe. Any other
+ * adapter keeps its options and, in the simulator, its number of nodes.
  */
 export async function planVariedRuns(
   options: CertifyOptions & { readonly variedRuns: number },
@@ -46,7 +48,7 @@ export async function planVariedRuns(
   const { systemOptions, checkBudgetMs, drawnLoad = [] } = options;
   const isVariable = system.intolerable !== undefined;
   const traits = traitsOf(backend, all);
-  // For these nodes, faults and load are scaled to the measured timing.
+  // For child processes and guests, faults and load are scaled to the measured timing.
   const adapts = mostlyWaits(traits) || areGuests(system, traits);
   const nodes = options.nodes ?? (isVariable || adapts ? undefined : system.defaultNodes);
   const drawer = new RunDrawer(
@@ -54,7 +56,8 @@ export async function planVariedRuns(
     catalogue,
   );
   const chosen: Partial<RunOptions> = isVariable ? {} : { systemOptions };
-  // The default budget is meant for long runs. With it, one short history that no checker can decide would cost a minute.
+  // Pass on the check budget only if the user changed it. The default is meant for long runs: with it, one short
+  // history that no checker can decide would cost a minute.
   if (checkBudgetMs !== RUN_DEFAULTS.checkBudgetMs) chosen.checkBudgetMs = checkBudgetMs;
   for (const name of LOAD_OPTIONS) if (!drawnLoad.includes(name)) chosen[name] = options[name];
 
@@ -109,7 +112,7 @@ function isHarder(run: RunOptions, drawn: RunOptions): boolean {
   );
 }
 
-/** What the varied runs without a violation covered. Only those with enough evidence count. */
+/** Describes what the varied runs without a violation covered. Only runs with enough evidence count toward that. */
 export function describeVariedRuns(varied: readonly VariedRun[]): string {
   const valid = varied.filter(({ verdict }) => verdict === 'valid').map(({ options }) => options);
   const excused = varied.filter(({ doubt }) => doubt?.reason === 'excused').length;

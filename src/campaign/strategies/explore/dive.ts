@@ -9,9 +9,9 @@ import type { Start } from './starts.js';
 export const DEPTH = 5;
 
 /**
- * A dive adds random faults one by one. Each dive keeps to a style: few kinds of moves, perhaps only at leaders,
- * perhaps only one fault at a time. Bugs tend to need the same fault several times in a row, which independent choices
- * rarely produce.
+ * Performs a dive: adds random faults to a schedule, one by one. Each dive first picks a style and keeps to it: a few
+ * kinds of moves, perhaps only at leaders, perhaps only one fault at a time. The reason is that bugs tend to need the
+ * same fault several times in a row, which independent choices rarely produce.
  *
  * The generator yields the runs to perform, and receives the moments of each.
  */

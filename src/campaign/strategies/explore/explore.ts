@@ -25,7 +25,7 @@ import { type Starts, startsOf } from './starts.js';
 import { cannotContinue, systematic, type Visit } from './systematic.js';
 
 export interface ExploreOptions extends SearchOptions {
-  /** Tries all schedules with up to this many faults, and no others. */
+  /** If given, the exploration tries all schedules with up to this many faults, and no random ones. */
   readonly faults?: number | undefined;
 }
 
@@ -36,9 +36,9 @@ const BEGINNING: ExplorationState['position'] = {
 };
 
 /**
- * Injects faults into a small simulated cluster at exact moments: right after a step, or when a message leaves. It tries all
- * schedules with few faults, and in turn random ones with more faults and other options. By default the cluster has three nodes, or
- * the least that the system needs.
+ * Injects faults into a small simulated cluster at exact moments: right after a step, or when a message is sent. It
+ * alternates between trying all schedules with few faults, and random schedules with more faults and other options. By
+ * default the cluster has three nodes, or the minimum that the system needs.
  *
  * @throws AssayError for unknown names, bad options, a system that does not run in the simulator, or one that has changed
  * since the earlier exploration
@@ -72,7 +72,10 @@ export async function explore(options: ExploreOptions, given: SearchEnvironment)
   return runCampaign(folder, record, new ExactStrategy(state, starts), environment);
 }
 
-/** Hash of the run's moments. @throws AssayError `unsupported` if it differs from the earlier one */
+/**
+ * Hashes the moments of the run without faults, to detect whether the system has changed since the earlier exploration.
+ * Throws AssayError `unsupported` if the hash differs from `earlier`.
+ */
 async function fingerprintOf(
   run: ScheduledRun,
   earlier: number | undefined,
@@ -102,8 +105,8 @@ async function fingerprintOf(
 }
 
 export const EXACT: Rules = {
-  // Overlapping faults spoil a probe now and then, so a few runs may be undecided. Any more, and the search has tested
-  // too little.
+  // Requires 95 % of the runs to be valid. A few may be unknown, because overlapping faults occasionally spoil a probe.
+  // With more than that, the search has tested too little.
   conclude: (record) => ({ finished: record.finished, leastValid: 0.95, evidence: evidenceOf(record) }),
   /** The merged search resumes from the position of the slowest shard. */
   merge(shards, isWhole) {
@@ -126,7 +129,7 @@ function evidenceOf({ exploration, search, shard }: CampaignRecord): CampaignEvi
   return { verdict: 'unknown', summary: faults > 0 ? `${tried} ${ended}` : ended };
 }
 
-/** Two systematic runs for each dive. A dive has about six runs. */
+/** Every third turn is a dive, which has about six runs. The other two turns are one systematic run each. */
 const TURNS_PER_DIVE = 3;
 
 /** Alternates between the systematic search and dives. If the number of faults is given, there are no dives. */

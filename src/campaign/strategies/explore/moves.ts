@@ -15,11 +15,14 @@ export interface Move {
   fault(moment: Moment, nodes: readonly NodeId[], horizonMs: number): Fault | undefined;
 }
 
-/** Longer than a round trip with a sync, so that the answers of other nodes come first. */
+/**
+ * The delay of the move `overtake`. It is longer than a round trip with an fsync, so that the other nodes' answers
+ * arrive first.
+ */
 const OVERTAKEN_MS = 40;
 
 export const MOVES: readonly Move[] = [
-  // A cut loses the messages in flight, so nobody learns of the node's last step.
+  // A cut drops the messages in flight, so no other node learns of the isolated node's last step.
   { name: 'isolate', kind: 'cut', stays: true, fault: ({ node }, nodes) => cutOff([node], nodes) },
   {
     name: 'isolate-pair',
@@ -45,7 +48,10 @@ export const MOVES: readonly Move[] = [
   },
 ];
 
-/** For guests, a power failure also does all usual damage to their files. The shrinker drops what a violation does not need. */
+/**
+ * The moves for guests: a power failure also does all the usual damage to their files. The shrinker later removes any
+ * damage that a violation does not need.
+ */
 export const GUEST_MOVES: readonly Move[] = MOVES.map((move) =>
   move.kind === 'power'
     ? { ...move, fault: ({ node }) => ({ kind: 'power', nodes: [node], damage: USUAL_DAMAGES }) }
@@ -71,7 +77,8 @@ export function extended(
 ): ScheduledRun | undefined {
   const fault = move.fault(moment, runNodes(run), horizonMs);
   if (fault === undefined) return undefined;
-  // A delay must be in force when the message leaves. All other faults follow the step.
+  // Start a delay just before the moment, so that it is active when the message is sent. All other faults start just
+  // after it.
   const fromUs = moment.atUs + (fault.kind === 'reorder' ? -1 : 1);
   const timeLimitMs = Math.ceil(msFromUs(fromUs)) + horizonMs;
   const endUs = usFromMs(timeLimitMs);
@@ -87,7 +94,10 @@ function cutOff(side: readonly NodeId[], nodes: readonly NodeId[]): Fault | unde
   return others.length > 0 ? { kind: 'cut', links: linksBetween(side, others) } : undefined;
 }
 
-/** Uses `reorder`, because the fault `delay` measures the link first and would miss the message. */
+/**
+ * Delays the message of this moment. Uses the fault `reorder`, because `delay` measures the link first and would miss
+ * the message.
+ */
 function late({ node, to }: Moment, byMs: number): Fault | undefined {
   return to ? { kind: 'reorder', links: [{ from: node, to }], probability: 1, byMs } : undefined;
 }

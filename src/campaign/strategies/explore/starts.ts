@@ -11,7 +11,7 @@ import { RunDrawer } from '../hunt/draw-run.js';
 import { type Measurement, type MeasuringEnvironment, measureGuests } from '../hunt/measure-guests.js';
 import { GUEST_MOVES, MOVES, type Move } from './moves.js';
 
-/** Where a search begins. */
+/** The starting point to which a search adds faults. */
 export interface Start {
   /** A run without faults. */
   readonly run: ScheduledRun;
@@ -34,7 +34,7 @@ export interface Starts {
  */
 const HORIZON = { elections: 2.5, ms: 2500, leastMs: 500, mostMs: 60_000 } as const;
 
-/** Operations within one horizon. Few, so that logs differ by single entries. */
+/** The number of operations per horizon. It is small, so that the nodes' logs differ by single entries. */
 const OPERATIONS = 8;
 
 /** @throws AssayError for bad options */
@@ -51,11 +51,11 @@ export async function startsOf(
   const workload = isOffered ? name : (await drawer.draw(seed)).workload;
   const guests = drawer.hasGuests ? await measureGuests(drawer, seed, { ...measuring, catalogue }) : undefined;
   const { options: named } = guests ? await planRun(runOptions({ ...quarry, workload }), catalogue) : {};
-  // Moves refer to nodes by name, and the names may start at n0.
+  // Keep the planned node numbering, which may start at n0, because moves refer to nodes by name.
   const names = named?.firstNode === 0 ? ({ firstNode: 0 } as const) : {};
   const plain = startOf(system, runOptions({ ...quarry, ...names, seed, workload }), guests);
   await planRun(plain.run, catalogue);
-  // Only an adapter with `intolerable` has said which options are safe.
+  // Keep the user's system options unless the adapter has `intolerable`, which declares which options are safe to vary.
   const kept = system.intolerable ? {} : { systemOptions };
   return {
     plain,
@@ -92,7 +92,7 @@ function horizonOf(
   { nodes, operationTimeoutMs }: RunOptions,
   timing: Timing | undefined,
 ): number {
-  // The measurement of guests gives their typical election. The longest takes about 1.5 times as long.
+  // Estimate the longest election as 1.5 times the measured one, which is a typical election.
   const measuredMs = timing && !timing.leaderless ? 1.5 * timing.electionMs : undefined;
   const electionMs = system.steadiness?.(parsed, nodes)?.electionMs ?? measuredMs;
   const isTooShort = (timeLimitMs: number) =>

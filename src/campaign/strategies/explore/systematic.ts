@@ -37,7 +37,8 @@ export async function* systematic(
     if (resumedAt === undefined) {
       const following = pathOf(0);
       next = following ? { faults, tried: tried + 1, path: following } : { faults: faults + 1, tried: 0, path: [] };
-      // If the cluster neither took a step nor sent a message, nothing was tested.
+      // `tried` is 0 if the cluster neither took a step nor sent a message. Nothing was tested then, so do not report
+      // the search as complete.
       yield { run, next, ...(!following && tried > 0 && { complete: { faults, schedules: tried + 1 } }) };
     } else if (resumedAt >= children.length) throw cannotContinue();
     for (const [index, child] of children.entries()) {

@@ -4,7 +4,7 @@ import { type DirectedSchedule, packet, partition, type Range, stall, transfer }
 import { DUPLICATES, THROUGHOUT } from './directed-schedules.js';
 import { between } from './option-space.js';
 
-/** One long round, and some calm before and after it. */
+/** One long round of faults, with a fault-free time before and after it. */
 const LONG = { lastsMs: [6000, 8000], pausesMs: [1200, 1800], rounds: 1 } as const;
 
 function pursuit(follow: Range) {
@@ -20,22 +20,22 @@ const FEW_ENTRIES: DirectedSchedule = [{ ...pursuit([60, 300]), sparse: [10, 25]
 
 /**
  * Most leaders are deposed before they have an entry of their own (Raft, figure 8). Such a run often has too few
- * operations to be valid, so it is used only to follow up a warning.
+ * operations to be valid, so this schedule is used only to follow up a warning.
  */
 const HARDLY_ENTRIES: DirectedSchedule = [{ ...pursuit([30, 120]), sparse: [5, 9], nodes: 3 }];
 
 /** Leaders are cut off while entries and answers are in flight. */
 const UNDER_WAY: DirectedSchedule = [pursuit([300, 1200]), SLOW];
 
-/** Many messages arrive several elections late, when their receiver is back from a cut. */
+/** Many messages arrive several elections late, after their receiver has rejoined from a partition. */
 const STALE_MESSAGES: DirectedSchedule = [
   { ...pursuit([400, 1200]), nodes: 3 },
   packet({ kind: 'reorder', links: 'all', delay: [1200, 2300], probability: [0.35, 0.6] }, THROUGHOUT),
 ];
 
 /**
- * Most messages arrive on time, and a duplicate arrives after their receiver has been cut off for so long that it
- * campaigns.
+ * Most messages arrive on time and again much later. By then the receiver has been cut off for so long that it is
+ * campaigning.
  */
 const ECHOES: DirectedSchedule = [
   partition({ shape: 'isolate-leader' }, { lastsMs: [1700, 2200], pausesMs: [30, 200], rounds: 4, nodes: 3 }),
@@ -53,8 +53,8 @@ export const PURSUITS: readonly DirectedSchedule[] = [
 ];
 
 /**
- * Schedules that fit as many contested terms as possible into a run. They are for real-time nodes, which get a few
- * hundred elections where the simulator gets a million, so faults cannot rely on luck.
+ * Schedules that fit as many contested terms as possible into a run. They are meant for real-time nodes. A hunt of
+ * those sees a few hundred elections, not a million as in the simulator, so it cannot rely on luck.
  */
 export const CONTESTED_SCHEDULES: readonly DirectedSchedule[] = [
   FEW_ENTRIES,
@@ -63,7 +63,8 @@ export const CONTESTED_SCHEDULES: readonly DirectedSchedule[] = [
   ECHOES,
   // A minority campaigns, and receives every message twice.
   [partition({ shape: 'halves' }, { lastsMs: [1100, 1800], pausesMs: [300, 700], rounds: 4, nodes: 5 }), DUPLICATES],
-  // Requests for votes are so late that rivals campaign in the same term, and logs have not grown when they arrive.
+  // Vote requests are delayed so long that rivals campaign in the same term. Logs have not grown by the time the
+  // requests arrive.
   [
     { ...pursuit([300, 900]), sparse: [12, 30], nodes: 5 },
     packet({ kind: 'reorder', links: 'all', delay: [180, 450], probability: [0.35, 0.6] }, THROUGHOUT),
@@ -78,7 +79,7 @@ export const RACING_SCHEDULES: readonly DirectedSchedule[] = [
   [transfer({}, { lastsMs: [1, 20], pausesMs: [150, 600] }), STALLS],
 ];
 
-/** How long the clients of a sparse schedule wait: through several elections of up to a second. */
+/** The operation timeout in a sparse schedule. It spans several elections of up to a second each. */
 const PATIENCE_MS = { usual: 3000, least: 1500 } as const;
 
 /**

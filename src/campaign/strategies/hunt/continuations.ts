@@ -9,21 +9,26 @@ import { between } from './option-space.js';
 /** How many follow-up runs a hunt makes from one warning. */
 export const CONTINUATIONS = 3;
 
-/** Losing an entry takes two more leaders (Raft, figure 8), and a third one exposes the loss. */
+/**
+ * The number of leaders to cut off in a row. Losing an entry takes two more leaders (Raft, figure 8), and a third one
+ * exposes the loss.
+ */
 const CUTS = 3;
 
-/** How long a cut lasts, in elections. After a short one, the next leader has hardly begun. */
+/**
+ * How long a cut lasts, in election times. At the low end, the next leader has barely started when it is cut off too.
+ */
 const LASTS = { from: 0.9, to: 2 } as const;
 
 /**
- * Repeats a run up to the step at which a checker warned, and then cuts off one leader after another, so that none
- * repairs the step's damage. Earlier faults end at that step, but those that disturb messages may stay.
+ * Repeats a run up to the step at which a checker warned, and then cuts off one leader after another, so that no leader
+ * repairs the step's damage. Earlier faults end at that step, except that faults of the nemesis `packet` may stay.
  */
 export function continuation({ run, nodes, atUs, node }: Warned, electionMs: number, random: Random): ScheduledRun {
   const cuts: ScheduledFault[] = [];
   let fromUs = atUs + 1;
   for (let number = 0; number < CUTS; number++) {
-    // The step may have made its node a leader that has not yet reported so.
+    // Sometimes cut off the warned node first. Its step may have made it leader before its status says so.
     const isOwn = number === 0 && node !== undefined && random.chance(0.4);
     const victim = isOwn ? node : random.pick(nodes);
     const others = random.shuffle(nodes.filter((each) => each !== victim));

@@ -10,19 +10,22 @@ import {
 } from './directed-nemesis.js';
 import { ELECTIONS, THROUGHOUT } from './directed-schedules.js';
 
-/** The node is back while its peers are still in the same election. */
+/** Restarts a node so quickly that its peers are still in the same election. */
 const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 150] } as const;
 
 const BETWEEN_WRITES = power({ target: 'one', cue: 'disk' }, AT_ONCE);
 const AFTER_A_MESSAGE = power({ target: 'one', cue: 'message' }, AT_ONCE);
 
-/** Nodes miss some messages, which then arrive late because of a restart. The cluster still serves clients. */
+/**
+ * Moderate packet loss. A node misses some messages, which reach it only later, after a restart. The cluster still
+ * serves clients.
+ */
 const SOME_LOSS = packet({ kind: 'loss', links: 'all', probability: [0.15, 0.35] }, THROUGHOUT);
 
-/** Between the rounds of faults a leader serves, so that clients can see what was lost. */
+/** Long rounds with gaps in which a leader can serve, so that clients can see what was lost. */
 const SEASONS = { lastsMs: [3000, 5000], pausesMs: [1500, 2500], rounds: 2 } as const;
 
-/** Only one node receives messages. Rivals campaign term after term, and that node gives each vote. */
+/** Only one node receives messages. Rivals campaign term after term, and every vote comes from that node. */
 const FUNNEL = partition({ shape: 'funnel' }, SEASONS);
 
 /**
@@ -38,9 +41,10 @@ export const CRASH_SCHEDULES: readonly DirectedSchedule[] = [
   [AFTER_A_MESSAGE, FUNNEL, SOME_LOSS],
   [BETWEEN_WRITES, { ...ELECTIONS, rounds: 6 }, SOME_LOSS],
   [BETWEEN_WRITES, partition({ shape: 'random-links' }, { lastsMs: [500, 1500], pausesMs: [1, 30], rounds: 10 })],
-  // No node is left to repair the others.
+  // All nodes crash together, so that no intact node can repair the others.
   [power({ target: 'all', cue: 'disk' }, { ...AT_ONCE, pausesMs: [1000, 2500], rounds: 5 }), SOME_LOSS],
-  // A restarted process assumes that data is durable which its predecessor wrote but never synced.
+  // After a kill, the restarted process assumes that data is durable which was written but never synced. A power
+  // failure then loses it.
   [
     kill({ target: 'one', cue: 'disk' }, AT_ONCE),
     power({ target: 'majority', cue: 'ack' }, { ...AT_ONCE, pausesMs: [700, 2000] }),
@@ -56,8 +60,8 @@ export const CRASH_SCHEDULES: readonly DirectedSchedule[] = [
 ];
 
 /**
- * Adapts a nemesis that slows all disks to guests. An fsync blocks a guest, and one vote may take eight of them. With
- * the delays that the reference protocols get, no election would finish.
+ * Shortens the delay of a nemesis that slows all disks, for use with guests. An fsync blocks a guest, and one vote may
+ * take eight fsyncs. With the delays that the reference protocols get, no election would finish.
  */
 export function forBlockingSyncs(nemesis: DirectedNemesis): DirectedNemesis {
   const isSlowEverywhere =

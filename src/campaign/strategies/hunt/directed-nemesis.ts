@@ -4,22 +4,22 @@ import { asMs, between } from './option-space.js';
 export type Range = readonly [from: number, to: number];
 
 /**
- * A nemesis of a directed schedule. Values are drawn from their range, log-uniform. Durations are in milliseconds. They suit an
- * election timeout of 500 ms, and become shorter with the system's timeouts.
+ * A nemesis of a directed schedule. Values are drawn log-uniformly from their range. Durations are in milliseconds.
+ * They suit an election timeout of 500 ms, and shrink along with the system's timeouts.
  */
 export interface DirectedNemesis {
   readonly name: string;
-  /** A range is that of a duration, unless the option is `probability`. */
+  /** The nemesis's options. A range is in milliseconds, except for the option `probability`. */
   readonly options: Readonly<Record<string, string | Range>>;
   /** How long a round of faults lasts. */
   readonly lastsMs: Range;
-  /** Mean pause between rounds. */
+  /** The mean gap between rounds. */
   readonly pausesMs: Range;
-  /** The run lasts for this many rounds. Default: a drawn time. */
+  /** The run lasts for this many rounds. Default: the time limit is drawn independently. */
   readonly rounds?: number;
   /**
-   * Whether rounds keep their length when the system's timeouts shrink, because an outage counts only once clients time
-   * out.
+   * If set, rounds keep their length when the system's timeouts shrink. An outage counts only once clients time out, so
+   * the fault must outlast their timeout.
    */
   readonly isWaitedOut?: true;
   /** Whether the victim should fall behind by more entries than the others keep. The system then gets tiny limits. */
@@ -33,7 +33,9 @@ export interface DirectedNemesis {
   readonly sparse?: Range;
   /** The size of the cluster in which the faults do most harm. Default: a drawn one. */
   readonly nodes?: number;
-  /** System options under which the faults do most harm. Most runs get them, as far as the system has these options. */
+  /**
+   * System options under which the faults do most harm. Most runs use them, skipping any option that the system lacks.
+   */
   readonly favours?: Readonly<Record<string, string>>;
 }
 
@@ -41,7 +43,7 @@ export type DirectedSchedule = readonly DirectedNemesis[];
 
 interface Stretch {
   readonly tempo: number;
-  /** Factor for faults that must last until an outage counts. Default: 1. */
+  /** Stretches the faults with `isWaitedOut`, which must last until an outage counts. Default: 1. */
   readonly outageFactor?: number;
   /** Upper limit for options that are durations. Default: none. */
   readonly longestMs?: number;

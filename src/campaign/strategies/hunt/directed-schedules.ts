@@ -13,7 +13,7 @@ import {
   transfer,
 } from './directed-nemesis.js';
 
-/** One election after the other. */
+/** Cuts off the leader again and again, to force one election after another. */
 export const ELECTIONS = partition({ shape: 'isolate-leader' }, { lastsMs: [700, 1500], pausesMs: [200, 1500] });
 
 const RESTLESS_MEMBERS = membership({}, { lastsMs: [50, 1000], pausesMs: [20, 300] });
@@ -35,9 +35,11 @@ function cuedIsolation(cue: Cue): DirectedNemesis {
 }
 
 /**
- * Faults that belong together, and that independent random draws would rarely combine. They are the known ways to break
- * a guarantee of a consensus protocol, and are not specific to one protocol. A system that does not support a
- * schedule's first nemesis never gets that schedule; later nemeses that it does not support are dropped.
+ * Combinations of faults that independent random draws would rarely produce. They are the known ways to break a
+ * guarantee of a consensus protocol, and are not specific to one protocol.
+ *
+ * A system that does not support a schedule's first nemesis never gets that schedule. Later nemeses that it does not
+ * support are dropped.
  */
 export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   // Each leader is cut off with entries that only a minority has. It returns while the next one is cut off (Raft, figure 8).
@@ -74,11 +76,12 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
     partition({}, { lastsMs: [200, 2000], pausesMs: [50, 500] }),
     kill({ target: 'leader' }, { lastsMs: [50, 1000], pausesMs: [300, 2000] }),
   ],
-  // A leader sleeps through an election, and then continues as if no time had passed.
+  // A leader is paused through an election, and then resumes as if no time had passed.
   [pause({ target: 'leader' }, { lastsMs: [500, 2000], pausesMs: [200, 1000], rounds: 6 })],
-  // The same, and clients reach it before its timers and the new leader's messages do.
+  // A leader is paused through an election. When it resumes, it handles client requests before its timers and the new
+  // leader's messages.
   [pause({ target: 'leader', resume: 'requests-first' }, { lastsMs: [1000, 2500], pausesMs: [200, 1000], rounds: 5 })],
-  // A request arrives long after its client has sent it again, and has moved on.
+  // A request arrives long after its client has retried it and moved on to other operations.
   [
     packet(
       { kind: 'late-requests', links: 'all', delay: [2000, 4000], probability: [0.05, 0.3] },
@@ -116,7 +119,7 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
     RESTLESS_MEMBERS,
     packet({ delay: [30, 1000], probability: [0.2, 0.7] }, { lastsMs: [1000, 5000], pausesMs: [20, 300] }),
   ],
-  // A leader that is cut off has a wrong idea of the time.
+  // A leader is cut off while its clock is wrong.
   [
     clock({ target: 'all' }, { lastsMs: [200, 2000], pausesMs: [100, 1000] }),
     partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [200, 1000] }),
@@ -137,11 +140,12 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
     packet({ kind: 'loss', links: 'all', probability: [0.2, 0.6] }, { lastsMs: [2000, 10_000], pausesMs: [20, 300] }),
     partition({}, { lastsMs: [200, 2000], pausesMs: [50, 1000] }),
   ],
-  // Disks fail in one way after the other.
+  // Disks get one kind of fault after another.
   [disk({}, { lastsMs: [50, 500], pausesMs: [50, 500] })],
-  // A leader is alone with its clients until the others have a new one.
+  // A leader is isolated with its clients until the other nodes have elected a new one.
   [partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })],
-  // Leadership transfers fail in one way after another. Each is an election that need not wait for a lease to expire.
+  // Leadership transfers fail in one way after another. A transfer starts an election without waiting for the leader's
+  // lease to expire.
   [transfer({}, { lastsMs: [500, 1500], pausesMs: [200, 1000], rounds: 4, favours: { reads: 'lease' } })],
   // Disks are so slow that most crashes fall between two writes.
   [
@@ -150,11 +154,11 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   ],
   // Wall clocks jump while nodes wait for their timeouts.
   [clock({ kind: 'jump', target: 'all' }, { lastsMs: [500, 2000], pausesMs: [50, 500] }), { ...ELECTIONS, rounds: 4 }],
-  // Nobody has a majority, but two sides have almost one.
+  // The cluster splits so that no side has a majority, but two sides almost do.
   [partition({ shape: 'tie' }, { lastsMs: [1000, 3000], pausesMs: [50, 1000], rounds: 3 })],
   // Links are asymmetric: the nodes that a node hears differ from those that it can reach.
   [partition({ shape: 'random-links' }, { lastsMs: [500, 2000], pausesMs: [1, 50], rounds: 8 })],
-  // The power fails everywhere just when a client has its answer.
+  // The power fails on all nodes just after a client's operation is acknowledged.
   [power({ target: 'all', cue: 'ack' }, { lastsMs: [10, 100], pausesMs: [700, 1500], rounds: 6 }), SLOW_DISKS],
   [
     power({ target: 'majority', cue: 'ack' }, { lastsMs: [10, 100], pausesMs: [500, 1500], rounds: 6 }),
@@ -163,7 +167,7 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
   // A node is cut off just when it has answered a client, also while the members change.
   [cuedIsolation('ack'), packet({}, { lastsMs: [1000, 5000], pausesMs: [1, 50] })],
   [RESTLESS_MEMBERS, cuedIsolation('ack')],
-  // Nodes are cut off in the middle of an election, or with their first entries as leaders.
+  // Nodes are cut off in the middle of an election, or just after they have appended their first entries as leader.
   [cuedIsolation('message'), cuedIsolation('message'), ELECTIONS],
   [RESTLESS_MEMBERS, cuedIsolation('message'), ELECTIONS],
   [transfer({}, { lastsMs: [50, 500], pausesMs: [50, 500] }), cuedIsolation('message')],
@@ -187,7 +191,10 @@ export const DIRECTED_SCHEDULES: readonly DirectedSchedule[] = [
 const AT_ONCE = [1, 2] as const;
 const SOON = [50, 100] as const;
 
-/** A leader sleeps until the others serve without it. When it wakes, it hears its clients but none of the others. */
+/**
+ * A leader is paused until the other nodes serve without it. When it resumes, it hears its clients but none of the
+ * other nodes.
+ */
 export const PAUSE_CUT_RESUME = [
   pause({ target: 'leader', after: 'calm', until: 'served' }, { lastsMs: [400, 600], pausesMs: SOON }),
   partition({ shape: 'isolate-leader', after: 'fault', until: 'previous' }, { lastsMs: [300, 500], pausesMs: AT_ONCE }),
@@ -204,12 +211,12 @@ export const CLASSIC_SEQUENCES: readonly DirectedSchedule[] = [
     partition({ shape: 'isolate-leader', after: 'calm', until: 'served' }, { lastsMs: [100, 200], pausesMs: SOON }),
     partition({ shape: 'isolate-leader', after: 'election' }, { lastsMs: [1000, 1400], pausesMs: AT_ONCE }),
   ],
-  // A leader is alone with its clients for several elections, and crashes while it catches up.
+  // A leader is isolated with its clients for several election times, and then crashes while it catches up.
   [
     partition({ shape: 'isolate-leader', after: 'calm', until: 'served' }, { lastsMs: [1400, 1800], pausesMs: SOON }),
     kill({ target: 'one', after: 'heal' }, { lastsMs: [50, 100], pausesMs: [10, 100] }),
   ],
-  // A majority returns within an election timeout.
+  // A majority is killed, and restarts within an election timeout.
   [kill({ target: 'majority', after: 'calm' }, { lastsMs: [100, 300], pausesMs: SOON })],
   // All nodes restart.
   [power({ target: 'all', after: 'calm' }, { lastsMs: [50, 100], pausesMs: SOON })],

@@ -76,7 +76,7 @@ interface Schedule {
  */
 const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
 
-/** Share of the runs in which all these numbers are tiny at once. */
+/** Share of the runs in which all of the system's numeric options are tiny at once. */
 const TINY_LIMITS = 0.3;
 
 /**
@@ -85,7 +85,10 @@ const TINY_LIMITS = 0.3;
  */
 const NEAR_DEFAULT: Spread = { shorter: 2.3, longer: 1 };
 
-/** Durations that belong to a fault, such as a delay of 100 ms: from 12 ms to 3.2 s, longer than an election. */
+/**
+ * The spread of a fault's own durations. For example, a delay of 100 ms ranges from 12 ms to 3.2 s, which is longer
+ * than an election.
+ */
 const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
 
 /** Share of the directed schedules with traitors, if the system claims to tolerate them. */
@@ -95,24 +98,27 @@ const TREASON = 0.7;
 const RACES = 0.12;
 
 /**
- * In a hunt without traces: the shares of runs with a schedule that exposes damage to clients, and with a workload that
- * never overwrites the damage.
+ * Shares for a hunt without traces. `schedules` and `treason`: runs whose schedule exposes damage to clients, without
+ * and with traitors. `lists`: runs whose workload never overwrites the damage.
  */
 const EXPOSING = { schedules: 0.3, treason: 0.4, lists: 0.25 } as const;
 
 /** The workload in which each read shows all earlier updates of a key. */
 const LISTS = 'append';
 
-/** Share of the runs with boundary values, if the system takes them and the workload has them. */
+/**
+ * Share of the runs whose workload uses boundary values. Applies only if the system accepts any JSON and the workload
+ * has that option.
+ */
 const BOUNDARY_VALUES = 0.35;
 
-/** Share of the runs that get the options of the system that their schedule favours. */
+/** Share of the runs that use the system options in their schedule's `favours`. */
 const FAVOURED = 0.75;
 
-/** Share of the runs with sequences that go at the highest rate, if their workload can. */
+/** Among the runs with fault sequences, the share that uses the highest rate, if the workload allows it. */
 const AT_HIGHEST_RATE = 0.5;
 
-/** Shortest and longest time for which faults last, and the pauses between them. */
+/** The range of fault durations, and below it the range of the gaps between faults. */
 const FAULTS_MS = { from: 50, to: 10_000 } as const;
 const PAUSES_MS = { from: 50, to: 4000 } as const;
 
@@ -121,13 +127,19 @@ const QUIET_RATE = 6;
 
 const LONG_FAULT_CLIENTS = 3;
 
-/** The largest jump of a clock, if faults are scaled. It stays well below the time in which nodes must converge. */
+/**
+ * The largest clock jump when faults are scaled to the nodes' timing. It is well below the time that nodes get to
+ * converge.
+ */
 const JUMP_MS = 2000;
 
 /** The longest delay that the nemesis `packet` takes. */
 const LONGEST_DELAY_MS = 10_000;
 
-/** Cuts off one leader after the other, each for longer than all but the slowest elections take. */
+/**
+ * The options of a run that measures elections. It cuts off one leader after another, each for longer than all but the
+ * slowest elections take.
+ */
 function measuring(haste: number): Partial<RunOptions> {
   const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
   return {
@@ -144,12 +156,12 @@ function measuring(haste: number): Partial<RunOptions> {
 const MAX_DRAWINGS = 20;
 
 /**
- * Draws the options of one run: a cluster, clients, a workload and a few nemeses, each with options of its own. Few faults
- * at a time, and different ones in each run, reach more states than all faults in every run.
+ * Draws the options of one run: a cluster, clients, a workload and a few nemeses, each with options of its own. Giving
+ * each run a few different faults reaches more states than giving every run all faults.
  */
 export class RunDrawer {
   readonly backend: string;
-  /** Whether faults are scaled to the timing that the nodes show. */
+  /** Whether faults are scaled to the nodes' measured timing. */
   readonly adapts: boolean;
   /** Whether the nodes are guests of the simulator. They are measured before the first draw: see `measureGuests`. */
   readonly hasGuests: boolean;
@@ -166,7 +178,7 @@ export class RunDrawer {
   private readonly workloads: readonly Workload[];
   /** Names of the nemeses that have no fault for this system. Computed before the first draw. */
   private unsupported: ReadonlySet<string> | undefined;
-  /** The kinds of fault of the other nemeses. */
+  /** The kinds of fault that the supported nemeses inject. */
   private readonly kinds: FaultKind[] = [];
 
   constructor(
@@ -201,13 +213,13 @@ export class RunDrawer {
     );
   }
 
-  /** Scales all further runs to the nodes. Only if it {@link adapts}. */
+  /** Scales all further runs to the nodes' measured timing. Call it only if {@link adapts} is true. */
   adapt(timing: Timing): void {
     this.timing = timing;
     this.scale = this.scaleFor(timing);
   }
 
-  /** Scales all further runs to a server. */
+  /** Scales all further runs to a server's calibration. */
   calibrate(calibration: Calibration): void {
     this.scale = serverScale(calibration);
   }
@@ -300,14 +312,16 @@ export class RunDrawer {
     return this.exposure !== undefined;
   }
 
-  /** Repeats an earlier run up to an order of messages that it had, and lets a second fault follow. */
+  /** Repeats an earlier run until the given order of messages occurs, and then injects a second fault. */
   aim(earlier: RunOptions, order: string, seed: number): Promise<RunOptions> {
     const drawing = (random: Random, isLast: boolean) =>
       isLast ? earlier : (this.exposure?.withSecondFault(earlier, random, order) ?? earlier);
     return this.firstTelling(seed, drawing).then((options) => ({ ...options, seed: earlier.seed }));
   }
 
-  /** Options that belong together and so change together. */
+  /**
+   * Picks one group of options from a fresh run. The options in a group depend on each other, so they change together.
+   */
   private oneOf(random: Random, fresh: RunOptions): Partial<RunOptions> {
     const { nodes, systemOptions, workload, workloadOptions, nemeses, timeLimitMs, concurrency, rate } = fresh;
     return random.pick([
@@ -348,7 +362,7 @@ export class RunDrawer {
       );
       if (tolerable && (tolerable.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return tolerable;
       if (attempt === MAX_DRAWINGS) {
-        // Throws the reason why even the defaults are not possible.
+        // Plan the run with the defaults, so that `planRun` throws the reason why even that is impossible.
         await planRun(options, this.catalogue);
         throw new AssayError('bad-option', `no run of ${this.system.name} is possible with these options`);
       }
@@ -441,12 +455,12 @@ export class RunDrawer {
     const wishedRate = Math.round(between(load, rates));
     const contest = random.fork('contest');
     const family = given ?? this.contestsFor(contest);
-    // Keep the default tempo for silent traitors: they leave a broken cluster stuck, and proving that takes minutes
+    // Keep the default tempo for silent traitors. They leave a broken cluster stuck, and proving that takes minutes
     // however short the timeouts are.
     const tempo = withDefaults || family === EXPOSING_TREASON ? { system: 1, faults: 1 } : this.tempo(random);
     const wishedMs = tempo.system * between(random.fork('time'), runMs);
     const usualMs = Math.max(runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
-    // Register workloads find most bugs, and their histories are checked fastest.
+    // Favour the register workload: it finds most bugs, and its histories are the fastest to check.
     const own = random.fork('workload');
     const register = this.workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
     const usual = register && own.chance(0.4) ? register : own.pick(this.workloads);
@@ -483,7 +497,7 @@ export class RunDrawer {
       recoveryMs: scale.recoveryMs,
       concurrency: Math.round(between(load, scale.clients)),
       rate: schedule.isQuiet ? QUIET_RATE : rate,
-      // An outage counts only once clients time out.
+      // Use the shortest timeout for an outage schedule, because an outage counts only once clients time out.
       operationTimeoutMs: Math.max(
         leastTimeoutMs,
         schedule.isWaitedOut ? Math.min(...operationTimeoutsMs) : load.pick(operationTimeoutsMs),
@@ -532,7 +546,8 @@ export class RunDrawer {
     if (!scale.rare || (chosen === undefined && !own.chance(scale.rare))) return undefined;
     const number = chosen ?? own.int(0, RARE_SCHEDULES.length);
     if (number === RARE_SCHEDULES.length) {
-      // The fewer nodes there are, the longer it takes until the first of them campaigns.
+      // Use a small cluster: the fewer nodes there are, the longer it takes until the first one times out and
+      // campaigns.
       const nodes = quarry.nodes ?? smallCluster(system);
       const elections = nodes >= 3 && manyElections(system.steadiness?.(this.chosenOptions(), nodes));
       return elections ? { ...this.drawFresh(random, true), ...elections, nodes } : undefined;
@@ -565,8 +580,8 @@ export class RunDrawer {
   }
 
   /**
-   * For a few runs, replaces the drawn faults with one long fault. With shorter timeouts, such a run would cost several
-   * times as much.
+   * For a few runs, replaces the drawn faults with one long fault. Runs with shortened system timeouts are excluded,
+   * because they would cost several times as much.
    */
   private longFault(random: Random): Partial<RunOptions> {
     const { longFaults, mostOperations, operationTimeoutsMs, recoveryMs } = this.scale;
@@ -665,7 +680,8 @@ export class RunDrawer {
 
   private backgroundFor(chosen: readonly DirectedNemesis[], random: Random): DirectedNemesis[] {
     const background = random.pick(this.withStandIns(BACKGROUNDS));
-    // Outages are judged only while network and disks are healthy.
+    // Add no background fault to an outage schedule: outages are judged only while the network and the disks are
+    // healthy.
     const fits = chosen.every(({ name, isWaitedOut }) => !isWaitedOut && name !== background.name);
     return fits && this.supports(background.name) && random.chance(this.scale.backgrounds) ? [background] : [];
   }
@@ -686,7 +702,10 @@ export class RunDrawer {
   }
 }
 
-/** How long clients must wait to get answers over the slow network of these nemeses. Forwarding and replication take four messages. */
+/**
+ * The operation timeout that clients need on the slow network of these nemeses. Forwarding and replicating a request
+ * take four message delays.
+ */
 function timeoutUnder(nemeses: RunOptions['nemeses']): number {
   const delaysMs = nemeses.map(({ options }) =>
     options.kind === 'delay' ? Number.parseInt(String(options.delay ?? 0), 10) : 0,

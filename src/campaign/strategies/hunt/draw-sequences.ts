@@ -29,7 +29,10 @@ export function drawSequences(
     .map(({ name, options }) => ({ name, options }));
 }
 
-/** Whether all operations of the workload are transactions. Their anomalies need nearly simultaneous commits. */
+/**
+ * Whether all operations of the workload are transactions. Transaction anomalies need nearly simultaneous commits, and
+ * so a high rate.
+ */
 export function hasOnlyTransactions({ needs }: Workload): boolean {
   return needs.every((f) => f === 'txn');
 }

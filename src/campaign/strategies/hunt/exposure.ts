@@ -8,10 +8,13 @@ import { SECOND_FAULTS } from './second-faults.js';
 /** The share of runs that gets each technique. */
 const SHARES = { secondFault: 0.25, nodeClients: 0.15, silence: 0.85 } as const;
 
-/** With shorter timeouts or more clients, it costs too much to show that a cluster stays stuck. */
+/**
+ * Limits on the runs that get silent traitors. With shorter timeouts or more clients, showing that a cluster stays
+ * stuck costs too much.
+ */
 const SILENT = { leastTempo: 0.4, mostClients: 6 } as const;
 
-/** A pause that outlasts any run, for a nemesis that should play only its last round. */
+/** An interval that outlasts any run, for a nemesis that should play only its last round. */
 const NEVER = '600m';
 
 /** Changes the runs of a hunt without traces so that damage inside the nodes reaches the clients. */
@@ -38,13 +41,13 @@ export class Exposure {
   }
 
   /**
-   * Adds faults that wait for a rare order of messages, or for the given one. They come last in the list, so with the same seed the
-   * run is the same until then.
+   * Adds nemeses that wait for a rare order of messages, or for the given order. They are appended to the list, so with
+   * the same seed the run is unchanged until they strike.
    */
   withSecondFault(run: RunOptions, random: Random, order?: string): RunOptions {
     const tempo = tempoOf(this.system.options, run.systemOptions);
     const possible = SECOND_FAULTS.filter((each) => order === undefined || each.every(({ options }) => options.cue));
-    // Use a minimal interval, or the nemesis could miss the order while it pauses.
+    // Use a minimal interval, or the order could occur while the nemesis waits between rounds.
     const aim = order !== undefined && { order, interval: '1ms', rounds: '2' };
     const added = random
       .pick(possible)
@@ -55,8 +58,8 @@ export class Exposure {
   }
 
   /**
-   * Clients outvote an honest node whose state is wrong. So the traitors fall silent before the final reads. If reads need a quorum,
-   * all honest nodes must then agree.
+   * Makes the traitors fall silent before the final reads. Normally clients outvote an honest node whose state is
+   * wrong. With the traitors silent, a read that needs a quorum succeeds only if all honest nodes agree.
    */
   private withSilence(run: RunOptions): RunOptions {
     const isTreason = ({ name }: RunOptions['nemeses'][number]) => name === 'byzantine';

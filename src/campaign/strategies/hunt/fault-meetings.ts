@@ -36,7 +36,7 @@ const AIMS: ReadonlyMap<FaultKind, Aim> = new Map([
   ['remove-member', { name: 'membership', options: { change: 'leader' } }],
 ]);
 
-/** Schedules know only the options of Assay's own nemeses. */
+/** Whether the name refers to one of Assay's own nemeses. Schedules know the options of only those. */
 export function isBuiltIn(name: string, { nemeses }: Catalogue): boolean {
   const nemesis = nemeses.get(name);
   return nemesis !== undefined && originOf(nemesis) === 'assay';
@@ -49,7 +49,7 @@ export function aimable(kinds: readonly FaultKind[], catalogue: Catalogue): Faul
     .map(([kind]) => kind);
 }
 
-/** The classic sequences, as far as these kinds of fault allow. */
+/** The classic sequences, reduced to the steps that these kinds of fault can perform. */
 export function classicSequences(kinds: readonly FaultKind[]): DirectedSchedule[] {
   const supports = (name: string) => kinds.some((kind) => AIMS.get(kind)?.name === name);
   return CLASSIC_SEQUENCES.map((each) => withStandIns(each, (name) => name !== 'power' || supports(name)))
@@ -59,7 +59,7 @@ export function classicSequences(kinds: readonly FaultKind[]): DirectedSchedule[
 
 const [PAUSED, CUT_OFF] = PAUSE_CUT_RESUME;
 
-/** Well within an election. */
+/** A fault that is much shorter than an election. */
 const BRIEF = { lastsMs: [60, 120], pausesMs: [1, 20] } as const;
 
 /**
@@ -77,7 +77,10 @@ export function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
     );
 }
 
-/** A brief slow disk. If it lasted, a server that syncs a thousand files at startup would take minutes to restart. */
+/**
+ * A step that slows the disk briefly. If it stayed slow, a server that syncs a thousand files at startup would take
+ * minutes to restart.
+ */
 function slowDisk(kinds: readonly FaultKind[]): DirectedNemesis[] {
   return kinds.includes('disk-slow') ? [step('disk-slow', { after: 'fault' }, { ...BRIEF, lastsMs: [600, 700] })] : [];
 }
@@ -95,9 +98,11 @@ const SERVED = { lastsMs: [200, 300], pausesMs: [50, 100] } as const;
 const IN_A_ROW = 3;
 
 /**
- * Sequences that combine the pairs of faults which {@link onLostLeader} does not cover. Faults that leave the node in
- * the cluster are stacked on the leader and stay active, while it is paused and cut off. Faults that take the node down
- * cannot overlap, so each pair of them is injected back to back. Each sequence starts at the current leader.
+ * Builds sequences for the pairs of faults that {@link onLostLeader} does not cover. Each sequence starts at the
+ * current leader.
+ *
+ * Faults that leave the node running are stacked on the leader, and stay active while it is paused and cut off. Faults
+ * that take the node down cannot overlap, so each pair of those is injected back to back.
  *
  * @param isShort whether each fault that takes the node down comes only once, and only a kill comes while the stacked
  * faults are active. That saves most restarts.

@@ -11,7 +11,7 @@ import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from 
 export const huntFileSchema = searchFileSchema.extend({
   ...searchSchema.pick({ operations: true, faults: true, workload: true, warnings: true }).shape,
   ...huntStateSchema.omit({ lastRun: true, ends: true, suspects: true, measured: true }).shape,
-  /** Absent: the simulator. */
+  /** Absent if the backend is the simulator. */
   backend: z.string().optional(),
   failures: z.array(foundFailureSchema),
   /** The first run that could not be judged, and how many there were. Those in containers keep their folders. */
@@ -84,7 +84,7 @@ export const HUNTS: SearchKind = {
     });
     if (error) {
       const { runIds, message: summary, replay } = error;
-      // An invalid run may have had an error, too.
+      // Cap the count at the number of unknown runs, because `error.runs` may also include invalid runs.
       const runs = Math.min(error.runs, file.runs.unknown - runsIn(rows));
       rows.push({ ...unknown, runs, runIds, reason: 'harness', first: { title: 'an earlier run', summary, replay } });
     }

@@ -88,7 +88,7 @@ interface Guests {
   readonly sizes: RunSizes;
 }
 
-/** Notes the guests' timing and their program in the state. */
+/** Measures the guests, and records their timing and the hash of their program in the state. */
 async function prepareForGuests(
   state: HuntState,
   drawer: RunDrawer,
@@ -155,15 +155,15 @@ function describeGuests(twice = 0, changedAfter: number | undefined): string {
 
 interface Pace {
   /**
-   * A run varies only runs that are at least this many places before it, so that the same seed gives the same runs on
-   * any number of threads.
+   * Run n may vary only runs up to n - `ahead`, which are certain to have finished. This makes a seed give the same
+   * runs on any number of threads.
    */
   readonly ahead: number;
   /** Whether results are used as soon as runs end, so that a run may vary any finished run. */
   readonly isUnordered?: boolean;
   /**
-   * Runs are assigned round-robin to this many lanes, and vary only runs of their own lane. So a shard can make the
-   * runs of its lanes without the other shards.
+   * Runs are assigned round-robin to this many lanes, and vary only runs of their own lane. A shard can therefore
+   * perform the runs of its lanes without the other shards.
    */
   readonly lanes: number;
   /** Share of the runs that vary an earlier one. The others are drawn afresh. */
@@ -183,18 +183,20 @@ const REPLAYABLE: Pace = { ahead: 64, lanes: 8, varied: 0.5, mostErrors: Number.
  */
 const UNREPEATABLE: Pace = { ahead: Number.POSITIVE_INFINITY, isUnordered: true, lanes: 1, varied: 0.2, mostErrors: 3 };
 
-/** If the cluster fails to start in this many first runs, it would fail in later ones too. */
+/**
+ * The hunt gives up if the cluster fails to start in this many runs from the beginning, because later runs would fail
+ * too.
+ */
 const MOST_FAILED_STARTS = 3;
 
 /**
- * The first run and then every nth run measure the nodes' timing, until there are enough measurements to outvote one
- * wrong result.
+ * The first run and every nth after it measure the nodes' timing. Three measurements are enough to outvote a wrong one.
  */
 const MEASURING = { every: 8, times: 3 } as const;
 
 /**
- * Beyond this many coverage points in a lane, the guests' messages or logs must be random, and are useless for guiding
- * the hunt.
+ * A lane of guests collects at most this many coverage points. Beyond that, the guests' messages or logs must be
+ * random, and are useless for guiding the hunt.
  */
 const MOST_SITUATIONS = 3000;
 
@@ -231,7 +233,7 @@ class RandomStrategy implements Strategy {
    * does not apply.
    */
   private readonly excused: RunOptions[] = [];
-  /** What the runs of each lane have reached. */
+  /** The coverage points that each lane has reached. */
   private readonly lanes: Set<string>[];
 
   constructor(
@@ -312,7 +314,7 @@ class RandomStrategy implements Strategy {
       : { ...request, observes: 'situations', options: this.fitted(await this.draw(number, seed)) };
   }
 
-  /** A run that would cost too much of the budget becomes shorter. */
+  /** Shortens a run that would use too much of the budget. */
   private fitted(run: RunOptions): RunOptions {
     const { guests, drawer, budget, state } = this;
     if (guests) return guests.sizes.fitted(run, state.timing);

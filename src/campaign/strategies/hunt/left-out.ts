@@ -23,7 +23,7 @@ const DAMAGES = {
   posix: ['none', 'any', 'any', 'all', 'all', 'all'],
 } as const;
 
-/** The options of a nemesis that damages files, of which each run draws one set. */
+/** The possible options for a nemesis that damages files. Each run draws one entry. */
 export function damageChoices(without: readonly string[], posixDisk: boolean): Record<string, string>[] {
   const spared = USUAL_DAMAGES.filter((each) => without.includes(each)).join('+');
   return DAMAGES[posixDisk ? 'posix' : 'usual'].map((damage) => ({

@@ -25,10 +25,13 @@ const OBSTACLES: readonly NemesisSpec[] = [
   { name: 'power', options: { target: 'all' } },
 ];
 
-/** By which factor the long fault exceeds the limit. */
+/** The long fault's duration, as a multiple of the harness timeout. */
 const BEYOND = { from: 1.15, to: 1.5 } as const;
 
-/** The waiting nemesis is nearly always in a round, so that the long fault begins within one. */
+/**
+ * Long rounds and short gaps for the nemesis that hits the timeout. It is then nearly always mid-round when the long
+ * fault begins.
+ */
 const ROUNDS_MS = { from: 1000, to: 4000 } as const;
 const PAUSES_MS = { from: 100, to: 500 } as const;
 

@@ -16,7 +16,7 @@ import type { Cost } from './run-sizes.js';
  */
 const FAST = { belowMs: 1000, haste: 4 } as const;
 
-/** Without a leader there is no election to wait for. */
+/** The length of the measuring run for a leaderless system. It is short, because there is no election to wait for. */
 const LEADERLESS_MS = 3000;
 
 export type MeasuringEnvironment = Pick<CampaignEnvironment, 'catalogue' | 'budget' | 'onProgress'> &
@@ -67,7 +67,8 @@ export async function measureGuests(
   const hasty = await drawer.drawMeasuring(seed, FAST.haste);
   const fast = drawer.hasNoLeader(hasty) ? undefined : await measure(hasty);
   const isFast = fast?.timing && !fast.timing.leaderless && fast.timing.electionMs < FAST.belowMs;
-  // The fast run may overload correct nodes, so slow service alone does not count as a failure.
+  // Decide whether the fast run's result is final. If its only failure is slow service, measure again at normal speed:
+  // the fast run may have overloaded correct nodes.
   const stands = fast && (fast.failing ? !fast.isOnlySlow : isFast || (leftMs?.() ?? 1) <= 0);
   const usual = async () => {
     const options = await drawer.drawMeasuring(seed);

@@ -9,7 +9,7 @@ type Range =
   | { readonly kind: 'duration'; readonly defaultMs: number }
   | { readonly kind: 'number'; readonly defaultValue: number; readonly min: number; readonly max: number };
 
-/** How far durations go from their default, as powers of two. */
+/** How far drawn values may lie below and above their default, as powers of two. */
 export interface Spread {
   readonly shorter: number;
   readonly longer: number;
@@ -27,10 +27,10 @@ export interface Variety {
   readonly durations: Spread;
   readonly numbers: Spread;
   /**
-   * Share of the drawn numbers that take their minimum, such as no entries left in the log, or one request in a batch.
+   * Share of the drawn numbers that take their minimum, such as zero entries kept in the log, or one request per batch.
    */
   readonly least?: number;
-  /** Whether all numbers are drawn, and are so small that a short run reaches every limit. */
+  /** If true, every number is drawn, and is so small that a short run reaches every limit. */
   readonly isTiny?: boolean;
   /** Factor for all durations, also for those that otherwise keep their default. Default: 1 */
   readonly tempo?: number;
@@ -42,10 +42,14 @@ const TINY: Spread = { shorter: 0, longer: 4 };
 const spaces = new WeakMap<OptionsSchema, ReadonlyMap<string, Range>>();
 
 /**
- * Draws values for some of a plugin's options, in command-line form. The schema says what each option takes, so this
- * works for every plugin. These options keep their defaults: strings, because any string may be wrong; options that are
- * off by default, such as a system's known bugs; and those with `.meta({ drawn: false })`. `.meta({ undrawn: […] })`
- * names choices that are never drawn, and `.meta({ drawn: […] })` the only values that are.
+ * Draws values for some of a plugin's options, in command-line form. It reads the allowed values from the schema, so it
+ * works for every plugin.
+ *
+ * Three kinds of option keep their defaults: strings, because any drawn string may be wrong; options that are off by
+ * default, such as a system's known bugs; and options with `.meta({ drawn: false })`.
+ *
+ * `.meta({ undrawn: […] })` lists choices that are never drawn. `.meta({ drawn: […] })` lists the only values that are
+ * drawn.
  */
 export function drawOptions(schema: OptionsSchema, random: Random, variety: Variety): Record<string, string> {
   const { share, durations, tempo = 1 } = variety;
@@ -95,7 +99,8 @@ function drawValue(
     case 'choice':
       return random.pick(range.values);
     case 'share':
-      // Never close to 0 or 1: clients that hardly ever write would see no write succeed, whatever the system does.
+      // Average with the default, to stay away from 0 and 1. Clients that hardly ever write would see no write succeed,
+      // whatever the system does.
       return ((range.defaultValue + random.float()) / 2).toFixed(2);
     case 'number': {
       const { defaultValue, min, max } = range;
@@ -111,12 +116,12 @@ function drawValue(
   }
 }
 
-/** Log-uniform, so that each order of magnitude is drawn equally often. */
+/** Draws a value within the bounds, log-uniformly: each order of magnitude is equally likely. */
 export function between(random: Random, { from, to }: Bounds): number {
   return scaled(from, random, { shorter: 0, longer: Math.log2(to / from) });
 }
 
-/** The nearest value within the bounds. */
+/** Clamps the value to the bounds. */
 export function within({ from, to }: Bounds, value: number): number {
   return Math.min(to, Math.max(from, value));
 }
@@ -149,11 +154,12 @@ function rangeOf(field: z.ZodType): Range | undefined {
   if (typeof parsed.data === 'boolean') return { kind: 'choice', values: ['true', 'false'] };
   if (typeof parsed.data !== 'number') return undefined;
   if (json.unit === 'ms') return parsed.data > 0 ? { kind: 'duration', defaultMs: parsed.data } : undefined;
-  // An infinite bound is null in JSON.
+  // Treat null as no bound: JSON has null for an infinite one.
   const min = json.minimum ?? undefined;
   const max = json.maximum ?? Number.MAX_SAFE_INTEGER;
   if (min === 0 && max === 1) return { kind: 'share', defaultValue: parsed.data };
-  // Without a lower bound, the smallest value that makes sense is unknown. A default of 0 often means "draw one".
+  // Do not draw a number without a lower bound, because its smallest sensible value is unknown. Do not draw one whose
+  // default is 0 either, because 0 often means "pick at random".
   if (min === undefined || parsed.data === 0) return undefined;
   return { kind: 'number', defaultValue: parsed.data, min, max };
 }

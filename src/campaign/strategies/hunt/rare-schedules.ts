@@ -10,17 +10,23 @@ const STEADY = { preVote: 'true', checkQuorum: 'true', roaming: 'false' } as con
 /** One round for the whole run. */
 const HELD = { lastsMs: [20_000, 30_000], pausesMs: [1, 20], isWaitedOut: true, favours: STEADY } as const;
 
-/** With three voters, a learner's vote or copy would decide most often. */
+/**
+ * Keeps one of four nodes a learner. With three voters, wrongly counting the learner's vote or its copy of an entry
+ * most often decides the outcome.
+ */
 const LEARNER = membership({ change: 'learner' }, { ...HELD, nodes: 4 });
 
-/** Of four nodes, the old majority is the harder one to reach, and of five the new one. */
+/**
+ * Keeps the configuration joint. With four nodes the old majority is the harder one to reach, and with five nodes the
+ * new one.
+ */
 const JOINT = [4, 5].map((nodes) => membership({ change: 'joint' }, { ...HELD, nodes }));
 
 /** Faults to inject while a node stays a learner, and while a configuration stays joint. */
 const MEANWHILE: readonly DirectedSchedule[] = [
-  // The smallest possible quorum must serve.
+  // A minority is killed, so the smallest possible quorum must serve.
   [kill({ target: 'minority' }, WAITED_OUT)],
-  // Groups form that are a majority of one set of voters but not of another.
+  // Partitions create groups that are a majority of one set of voters but not of the other.
   [partition({ shape: 'random-links' }, { lastsMs: [700, 2000], pausesMs: [1, 300], rounds: 6 })],
   // Nodes get the configuration from a snapshot, restart with it, and then elect a leader.
   [
@@ -47,7 +53,7 @@ export const RARE_SCHEDULES: readonly DirectedSchedule[] = [
   [partition({ shape: 'one-way-follower' }, { ...WAITED_OUT, favours: STEADY })],
 ];
 
-/** Enough elections to show that half of them are slow if only a tenth may be. */
+/** The number of elections to time. It is enough to detect that half of them are slow when only a tenth may be. */
 const ELECTIONS = 60;
 
 /** Kills one leader after the other, to time the elections. Undefined unless the system promises that few of them are slow. */

@@ -12,7 +12,7 @@ const SHARES = { first: 1 / 40, most: 1 / 10, ofSpent: 1 / 10 } as const;
 /** One second in which a node only answers status requests costs as much as this many operations. */
 const IDLE_OPERATIONS = 3;
 
-/** A shorter run would test nothing. */
+/** Lower bounds for a shortened run, below which it would test nothing. */
 const LEAST = { ms: 2000, elections: 4, operations: 25, faultElections: 1.5 } as const;
 
 /** The weight of the latest run in the estimate. */
@@ -61,8 +61,8 @@ export class RunSizes {
 }
 
 /**
- * Shortens the run to at most this time limit. The number of faults stays the same, but a fault that outlasted an
- * election still does.
+ * Shortens the run to at most `limitMs`, and scales its faults and gaps down so that the number of faults stays the
+ * same. A fault that outlasted an election still does.
  */
 export function shortened(run: RunOptions, limitMs: number, electionMs = Number.POSITIVE_INFINITY): RunOptions {
   const share = limitMs / run.timeLimitMs;

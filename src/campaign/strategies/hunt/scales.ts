@@ -44,7 +44,7 @@ export interface Scale {
   readonly backgrounds: number;
   /** The weight of directed schedules that disturb messages between nodes, relative to the others. Default: 1. */
   readonly packetWeight?: number;
-  /** Factor for faults that must last until an outage counts. */
+  /** Stretches the faults that must last until an outage counts. */
   readonly outageFactor: number;
   /** Share of the runs with a fault that outlasts a time limit of the harness. Runs with shortened timeouts get none. */
   readonly longFaults: number;
@@ -58,16 +58,20 @@ export interface Scale {
   readonly mostOperations: number;
   readonly clients: Bounds;
   readonly operationTimeoutsMs: readonly number[];
-  /** Longer than in other runs, because with some drawn timeouts a correct system recovers slowly. */
+  /**
+   * The time for recovery. It is longer than outside hunts, because with some drawn timeouts a correct system recovers
+   * slowly.
+   */
   readonly recoveryMs: number;
   readonly checkBudgetMs: number;
   /** @param electionMs the longest election of the system, if its adapter says so */
   tempo(random: Random, electionMs: () => number | undefined): Tempo;
 }
 
-/** Runs are cheap here, and many short ones find more than a few long ones. */
+/** The scale for the simulator. Runs are cheap there, and many short ones find more than a few long ones. */
 export const SIMULATED: Scale = {
-  // Three nodes are the cheapest in which a majority can disagree. A single node sends no message, so its run is never evidence.
+  // Mostly three nodes, the cheapest cluster in which a majority can disagree with the rest. Never one node: it sends
+  // no message, so its run never has enough evidence.
   sizes: [3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 6, 7, 3],
   moreNodes: [0, 0, 0, 0, 0, 1, 2, 3],
   systemDurations: { shorter: 2, longer: 1 },
@@ -87,7 +91,8 @@ export const SIMULATED: Scale = {
   operationTimeoutsMs: [2000, RUN_DEFAULTS.operationTimeoutMs],
   recoveryMs: 40_000,
   checkBudgetMs: 5000,
-  // With timeouts cut to a sixth, a simulated second has six times as many elections, and costs little more.
+  // Shorten the system's timeouts in most runs, down to a sixth. A simulated second then has up to six times as many
+  // elections, and costs little more.
   tempo(random) {
     const factor = random.chance(0.4) ? 1 : 2 ** (-0.5 - 2.1 * random.float());
     return { system: factor, faults: factor };
@@ -95,14 +100,15 @@ export const SIMULATED: Scale = {
 };
 
 /**
- * A cluster takes seconds to start, so runs are longer. No timeout is shorter and no load higher than by default, because a busy
- * machine would then look like a bug.
+ * The scale for real clusters. They take seconds to start, so runs are longer. Timeouts are never shorter and the load
+ * never higher than the defaults, because a busy machine would then look like a bug.
  */
 export const REAL: Scale = {
   sizes: [3, 3, 3, 5, 4],
   moreNodes: [0, 0, 0, 1],
   systemDurations: { shorter: 0, longer: 1 },
-  // Workloads for servers have options that are safe only together, such as how long a lock is held and how long it lasts.
+  // Do not vary workload options. Workloads for servers have options that are safe only in combination, such as how
+  // long a client holds a lock and when the lock expires.
   workloadShare: 0,
   runMs: { least: 10_000, from: 10_000, to: 40_000 },
   directed: SIMULATED.directed,
@@ -153,21 +159,22 @@ export const UNMEASURED: Timing = { electionMs: 2500, answerMs: 1000 };
  * timing.
  */
 export function waitingScale({ electionMs, answerMs, leaderless }: Timing): Scale {
-  // Without a leader there is no election to outlast, but there may be retries.
+  // A leaderless system has no election to outlast, but it may have retries, so use the default election time.
   const tempo = within(TEMPOS, (leaderless ? UNMEASURED.electionMs : electionMs) / WRITTEN_FOR_MS);
   const timeoutMs = Math.round(within({ from: 1000, to: RUN_DEFAULTS.operationTimeoutMs }, 5 * answerMs));
   // A compromise: each operation takes CPU time from the other runs, but each term needs some operations.
   const rate = within({ from: 15, to: 60 }, 40 / Math.sqrt(tempo));
   return {
     ...REAL,
-    // Some bugs need a minority of two.
+    // Five nodes are common, because some bugs need a minority of two.
     sizes: [3, 3, 3, 3, 5, 5, 5, 5, 4],
     runMs: { least: 4000 + 3000 * tempo, from: 4000 + 4000 * tempo, to: Math.min(70_000, 8000 + 10_000 * tempo) },
     contests: leaderless ? 0 : 0.6,
     directed: 0.85,
     // No outages, because these nodes make no promise about how soon they serve under a fault.
     outages: 0,
-    // Messages between processes arrive almost instantly, so without a slow network none would ever be reordered.
+    // Add a background fault to most runs. Messages between processes arrive almost instantly, so without a slow
+    // network none would ever be reordered.
     backgrounds: 0.7,
     packetWeight: 3,
     outageFactor: Math.max(1, tempo / 2),
@@ -175,7 +182,7 @@ export function waitingScale({ electionMs, answerMs, leaderless }: Timing): Scal
     // Retire keys early: no checker can decide a key with hundreds of timed-out operations, and a lost write stays
     // visible on a retired key.
     workloadOptions: { uses: '60' },
-    // At the low end, leaders come and go without an entry of their own.
+    // The lowest rate is so low that leaders come and go without appending an entry of their own.
     rates: { from: Math.round(rate / 3), to: Math.round(2.5 * rate) },
     // Enough clients that some are free for the other nodes while the rest wait for a node that is cut off.
     clients: { from: 15, to: 40 },
@@ -187,7 +194,9 @@ export function waitingScale({ electionMs, answerMs, leaderless }: Timing): Scal
   };
 }
 
-/** Below the lower end, restarts and the network would take as long as an election. */
+/**
+ * Bounds on the tempo of guests. Below the lower bound, a restart or a network delay would take as long as an election.
+ */
 const GUEST_TEMPOS: Bounds = { from: 0.2, to: 8 };
 
 /**
@@ -220,7 +229,7 @@ export function guestScale({ electionMs, answerMs, leaderless }: Timing, promise
     clients: { from: 10, to: 30 },
     operationTimeoutsMs: [timeoutMs, 2 * timeoutMs],
     recoveryMs: Math.round(60_000 * Math.max(1, tempo / 2)),
-    // The election that was measured is one of the faster ones.
+    // Mostly stretch the faults, because the measured election is one of the faster ones.
     tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.9, to: 1.8 }) }),
   };
 }

@@ -15,13 +15,13 @@ import { THROUGHOUT } from './directed-schedules.js';
 // A trace shows a wrong step at once. Without a trace, the step shows only if a second fault makes clients depend on it
 // before the cluster has repaired it.
 
-/** Both nemeses of a second fault have the same pauses, so that the same cue mostly triggers both. */
+/** Both nemeses of a second fault use the same gaps between rounds, so that the same cue usually triggers both. */
 const PAUSES_MS = [200, 800] as const;
 
 const RESTART = power({ target: 'one', cue: 'rare' }, { lastsMs: [1, 50], pausesMs: PAUSES_MS });
 const DEPOSE = partition({ shape: 'isolate-leader', cue: 'rare' }, { lastsMs: [900, 1800], pausesMs: PAUSES_MS });
 
-/** One node after the other leads, so clients read the state of each. */
+/** Transfers leadership from node to node, so that clients read the state of each. */
 const EACH_LEADS = transfer({ to: 'available' }, { lastsMs: [1, 20], pausesMs: [300, 900] });
 
 /** Faults to inject after a rare order of messages, in addition to the faults that caused that order. */
@@ -34,13 +34,19 @@ export const SECOND_FAULTS: readonly DirectedSchedule[] = [
   [{ ...DEPOSE, options: { shape: 'isolate-one', cue: 'rare' } }],
 ];
 
-/** Clients ask every node, and need no round trip for a session first. */
+/** Options with which clients contact every node, and need no round trip to open a session first. */
 const ROAMING = { roaming: 'true', lateDuplicates: 'false', maxSessions: '10000' };
 
-/** Leaders answer reads alone. Many clients wait, so that some ask at the right moment. */
+/**
+ * With leases, a leader answers reads without asking its followers. Many clients are used, so that some read at the
+ * critical moment.
+ */
 const LEASES = { favours: { ...ROAMING, reads: 'lease', checkQuorum: 'true' }, sparse: [25, 45], nodes: 3 } as const;
 
-/** Nothing stops a node from campaigning or makes a leader step down, and entries travel one by one. */
+/**
+ * Options with which nothing stops a node from campaigning or makes a leader step down, and each message carries one
+ * entry.
+ */
 const UNGUARDED = {
   favours: { ...ROAMING, preVote: 'false', checkQuorum: 'false', reads: 'read-index', maxEntriesPerMessage: '1' },
   sparse: [10, 18],
@@ -92,10 +98,10 @@ export const EXPOSING_SCHEDULES: readonly DirectedSchedule[] = [
 /** Options that make messages, and a stuck cluster, cheap to simulate. */
 const PLAIN = { authentication: 'macs', faultyClients: 'false', viewChangeTimeoutMs: '700ms', statusMs: '150ms' };
 
-/** Logs are short. */
+/** Options that keep the logs short. */
 const SMALL = { ...PLAIN, checkpointInterval: '5', logWindow: '10' };
 
-/** A wrong state lasts: no checkpoint comes soon to replace it. */
+/** Options with rare checkpoints, so that a wrong state persists and is not soon replaced. */
 const LASTING = { ...PLAIN, checkpointInterval: '100', logWindow: '200' };
 
 function traitor(nodes: string, behaviour: string, pace: Partial<DirectedNemesis> = {}): DirectedNemesis {
@@ -106,7 +112,8 @@ const FIRST_ROUNDS = { lastsMs: [600, 1200], rounds: 2 } as const;
 
 /** For systems that tolerate traitors: a second fault isolates one node after it has heard a lie or made a decision. */
 export const EXPOSING_TREASON: readonly DirectedSchedule[] = [
-  // The first leader tells each side its own story. With five nodes, quorums that are too small hardly overlap.
+  // The first leader tells each side something different. Five nodes are used because quorums that are too small then
+  // hardly overlap.
   [traitor('n1', 'collude', { ...FIRST_ROUNDS, nodes: 5 })],
   [traitor('n1', 'misquote', FIRST_ROUNDS)],
   [traitor('n1', 'misquote', { ...FIRST_ROUNDS, favours: SMALL })],
@@ -115,17 +122,17 @@ export const EXPOSING_TREASON: readonly DirectedSchedule[] = [
     traitor('n1', 'forged-sender'),
     partition({ shape: 'tie' }, { lastsMs: [2000, 3000], pausesMs: [200, 600], rounds: 2 }),
   ],
-  // A node that was cut off has to believe what it is told.
+  // A node that was cut off must catch up from a checkpoint, about which the traitor lies.
   [
     traitor('n1', 'lying-checkpoint', { favours: SMALL }),
     partition({ shape: 'isolate-one' }, { lastsMs: [1000, 2000], pausesMs: [300, 800], rounds: 3 }),
   ],
-  // The next leader lies about what the nodes know.
+  // The next leader lies in its new-view message about what the nodes know.
   [
     traitor('n2', 'bad-new-view'),
     partition({ shape: 'isolate-leader' }, { lastsMs: [1200, 2000], pausesMs: [200, 600], rounds: 5 }),
   ],
-  // A node is cut off with votes that no other has, and the others elect without it.
+  // A node is cut off while it holds votes that no other node has, and the others elect a leader without it.
   [
     partition(
       { shape: 'isolate-one', cue: 'message' },

@@ -2,9 +2,10 @@ import type { DirectedNemesis, DirectedSchedule } from './directed-nemesis.js';
 import { DUPLICATES, ELECTIONS, SLOW_DISKS } from './directed-schedules.js';
 
 /**
- * Replaces the faults that the nodes do not support with the nearest ones that they do. A kill replaces a power
- * failure: the node still forgets everything that it has not written. A partition replaces the kill of a leader: it is
- * still deposed. Duplicated messages replace disks that are slow throughout a run.
+ * Replaces the faults that the nodes do not support with the closest ones that they do.
+ *
+ * A power failure becomes a kill, after which the node still forgets everything that it has not written. Killing the
+ * leader becomes a partition, which still deposes it. Disks that are slow throughout a run become duplicated messages.
  */
 export function withStandIns(schedule: DirectedSchedule, supports: (nemesis: string) => boolean): DirectedSchedule {
   return schedule.map((given, place): DirectedNemesis => {

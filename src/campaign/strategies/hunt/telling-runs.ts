@@ -2,10 +2,13 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 
 type Spec = RunOptions['nemeses'][number];
 
-/** With fewer nodes, none can leave, and no other takes over from one that is cut off. */
+/** With fewer nodes than this, no member can be removed, and no node can take over from one that is cut off. */
 const LEAST_NODES = 3;
 
-/** A nemesis begins its first round within three quarters of its interval. */
+/**
+ * The latest start of a nemesis's first round, as a share of its interval. The round begins within three quarters of
+ * it.
+ */
 const FIRST_ROUND = 0.8;
 
 /**
@@ -25,9 +28,9 @@ export function withRoomForFaults(run: RunOptions): RunOptions {
 }
 
 /**
- * Adds a fallback fault, because many faults block all clients or leave the leader untouched. If all faults of the run
- * were like that, it ends by cutting off one node until the others have served. That also exposes any damage from the
- * earlier faults.
+ * Adds a fallback fault, so that the run yields evidence. Many faults block all clients or leave the leader untouched.
+ * If all of the run's faults did, the fallback cuts off one node at the end, until the others have served. That also
+ * exposes any damage from the earlier faults.
  */
 export function withLastResort(run: RunOptions, isLeaderless: boolean): RunOptions {
   if (run.nodes < LEAST_NODES || run.nemeses.length === 0) return run;

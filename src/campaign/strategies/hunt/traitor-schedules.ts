@@ -15,7 +15,7 @@ const THROUGHOUT = { lastsMs: [20_000, 20_000], pausesMs: [1, 20] } as const;
 const LAGGARD = partition({ shape: 'isolate-one' }, { lastsMs: [2000, 3000], pausesMs: [300, 800], rounds: 2 });
 const LEADER_DIES = kill({ target: 'leader' }, { lastsMs: [2500, 3500], pausesMs: [1200, 2000] });
 
-/** A traitor without a script. */
+/** A traitor that lies at random, without a script. */
 function fuzzes(options: Readonly<Record<string, string>>): DirectedNemesis {
   return byzantine({ behaviour: 'fuzz', ...options }, THROUGHOUT);
 }
@@ -26,7 +26,7 @@ const FEW_CERTIFICATES = { authentication: 'signatures', checkpointInterval: '5'
 /** One election after the other, so that every node soon leads, and has certificates of several views. */
 const LEADERS_FALL = partition({ shape: 'isolate-leader' }, { lastsMs: [1200, 2000], pausesMs: [100, 400], rounds: 4 });
 
-/** Nodes know different checkpoints and certificates when an election begins. */
+/** Loses messages, so that nodes know different checkpoints and certificates when an election begins. */
 const LOSSY = packet({ kind: 'loss', links: 'all', probability: [0.1, 0.4] }, THROUGHOUT);
 
 /**
@@ -53,7 +53,7 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
       { lastsMs: [300, 600], pausesMs: [100, 300], rounds: 3 },
     ),
   ]),
-  // Nodes fall so far behind that they need the state of another. The first one that they can ask is a traitor.
+  // Nodes fall so far behind that they must fetch another node's state. The first node that they can ask is a traitor.
   ...times(2, [
     byzantine({ nodes: 'n1', behaviour: 'lying-checkpoint' }, THROUGHOUT),
     partition({ shape: 'isolate-one' }, { lastsMs: [500, 1500], pausesMs: [500, 1000], rounds: 3, outrunsLog: true }),
@@ -72,7 +72,7 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
   ],
   [fuzzes({}), { ...LEADERS_FALL, outrunsLog: true }, LOSSY],
   [fuzzes({ stay: 'true' }), { ...LAGGARD, outrunsLog: true }],
-  // Traitors send messages of the wrong shape: as the first leader, in the election after it, and to a node that lags.
+  // A traitor sends malformed messages: as the first leader, in the election that replaces it, and to a lagging node.
   ...times(3, [
     { ...fuzzes({ behaviour: 'malformed', nodes: 'n1' }), favours: FEW_CERTIFICATES },
     { ...LEADERS_FALL, rounds: 2, outrunsLog: true },
@@ -110,12 +110,13 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
     byzantine({ behaviour: 'stale-certificate' }, THROUGHOUT),
     partition({ shape: 'isolate-one' }, { lastsMs: [1300, 2500], pausesMs: [300, 800], rounds: 4 }),
   ]),
-  // A traitor votes but gives clients no valid answer, so they need a node that has given up on the leader.
+  // A traitor votes but gives clients no valid answer. Clients then need the answer of a node that has given up on the
+  // leader.
   [
     byzantine({ stay: 'true', behaviour: 'forged-sender' }, THROUGHOUT),
     partition({ shape: 'isolate-one' }, { lastsMs: [2000, 4000], pausesMs: [50, 300], rounds: 1 }),
   ],
-  // Traitors stay, so that the cluster needs every honest node, also one that has missed something.
+  // Traitors stay for the whole run, so the cluster needs every honest node, even one that has missed messages.
   [
     byzantine({ stay: 'true' }, { lastsMs: [1000, 5000], pausesMs: [1, 500] }),
     partition({}, { lastsMs: [500, 4000], pausesMs: [50, 1000] }),
@@ -132,9 +133,9 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
     byzantine({ stay: 'true', behaviour: 'silent' }, { lastsMs: [1, 2], pausesMs: [5000, 10_000] }),
     partition({ shape: 'isolate-one' }, { lastsMs: [1000, 4000], pausesMs: [1, 300], outrunsLog: true, rounds: 1 }),
   ],
-  // The first leader leaves nodes behind, whose replies the clients need.
+  // The first leader lets some nodes fall behind, although clients need their replies.
   [{ ...keepsSilent({ behaviour: 'mute', nodes: 'n1' }), outrunsLog: true }],
-  // Nodes that traitors shun fall behind, and restart while they catch up.
+  // Traitors withhold messages from some nodes. Those fall behind, and restart while they catch up.
   [
     keepsSilent({ behaviour: 'mute+withhold' }),
     { ...LAGGARD, outrunsLog: true },
@@ -142,7 +143,8 @@ export const TRAITOR_SCHEDULES: readonly DirectedSchedule[] = [
   ],
   // Traitors send their election messages to only some nodes.
   [{ ...keepsSilent({ behaviour: 'withhold' }), lastsMs: [500, 3000] }, LEADERS_FALL],
-  // Traitors quote others out of context, and try the limits of every number: as the first leader, and in elections.
+  // Traitors quote other nodes out of context, or send boundary values for every number. They do so as the first
+  // leader, and in elections.
   ...['misquote', 'boundary-values'].flatMap((behaviour) => [
     ...times(2, [
       byzantine(

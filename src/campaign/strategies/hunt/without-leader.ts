@@ -12,7 +12,7 @@ const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
 /** The option that moves a cut to each new leader. */
 const FOLLOWS_LEADER = 'follow';
 
-/** About two elections. */
+/** The fixed wait that replaces a failover: about two election times. */
 const FAILOVER_MS = 1500;
 
 /** Adapts a sequence to a cluster in which no node may take over: it waits for a fixed time instead of a failover. */
@@ -27,8 +27,8 @@ export function withoutSuccessor(sequence: DirectedSchedule): DirectedSchedule {
 }
 
 /**
- * Adapts a run to a leaderless system. A nemesis that waited for a leader would inject nothing, and the run would be
- * inconclusive.
+ * Adapts a run to a leaderless system by aiming its nemeses at any one node. A nemesis that waited for a leader would
+ * inject nothing, and the run would be inconclusive.
  */
 export function withoutLeader(run: RunOptions, catalogue: Catalogue): RunOptions {
   const nemeses = run.nemeses.map((nemesis) => {

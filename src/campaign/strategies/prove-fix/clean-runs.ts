@@ -10,8 +10,8 @@ const MAX_RUNS = 1_000_000;
 /**
  * The probability that `clean` runs in a row succeed although the failure is still there.
  *
- * A measured rate is uncertain, above all if there were few runs. So this is the mean over all rates, weighted by how well
- * they explain the measurement: the posterior Beta(failed + 1, runs - failed + 1) of a uniform prior.
+ * A measured rate is uncertain, especially after few runs. The result is therefore averaged over all rates, weighted by
+ * how well each explains the measurement: the posterior Beta(failed + 1, runs - failed + 1) of a uniform prior.
  */
 export function chanceOfLuck(rate: FailureRate, clean: number): number {
   if ('assumed' in rate) return (1 - rate.assumed) ** clean;

@@ -7,7 +7,9 @@ import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
 import type { Rules } from '../../strategy.js';
 import { CONFIDENCE, chanceOfLuck } from './clean-runs.js';
 
-/** A run with too little evidence is replaced, until the total is this multiple of the planned runs. */
+/**
+ * Runs with too little evidence are replaced by new ones, until the total reaches this multiple of the planned runs.
+ */
 export const MOST_REPLACED = 4;
 
 const REPLACED: readonly unknown[] = ['thin-evidence', 'excused'];
@@ -69,7 +71,7 @@ function evidenceOf({ rate, needed, causes, again }: ProofState, runs: readonly 
   };
 }
 
-/** "10 %", "0.5 %". */
+/** Formats a share as a percentage, such as "10 %" or "0.5 %". */
 export function percent(share: number): string {
   return `${Number((share * 100).toPrecision(3))} %`;
 }

@@ -50,8 +50,8 @@ export function planProof(
 }
 
 /**
- * Repeats the failed runs with their own seeds, and then makes runs with new seeds. It ends at the first violation, unless
- * the plan measures.
+ * Repeats the failed runs with their own seeds, and then performs runs with new seeds. It ends at the first violation,
+ * unless the user gave a number of runs (`plan.measures`).
  *
  * @throws AssayError if the failed run is not possible here, before the first run
  */
@@ -124,7 +124,7 @@ class RepeatStrategy implements Strategy {
     function* turnsOf(requests: readonly RunRequest[]): Generator<Turn | 'wait'> {
       for (const request of requests)
         if (!made.has(request.title)) yield { propose: oneRun(() => request), learn() {} };
-      // These runs decide whether more are needed.
+      // Wait for the results of these runs, which decide whether more are needed.
       yield 'wait';
     }
     yield* turnsOf(failure.failed.filter((_, index) => isOfShard(index, shard)).map((run) => requestOf(run, AGAIN)));

@@ -37,8 +37,10 @@ export interface SeenFailure {
 export const AGAIN = 'again: ';
 
 /**
- * Finds a failure by the id or folder of its run or campaign. In a campaign, every run on the same backends counts, not
- * only those with the options of a failed run: choosing these afterwards would make the failure look more frequent.
+ * Finds a failure by the id or folder of its run or campaign.
+ *
+ * In a campaign, the failure rate is taken over all runs on the same backends. Counting only the runs with the options
+ * of a failed run would select them in hindsight, and overstate the rate.
  *
  * @throws AssayError if there is no such run or campaign, or if it found no violation
  */
@@ -97,7 +99,7 @@ async function failureOfCampaign(store: ResultsStore, name: string): Promise<See
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
   if (causes.length === 0) throw noViolation(record.id);
   const backends = new Set(causes.flatMap(({ runs }) => runs.map(({ backend }) => backend)));
-  // A run that repeated a failure with its own seed was not drawn at random.
+  // Leave runs that repeated a failure with its own seed out of the rate, because they were not drawn at random.
   const isAgain = (title: string) => record.proof?.again.includes(title) ?? title.startsWith(AGAIN);
   const isDrawn = ({ backend, title, verdict }: CampaignRun) =>
     backends.has(backend) && verdict !== 'unknown' && !isAgain(title);
