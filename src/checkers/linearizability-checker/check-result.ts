@@ -42,8 +42,8 @@ export interface PartitionResult {
   readonly algorithm: string;
   readonly states: number;
   /**
-   * If legal: a linearization, confirmed by replay. It omits operations that never returned and did not take effect,
-   * and returned operations that change nothing and whose result is unknown.
+   * If legal: a linearization, confirmed by replay. It omits two kinds of operations: those that never returned and did
+   * not take effect, and read-only ones that returned with an unknown result.
    */
   readonly order?: readonly number[];
   readonly violation?: Violation;
@@ -60,9 +60,10 @@ export interface Undecided {
 
 export interface Violation {
   /**
-   * Operations that contradict each other whatever the outcome of the others, in the order of their calls. The history
-   * is taken as of the return of {@link failedAt}. An operation outside this list counts as called with an unknown
-   * outcome, or as absent if its result shows that it changed nothing.
+   * Operations that contradict each other whatever the outcome of the others, in the order of their calls.
+   *
+   * Only the history up to the return of {@link failedAt} is considered. An operation outside this list is treated as
+   * if its outcome were unknown, or is dropped if its result shows that it changed nothing.
    */
   readonly operations: readonly number[];
   /**
@@ -75,13 +76,15 @@ export interface Violation {
    */
   readonly since?: number;
   /**
-   * The updates outside `operations` that wrote the values which `operations` found. If several wrote the same value,
-   * only the last possible one is listed.
+   * The updates outside `operations` that wrote the values which `operations` observed. If several updates wrote the
+   * same value, only the last one that could have been observed is listed.
    */
   readonly origins: readonly number[];
   /** The operation whose return made the history illegal. Everything before that return is linearizable. */
   readonly failedAt?: number;
-  /** The longest linearizable prefix: the operations that had returned before, in the order of their calls. */
+  /**
+   * The longest linearizable prefix: the operations that returned before {@link failedAt}, in the order of their calls.
+   */
   readonly prefix?: readonly number[];
   /** A linearization of that prefix. It may include operations that had not returned. */
   readonly prefixOrder?: readonly number[];

@@ -5,11 +5,11 @@ import { OutOfBudget } from './budget/out-of-budget.js';
 import type { Model, RankedHistory } from './model.js';
 import { NEVER } from './model.js';
 
-/** Approximate memory of a cached step and of a state. */
+/** Approximate size in bytes of one cached step, and of one state. */
 const STEP_BYTES = 48;
 const STATE_BYTES = 190;
 
-/** Number of entries after which a cache is cleared. A `Map` can have at most twice as many. */
+/** Number of entries after which a cache is cleared. This is half of the maximum size of a `Map`. */
 const MOST_ENTRIES = 1 << 23;
 
 /** Checks the heap after every 32 new states, because a model's states may be far larger than {@link STATE_BYTES}. */
@@ -78,7 +78,7 @@ export class CompiledModel<State, Input, Output> {
     const before = this.states.length;
     const result = next === undefined ? IMPOSSIBLE : this.numberOf(next);
     if (result >= before && (result & HEAP_LOOK) === 0 && hostMemory().isFull()) throw new OutOfBudget('memory');
-    // This is only a cache, so it can be cleared.
+    // Clear the step cache when it is full. This is safe, because steps can be recomputed.
     if (this.steps.size >= MOST_ENTRIES) {
       this.memory.reserve(-STEP_BYTES * this.steps.size);
       this.steps.clear();

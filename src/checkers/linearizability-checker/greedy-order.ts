@@ -11,7 +11,10 @@ const PATIENCE = 500;
 const WIDEST = 16;
 /** Maximum history length. Beyond it, a guess that fails late wastes more time and memory than a right guess saves. */
 const LONGEST = 200_000;
-/** Maximum number of crashed operations (those that never returned), because each use of one scans them all. */
+/**
+ * Maximum number of crashed operations (those that never returned). It is limited because the search scans all of them
+ * whenever it needs one.
+ */
 const MOST_CRASHED = 200;
 /** After backtracking this many moves from a dead end, assumes that the dead end needs a crashed operation. */
 const RETREAT = 10;
@@ -66,14 +69,17 @@ interface Candidates {
   readonly crashed: number[];
 }
 
-/** Returns `undefined` if the times of an operation are impossible. The other algorithms then report it. */
+/**
+ * Returns `undefined` if an operation has invalid times, such as a return before its call. The other algorithms then
+ * report the error.
+ */
 function candidatesOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   pulse: Pulse,
 ): Candidates | undefined {
-  // A separate pass, for speed: one key's operations are scattered in memory, and in a loop this tight the processor
-  // fetches several of them at once.
+  // Check the order in a separate pass, for speed: one key's operations are scattered in memory, and in a loop this
+  // tight the processor fetches several of them at once.
   const isSorted = operations.every(({ call }, op) => {
     if ((op & LOOK) === 0) pulse();
     return op === 0 || call >= (operations[op - 1] as Timed).call;
@@ -96,7 +102,7 @@ function byCall(operations: readonly Timed[], ops: readonly number[], pulse: Pul
   return ops.map((_, place) => ops[order[place] as number] as number);
 }
 
-/** All bits of {@link Path.tried}. */
+/** The bitmask in {@link Path.tried} which means that all candidates have been tried. */
 const ALL = -1;
 
 class Path<State, Input, Output> {
@@ -113,12 +119,14 @@ class Path<State, Input, Output> {
   private readonly states: State[];
   private readonly tried: Int32Array;
   private readonly places: Int32Array;
-  /** The furthest dead end, and the operation that had to come next there. */
+  /**
+   * `furthest` is the path length at the furthest dead end. `blocked` is the operation that could not be placed there.
+   */
   private furthest = -1;
   private blocked = -1;
   /**
-   * `needy`: operations that may be preceded by a crashed operation. `helpers`: for each, the crashed operation that
-   * precedes it now.
+   * `needy` holds the blocked operations before which a crashed operation may be inserted. `helpers` maps such an
+   * operation to the crashed operation that is currently inserted before it.
    */
   private readonly needy = new Set<number>();
   private readonly helpers = new Map<number, number>();
@@ -156,7 +164,8 @@ class Path<State, Input, Output> {
     for (let length = this.length; length < end; length++) {
       const state = this.states[length] as State;
       let tried = this.tried[length] as number;
-      // Both times are set before they are read. Starting from infinity would make V8 compare integers as floats.
+      // The zeros are placeholders: `firstReturn` and `bestReturn` are set before they are read. Starting from infinity
+      // would make V8 compare integers as floats.
       let firstReturn = 0;
       let best = -1;
       let bestReturn = 0;

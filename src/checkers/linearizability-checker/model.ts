@@ -49,14 +49,16 @@ export interface Model<State, Input, Output> {
   blind?(input: Input, output: Output | undefined): boolean;
   /**
    * True if a given set of operations can reach only finitely many states, however often each is repeated. This holds
-   * for a register, but not for a list. The search can then first try operations that never returned without counting
-   * how often it uses them.
+   * for a register, but not for a list. It allows a faster first pass of the search, in which an operation that never
+   * returned may take effect any number of times.
    */
   readonly finite?: boolean;
   /**
-   * True if {@link monitor} uses the `output` of operations that have no `return`: such an operation either had this
-   * output or did not happen. A contradiction then assumes the same of all operations outside it: each had its recorded
+   * True if {@link monitor} uses the `output` of operations that have no `return`. Such an operation either had this
    * output or did not happen.
+   *
+   * This also affects explanations. An operation outside the reported contradiction is then assumed to have had its
+   * recorded output or not to have happened, instead of having any output.
    */
   readonly answersKept?: boolean;
   /**
@@ -96,10 +98,7 @@ export interface RankedHistory<Input, Output> {
 
 /** The input of a monitor. */
 export interface MonitoredHistory<Input, Output> extends RankedHistory<Input, Output> {
-  /**
-   * Checks the time. Must be called about once for every thousand operations. If time is up, it throws and so ends the
-   * monitor.
-   */
+  /** Throws if time is up, which ends the monitor. A monitor must call it about once for every thousand operations. */
   pulse(): void;
 }
 
@@ -115,8 +114,8 @@ export type MonitorResult =
       /** Operations that contradict each other even if the outcome of all others is unknown. */
       readonly core: readonly number[];
       /**
-       * The rank of the return that made the history not linearizable: up to the return before it, it is linearizable.
-       * Absent if the monitor does not know.
+       * The rank of the first return at which the history is no longer linearizable. Absent if the monitor does not
+       * know it.
        */
       readonly failedAt?: number;
     };

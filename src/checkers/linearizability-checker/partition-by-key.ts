@@ -10,7 +10,7 @@ const SMALL = LOOK >> 1;
 const SLICE = 128;
 
 interface Partitioned {
-  /** In the order of their first appearance, each with its operations. */
+  /** The keys in the order of their first appearance, each with the indices of its operations. */
   readonly keys: readonly (readonly [key: string, members: Int32Array])[];
   /** False if time ran out. `keys` then has only the operations that were read until then. */
   readonly complete: boolean;
@@ -56,9 +56,10 @@ export function partitioned<State, Input, Output>(
 }
 
 /**
- * Calls `work` for consecutive slices of `length` items. Returns false if time ran out. Each loop is a small function
- * of its own because, in a fresh process, recompiling one big function for each of its loops takes longer than the
- * loops do.
+ * Calls `work` for consecutive slices of `length` items. Returns false if time ran out.
+ *
+ * Passing each loop as a small callback is faster in a fresh process. V8 would recompile one big function once for each
+ * of its loops, which takes longer than running them.
  */
 function inSlices(length: number, look: number, deadline: Deadline, work: (from: number, to: number) => void): boolean {
   for (let from = 0; from < length; from += SLICE) {

@@ -20,7 +20,7 @@ export type Decision =
       readonly failedAt?: number;
       /** Everything that returned before the return with this rank is linearizable. */
       readonly reached?: number;
-      /** Rank of a return by which the history is very probably illegal. */
+      /** A hint for the explanation: the history up to the return with this rank is very probably illegal. */
       readonly suspect?: number;
     };
 
@@ -51,7 +51,7 @@ const SLICE = 250;
 export class PartitionDecider<State, Input, Output> {
   /** The algorithm that decided or is running. */
   algorithm = 'none';
-  /** Absent until the monitors have failed to decide. */
+  /** The search algorithms. They are created only after the monitors have failed to decide. */
   private engines: readonly Engine[] | undefined;
   /**
    * Set once the monitors have run without deciding. `register` is the partition as a register's history, if it is one.
@@ -124,8 +124,8 @@ export class PartitionDecider<State, Input, Output> {
         this.finishedEngines.add(engine);
     }
     if (this.decision || !this.canContinue) this.releaseEngines();
-    // In the first round, the search runs first, because it may be lucky. From then on, the algorithm with the larger
-    // share runs first.
+    // After a round, sort the engines so that the one with the larger share runs first. Only in the first round does
+    // the search lead, because it may find an order quickly.
     else if (this.paused) this.engines = this.engines?.toSorted((left, right) => right.share - left.share);
     return this.decision;
   }
@@ -181,8 +181,8 @@ export class PartitionDecider<State, Input, Output> {
       const stale = findStaleRead(register, pulse);
       if (stale) {
         this.algorithm = 'stale-read monitor';
-        // If the value was never written, the operation alone is the core. Otherwise, proving that the value was gone
-        // takes all its writers, which is too large a core to read.
+        // Give a core only if the value was never written: the operation alone is then a contradiction. Otherwise the
+        // core would need all writers of the value to prove that it was overwritten, and would be too large to read.
         const suspect = history.returnRank[stale.op] as number;
         this.decision = { verdict: 'illegal', suspect, ...(stale.witness === undefined && { core: [stale.op] }) };
         return;
@@ -201,7 +201,8 @@ export class PartitionDecider<State, Input, Output> {
         share: 1,
       }),
     ];
-    // The sweep's running time is predictable. The search runs too, because with luck it is faster.
+    // For a register, add the sweep, whose running time is predictable. The search still runs, because with luck it is
+    // faster.
     if (register)
       engines.push(
         Object.assign(new RegisterSweep(register, { memory }), {

@@ -24,7 +24,7 @@ export function partitionHistory<State, Input, Output>(
   return ranked(timedHistory(model, operations, chosen, pulse), pulse);
 }
 
-/** An infinite `return` counts as no return. */
+/** Whether the operation returned. An infinite `return` counts as no return. */
 export function hasReturned({ return: returned }: Operation<unknown, unknown>): boolean {
   return returned !== undefined && returned !== Number.POSITIVE_INFINITY;
 }
@@ -69,7 +69,7 @@ function timedHistory<State, Input, Output>(
       outputs[size] = undefined;
       returns[size] = Number.POSITIVE_INFINITY;
     } else {
-      // Not `<`, because comparisons with NaN are false.
+      // A negated `>=` also rejects NaN, which `<` would let through.
       if (!(returned >= call))
         throw new RangeError(`operation ${source} returns at ${returned}, before its call at ${call}`);
       outputs[size] = output;

@@ -14,8 +14,8 @@ import { type PartitionHistory, partitionHistory } from './partition-history.js'
 const EXPLAIN_SHARE = 0.5;
 
 /**
- * From this many operations on, trying {@link greedyOrder} first saves time. It is tried only for registers, whose
- * steps and states are cheap.
+ * {@link greedyOrder} is tried first if the history has at least this many operations; it saves no time on fewer. It is
+ * tried only for registers, whose steps and states are cheap.
  */
 const GUESS_FROM = 1000;
 
@@ -45,7 +45,8 @@ export interface OpenPartition {
 }
 
 /**
- * The result of a partition's turn. `going` means that some granted configurations are left, `paused` that none are.
+ * The result of a partition's turn: a verdict, or `going` if some of the granted configurations are left, or `paused`
+ * if all are used up.
  */
 export type Turn = Verdict | 'going' | 'paused';
 
@@ -215,7 +216,10 @@ function overall(results: readonly PartitionResult[]): Verdict {
   return results.some((result) => result.verdict === 'unknown') ? 'unknown' : 'legal';
 }
 
-/** Replaces indices by the caller's. With only one key, they are usually the same. */
+/**
+ * Translates a partition's indices into indices of the caller's array. Skips the copy if they are the same, as is usual
+ * with only one key.
+ */
 function toCallerIndices(order: readonly number[], sources: Int32Array): readonly number[] {
   if (sources.length > 0 && sources[sources.length - 1] === sources.length - 1) return order;
   return inCallerIndices(order, sources);

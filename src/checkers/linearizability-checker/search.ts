@@ -67,7 +67,7 @@ export class Search<State, Input, Output> {
     this.restart();
   }
 
-  /** Visits about `configurations` more. Returns `undefined` if that was not enough. */
+  /** Visits about this many more configurations. Returns `undefined` if the history is still undecided. */
   run(configurations: number): SearchOutcome | undefined {
     const end = this.visited + configurations;
     while (this.outcome === undefined && this.visited < end) this.advance();
@@ -104,7 +104,8 @@ export class Search<State, Input, Output> {
   private advance(): void {
     const frame = this.frames[this.frames.length - 1];
     if (frame === undefined) {
-      // If uses are not counted, the search may have got further than the history allows.
+      // Report `reached` only if all uses of crashed operations were counted. Otherwise the search may have got further
+      // than the history allows.
       this.outcome = { verdict: 'illegal', ...(this.reached !== undefined && { reached: this.reached }) };
       return;
     }
@@ -154,7 +155,7 @@ export class Search<State, Input, Output> {
         this.unlink(op);
         this.trail.push(op);
         mustObserve = false;
-        // The next node may have been the operation's own return, which was removed too.
+        // Continue from the previous node: `next[node]` may be the operation's own return, which was unlinked too.
         node = next[this.previous[node] as number] as number;
       } else {
         pending.push(op);
@@ -167,9 +168,9 @@ export class Search<State, Input, Output> {
     }
     const firstReturn = history.returnRank[node >> 1] as number;
     if (firstReturn > this.furthestReturn) this.furthestReturn = firstReturn;
-    // With `observe`, blind moves are skipped: they were already tried with the same pending operations, before the
-    // crashed ones. An equal configuration without `observe` can reach at least as much, so the cache need not tell the
-    // two apart.
+    // Skip a configuration that was already visited. The cache can ignore `observe`: it only skips blind moves, and
+    // those were already tried with the same pending operations, before the crashed ones. An equal configuration
+    // without `observe` can reach at least as much.
     if (!this.seen.add(pending, state, this.crashed.counted())) {
       this.undo(trailStart);
       return;
@@ -298,7 +299,10 @@ class CrashedClasses {
     return this.countedClasses.map((operationClass) => this.uses.get(operationClass) as number);
   }
 
-  /** Adds the classes that were called before this return, are not used up, and change the state. */
+  /**
+   * Adds to `moves` each crashed class that has an unused operation called before `firstReturn`, and that changes the
+   * state.
+   */
   moves(state: number, firstReturn: number, moves: number[]): void {
     for (const [operationClass, members] of this.members) {
       const used = this.uses.get(operationClass) ?? 0;
@@ -310,13 +314,14 @@ class CrashedClasses {
   }
 
   /**
-   * Assigns an operation to every use. Returns `undefined` if a class was used more often than it had been called by
-   * then. That class is counted from now on.
+   * Turns the trail into a linearization by assigning a crashed operation to every use of a class. Returns `undefined`
+   * if a class was used more often than it had been called by then. That class is counted from now on.
    */
   resolve(trail: readonly number[], history: PartitionHistory<unknown, unknown>): number[] | undefined {
     const order: number[] = [];
     const used = new Map<number, number>();
-    // Goes backwards, because a use must have been called before every return that comes after it.
+    // For each position in the trail, compute the earliest return from there on. A crashed operation used at that
+    // position must have been called before this return.
     const limits = new Int32Array(trail.length);
     let limit = NEVER;
     for (let index = trail.length - 1; index >= 0; index--) {

@@ -27,8 +27,8 @@ export class VisitedConfigurations {
   }
 
   /**
-   * Adds a configuration. Returns false if it was already visited with no more uses of any crashed class, because that
-   * visit could reach at least as much.
+   * Adds a configuration. Returns false if it was already visited with the same or fewer uses of every crashed class,
+   * because that visit could reach at least as much.
    */
   add(pending: readonly number[], state: number, uses: readonly number[]): boolean {
     const hash = hashOf(pending, state);

@@ -7,15 +7,17 @@ export type Pulse = () => void;
 /** A pulse for work without a time limit. */
 export const unhurried: Pulse = () => {};
 
-/** Makes a long loop check the time limit every 2048 steps: `if ((step & LOOK) === 0) pulse()`. */
+/** A bit mask with which a long loop checks the time limit every 2048 steps: `if ((step & LOOK) === 0) pulse()`. */
 export const LOOK = 0x7ff;
 
 /** Milliseconds between two checks of the heap's usage. */
 const HEAP_LOOK_MS = 2;
 
 /**
- * The time limit of a check. It also expires once the host's heap is full. This is the only place in this folder that
- * reads a clock, and it can only turn a verdict into `unknown`. Pass `now` to use another clock.
+ * The time limit of a check. It also expires once the host's heap is full.
+ *
+ * No other code in this folder reads a clock, so timing affects a verdict in only one way: it can make it `unknown`.
+ * Pass `now` to use another clock.
  */
 export class Deadline {
   private readonly endMs: number;

@@ -46,7 +46,7 @@ function isInOrder(items: Int32Array, compare: (left: number, right: number) => 
   return true;
 }
 
-/** 0, 1, 2, … */
+/** Returns the array 0, 1, …, `size` − 1. */
 export function numbers(size: number): Int32Array<ArrayBuffer> {
   const items = new Int32Array(size);
   for (let index = 0; index < size; index++) items[index] = index;

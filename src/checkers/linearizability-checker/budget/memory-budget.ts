@@ -1,7 +1,9 @@
 import { defaultSearchBytes } from './host-memory.js';
 import { OutOfBudget } from './out-of-budget.js';
 
-/** The memory limit for all searches of a check together. The searches count their memory themselves. */
+/**
+ * The memory limit for all searches of a check together. Nothing is measured: each search reports what it allocates.
+ */
 export class MemoryBudget {
   private held = 0;
 

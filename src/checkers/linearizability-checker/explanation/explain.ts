@@ -29,8 +29,8 @@ export function explain<State, Input, Output>(
     return { ...smallContradiction(model, history, decision.core, deadline) };
   const { rank, before } = failure;
   const { history: failing, members } = part;
-  // At the failing return, the results of operations in flight are not known yet. So a core that relies on an operation
-  // that returned later does not explain this failure.
+  // Use the core only if none of its operations returned after the failing return. The results of such operations were
+  // not known yet, so they cannot explain this failure.
   const core = decision.core?.every((op) => endedBy(history, op, rank)) ? decision.core : undefined;
   const found = model.answersKept
     ? smallContradiction(model, history, decision.core, deadline)
@@ -63,7 +63,7 @@ function prefixOf<State, Input, Output>(
   for (let index = 0; index < order.length; index++) {
     if ((index & LOOK) === 0) pulse();
     const op = order[index] as number;
-    // The results of operations that were still running were not known yet.
+    // Ignore the result of an operation that was still in flight at `end`: it was not known yet.
     const output = (history.returnRank[op] as number) < end ? history.outputs[op] : undefined;
     state = model.step(state, history.inputs[op] as Input, output) as State;
   }

@@ -6,7 +6,7 @@ export interface Explanation {
   readonly minimal: boolean;
   /** If given, the operations contradict each other whatever the object held before the call of this operation. */
   readonly since?: number;
-  /** Updates outside `operations` that wrote the values which `operations` found. */
+  /** Updates outside `operations` that wrote the values which `operations` observed. */
   readonly origins: readonly number[];
   /** The operation whose return made the history illegal. */
   readonly failedAt?: number;

@@ -12,8 +12,8 @@ export interface Failure {
 }
 
 /**
- * Finds the return that made the history illegal. A prefix of a linearizable history is linearizable, so this is a
- * bisection. It starts at the place that the decision suggests. Returns `undefined` if time runs out.
+ * Finds the return that made the history illegal. Bisection works, because every prefix of a linearizable history is
+ * linearizable. The first guess comes from the hints in `decision`. Returns `undefined` if time runs out.
  */
 export function firstFailure<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -37,8 +37,8 @@ export function firstFailure<State, Input, Output>(
     illegal = returns.indexOf(decision.failedAt);
     legal = illegal - 1;
   } else if (decision.core || decision.suspect !== undefined) {
-    // The failing return is nearly always the last return in the core. The exception is a core that relies on the
-    // result of an operation that was still in flight at the failing return.
+    // Try the last return in the core first: it is nearly always the failing return. The exception is a core that
+    // relies on the result of an operation that was still in flight at the failing return.
     const last = returns.indexOf(
       decision.suspect ??
         (decision.core ?? []).reduce((latest, op) => Math.max(latest, history.returnRank[op] as number), -1),
@@ -47,7 +47,7 @@ export function firstFailure<State, Input, Output>(
     if (judged?.legal) legal = last;
     else if (judged) illegal = last;
   }
-  // Tries the most likely places first, then increases the steps, and finally bisects.
+  // Try the most likely prefixes first, then step back in growing strides, and finally bisect.
   for (let step = 1; illegal - legal > 1; ) {
     const low: number = legal;
     const middle =

@@ -3,7 +3,10 @@ import { check } from '../check.js';
 import type { Model, Operation } from '../model.js';
 import { type Agreed, Frontier } from '../streaming/frontier.js';
 
-/** Why a history is illegal, from a moment at which the object's state is certain. */
+/**
+ * An explanation of an illegal history that starts not at its beginning, but at a moment when the object's state is
+ * certain.
+ */
 export interface KnownBeginning<State> {
   /** The time of the return after which the state is certain. */
   readonly time: number;
@@ -12,7 +15,7 @@ export interface KnownBeginning<State> {
    * have taken effect since.
    */
   readonly state: State;
-  /** Number of operations that had returned. */
+  /** Number of operations that had returned by `time`. */
   readonly before: number;
   /** Later operations that contradict each other, as indices into the history in the order of their calls. */
   readonly operations: readonly number[];
@@ -45,7 +48,8 @@ export function knownBeginning<State, Input, Output>(
   const deadline = new Deadline(timeoutMs);
   const found = certainMoments(model, history, deadline);
   if (found === undefined) return undefined;
-  // The monitor and the algorithms for registers only support the model's own initial state.
+  // Drop the monitor and the register algorithms from the model. They support only the model's own initial state, and
+  // the checks below start from another state.
   const { monitor: _, register: __, anyBeginning: ___, ...rest } = model;
   let shortest: KnownBeginning<State> | undefined;
   for (const moment of found.moments.slice(-MOMENTS_TRIED).reverse()) {

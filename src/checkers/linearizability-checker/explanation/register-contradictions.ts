@@ -56,7 +56,7 @@ export class RegisterContradictions {
     return undefined;
   }
 
-  /** The update that wrote the value which this operation found. If several qualify, the one that returned last. */
+  /** The update that wrote the value which this operation observed. If several qualify, the one that returned last. */
   origin(op: number): number | undefined {
     const { kinds, values, expected, callRank, returnRank } = this.history;
     if (kinds[op] !== READ && kinds[op] !== CAS) return undefined;
@@ -78,7 +78,7 @@ export class RegisterContradictions {
     const chosen = [...operations, ...others];
     const size = chosen.length;
     const numbers = new Map<number, number>(since === undefined ? [[0, 0]] : []);
-    // If the initial value is unknown, it may be one that no operation names.
+    // With `since`, reserve number 0 for the unknown initial value, which may differ from all values in the operations.
     const base = since === undefined ? 0 : 1;
     const numberOf = (value: number) => {
       const known = numbers.get(value);
@@ -106,7 +106,7 @@ export class RegisterContradictions {
     return { ...part, valueCount: numbers.size + base };
   }
 
-  /** Updates whose value one of the operations found, directly or through a chain of compare-and-sets. */
+  /** The updates whose values the operations observed, directly or through a chain of compare-and-sets. */
   private othersThatMatter(operations: readonly number[], since: number | undefined, pulse: Pulse): number[] {
     for (const op of operations) this.certain[op] = 1;
     try {
@@ -123,7 +123,8 @@ export class RegisterContradictions {
     const others: number[] = [];
     for (const op of operations) {
       if (kinds[op] !== NOT) continue;
-      // A failed compare-and-set is among the operations, and any update may have caused its mismatch.
+      // Include all updates: one of the operations is a failed compare-and-set, and any update may have caused its
+      // mismatch.
       for (let other = 0; other < size; other++) {
         if ((other & LOOK) === 0) pulse();
         if ((kinds[other] === WRITE || kinds[other] === CAS) && isPossible(other)) others.push(other);

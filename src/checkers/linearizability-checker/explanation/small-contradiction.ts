@@ -14,7 +14,9 @@ import { RegisterContradictions } from './register-contradictions.js';
  * a smaller explanation.
  */
 const READABLE_SIZE = 12;
-/** If a monitor's core has this many operations, an explanation without the beginning of the history is better. */
+/**
+ * If a monitor's core has more operations than this, it is not reduced: a {@link Window} gives a better explanation.
+ */
 const LARGE_CORE = 50;
 /** Number of configurations that the search may visit for one test. */
 const QUESTION_CONFIGURATIONS = 100_000;
@@ -69,8 +71,8 @@ function reduced<State, Input, Output>(
   const named = new Set(found.operations);
   const origins = new Set<number>();
   for (const op of found.operations) {
-    // Time may be up by now: finding a window is slow in a long history, and an unfinished reduction may leave very
-    // many operations for this loop.
+    // Stop if time is up. Finding a window is slow in a long history, and an unfinished reduction may leave very many
+    // operations for this loop.
     if (deadline.passed()) break;
     const origin = questions.origin(op);
     if (origin !== undefined && !named.has(origin)) origins.add(origin);
@@ -199,8 +201,8 @@ function returnedInCallOrder(
 }
 
 /**
- * Delta debugging: removes ever smaller groups of operations as long as the rest is still a contradiction. The oldest
- * go first, because they matter least.
+ * Delta debugging: removes ever smaller groups of operations as long as the rest is still a contradiction. It tries to
+ * remove the oldest operations first, because they matter least.
  */
 function reduce<Input, Output>(
   history: PartitionHistory<Input, Output>,

@@ -87,7 +87,7 @@ function transferred(known: Balances, order: Transfer, output: BankOutput | unde
   if (output === 'no-such-account') return payer === undefined || payee === undefined ? known : undefined;
   if (output === undefined) {
     if (poor) return known;
-    // Whether the transfer was refused is unknown, so the payee's balance is unknown from then on.
+    // Forget the payee's balance: without the payer's balance, it is unknown whether the transfer was refused.
     if (payer === undefined) return without(known, order.to);
   }
   const told = output ?? {};
@@ -104,7 +104,7 @@ function refusalOf(state: Balances | null, { from, to, amount }: Transfer): Refu
   return payer < amount ? 'insufficient-funds' : undefined;
 }
 
-/** Applies the transfer to those of its two balances that are known. */
+/** Applies the transfer to the payer's and the payee's balance, skipping a balance that is unknown. */
 function moved(state: Balances, { from, to, amount }: Transfer): Balances {
   const payer = balanceOf(state, from);
   const payee = balanceOf(state, to);
@@ -114,20 +114,20 @@ function moved(state: Balances, { from, to, amount }: Transfer): Balances {
   return payee === undefined ? { ...state, [from]: debited } : { ...state, [from]: debited, [to]: payee + amount };
 }
 
-/** Does not depend on the order of the accounts. Different states of one ledger rarely collide. */
+/** Hashes the balances, regardless of the order of the accounts. Different states of one ledger rarely collide. */
 function hashOf(state: Balances | null): number {
   if (state === null) return -1;
   let hash = 0;
   for (const name of Object.keys(state)) {
     const balance = state[name] as number;
-    // Short account names usually differ only in their last character.
+    // Tell accounts apart by the last character and the length of the name: short names usually differ only at the end.
     const weight = (name.charCodeAt(name.length - 1) << 8) | name.length;
     hash = (hash + Math.imul(balance ^ (weight << 12), 0x9e37_79b1 ^ Math.imul(weight, 0x85eb_ca6b))) | 0;
   }
   return hash;
 }
 
-/** An account may have the name of a property that every object inherits, such as `toString`. */
+/** Reads own properties only, because an account may be named like an inherited property, such as `toString`. */
 function balanceOf(state: Balances, name: string): number | undefined {
   return Object.hasOwn(state, name) ? state[name] : undefined;
 }
@@ -148,7 +148,7 @@ function agrees(state: Balances, told: Balances): boolean {
 
 function describe(input: BankInput, output: BankOutput | undefined): string {
   const text = output === undefined ? '{}' : JSON.stringify(output);
-  // Empty balances only mean that the transfer was carried out.
+  // Print no result for `{}`, which only means that the transfer was carried out.
   const answer = text === '{}' ? '' : ` = ${text}`;
   switch (input.f) {
     case 'open':

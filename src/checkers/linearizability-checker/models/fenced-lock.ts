@@ -4,8 +4,8 @@ import type { FencedLockInput, FencedLockOutput, Scalar } from './operations.js'
 
 export interface FencedLockOptions {
   /**
-   * The reentrancy limit: how many times an owner may hold the lock at once. It gets the same token each time. Default:
-   * 1.
+   * The reentrancy limit: how many times an owner may hold the lock at once. Each nested acquire returns the same
+   * token. Default: 1.
    */
   readonly reentrant?: number;
 }

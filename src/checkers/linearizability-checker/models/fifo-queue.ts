@@ -36,8 +36,8 @@ interface Link {
 }
 
 /**
- * An immutable queue. It has two linked lists so that both ends are reachable at once, and a hash that is updated at
- * both ends.
+ * An immutable queue. Two linked lists give quick access to both ends. The hash is updated incrementally on each
+ * enqueue and dequeue.
  */
 interface Queue {
   readonly size: number;
@@ -92,7 +92,7 @@ function equalQueues(left: Queue, right: Queue): boolean {
     other = other.next;
   }
   if (one !== other) {
-    // The two queues may be split into front and back at different places.
+    // The two queues are split into front and back at different positions, so compare their full lists of values.
     const values = valuesOf(right);
     return valuesOf(left).every((value, index) => value === values[index]);
   }
@@ -105,7 +105,7 @@ function equalQueues(left: Queue, right: Queue): boolean {
   return one === other;
 }
 
-/** Oldest first. */
+/** The values in the queue, oldest first. */
 function valuesOf({ front, back }: Queue): Scalar[] {
   const values: Scalar[] = [];
   for (let link = front; link !== undefined; link = link.next) values.push(link.value);

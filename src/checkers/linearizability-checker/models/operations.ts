@@ -30,8 +30,8 @@ export type FencedLockInput =
 export type FencedLockOutput = number | boolean | null;
 
 /**
- * A dequeue returns `null` if the queue was empty. So if `null` is enqueued, only a dequeue that never returned can
- * remove it.
+ * The operations of a queue. Avoid enqueuing `null`: as a dequeue's result it means "empty", so only a dequeue that
+ * never returned could remove it.
  */
 export type QueueInput =
   | { readonly f: 'enqueue'; readonly key?: string; readonly value: Scalar }
@@ -89,7 +89,8 @@ export type SetInput =
 export type SetOutput = boolean | null | readonly Scalar[];
 
 /**
- * A pop returns `null` if the stack was empty. So if `null` is pushed, only a pop that never returned can remove it.
+ * The operations of a stack. Avoid pushing `null`: as a pop's result it means "empty", so only a pop that never
+ * returned could remove it.
  */
 export type StackInput =
   | { readonly f: 'push'; readonly key?: string; readonly value: Scalar }

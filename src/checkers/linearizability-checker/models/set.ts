@@ -8,7 +8,8 @@ export function set(): Model<NumberSet, SetInput, SetOutput> {
   // Values are numbered in the order of their first use, which keeps states small.
   const numbers = new Map<Scalar, number>();
   /**
-   * For each value's number: the serial number of the latest list that contained the value. Used to detect duplicates.
+   * Detects duplicates in the list that a read returned. For each value's number, it holds the serial number of the
+   * latest list that contained the value.
    */
   const met: number[] = [];
   let lists = 0;

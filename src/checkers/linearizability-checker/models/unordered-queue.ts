@@ -7,8 +7,8 @@ import type { QueueInput, QueueOutput, Scalar } from './operations.js';
 /**
  * One queue for each key, empty at first, that returns each value once, in any order.
  *
- * A dequeue that returns nothing does not prove that the queue is empty: a value may be on its way to a client that has
- * crashed, and come back later.
+ * A dequeue that returns nothing is always legal. It does not prove that the queue is empty: a value may be in flight
+ * to a client that has crashed, and be redelivered later.
  */
 export function unorderedQueue(): Model<NumberSet, QueueInput, QueueOutput> {
   // Each copy of a value gets its own number, in the order of first use, which keeps states small. A state with n

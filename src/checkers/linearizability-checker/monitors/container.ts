@@ -96,8 +96,8 @@ export function containerOf(
   possible.sort((left, right) => (callRank[left] as number) - (callRank[right] as number));
   for (const op of possible) {
     const source = insertions.get(outputs[op] as Scalar);
-    // If the value was certainly inserted, it is safe to assume that the removal took effect. If several removals name
-    // the value, the one called first can stand in for the others.
+    // If the value was certainly inserted and has no removal yet, assume that this removal took effect. If several
+    // removals name the value, the one called first is chosen, because it can stand in for the others.
     if (kinds[source] !== Kind.insertion || (partner[source] as number) >= 0) continue;
     partner[source] = op;
     partner[op] = source;
@@ -150,8 +150,8 @@ export function withoutValues(container: Container, values: readonly number[]): 
 }
 
 /**
- * A copy of the container in which the removal that names this value did not take effect. A removal without a result
- * may have removed the value instead.
+ * Returns a copy of the container in which `value` is lost: the removal matched with it is assumed not to have taken
+ * effect. A removal without a result may have removed the value instead.
  */
 export function withLost({ returnRank }: ContainerHistory, container: Container, value: number): Container {
   const kinds = container.kinds.slice();

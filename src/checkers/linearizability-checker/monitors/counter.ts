@@ -107,8 +107,9 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
     answeredStep[seen] = op;
     narrowWindows(op, seen - 1, seen);
   }
-  // The end of a step's window also bounds all earlier steps, so ends are propagated backwards. Starts need not be
-  // propagated forwards: the loop below catches an add that returns too early at the first step whose window it misses.
+  // Propagate the ends of the windows backwards, because the end of a step's window also bounds all earlier steps.
+  // Starts need not be propagated forwards: the loop below catches an add that returns too early at the first step
+  // whose window it misses.
   for (let k = adds.length; k > 0; k--) {
     if ((k & LOOK) === 0) pulse();
     if ((windowEnd[k + 1] as number) >= (windowEnd[k] as number)) continue;
@@ -165,8 +166,8 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   return { verdict: 'legal', algorithm: ALGORITHM, order };
 
   /**
-   * The contradiction if an operation saw k or more steps before enough adds had been called. It includes the adds that
-   * returned later steps.
+   * Builds the contradiction for an operation that saw k or more steps before enough adds had been called. It includes
+   * the adds that returned a sum of more than k steps, since those cannot fill an earlier position.
    */
   function tooFew(k: number): number[] {
     const later: number[] = [];
@@ -178,8 +179,8 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   }
 
   /**
-   * The contradiction if an operation saw fewer than k steps although more adds had returned. It consists of the adds
-   * assigned to the steps before k, going back to a step at which none of these adds had been called yet.
+   * Builds the contradiction for an operation that saw fewer than k steps although more adds had returned. It includes
+   * the adds assigned to the steps before k, going back to a step at which none of these adds had been called yet.
    */
   function tooMany(k: number, extra: number): number[] {
     const urgent = [extra];
@@ -200,11 +201,14 @@ function outOfReach(history: CounterHistory, initial: number): MonitorResult | u
     const input = inputs[op] as CounterInput;
     return input.f === 'add' ? input.value : 0;
   };
-  // Floating-point sums depend on the order of the adds.
+  // Give up unless all amounts are integers, because floating-point sums depend on the order of the adds.
   for (let op = 0; op < size; op++) if (!Number.isSafeInteger(amount(op))) return undefined;
   if (!Number.isSafeInteger(initial)) return undefined;
 
-  /** Sums of the adds called so far, and of those returned so far: negative amounts first, then positive ones. */
+  /**
+   * Sums of the adds called so far, and of those returned so far. Index 0 sums the negative amounts, index 1 the
+   * positive ones.
+   */
   const called = [0, 0] as [number, number];
   const returned = [0, 0] as [number, number];
   /** Sums of the negative and of the positive adds that had returned when an operation was called. */

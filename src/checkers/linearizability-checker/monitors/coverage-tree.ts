@@ -1,7 +1,9 @@
 /**
  * A segment tree that counts how many intervals cover each position of an array, as intervals are removed. Removing an
- * interval and finding the first uncovered position take O(log n). Each node stores by how much the minimum count of
- * its range exceeds that of its parent's. So a position is uncovered if its leaf and all ancestors are zero.
+ * interval and finding the first uncovered position take O(log n).
+ *
+ * Each node stores the minimum count in its range, minus the minimum count in its parent's range. So a position is
+ * uncovered if its leaf and all ancestors are zero.
  */
 export class CoverageTree {
   private readonly first: number;

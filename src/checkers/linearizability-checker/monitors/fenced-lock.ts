@@ -83,7 +83,7 @@ export function fencedLockMonitor(history: FencedHistory, limit: number): Monito
         continue;
       }
       if (!returned) {
-        // If the release names another token than the session's, it had no effect.
+        // Assume that an outermost release that never returned ends the session, unless it names another token.
         if (count === 1 && (input.token ?? session.token) === session.token) session.release = op;
         continue;
       }
@@ -117,7 +117,8 @@ export function fencedLockMonitor(history: FencedHistory, limit: number): Monito
   const events = eventsInOrder(history, history.pulse);
   const placed = postponeChanges(history, events, kinds, changes, lost);
   if (placed === undefined) {
-    // All operations are part of the contradiction, because later tokens determine the order of earlier sessions.
+    // Report all returned operations as the contradiction, because later tokens determine the order of earlier
+    // sessions.
     const core: number[] = [];
     for (let op = 0; op < size; op++) if (returnRank[op] !== NEVER) core.push(op);
     return illegal(core);
@@ -168,7 +169,7 @@ function postponeChanges(
   return { ops, ranks };
 }
 
-/** Whether the session can have this token. The first known token of a session is stored. */
+/** Whether the session can have this token. As a side effect, stores the token if the session has none yet. */
 function hasToken(session: Session, token: number | undefined): boolean {
   session.token ??= token;
   return token === undefined || session.token === token;

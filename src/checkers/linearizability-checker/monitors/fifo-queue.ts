@@ -38,8 +38,8 @@ function decided(history: QueueHistory, container: Container): MonitorResult | u
   const illegal = (core: readonly number[]): MonitorResult => ({ verdict: 'illegal', algorithm: ALGORITHM, core });
 
   const { lost, crashedRemovals, partner } = container;
-  // Reset the previous matching, because this function may run again with another container. That container never has
-  // fewer lost values, so each crashed dequeue that had a partner gets a new one.
+  // Reset the previous matching, because this function calls itself with modified containers. Resetting the lost values
+  // is enough: such a container never has fewer of them, so each crashed dequeue that had a partner gets a new one.
   for (const op of lost) partner[op] = -1;
   for (let index = 0; index < Math.min(lost.length, crashedRemovals.length); index++) {
     partner[lost[index] as number] = crashedRemovals[index] as number;
@@ -72,13 +72,13 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
     const removal = partner[op] as number;
     return removal < 0 ? NEVER : (returnRank[removal] as number);
   };
-  // A value's enqueue takes effect no later than its dequeue returns, and its dequeue no earlier than its enqueue is
-  // called.
+  // Tighten the bounds: a value's enqueue takes effect no later than its dequeue returns, and its dequeue no earlier
+  // than its enqueue is called.
   const enqueuedBy = (op: number) => Math.min(returnRank[op] as number, removalReturn(op));
   const dequeuedFrom = (op: number) => Math.max(callRank[op] as number, removalCall(history, container, op));
 
-  // Sorts the values four ways: by the call and the return of their enqueue and of their dequeue. Values that lack the
-  // time come last.
+  // Sort the values four ways: by the call and by the return of their enqueue, and likewise of their dequeue. A value
+  // without such an event comes last.
   let count = 0;
   for (const kind of kinds) if (kind === Kind.insertion) count++;
   const byEnqueueCall = new Int32Array(count);
@@ -112,7 +112,7 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
     if (removalReturn(value) === NEVER) byDequeued[removed++] = value;
   }
 
-  // A value can be next if none of the remaining values was surely enqueued or dequeued before it.
+  // Sort topologically: a value can be next if none of the remaining values was surely enqueued or dequeued before it.
   const order = new Int32Array(count);
   const ready = calledOnce.fill(0);
   const placed = new Uint8Array(history.size);
@@ -162,7 +162,8 @@ function linearization(
     let dequeue = 0;
     while (dequeue < segment.length) {
       if ((order.length & LOOK) === 0) history.pulse();
-      // The next dequeue comes after all enqueues that were called by then, including its own.
+      // Before the next dequeue, emit all enqueues that had been called by then, including the enqueue of its own
+      // value.
       const following = dequeuedFrom(segment[dequeue] as number);
       const op = segment[enqueue];
       if (op !== undefined && (callRank[op] as number) <= following) {
@@ -228,6 +229,6 @@ function emptyCore(container: Container, answer: number, inside: readonly number
     if (kinds[removal] === Kind.removal) core.push(removal);
     else latest = op;
   }
-  // The core needs all these lost values: with fewer, the dequeues that never returned could have removed them all.
+  // Add all lost values up to `latest`: with fewer, the dequeues that never returned could have removed them all.
   return [...new Set([...core, ...lost.slice(0, lost.indexOf(latest) + 1)])];
 }

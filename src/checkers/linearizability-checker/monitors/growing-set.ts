@@ -76,7 +76,7 @@ export function growingSetMonitor(history: MonitoredHistory<SetInput, SetOutput>
     const known = before === undefined ? [] : listOf(before);
     const fresh: Element[] = [];
     let old = 0;
-    // Most reads begin with the whole previous read.
+    // Skip the prefix shared with the previous read. Most reads begin with the whole previous read.
     while (old < known.length && list[old] === known[old]) old++;
     for (let index = old === known.length ? old : 0; index < list.length; index++) {
       const element = elements.get(list[index] as Scalar);
@@ -96,8 +96,8 @@ export function growingSetMonitor(history: MonitoredHistory<SetInput, SetOutput>
   }
   const unseen = [...elements.values()].filter(({ seen }) => !seen);
 
-  // The latest call among the operations ordered so far, and a read that proves that this operation precedes all
-  // remaining ones.
+  // `latestCall` is the latest call among the operations ordered so far. `proof` holds the read which shows that the
+  // operation with that call precedes all remaining ones.
   let latestCall = -1;
   let proof: number[] = [];
   const order: number[] = [];

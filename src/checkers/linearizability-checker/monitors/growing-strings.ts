@@ -23,8 +23,8 @@ export function growingStringsMonitor(history: History, initial: Scalar): Monito
   if (texts === undefined) return undefined;
   const { chains } = texts;
 
-  // Observations in the order of their returns, because an operation that was called later cannot be part of a value
-  // that was read earlier.
+  // Collect the observations: gets and successful compare-and-sets. They are processed in the order of their returns,
+  // because an operation that was called later cannot be part of a value that was read earlier.
   const observations: number[] = [];
   for (let op = 0; op < size; op++) {
     if ((op & LOOK) === 0) pulse();
@@ -42,7 +42,7 @@ export function growingStringsMonitor(history: History, initial: Scalar): Monito
     if (input.f === 'get') chains.read(op, seen.chain, seen.length);
     else chains.replace(op, seen.chain.versions[seen.length] as number);
   }
-  // Compare-and-sets that did not find their expected value, and those with an unknown outcome.
+  // Record the remaining compare-and-sets: those that failed, and those with an unknown outcome.
   for (let op = 0; op < size; op++) {
     if ((op & LOOK) === 0) pulse();
     const input = inputs[op] as KeyValueInput;
@@ -79,8 +79,8 @@ class GrowingTexts {
   readonly appends: number[] = [];
   readonly chains: VersionChains;
   /**
-   * `usedClocks`: times were needed to decide which operation wrote a piece. `guessed`: even the times did not decide
-   * it.
+   * `usedClocks` is set if operation times were needed to decide which operation wrote a piece. `guessed` is set if
+   * even the times left several candidates.
    */
   private usedClocks = false;
   private guessed = false;
@@ -139,7 +139,8 @@ class GrowingTexts {
     }
     const sorted = [...pieces].sort();
     this.lengths = [...new Set(sorted.map((piece) => piece.length))];
-    // If a piece is a prefix of another, it is also a prefix of its successor in sorted order.
+    // Check that the pieces are prefix-free. Comparing neighbours is enough: if a piece is a prefix of another, it is
+    // also a prefix of its successor in sorted order.
     return sorted.every((piece, index) => piece !== '' && !sorted[index + 1]?.startsWith(piece));
   }
 
@@ -156,8 +157,8 @@ class GrowingTexts {
   }
 
   /**
-   * A contradiction of these operations. If times were used to match pieces with appends, all operations are part of
-   * it.
+   * Reports these operations as a contradiction. If times were used to match pieces with appends, it reports all
+   * returned operations instead. If a match was guessed, nothing is proved and it returns `undefined`.
    */
   illegal(operations: readonly number[]): MonitorResult | undefined {
     if (this.guessed) return undefined;
@@ -177,7 +178,7 @@ class GrowingTexts {
     const candidates = [this.written.get(piece), this.first].filter((growing) => growing !== undefined);
     for (const growing of candidates) {
       const length = lengthIn(growing, value);
-      // If a piece was both put and appended, it may come from either operation.
+      // Do not use the match if the piece was both put and appended: it may come from either operation.
       if (length !== undefined && !(this.written.has(piece) && this.appendsOf.has(piece))) {
         return growing.chain.versions[length];
       }
@@ -190,19 +191,21 @@ class GrowingTexts {
     const { first, written, appendsOf, initial } = this;
     const { callRank, returnRank } = this.history;
     if (value === initial) return first;
-    // No update can leave an empty string, because pieces are not empty.
+    // No update can produce this value: updates write strings, and pieces are never empty.
     if (typeof value !== 'string' || value === '') return new Contradiction([witness]);
-    // A value that begins with the initial string does not begin with a piece.
+    // Look for a put of the value's first piece. Without one, the value belongs to the initial chain. A value that
+    // begins with the initial string matches no piece.
     const piece = this.pieceAt(value, 0, false) ?? '';
     const put = written.get(piece);
     if (put === undefined) return first;
     if (initial || !appendsOf.has(piece)) return put;
-    // This piece was both put and appended.
+    // This piece was both put and appended, so use the times to tell which operation the value starts with.
     this.usedClocks = true;
     const end = first.ends[1];
     if (end !== undefined && first.text.slice(0, end) !== piece) return put;
     if ((callRank[put.chain.writer] as number) > (returnRank[witness] as number)) return first;
-    // An update had returned before each of these appends was called, so none of them can have been the first.
+    // Choose the put if no append of this piece can have been the first update, because another update had returned
+    // before each was called.
     if (this.appendsWith(piece).every((op) => (callRank[op] as number) > this.firstUpdate)) return put;
     this.guessed = true;
     return put;
@@ -237,8 +240,8 @@ class GrowingTexts {
   }
 
   /**
-   * The append that wrote this piece. It was called before the witness returned, and it had not returned before an
-   * earlier part of the text was written.
+   * Finds the append that wrote this piece. If several appends wrote the same piece, a candidate must have been called
+   * before the witness returned, and must not have returned before an earlier part of the text was written.
    */
   private appendOf(piece: string, growing: GrowingText, witness: number): number | undefined {
     const appends = this.appendsWith(piece);

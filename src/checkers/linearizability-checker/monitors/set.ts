@@ -6,7 +6,10 @@ import { FLIPS, IDLE, MAY_SET, REFUSED, SEES, SETS } from './two-state-kinds.js'
 
 const ALGORITHM = 'set monitor';
 
-/** Reads of the whole set are split into at most this many observations of single elements. */
+/**
+ * The limit on reads × elements. Beyond it, reads of the whole set are not split into observations of single elements,
+ * and the monitor gives up.
+ */
 const OBSERVATIONS = 1 << 24;
 
 /**

@@ -33,8 +33,8 @@ export function deadlinesOf(history: ContainerHistory, container: Container): De
     if ((event & 1) === 0) startedBefore[op] = places;
     else if ((partner[op] as number) >= 0) placeOf[op] = ++places;
   }
-  // Scans backwards in time. At the return of a lost value's push, the Fenwick tree `earliest` then holds the values
-  // whose pops are called later.
+  // Scan backwards in time. When the scan reaches the return of a lost value's push, the Fenwick tree `earliest` holds
+  // exactly the values whose pops are called later.
   const earliest = new Int32Array(places + 1).fill(-1);
   const removalReturn = (op: number) => (op < 0 ? NEVER : (returnRank[partner[op] as number] as number));
   const deadlines: Deadline[] = [];

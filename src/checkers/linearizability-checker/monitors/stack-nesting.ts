@@ -24,7 +24,10 @@ interface Intervals {
   readonly startedBefore: Int32Array;
   /** For each end: the number of intervals still open right after it. */
   readonly covered: Int32Array;
-  /** For each value: the first end after its start, and its own end. */
+  /**
+   * For each value, as indices into `endTimes`: the first end after the value's interval starts, and the end of its own
+   * interval.
+   */
   readonly firstEnd: Int32Array;
   readonly ownEnd: Int32Array;
   /** Insertions of values whose removal was called before the insertion returned, in the order of time. */
@@ -87,7 +90,8 @@ export function nest(
       const removal = partner[open.pop() as number] as number;
       emit(removal, callRank[removal] as number);
     }
-    // During a part, a value is surely inside, so no pop can find the stack empty.
+    // Emit the pops that found the stack empty before `time`. They lie between parts, because during a part some value
+    // is surely inside.
     for (; nextAnswer < answers.length; nextAnswer++) {
       const { op, gap } = answers[nextAnswer] as PlacedAnswer;
       if (gap >= time) return;

@@ -25,8 +25,8 @@ export function stackMonitor(history: StackHistory): MonitorResult | undefined {
   const container = containerOf(history, 'push', ALGORITHM);
   if (container === undefined || 'verdict' in container) return container;
   if (container.crashedRemovals.length === 0) return judge(history, container);
-  // If the removal that names a value was called after the value's deadline, a removal with an unknown result must have
-  // taken the value.
+  // Treat a value as lost if the pop matched with it was called after the value's deadline. A pop with an unknown
+  // result must then have taken the value.
   let matched: Container = container;
   for (const { value, rank } of deadlinesOf(history, container)) {
     const removal = container.partner[value] as number;

@@ -5,8 +5,8 @@
 /** Possible only in this state. Changes nothing. */
 export const SEES = 0;
 /**
- * Like {@link SEES}, but if its result were unknown, it might have set this state. An example is an `add` that was
- * refused.
+ * A refused update, such as an `add` of an element that is already present. It acts like {@link SEES}. The difference
+ * matters when an explanation treats its result as unknown: it may then have set this state.
  */
 export const REFUSED = 2;
 /** Possible in both states. Afterwards the object is in this state. */

@@ -14,7 +14,7 @@ export class Configuration {
   /** For each state: how many of the operations that never returned were used for a change. */
   used: [number, number] = [0, 0];
 
-  /** Copies all but `state` and `since`, which the next change sets. */
+  /** Copies all fields except `state` and `since`. The caller applies a change next, which sets those two. */
   copy(): Configuration {
     const copy = new Configuration();
     copy.trail = this.trail;
@@ -91,8 +91,8 @@ export class ObjectSweep {
   }
 
   /**
-   * Adds to `after` all configurations that state changes just before the return of `op` can lead to. Modifies
-   * `configuration`.
+   * Tries each way to satisfy `op` by changing the state just before its return, and adds the resulting configurations
+   * to `after`. Modifies `configuration`.
    */
   private satisfy(configuration: Configuration, op: number, after: Configuration[]): void {
     const kind = this.kinds[op] as number;
@@ -169,7 +169,8 @@ export class ObjectSweep {
 
   /** Removes configurations that another one dominates. */
   private undominated(configurations: readonly Configuration[]): Configuration[] {
-    // The time of the last change matters only to operations that were called before it.
+    // Reset `since` if it is earlier than the call of every pending operation. It then affects none of them, and more
+    // configurations become comparable.
     const oldest = this.pending.length > 0 ? (this.callRank[this.pending[0] as number] as number) : NEVER;
     const kept: Configuration[] = [];
     for (const candidate of configurations) {
@@ -184,9 +185,11 @@ export class ObjectSweep {
   }
 
   /**
-   * Whether `left` makes `right` redundant. `left` must be in the same state and have entered it no earlier, so that
-   * every operation that waits in `left` also waits in `right`. Every pending flip of `left` must be pending in `right`
-   * too. And for each unused source of `right`, `left` must have one that returns no earlier.
+   * Whether `left` makes `right` redundant. Three conditions must hold.
+   *
+   * First, `left` is in the same state and entered it no earlier, so that every operation that waits in `left` also
+   * waits in `right`. Second, every pending flip of `left` is pending in `right` too. Third, for each unused source of
+   * `right`, `left` has one that returns no earlier.
    */
   private dominates(left: Configuration, right: Configuration): boolean {
     if (left.state !== right.state || left.since < right.since) return false;

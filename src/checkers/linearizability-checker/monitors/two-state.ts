@@ -24,7 +24,7 @@ export type TwoStateDecision =
       readonly core: readonly number[];
       /** Rank of the first return that no order of the operations allows. */
       readonly rank: number;
-      /** Equals `rank`. Set only if the history up to that return is illegal even without knowing later results. */
+      /** Equals `rank`, but is absent if the violation may depend on a result that was returned after `rank`. */
       readonly failedAt?: number;
     };
 
@@ -69,8 +69,8 @@ export function decideTwoState(history: TwoStateHistory): TwoStateDecision | und
       objects[member] === object && ((event & 1 ? history.returnRank : history.callRank)[member] as number) <= rank
     );
   });
-  // If the pass relied on a refusal that returned after `rank`, the prefix up to `rank` does not know that result yet
-  // and may still be legal.
+  // Do not report `failedAt` if the pass relied on a refusal that returned after `rank`. In the prefix up to `rank`
+  // that result is still unknown, so the prefix may be legal.
   let exact = true;
   for (const event of past) {
     const member = event >> 1;
@@ -81,16 +81,16 @@ export function decideTwoState(history: TwoStateHistory): TwoStateDecision | und
 }
 
 /**
- * A subset of the operations that is illegal whatever the outcome of the others. It contains all operations that could
- * set the state which `failed` needs, plus the most recently returned operations. The number of those grows fourfold
- * until the subset is illegal.
+ * Finds a subset of the operations that is illegal whatever the outcome of the others. The subset contains all
+ * operations that could set the state which `failed` needs. It also contains the last 1, 4, 16, … returned operations,
+ * as many as it takes to make it illegal.
  */
 function contradiction(history: TwoStateHistory, events: Int32Array, failed: number): number[] {
   const { kinds, returnRank } = history;
   const kind = kinds[failed] as number;
   const missing = (kind & ~1) === FLIPS ? (kind & 1) ^ 1 : kind & 1;
-  // A refused operation changed nothing. If its result were unknown, it might have changed the state, even while it is
-  // still pending here.
+  // Include refused operations, also those still pending at the failure. Outside the subset their result would count as
+  // unknown, so they could have changed the state.
   const pending = (op: number) => (returnRank[op] as number) > (returnRank[failed] as number);
   const matters = (op: number) => {
     const role = (kinds[op] as number) & ~1;

@@ -41,7 +41,7 @@ export class VersionChains {
     this.first = this.begin(-1);
   }
 
-  /** A write begins a new chain. */
+  /** Records a write, and returns the new chain that it begins. */
   write(op: number): Chain {
     const chain = this.begin(op);
     this.kinds[op] = WRITE;
@@ -118,7 +118,8 @@ export class VersionChains {
     );
     if (result === undefined) return undefined;
     if (result.verdict === 'legal') return { ...result, algorithm: ALGORITHM };
-    // The operations that show the order of the appends are part of the contradiction.
+    // Extend the contradiction with the operations that prove the order of the appends: each chain's witness and
+    // writer.
     const evidence = (op: number, version: Int32Array): readonly number[] => {
       const chain = this.chainOf[version[op] as number];
       return chain ? [chain.witness, chain.writer] : [];

@@ -12,14 +12,14 @@ export interface Updates<Value> {
   readonly initial: Value;
   /** The state after an operation. */
   valueAfter(op: number): Value;
-  /** Whether it must come right after the operation that wrote the previous state, as a compare-and-set must. */
+  /** Whether the operation must come right after the one that wrote the previous state, as a compare-and-set must. */
   pinned(op: number): boolean;
 }
 
 /**
- * Inserts failed compare-and-sets (observers) into a linearization. Each goes to a moment of its interval at which the
- * register does not hold its expected (forbidden) value. Returns `undefined` if it finds no such moments, although
- * another order of the updates might have them.
+ * Inserts failed compare-and-sets ("observers") into a linearization. Each must go to a moment of its interval at which
+ * the register does not hold the value that it expected (its "forbidden" value). Returns `undefined` if no such moments
+ * are found. That proves nothing: another order of the updates might have them.
  *
  * The linearization splits into segments of constant state. Segment k begins at a time t(k) between the latest call
  * before it and the earliest return after it. An observer that runs from c to r and forbids the value of segment k
@@ -114,8 +114,10 @@ class Segments<Value> {
 
   /**
    * Moves another segment, with the segments pinned to it, to right after the segment that is current at `from`. The
-   * moved segment must be able to begin before `to`. A later segment is preferred. Otherwise the nearest earlier one
-   * that times and pins allow is moved, if possible one whose value no observer forbids.
+   * moved segment must be able to begin before `to`.
+   *
+   * It first tries to bring a later segment forward. Failing that, it takes the nearest earlier segment that can be
+   * moved, preferring one whose value no observer forbids.
    */
   trade(from: number, to: number, observed: ReadonlySet<Value>): boolean {
     const segment = this.segmentAt(from);
@@ -192,7 +194,8 @@ class Segments<Value> {
       time = Math.max(time, callRank[order[index] as number] as number);
       times[index] = time;
     }
-    // Operations after this part set no limit, because none of them returns while one of these segments lasts.
+    // Start without a limit. Operations after this part impose none, because none of them returns during these
+    // segments.
     let limit = 0x7fff_ffff;
     for (let index = to - 1; index >= from; index--) {
       if ((index & LOOK) === LOOK) this.pulse();
@@ -229,7 +232,7 @@ class Segments<Value> {
     return this.segmentBefore(firstAtLeast(this.times, time));
   }
 
-  /** The segment at this place of the order: the last one that begins before it. */
+  /** The segment at this index of the order: the last one that begins before the index. */
   private segmentBefore(place: number): number {
     let low = 1;
     let high = this.begins.length;

@@ -18,7 +18,10 @@ export interface RegisterHistory {
   readonly expected: Int32Array;
   readonly callRank: Int32Array;
   readonly returnRank: Int32Array;
-  /** 1 for an update that was refused. Until it returned, it could still have been an update that takes effect. */
+  /**
+   * 1 for an update that was refused. In a prefix that ends before its return, it counts as an update that may take
+   * effect.
+   */
   readonly refused: Uint8Array;
   /** Number of different values. */
   readonly valueCount: number;

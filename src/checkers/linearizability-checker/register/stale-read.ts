@@ -21,8 +21,8 @@ export function findStaleRead(history: RegisterHistory, pulse: Pulse = unhurried
   const events = eventsByRank(history, pulse);
   const end = events.length;
 
-  // For each rank, among the operations called from then on: `first` is the one that returned first, and `second` is
-  // the first to return with a value different from that of `first`.
+  // For each rank, consider the operations called at or after it. `first` is the one that returned first. `second` is
+  // the first to return among those whose value differs from that of `first`.
   const first = new Int32Array(end + 1).fill(-1);
   const second = new Int32Array(end + 1).fill(-1);
   const returned = (op: number) => (op < 0 ? NEVER : (returnRank[op] as number));
@@ -41,7 +41,7 @@ export function findStaleRead(history: RegisterHistory, pulse: Pulse = unhurried
     second[rank] = other;
   }
 
-  // For each value: the last return of its writers so far. The initial value has no writer.
+  // For each value: the latest return among its writers so far. −2 means never written, and −1 marks the initial value.
   const lastReturn = new Int32Array(valueCount).fill(-2);
   lastReturn[0] = -1;
   for (let rank = 0; rank < end; rank++) {

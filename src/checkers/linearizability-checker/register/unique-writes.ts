@@ -60,8 +60,9 @@ export function uniqueWritesMonitor(history: RegisterHistory, pulse: Pulse): Mon
         verdict: 'illegal',
         algorithm: UNIQUE_WRITES,
         core: conflict.operations,
-        // `failedAt` is left out if the history may have become illegal at an earlier return: through a failed
-        // compare-and-set, which is checked only at the end, or through a running update that will be refused.
+        // Report `failedAt` only if the history cannot have become illegal at an earlier return. That could happen
+        // through a failed compare-and-set, which is checked only at the end, or through a running update that will be
+        // refused.
         ...(openRefused === 0 && observers.length === 0 && { failedAt: rank }),
       };
     }
@@ -80,7 +81,7 @@ export function uniqueWritesMonitor(history: RegisterHistory, pulse: Pulse): Mon
     observers.map((op) => ({ op, forbidden: values[op] as number })),
     {
       initial: 0,
-      // A read does not change the value.
+      // This is also right for a read: its value is the register's value, which it leaves unchanged.
       valueAfter: (op) => values[op] as number,
       pinned: (op) => kinds[op] === CAS,
     },

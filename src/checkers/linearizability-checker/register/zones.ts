@@ -79,7 +79,10 @@ export class ZoneTracker {
   private readonly freeChains: number[] = [];
   private first: Column;
   private last: Column;
-  /** The ends of the zone, which are the earliest return and the latest call, and the clusters that have them. */
+  /**
+   * For each chain: `from` is the earliest return and `to` the latest call, the two ends of its zone. `earliest` and
+   * `latest` are the clusters that these events belong to.
+   */
   private from: Column;
   private to: Column;
   private earliest: Column;
@@ -194,9 +197,12 @@ export class ZoneTracker {
   collect(m: number): void {
     const { active, from, to } = this;
     if (this.seen < this.collectAt) return;
-    // `latest` is the latest call among the chains with a return before m. The chain that has this call is itself
-    // compared with `second`, the latest call among the chains after it. Chains with an earlier first return are
-    // ignored for `second`: they come before that chain, so they cannot also come after it.
+    // Find `latest`, the latest call among the chains with a return before m. A chain whose first return precedes that
+    // call can no longer be read.
+    //
+    // `latestChain` cannot be compared with its own call, so it is compared with `second`, the latest call among the
+    // chains after it. Chains with an earlier first return are ignored for `second`: they come before `latestChain`, so
+    // they cannot also come after it.
     let latest = -1;
     let latestChain = NONE;
     let second = -1;
@@ -221,16 +227,19 @@ export class ZoneTracker {
   }
 
   /**
-   * The operations of all values that were surely held, as a linearization. Forward zones (from < to) are disjoint and
-   * come in their order. A backward zone becomes a single moment outside of them.
+   * Builds a linearization from the operations of all values that the register surely held. Forward zones (from < to)
+   * are disjoint, and are emitted in time order. Each backward zone (from > to) is emitted at a single moment between
+   * forward zones.
    */
   linearization(size: number, pulse: Pulse = unhurried): number[] {
     const { from, to } = this;
     const forward: number[] = [];
     const backward: number[] = [];
-    // Chains are numbered in the order of their first returns, and zones of each kind keep this order. So a backward
-    // zone may have to wait for the previous backward zone until after a forward zone. That is allowed, because both
-    // backward zones have their first return after the end of the forward zone.
+    // Split the chains into forward and backward zones. Both lists keep the chains' order, which is that of their first
+    // returns.
+    //
+    // Keeping this order may push a backward zone behind a forward zone, when the previous backward zone is there. That
+    // is allowed, because both backward zones have their first return after the end of the forward zone.
     for (let chain = 0; chain < this.chains; chain++) {
       if ((chain & LOOK) === 0) pulse();
       ((from[chain] as number) < (to[chain] as number) ? forward : backward).push(chain);
@@ -278,7 +287,7 @@ export class ZoneTracker {
     const dropped = this.previous[surely] as number;
     this.dropUpTo(dropped);
     if (!this.forgets) return;
-    // The zone's ends are stored separately, so only the last clusters of the chain are needed.
+    // Free the dropped clusters. The chain no longer needs them, because the ends of its zone are stored separately.
     this.previous[surely] = NONE;
     for (let cluster = dropped; cluster !== NONE; ) {
       const before = this.previous[cluster] as number;
@@ -439,7 +448,7 @@ export class ZoneTracker {
     const { active, from, to } = this;
     const start = from[chain] as number;
     const end = to[chain] as number;
-    // Active chains are in the order of their first returns.
+    // The loop can stop early, because active chains are sorted by their first returns.
     for (let index = 0; index < active.length; index++) {
       const other = active[index] as number;
       if ((from[other] as number) >= end) break;

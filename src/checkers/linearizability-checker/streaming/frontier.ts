@@ -65,8 +65,8 @@ export class Frontier<State, Input, Output> implements OnlineDecider<State, Inpu
   }
 
   /**
-   * The state, the running operations that have not taken effect, and the crashed operations that may be unused, if all
-   * configurations agree on them.
+   * What all configurations agree on; see {@link Agreed}. `undefined` if they differ in the state, or in which running
+   * operations have taken effect.
    */
   get agreed(): Agreed<State, Input, Output> | undefined {
     const [first, ...others] = this.configurations;
@@ -178,7 +178,10 @@ export class Frontier<State, Input, Output> implements OnlineDecider<State, Inpu
     return { state, hash, done, used };
   }
 
-  /** Compares states, because their hashes may collide if the model has `equals`. */
+  /**
+   * Whether two configurations have the same state. Equal hashes are not enough if the model has `equals`, because they
+   * may collide.
+   */
   private sameState(left: Configuration<State>, right: Configuration<State>): boolean {
     return left.hash === right.hash && (this.model.equals?.(left.state, right.state) ?? true);
   }
@@ -219,7 +222,7 @@ class Antichain<State> {
     return this.few ?? [...(this.byState as Map<string | number, Configuration<State>[]>).values()].flat();
   }
 
-  /** Configurations with the same hash. Some may have another state. */
+  /** The configurations that may have the same state as one with this hash. Some may have another state. */
   private alike(hash: string | number): Configuration<State>[] {
     if (this.few !== undefined) {
       if (this.few.length < FEW) return this.few;

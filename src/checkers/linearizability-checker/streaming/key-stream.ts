@@ -98,7 +98,7 @@ export class KeyStream<State, Input, Output, Tag> {
   }
 
   private judge(entry: Entry<Input, Output, Tag>): void {
-    // Without a result, an operation that changes nothing has no effect on the verdict.
+    // Drop a read-only operation without a result, by marking it as failed. It cannot affect the verdict.
     if (entry.output === undefined && this.model.readOnly?.(entry.input, undefined)) entry.outcome = 'failed';
     if (this.isIllegal || entry.outcome === 'failed') return;
     this.log.push(entry);
@@ -171,8 +171,8 @@ export class KeyStream<State, Input, Output, Tag> {
   }
 
   /**
-   * Trims the log: drops the events before the last moment at which the state was certain, or else those that exceed
-   * the window.
+   * Trims the log. If the state is certain now, all events so far are dropped. Otherwise the oldest events are dropped
+   * once the log exceeds the window.
    */
   private trim(): void {
     const window = 2 * (this.options.window ?? WINDOW);

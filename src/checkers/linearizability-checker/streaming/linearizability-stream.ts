@@ -93,12 +93,12 @@ export class LinearizabilityStream<State, Input, Output, Tag = undefined> {
     this.end(entry);
   }
 
-  /** The operation surely had no effect. */
+  /** Records that the operation surely had no effect. */
   fail(handle: StreamHandle<Input, Output, Tag>): void {
     this.endWithoutAnswer(handle, 'failed');
   }
 
-  /** The operation's outcome will stay unknown. */
+  /** Records that the operation's outcome will stay unknown. */
   lose(handle: StreamHandle<Input, Output, Tag>): void {
     this.endWithoutAnswer(handle, 'lost');
   }

@@ -7,7 +7,7 @@ import type { OnlineDecider } from './online-decider.js';
 /** The operation that runs in a slot. Slots and these objects are reused. */
 interface Running {
   action: RegisterAction;
-  /** The numbers of the values that it writes and replaces, or −1. */
+  /** The numbers of the value that the operation writes and of the value that it replaces; −1 if there is none. */
   value: number;
   replaces: number;
   call: number;

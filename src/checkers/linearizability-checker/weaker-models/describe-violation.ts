@@ -12,8 +12,8 @@ export function capitalized(text: string): string {
 
 /**
  * Picks the few operations of a contradiction that a reader needs. A long contradiction mostly consists of the updates
- * that lead from one version to another, so only its answers are kept. If even those are too many, the first and the
- * last ones are kept.
+ * that lead from one version to another, so only its `answers` are kept: the operations whose results conflict. If even
+ * those are too many, the first and the last ones are kept.
  */
 export function coreOf({ operations, answers }: SmallContradiction): readonly number[] {
   if (operations.length <= MOST_NAMED) return operations;

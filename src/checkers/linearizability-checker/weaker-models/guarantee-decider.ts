@@ -9,7 +9,10 @@ import { type Contradiction, type Versions, versionsOf } from './versions.js';
 
 /** Memory limit of one search, in 32-bit words. */
 const MEMORY = 1 << 25;
-/** Number of operations to read between two checks of the time limit. Each configuration may read all operations. */
+/**
+ * Number of operations to scan between two checks of the time limit. It is divided by the history's size to get a
+ * number of configurations, because visiting one may scan the whole history.
+ */
 const SLICE = 100_000;
 
 /**
@@ -155,7 +158,7 @@ export class GuaranteeDecider<State, Input, Output> {
     return undefined;
   }
 
-  /** Accepts a decision that was found elsewhere. `holds` needs an order that replays. */
+  /** Stores a decision. For `holds`, it first replays the order, and throws if the replay fails. */
   confirm(decision: Decision | undefined, pulse: Pulse): Decision | undefined {
     if (decision?.verdict === 'holds' && !isOrder(this.model, this.history, this.guarantee, decision.order, pulse)) {
       throw new Error(`${this.guarantee.model}: the order found for ${this.model.name} does not replay`);

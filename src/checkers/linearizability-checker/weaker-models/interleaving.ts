@@ -109,8 +109,9 @@ class Schedule {
   private readonly states: number[][];
   private total = 0;
   /**
-   * True if the history has a failed compare-and-set. A correct order may have to delay a write until after it, or to
-   * include an unread write before it. The search tries neither, so if it finds no order, the result is unknown.
+   * True if the history has a failed compare-and-set, which makes the search incomplete. A correct order may have to
+   * delay a write until after the compare-and-set, or to include an unread write before it. The search tries neither,
+   * so if it finds no order, the result is unknown.
    */
   private uncertain = false;
 
@@ -202,8 +203,8 @@ class Schedule {
   }
 
   /**
-   * Chooses between several possible next writes of one key. It takes the key with the write that was called first, and
-   * tries this write first.
+   * Branches when a key has several possible next writes. Of all such writes, the one that was called first is tried
+   * first. The other next writes of its key are the alternatives.
    */
   private choose(): boolean {
     let first = -1;

@@ -83,7 +83,7 @@ export class Judge<State, Input, Output> {
       this.decideCommonOrder();
       this.decideBySearch();
     } catch (error) {
-      // Decisions made before time ran out are kept.
+      // If time runs out, go on and report the decisions made so far.
       if (!(error instanceof OutOfBudget)) throw error;
     }
     return QUESTIONS.map((question, index) => {
@@ -159,8 +159,8 @@ export class Judge<State, Input, Output> {
   }
 
   /**
-   * If a key is sequentially consistent, the same order satisfies all guarantees. If it violates one of them, it is not
-   * sequentially consistent.
+   * Derives further decisions for a key. If it is sequentially consistent, the same order satisfies all session
+   * guarantees. If it violates a session guarantee, it is not sequentially consistent.
    */
   private applyImplications(key: Key<State, Input, Output>): void {
     const [sequential, ...sessions] = key.deciders as [
@@ -176,7 +176,7 @@ export class Judge<State, Input, Output> {
     }
   }
 
-  /** Takes the order of each key from an order of all operations. */
+  /** If one order was found for all keys together, splits it by key, which proves each key sequentially consistent. */
   private adoptCommonOrder(decision: Decision | undefined): void {
     if (decision?.verdict !== 'holds') return;
     const local = new Int32Array(this.all.size);

@@ -44,7 +44,10 @@ export class OrderSearch<State, Input, Output> {
    */
   private readonly doneCount: Int32Array;
   private readonly started: Int32Array;
-  /** For each process: the length of the prefix of its awaited operations that is completely in the order. */
+  /**
+   * For each process: how many of its awaited operations (see {@link Prerequisites}), counted from the first, are in
+   * the order.
+   */
   private readonly met: Int32Array;
   private readonly sessionIndex: Int32Array;
   private readonly awaitedIndex: Int32Array;
@@ -230,7 +233,10 @@ export class OrderSearch<State, Input, Output> {
       .map(({ move }) => move);
   }
 
-  /** Sorts moves by their returns, and keeps only the first of several equal ones. */
+  /**
+   * Sorts moves by their returns. Of several moves with the same input and output, keeps only the one that returns
+   * first.
+   */
   private byUrgency(moves: readonly number[]): number[] {
     const first = new Map<number, number>();
     const returns = (op: number) => this.returns[op] as number;

@@ -28,10 +28,15 @@ export class Precedence {
   private readonly linkTo: number[] = [];
   private readonly linkNext: number[] = [];
   private readonly linkFrom: number[] = [];
-  /** The cause of each link: it follows from `causeFrom` preceding `causeTo`. −1 if the link needs no cause. */
+  /**
+   * The cause of each link: the link was derived from the fact that `causeFrom` precedes `causeTo`. −1 if the link is
+   * given directly.
+   */
   private readonly causeFrom: number[] = [];
   private readonly causeTo: number[] = [];
-  /** The first contradiction: a pair whose first operation was derived to precede the second, which is impossible. */
+  /**
+   * The first contradiction: a pair [A, B] for which the rules derived that A precedes B, although that is impossible.
+   */
   private conflict: readonly [number, number] | undefined;
   /** The undo log of the clocks: the changed indices, and their previous values. */
   private readonly changedSlots: number[] = [];
@@ -45,7 +50,10 @@ export class Precedence {
     private readonly chains: readonly (readonly number[])[],
     private readonly chain: Int32Array,
     private readonly index: Int32Array,
-    /** For operations with an unknown outcome in the middle of a session: the operation after which they come. */
+    /**
+     * For an operation with an unknown outcome in the middle of a session: the preceding operation of that session.
+     * Otherwise −1.
+     */
     private readonly parent: Int32Array,
     /** For each key and chain: the positions of writes in the chain. */
     private readonly writes: readonly (readonly number[])[],
@@ -79,8 +87,8 @@ export class Precedence {
       if (seen.of[op] === UNSEEN) continue;
       const process = history.process[op] as number;
       let mine = chainOfProcess[process] as number;
-      // No operation waits for one with an unknown outcome. So if it is in the middle of a session, it is a chain of
-      // its own.
+      // Give an operation with an unknown outcome a chain of its own if it is in the middle of a session. The later
+      // operations of the session need not wait for it.
       if (history.returned[op] === 0 && last[process] !== op) {
         if (mine >= 0) parent[op] = (chains[mine] as number[]).at(-1) as number;
         mine = chains.push([]) - 1;
@@ -217,7 +225,7 @@ export class Precedence {
     return !this.contradiction;
   }
 
-  /** Adds that `left` comes before `right`. */
+  /** Records that `left` comes before `right`. */
   private link(left: number, right: number, causeFrom = -1, causeTo = -1): void {
     if (this.comesBefore(left, right)) return;
     this.causeFrom.push(causeFrom);
@@ -295,9 +303,9 @@ export class Precedence {
   }
 
   /**
-   * Operations that prove the contradiction found by {@link saturate}: those on a shortest path from an operation to
-   * itself (or from a write to a read of the initial value), and those that caused the path's links. Empty if there are
-   * too many.
+   * The operations that prove the contradiction found by {@link saturate}; empty if there are too many. They are the
+   * operations on a shortest path from an operation to itself, or from a write to a read of the initial value, plus
+   * those from which the path's links were derived.
    */
   explain(): number[] {
     if (this.conflict === undefined) return [];

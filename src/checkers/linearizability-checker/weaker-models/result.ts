@@ -18,7 +18,8 @@ export interface WeakerModelResult {
   /** If the {@link operations} are too many to read: the few that the {@link reason} names. */
   readonly core?: readonly number[];
   /**
-   * If violated: those of the {@link operations} whose results contradict the model whatever the outcome of all others.
+   * If violated: the subset of {@link operations} whose results contradict the model, whatever the outcome of all
+   * others.
    */
   readonly answers?: readonly number[];
   /** If violated: whether no smaller set of the {@link answers} is a contradiction. */

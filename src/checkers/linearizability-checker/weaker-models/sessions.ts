@@ -45,7 +45,8 @@ export function sessionsOf<State, Input, Output>(
   const inCallOrder = (left: number, right: number) => {
     const [a, b] = [at(left), at(right)];
     if (a.call !== b.call) return a.call - b.call;
-    // Of two calls of a process at the same time, the one that returned at once came first.
+    // Break ties by return time: if a process made two calls at the same time, the one that returned immediately came
+    // first.
     return end(a) === end(b) ? left - right : end(a) < end(b) ? -1 : 1;
   };
   const kept = sortedBy(Int32Array.from(chosen), inCallOrder, pulse);
@@ -207,7 +208,8 @@ export function isOrder<State, Input, Output>(
     let done = met[process] as number;
     while (done < mine.length && present[mine[done] as number] === 1) done++;
     met[process] = done;
-    // An operation may itself be awaited, but only by later ones.
+    // Check the prerequisites. Marking `op` as present above does no harm, because `needs[op]` counts only earlier
+    // operations.
     if (done < (needs[op] as number)) return false;
     const key = history.key[op] as number;
     const next = model.step(states[key] as State, history.inputs[op] as Input, history.outputs[op]);

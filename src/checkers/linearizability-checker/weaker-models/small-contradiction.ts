@@ -43,7 +43,10 @@ export function reduceContradiction<State, Input, Output>(
     if (!model.readOnly?.(history.inputs[op] as Input, history.outputs[op])) updates.push(op);
     if (history.returned[op] === 1) certain.push(op);
   }
-  /** The decision if only these operations have a known outcome, and the operations on which it is based. */
+  /**
+   * Decides the history as if only the `kept` operations had a known outcome. Also returns the operations that it
+   * considered.
+   */
   const judge = (kept: readonly number[]): { readonly decision: Decision | undefined; readonly chosen: number[] } => {
     const members = new Set(kept);
     const keys = new Set(kept.map((op) => history.key[op]));

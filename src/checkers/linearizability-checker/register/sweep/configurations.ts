@@ -6,15 +6,16 @@ export const TRAIL = 1;
 /** The trail link of a configuration that has had no change yet. */
 export const NO_LINK = -1;
 /**
- * Offset of the bitset of satisfied operations. It is followed by the bitset of used operations, the cost, and the use
- * counts of crashed kinds.
+ * Offset of the bitset of satisfied operations. It is followed by the bitset of used operations, the cost, and one use
+ * count for each counted group of crashed updates (`CrashedKind`).
  */
 export const SATISFIED = 2;
 
 /**
- * The configurations of a sweep, packed into one array. None dominates another. A configuration dominates another with
- * the same value if it has satisfied at least the same operations, has used no others, and has no higher cost or use
- * counts.
+ * The configurations of a sweep, packed into one array. Dominated configurations are dropped.
+ *
+ * A dominates B if both have the same value, A has satisfied every operation that B has, A has used only operations
+ * that B has used too, and A's cost and use counts are no higher.
  */
 export class Configurations {
   data: Int32Array;
@@ -69,7 +70,7 @@ export class Configurations {
     return this.data[at + this.costAt] as number;
   }
 
-  /** Adds the configuration with this value and without changes. */
+  /** Adds an initial configuration: the register holds `value`, and has not changed yet. */
   addInitial(value: number): void {
     const initial = new Int32Array(this.stride);
     initial[VALUE] = value;
@@ -92,9 +93,10 @@ export class Configurations {
   }
 
   /**
-   * Keeps the last appended configuration unless another dominates it, and removes those that it dominates. `result`
-   * marks a configuration that satisfies the returning operation and may outlive its return. A configuration that
-   * dominates a result becomes a result.
+   * Keeps the last appended configuration unless another dominates it, and removes those that it dominates.
+   *
+   * `result` marks a configuration that satisfies the returning operation, and so may be kept after that return. A
+   * configuration that dominates a marked one inherits the mark.
    */
   keepLast(result: boolean): boolean {
     const place = (this.count - 1) * this.stride;
@@ -116,7 +118,8 @@ export class Configurations {
       const itsUsed = used[index] as number;
       // A quick pretest: the first word of each bitset nearly always decides.
       if (((mySatisfied & ~itsSatisfied) | (itsUsed & ~myUsed)) === 0 && this.dominates(other, place)) {
-        // `other` dominates everything that this configuration does, so this loop cannot have removed anything yet.
+        // Drop the new configuration. The loop cannot have removed anything yet: whatever the new configuration
+        // dominates, `other` dominates too, so it is already gone.
         this.count--;
         if (result) results[other / stride] = 1;
         return false;
@@ -152,7 +155,7 @@ export class Configurations {
     const place = this.count * stride;
     if (place + stride > this.data.length) {
       const larger = this.memory.grown(this.data, this.data.length + stride);
-      // If the source is this array, it is read from the new one.
+      // When copying within this set, read from the grown array.
       if (from === this.data) from = larger;
       this.data = larger;
       const results = new Uint8Array(Math.ceil(larger.length / stride));

@@ -37,10 +37,12 @@ export class CrashedKind {
   }
 
   /**
-   * Raises prices after a pass that used this kind too often. `ranks` are the returns just before which it was used. At
-   * no time may there be more uses than calls so far. This finds the time with the largest excess, and raises the price
-   * of all uses up to then by that excess: one step of the subgradient method on the Lagrangian dual (Held & Karp
-   * 1971).
+   * Raises prices after a pass that used this kind too often. `ranks` has one entry for each use: the rank of the
+   * return that followed it.
+   *
+   * At no time may there be more uses than calls so far. This finds the time with the largest excess, and raises the
+   * price of all uses up to then by that excess. That is one step of the subgradient method on the Lagrangian dual
+   * (Held & Karp 1971).
    */
   raisePrices(ranks: readonly number[]): void {
     let excess = 0;

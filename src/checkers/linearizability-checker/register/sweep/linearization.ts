@@ -31,7 +31,7 @@ export function linearizationOf(history: RegisterHistory, changes: readonly Tran
   for (const op of byCall) {
     const call = callRank[op] as number;
     const returned = returnRank[op] as number;
-    // The gap at the time of the call.
+    // Advance `first` to the gap in which the operation was called.
     while (first < changes.length && (changes[first] as Transition).rank < call) first++;
     for (let gap = first; ; gap++) {
       const here = held[gap] === values[op];

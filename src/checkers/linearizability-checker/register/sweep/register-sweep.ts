@@ -56,7 +56,7 @@ export class RegisterSweep {
     return this.pass?.reached;
   }
 
-  /** Visits about `configurations` more. Returns `undefined` if that was not enough. */
+  /** Visits about this many more configurations. Returns `undefined` if the history is still undecided. */
   run(configurations: number): SearchOutcome | undefined {
     const end = this.visited + configurations;
     while (this.outcome === undefined && this.visited < end) {

@@ -13,7 +13,10 @@ export interface PassSettings {
   /** See `RegisterSweepOptions`. */
   readonly since: number | undefined;
   readonly crashed: readonly CrashedKind[];
-  /** Kinds whose uses are counted. Uses of all other kinds cost their price. */
+  /**
+   * Kinds whose uses are counted and limited. Any other kind can be used without limit, and each use adds its price to
+   * the configuration's cost.
+   */
   readonly counted: readonly CrashedKind[];
   /** How much more than the cheapest configuration a kept configuration may cost. */
   readonly slack: number;
@@ -39,7 +42,7 @@ export class SweepPass {
   /** Crashed kinds that have been called by now. */
   private readonly crashedNow: CrashedNow[] = [];
 
-  /** The slot of each running operation. A slot is the number of a bit. */
+  /** The slot of each running operation: its bit position in the bitsets of a configuration. */
   private readonly slotOf: Int32Array;
   private readonly freeSlots: number[] = [];
   private readonly words: number;
@@ -169,8 +172,8 @@ export class SweepPass {
     const bit = 1 << (slot & 31);
     const satisfied = ({ data }: Configurations, at: number) => ((data[at + SATISFIED + word] as number) & bit) !== 0;
 
-    // An update that is satisfied but not yet used must still be explored: this is its last chance to take effect
-    // visibly.
+    // Find out whether any configuration must be expanded before this return. A read is done once it is satisfied. An
+    // update is done only once it is used, because this is its last chance to take effect visibly.
     const isUpdate = this.history.kinds[op] === WRITE || this.history.kinds[op] === CAS;
     const doneAt = (isUpdate ? usedAt : SATISFIED) + word;
     const done = ({ data }: Configurations, at: number) => ((data[at + doneAt] as number) & bit) !== 0;
@@ -199,7 +202,8 @@ export class SweepPass {
       this.frontier = closure;
     }
 
-    // The operation has returned, so its slot is free.
+    // Keep the configurations that satisfy the returned operation and are cheap enough. Clear its bits, so that its
+    // slot can be reused.
     const from = this.frontier;
     const to = this.spare;
     to.clear();
@@ -268,7 +272,10 @@ export class SweepPass {
     }
   }
 
-  /** Of two equal operations, the one that returns first is used first, because the other can wait longer. */
+  /**
+   * Whether an identical operation that returns earlier is still unused. That one should be used first, because `op`
+   * can wait longer.
+   */
   private hasEarlierTwin(closure: Configurations, at: number, op: number): boolean {
     const { kinds, values, expected } = this.history;
     for (const other of this.running) {
@@ -346,7 +353,7 @@ export class SweepPass {
 
 interface CrashedNow {
   readonly kind: CrashedKind;
-  /** Index of its count. Negative if its uses are not counted. */
+  /** Index of this kind's use count within a configuration. Negative if its uses are not counted. */
   readonly countedAt: number;
   called: number;
 }
