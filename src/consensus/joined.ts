@@ -2,9 +2,9 @@ import { AssayError } from '../core/kernel/errors.js';
 import { hash53 } from '../core/kernel/hash.js';
 
 /**
- * The first record of a node that joins a running cluster with an empty disk. `index` is a log index, given by the
- * leader that added the node. Until its log reaches that index, the node knows neither what it promised before it lost
- * its disk nor who the members are.
+ * The first record of a node that joins a running cluster with an empty disk. The node has forgotten the promises that
+ * it made before it lost its disk, and does not know the members. It is back to normal once its log reaches `index`,
+ * which it gets from the leader that added it.
  */
 export interface JoinedRecord {
   readonly kind: 'joined';

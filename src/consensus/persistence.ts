@@ -32,7 +32,7 @@ export class Persistence<Message, Written extends DurableRecord> {
     return this.lastToken + 1;
   }
 
-  /** The write with this token is durable. */
+  /** Call this when the write with this token has become durable. */
   completed(token: number): void {
     invariant(token > this.durableToken && token <= this.lastToken, () => `persisted ${token} after ${this.lastToken}`);
     this.durableToken = token;

@@ -1,6 +1,7 @@
-// A client that names its own session puts the generation of the session table into the name, as in `label@2` (see
-// `Sessions.admit`). The name is authenticated with each request, so nobody can replay an old request in a later
-// generation.
+// Matches the error that {@link expiredIn} writes, and captures the generation of the session table.
+//
+// A client that names its own session puts that generation into the name, as in `label@2` (see `Sessions.admit`). The
+// name is authenticated with each request, so nobody can replay an old request in a later generation.
 import type { Outcome } from '../../core/history/events.js';
 
 const EXPIRED = /^session-expired(?: in generation (\d+))?$/;

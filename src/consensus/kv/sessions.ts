@@ -30,7 +30,9 @@ const NOTHING_YET: Outcome = { type: 'ok' };
 export class Sessions {
   private readonly latest = new Map<string, Session>();
   private total: StateHash = EMPTY_HASH;
-  /** Only {@link admit} raises it. */
+  /**
+   * Generation of the table: only clients whose name carries this number may open a session. {@link admit} raises it.
+   */
   private generation = 0;
 
   constructor(private readonly capacity: number) {}
@@ -56,7 +58,8 @@ export class Sessions {
   answerWithoutExecuting(client: string, serial: number): Outcome | undefined {
     const known = this.latest.get(client);
     if (known === undefined) {
-      // Serials start at 1, so an unknown session with a later serial was known once and has been dropped.
+      // Serials start at 1. If the session is unknown but the serial is higher, the table must have dropped the
+      // session.
       return serial > 1 ? { type: 'info', error: 'session-expired' } : undefined;
     }
     if (serial === known.serial) return known.outcome;
@@ -64,9 +67,11 @@ export class Sessions {
   }
 
   /**
-   * Call this before each command if clients name their own sessions, because a session's first command may be replayed
-   * at any time. Only a client name of the current generation can open a session, and the generation ends when one of
-   * its sessions is dropped. So a replay never reopens a dropped session.
+   * Decides whether a client may open a session. Call it before each command if clients name their own sessions.
+   *
+   * A session's first command may be replayed at any time, and must not reopen the session after it was dropped. So
+   * only a client whose name carries the current generation may open a session, and the generation goes up as soon as
+   * one of its sessions is dropped.
    *
    * @returns the outcome if the client has no session and may not open one, otherwise undefined
    */

@@ -2,10 +2,11 @@ import type { Outcome, Value } from '../../core/history/events.js';
 import { hash32, mix32 } from '../../core/kernel/hash.js';
 
 /**
- * A hash of the replicated state, for the trace: the sum, modulo 2³¹, of one hash per key with its value and one per
- * session with its outcome. So a command only has to subtract the old hash of what it changes and add the new one. A
- * sum does not depend on the order, so the hash does not cover the order of the sessions, which decides which one is
- * dropped next. V8 stores numbers of 31 bits without allocating.
+ * A hash of the replicated state, for the trace. It is the sum, modulo 2³¹, of one hash per key with its value and one
+ * per session with its outcome. So a command only has to subtract the old hash of what it changes and add the new one.
+ * The hash has 31 bits because V8 stores such numbers without allocating.
+ *
+ * A sum ignores order, so the hash does not cover the order of the sessions, which decides which one is dropped next.
  */
 export type StateHash = number;
 

@@ -25,7 +25,7 @@ export interface ReplicatedMachine {
   encode(): EncodedState;
 }
 
-/** Asks for a new session. Its outcome has the session's number. */
+/** The operation that opens a new session. Its outcome contains the session's number. */
 export const REGISTER_CLIENT: Operation = { f: 'register-client' };
 
 /** The key that counts the registered sessions. */
@@ -70,9 +70,11 @@ export class StateMachine implements ReplicatedMachine {
   }
 
   /**
-   * RegisterClient (thesis §6.3): opens a session under a name that was never used, and counts as that session's
-   * command 1. If clients chose the names, a retry of the first command of a dropped session would look like a new
-   * session, and be executed again.
+   * RegisterClient (thesis §6.3): opens a session under a name that was never used. The registration counts as the
+   * session's command 1.
+   *
+   * The state machine picks the name so that no command runs twice: if clients picked it, a retry of a dropped
+   * session's first command would look like a new session.
    */
   private register(): Outcome {
     const outcome = this.store.execute({ f: 'generate', key: REGISTERED });

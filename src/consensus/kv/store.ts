@@ -155,7 +155,7 @@ export class KvStore {
         cell.items.reduce<number>((hash, item) => combine(hash, hashValue(item)), EMPTY_LIST_HASH),
       );
     } else {
-      // Snapshots omit empty lists, so the store deletes them too.
+      // The list is now empty, so delete the key. A store that is restored from a snapshot has no empty lists either.
       this.total = changed(this.total, cell.hash, 0);
       this.cells.delete(key);
     }

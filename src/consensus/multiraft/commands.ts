@@ -21,6 +21,7 @@ export function controlRequest(command: MapCommand | RangeCommand): ClientReques
 
 export const DONE: Outcome = { type: 'ok' };
 /**
- * The outcome of a command whose key the group does not serve. It was not executed. The client gets a redirect instead.
+ * The outcome of a command whose key the group does not serve. The command was not executed, and the node turns this
+ * outcome into a redirect for the client.
  */
 export const ELSEWHERE: Outcome = { type: 'fail', error: 'range-elsewhere' };

@@ -38,8 +38,9 @@ export interface GroupMachineContext {
 }
 
 /**
- * The state machine of a group that serves keys. It decides by its own log which ranges it serves: a release and a take are
- * commands like any other, so all replicas agree on the last command before a release and on the first one after a take.
+ * The state machine of a group that serves keys. The group's own log decides which ranges it serves: `release` gives a
+ * range away and `take` receives one. Both are ordinary log entries, so all replicas stop or start serving a range at
+ * the same index.
  */
 export class GroupMachine implements ReplicatedMachine {
   private served: ServedRange[];
@@ -160,7 +161,10 @@ export class GroupMachine implements ReplicatedMachine {
   }
 }
 
-/** Cuts the slots `from` to `to` out of a served range. Up to two ranges remain, and they share the state `rest`. */
+/**
+ * Cuts the slots `from` to `to` out of a served range. Returns what remains on either side, up to two ranges, and
+ * divides the keys of `rest` between them.
+ */
 function remains(whole: ServedRange, { from, to }: SlotRange, rest: StateMachine | undefined): ServedRange[] {
   if (rest === undefined) return [];
   const isLeft = (key: string) => slotOf(key) < from;

@@ -4,7 +4,9 @@ import type { RaftMessage } from '../raft/index.js';
 /** The messages of all groups that a node sends to one peer in one step. */
 export interface Bundle {
   readonly type: 'Bundle';
-  /** Whether the bundle has only heartbeats and their responses. The receiver may then delay its response. */
+  /**
+   * Whether the bundle contains only heartbeats and responses to heartbeats. The receiver may then delay its response.
+   */
   readonly isCalm: boolean;
   readonly messages: readonly (readonly [group: GroupId, message: RaftMessage])[];
 }

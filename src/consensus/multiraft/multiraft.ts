@@ -33,7 +33,10 @@ export interface MultiRaftContext {
   readonly options: MultiRaftOptions;
 }
 
-/** What a client adds to its request: the group that its map names for the key, and the map's version. */
+/**
+ * Routing data that a client adds to its request: the key's group according to the client's map, and that map's
+ * version.
+ */
 interface ClientRoute {
   readonly group: GroupId;
   readonly version: number;
@@ -130,7 +133,9 @@ export class MultiRaft implements Protocol<Bundle> {
     return this.end();
   }
 
-  /** Hands over the leadership of every group that this node leads. The answer is that of the group `map`. */
+  /**
+   * Hands over the leadership of every group that this node leads. The caller gets only the answer of the group `map`.
+   */
   transferLeadership(id: number, target: NodeId, nowUs: Micros): Effect<Bundle>[] {
     this.begin(nowUs);
     this.openRequests++;
@@ -150,8 +155,8 @@ export class MultiRaft implements Protocol<Bundle> {
 
   private end(): Effect<Bundle>[] {
     this.log.flush(this.emit);
-    // Responses to heartbeats are normally sent with this node's own heartbeats. If it has none to send, they leave
-    // now.
+    // Responses to heartbeats normally wait to be sent with this node's own heartbeats. A node that leads no group
+    // sends no heartbeats, so it flushes the responses now.
     const all = this.heartbeatsAtUs === undefined || this.beats;
     this.beats = false;
     this.outbox.flush(all, this.send);
@@ -255,7 +260,8 @@ export class MultiRaft implements Protocol<Bundle> {
   };
 
   private readonly trace = (step: MultiRaftStep): void => {
-    // Every replica executes the command, but only one has a client that waits for the answer.
+    // Keep the trace small: every replica executes the command, but only a node with a waiting client records
+    // `ServeKey`.
     if (step.name === 'ServeKey' && this.openRequests === 0) return;
     this.emit({ kind: 'trace', step });
   };
@@ -380,7 +386,7 @@ export class MultiRaft implements Protocol<Bundle> {
   }
 }
 
-/** The client's route, if it sent one. Requests of other clients follow the node's own map. */
+/** Parses the route that a client sent. Undefined if it sent none: the node then routes the request by its own map. */
 function routeOf(extra: unknown): ClientRoute | undefined {
   if (typeof extra !== 'object' || extra === null) return undefined;
   const { group, version } = extra as Partial<ClientRoute>;

@@ -37,7 +37,7 @@ export class Outbox {
   }
 }
 
-/** Whether the sender or the receiver has to act on the message. */
+/** Whether the message is more than a heartbeat or a successful response, so that it must be sent without delay. */
 function carriesNews(message: RaftMessage): boolean {
   if (message.type === 'AppendEntries') return message.entries.length > 0;
   return message.type !== 'AppendEntriesResponse' || !message.success;

@@ -17,7 +17,7 @@ export interface MappedRange {
 
 /** A range on its way to another group. */
 export interface Move extends SlotRange {
-  /** The version of the map that began the move. */
+  /** Identifies the move: the version that the map had once the move began. */
   readonly id: number;
   readonly source: GroupId;
   readonly target: GroupId;
@@ -51,7 +51,7 @@ export function groupOf(map: RangeMap, slot: number): GroupId {
   return range.group;
 }
 
-/** The ranges of a map with their ends. */
+/** Lists the ranges of a map, each with its exclusive end `to`, which the map itself does not store. */
 export function rangesOf({ ranges }: RangeMap): (SlotRange & { readonly group: GroupId })[] {
   return ranges.map(({ from, group }, index) => ({ from, to: ranges[index + 1]?.from ?? SLOTS, group }));
 }

@@ -35,7 +35,7 @@ export class SharedLog {
   private writing: { readonly token: number; readonly completed: readonly Completed[] } | undefined;
   private tokens = 0;
 
-  /** Takes the records from disk, and returns those of each group. */
+  /** Loads the records that were recovered from disk, and returns the live ones by group. */
   recover(recovered: readonly DurableRecord[]): Map<GroupId, DurableRecord[]> {
     for (const record of recovered as readonly GroupRecord[]) this.add(record);
     return new Map([...this.valid].map(([group, records]) => [group, records.flatMap((each) => [...each.records])]));
@@ -68,7 +68,7 @@ export class SharedLog {
     });
   }
 
-  /** The sync is complete. Returns the writes that it made durable, in their order. */
+  /** Call this when the sync with this token is complete. Returns the writes that it made durable, in order. */
   completed(token: number): readonly Completed[] {
     const { writing } = this;
     if (writing?.token !== token) return [];

@@ -15,7 +15,8 @@ function patchFor(protocol: Protocol<unknown>): string | undefined {
   try {
     return patchOfProtocol(protocol) ?? (hasFormerHooks(protocol) ? FORMER_HOOKS : undefined);
   } catch {
-    // A user's `create` may return no object. The host reports that as a crash of the node.
+    // Inspecting `protocol` throws if a user's `create` returned no object. Use no patch then: the host reports the
+    // mistake as a crash of the node.
     return undefined;
   }
 }

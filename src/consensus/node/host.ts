@@ -89,8 +89,9 @@ export class Host {
   }
 
   /**
-   * Recovers from disk and starts the protocol. Call it once. If the log cannot be read, the protocol does not start: the
-   * node would break promises that it has forgotten. It then answers every request with the reason.
+   * Recovers from disk and starts the protocol. Call it once. If the log cannot be read, the protocol does not start,
+   * because the node could break promises that it has forgotten, such as a vote. The node then answers every request
+   * with the read error.
    */
   boot(): void {
     const recovered = this.recover();
@@ -162,7 +163,7 @@ export class Host {
     }
   }
 
-  /** Answers with a view of the protocol's status. */
+  /** Responds with `view` applied to the protocol's status. */
   private tell(respond: Respond, view: (status: ProtocolStatus) => unknown): void {
     let body: unknown;
     try {
@@ -185,7 +186,10 @@ export class Host {
     this.ports.clock.setTimer(0, () => this.die(message));
   }
 
-  /** The protocol's status without its metrics. Copied by a loop: the simulator asks often, and a spread is slow. */
+  /**
+   * Returns the protocol's status without its metrics, plus the node's clock readings. The fields are copied in a loop,
+   * because the simulator calls this often and a spread is slow.
+   */
   private withClock(ofProtocol: ProtocolStatus): Record<string, unknown> {
     const { clock } = this.ports;
     const status: Record<string, unknown> = {};
@@ -400,7 +404,7 @@ function parseClientRequest(body: unknown): ClientRequest | string {
   const { f, key } = operation;
   if (typeof f !== 'string') return 'operation.f is not a string';
   if (key !== undefined && typeof key !== 'string') return 'operation.key is not a string';
-  // The other fields are any JSON. The protocol checks them.
+  // The operation's other fields may be any JSON: it is the protocol that validates them.
   const parsed = operation as unknown as Operation;
   if (session === undefined) return extra === undefined ? { operation: parsed } : { operation: parsed, extra };
   if (!isObject(session) || typeof session.client !== 'string' || !Number.isSafeInteger(session.serial)) {

@@ -83,7 +83,7 @@ export class HttpApi {
 
   private serve(request: IncomingMessage, response: ServerResponse): void {
     const respond: Respond = (status, body) => {
-      // The client may have disconnected in the meantime.
+      // Send nothing if the request is already answered, or the client has disconnected in the meantime.
       if (response.headersSent || response.destroyed) return;
       this.options.beforeRespond?.();
       if (body === undefined) {
@@ -103,7 +103,7 @@ export class HttpApi {
     };
     readBody(request, (failure, text) => {
       if (failure) {
-        // Otherwise the server would read the rest of the body as the next request.
+        // Close the connection, or the server would read the rest of the body as the next request.
         response.setHeader('connection', 'close');
         respond(failure.status, { error: failure.error });
         return;
@@ -198,6 +198,6 @@ function readBody(
   request.on('end', () => {
     if (!isOver) done(undefined, (chunks.length === 1 ? chunks[0] : Buffer.concat(chunks))?.toString('utf8') ?? '');
   });
-  // The client disconnected during its request: nobody awaits an answer.
+  // Ignore the error: the client disconnected during its request, so nobody awaits an answer.
   request.on('error', () => undefined);
 }

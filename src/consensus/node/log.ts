@@ -18,7 +18,7 @@ export function stderrLog(node: NodeId | undefined): Log {
       // Synchronous, so that the reason for an exit is written before the exit.
       writeSync(2, `${line}\n`);
     } catch {
-      // The reader of the log disconnected or is slow (EPIPE, EAGAIN). The node keeps serving.
+      // Drop the line and keep serving: the reader of the log has disconnected or is slow (EPIPE, EAGAIN).
     }
   };
 }

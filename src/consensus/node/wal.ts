@@ -7,9 +7,11 @@ import type { Disk, UnmadeWrite, Write } from '../../core/ports/disk.js';
 export const WAL_FILE = 'wal';
 
 /**
- * Bytes of a frame's header. A frame on disk, little endian: payload length, CRC-32 of the payload, CRC-32 of these
- * eight bytes, payload (JSON). The header has its own checksum because a wrong length would make a damaged record look
- * like a torn tail. That checksum is inverted if earlier frames were not yet synced when this one was written.
+ * Size of a frame's header. A frame on disk is, in little endian: payload length, CRC-32 of the payload, CRC-32 of
+ * those eight bytes, payload (JSON).
+ *
+ * The header has its own checksum because a wrong length would make a damaged record look like a torn tail. That
+ * checksum also carries a flag: its bits are inverted if earlier frames were not yet synced when this one was written.
  */
 const HEADER_BYTES = 12;
 
@@ -110,7 +112,7 @@ class Frames implements UnmadeWrite {
   }
 }
 
-/** Encodes one record as a frame that follows durable ones. */
+/** Encodes one record as a frame. The header says that all earlier frames were synced. */
 export function encodeRecord(record: DurableRecord): Buffer {
   const payload = JSON.stringify(record);
   const length = Buffer.byteLength(payload);
@@ -166,8 +168,11 @@ function headerAt(buffer: Buffer, offset: number): 'after-synced' | 'after-unsyn
 }
 
 /**
- * Whether a torn write explains the bad checksum of these bytes. A zero in the last byte counts as unwritten: that byte
- * is the JSON's closing bracket, which no single bit flip turns into zero.
+ * Whether a torn write explains the bad checksum of these bytes. It does if some of them were never written, and no
+ * later frame says that they were synced.
+ *
+ * Unwritten bytes show as a sector of zeros, or as a zero in the last byte. That byte is the JSON's closing bracket,
+ * which no single bit flip turns into zero.
  */
 function isUnwritten(buffer: Buffer, from: number, to: number): boolean {
   if (buffer[to - 1] !== 0 && !hasZeroSector(buffer, from, to)) return false;

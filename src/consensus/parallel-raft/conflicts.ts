@@ -2,8 +2,9 @@ import type { ClientRequest } from '../../core/contracts/protocol.js';
 import type { Value } from '../../core/history/events.js';
 
 /**
- * The keys that a command reads or writes, plus the client's session. PolarFS compares block ranges instead. The
- * session counts because the replicated state also holds the latest outcome of each session.
+ * Lists the keys that a command reads or writes, plus the client's session. Two commands conflict if their lists
+ * overlap (PolarFS compares block ranges instead). The session is listed because each command also updates the
+ * session's latest outcome, which is replicated state.
  */
 export function touchedBy({ operation, session }: ClientRequest): string[] {
   const { f, key = '', value } = operation;

@@ -8,7 +8,7 @@ export class Follower {
   merged = false;
   /** Entries that the follower durably has, once it is `merged`. */
   readonly held = new IndexSet();
-  /** Index up to which the follower has executed everything. Undefined until it says so. */
+  /** Index up to which the follower has executed everything. Undefined until the follower has reported it. */
   executedTo: number | undefined;
   /** When each entry was last sent, if the follower has not reported it yet. */
   readonly sentAtUs = new Map<number, Micros>();
@@ -16,7 +16,7 @@ export class Follower {
   logSentAtUs: Micros = Number.NEGATIVE_INFINITY;
   /** Whether a message was sent since the last heartbeat. */
   isInformed = false;
-  /** The newest round that the follower has echoed. */
+  /** The newest read round that the follower has echoed, which confirms the leadership for the reads of that round. */
   echoedRound = 0;
 
   constructor(

@@ -66,8 +66,8 @@ export interface SendLog extends LeaderNews {
 }
 
 /**
- * A follower's response to its leader. It lists all entries that the follower has, so a lost response need not be
- * resent.
+ * A follower's response to its leader. Each response lists all of the follower's entries, so the next one makes up for
+ * a lost one.
  */
 export interface ReportEntries extends LeaderStamp {
   readonly type: 'ReportEntries';

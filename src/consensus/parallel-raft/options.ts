@@ -4,12 +4,13 @@ export interface ParallelRaftOptions
   extends Pick<RaftOptions, 'electionTimeoutMs' | 'heartbeatMs' | 'snapshotEntries' | 'trailingEntries'> {
   /**
    * Number of preceding entries that an entry is checked against for conflicts. An entry can overtake only those
-   * entries, so a log never has an entry further than this beyond a hole.
+   * entries. So this is also the furthest that a log may extend beyond a hole.
    */
   readonly lookBehind: number;
   /**
-   * The leader resends an entry if the follower still lacks it when it responds to a message sent this much later. On
-   * links that reorder messages by more than this, entries are sent twice.
+   * When the leader considers an entry lost: the follower has answered a message that was sent this much later than the
+   * entry, and still lacks the entry. The leader then resends it. On links that reorder messages by more than this,
+   * entries are sent twice.
    */
   readonly resendMs: number;
 }

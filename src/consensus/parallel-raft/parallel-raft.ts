@@ -121,8 +121,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   private readonly heartbeatUs: Micros;
   private readonly resendUs: Micros;
   private readonly machineOptions: StateMachineOptions = {
-    // Unlimited: a full table would drop the least recently used session, and nodes execute commands in different
-    // orders.
+    // Never drop a session. A full table drops the least recently used one, and nodes would disagree on which that is,
+    // because they execute commands in different orders.
     maxSessions: Number.POSITIVE_INFINITY,
   };
   private readonly counters = {
@@ -351,9 +351,10 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   }
 
   /**
-   * The counterpart of Raft's log comparison (§5.4.1). A later merged log has all committed entries of earlier ones. If
-   * candidate and voter extend the same merged log, the voters send the candidate its missing entries. So it is enough
-   * that the candidate has every entry that this voter has compacted.
+   * Whether the candidate's log is good enough for this node's vote: the counterpart of Raft's log comparison (§5.4.1).
+   *
+   * A later merged log is good enough, because it has all committed entries of earlier ones. With the same merged log,
+   * the candidate only needs the entries that this voter has compacted: the voter sends it the others with its vote.
    */
   private mayLead({ mergeTerm, completeTo }: AskForVote): boolean {
     if (mergeTerm > this.mergeTerm) return true;
@@ -410,7 +411,9 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     this.trace({ name: 'BecomeLeader', term: this.currentTerm, voters: [...this.votes.keys()] });
   }
 
-  /** Sends the log from after `executedTo` to its end. Entries that the follower has executed never change. */
+  /**
+   * Sends the follower all entries after `executedTo`. It needs no earlier ones, because executed entries never change.
+   */
   private sendLog(follower: Follower, executedTo: number): void {
     follower.logSentAtUs = this.nowUs;
     const snapshot = executedTo < this.log.snapshotIndex ? this.snapshot : null;
@@ -422,7 +425,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     if (!this.follow(from, message.term)) return;
     const { snapshot } = message;
     const newer = snapshot !== null && snapshot.index > this.executed.to ? snapshot : null;
-    // After a restart, this node may have executed fewer entries than it reported, so the message may leave a gap.
+    // Check that the message's entries connect to the executed ones. After a restart, this node may have executed fewer
+    // entries than it reported to the leader, which would leave a gap.
     const fits = newer !== null || message.from <= this.executed.to + 1;
     if (newer !== null || (this.mergeTerm !== message.term && fits)) this.adoptLog(message, newer);
     this.learnCommits(message);
@@ -430,8 +434,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   }
 
   private adoptLog({ term, placed }: SendLog, snapshot: ParallelSnapshot | null): void {
-    // Within one term the message may be a late one: keep the entries that this node has acknowledged since it was
-    // sent.
+    // If this node has already adopted this term's log, the message may be a delayed one. Keep the node's own entries
+    // then, because it may have acknowledged some since the message was sent.
     const own = this.mergeTerm === term ? this.log.after(snapshot?.index ?? 0) : NOTHING;
     this.mergeTerm = term;
     if (snapshot) {
@@ -464,7 +468,10 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     }
   }
 
-  /** §4.2: the look-behind buffer. The leader compares the entry with the preceding ones once, for all nodes. */
+  /**
+   * Builds the entry for a command, with its look-behind buffer (§4.2): the preceding entries that it conflicts with.
+   * The leader computes these once, for all nodes.
+   */
   private entryFor(command: ClientRequest): PlacedEntry {
     const index = this.log.lastIndex + 1;
     const touches = touchedBy(command);
@@ -523,7 +530,10 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     this.sendNews(follower, { type: 'SendEntries', ...this.news(), placed: NOTHING });
   }
 
-  /** A follower needs the whole log if it has not adopted it, or lacks entries that this leader has dropped. */
+  /**
+   * Sends the whole log, at most once per heartbeat interval, if the follower has not adopted it or lacks entries that
+   * this leader has compacted. Returns whether it was sent.
+   */
   private sendLogIfNeeded(follower: Follower): boolean {
     const { merged, held, logSentAtUs } = follower;
     const knownTo = merged ? held.to : follower.executedTo;
@@ -666,8 +676,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     const { executed } = this;
     const isSnapshotDue = executed.to - this.snapshot.index >= this.options.snapshotEntries;
     const indexes: number[] = [];
-    // The step must precede the replies in the trace. Its hash is filled in after the loop, before the host sees the
-    // step.
+    // The loop emits this trace step before its first reply, so that the trace shows them in that order. The step's
+    // hash is filled in after the loop, before the host sees the step.
     const step = { name: 'ExecuteEntries' as const, indexes, stateHash: 0 };
     for (let index = executed.to + 1; index <= Math.min(this.log.lastIndex, this.windowAfter(executed.to)); index++) {
       const entry = this.log.at(index);
@@ -721,8 +731,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
   // ---------------------------------------------------------------- reads, as in Raft thesis §6.4
 
   /**
-   * A leader has executed every command that was acknowledged. So a read needs no index to wait for, only the proof that
-   * no later leader had been elected when the read arrived.
+   * Queues a read until a majority confirms that no later leader had been elected when the read arrived. Unlike in
+   * Raft, the read need not wait for an index: a leader has already executed every command that was acknowledged.
    */
   private read(id: number, operation: Operation): void {
     this.reads.push({ id, operation, round: this.round + 1 });
@@ -739,7 +749,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
       else this.reply(read.id, { type: 'ok', value: this.machine.read(read.operation.key ?? '') });
     }
     this.reads = waiting;
-    // Reads that arrive during a round wait for the next one.
+    // Start a new round only if reads are waiting and no round is in flight. Reads that arrive during a round share the
+    // next one.
     if (waiting.length === 0 || this.confirmedRound < this.round) return;
     this.round++;
     for (const follower of this.followers.values()) this.inform(follower);

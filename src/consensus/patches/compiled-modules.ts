@@ -110,7 +110,7 @@ export function importedFile(file: string, specifier: string): string {
 function compile(source: string, file: string): string {
   let code = compiled.get(source);
   if (code === undefined) {
-    // This code runs only in a checkout, which has the development dependencies.
+    // Load esbuild lazily: it is a development dependency, and this code runs only in a checkout.
     const esbuild = createRequire(import.meta.url)('esbuild') as {
       transformSync(source: string, options: object): { readonly code: string };
     };

@@ -20,8 +20,8 @@ const INPUTS = ['start', 'step', 'transferLeadership', 'changeMembership'] as co
 let running: Bug | undefined;
 
 /**
- * Counts one effect of the bug: the node does what the correct protocol would not do in the same state. A patch calls
- * this without an import. It returns true, so that it can stand in a condition.
+ * Counts one effect of the bug: the node does something that the correct protocol would not do in the same state.
+ * Patches call this function without importing it. It always returns true, so that it can be used in a condition.
  *
  * @param protocol the node's protocol; needed only in a patch of the host, once the protocol has started
  */
@@ -35,7 +35,8 @@ export function tookEffect(protocol?: object): true {
 export function withBug<Message>(protocol: Protocol<Message>, patch: string | undefined): Protocol<Message> {
   if (patch === undefined) return protocol;
   const bug: Bug = { patch, effects: 0 };
-  // The host reads this node's disk next, and a patched host may call `tookEffect` while it does.
+  // Make this the running bug already: the host reads this node's disk next, and a patched host may call `tookEffect`
+  // while it does.
   running = bug;
   for (const name of INPUTS) {
     const handle = protocol[name];

@@ -4,7 +4,10 @@ import * as errors from '../../core/kernel/errors.js';
 import { type CodeOf, compiledModules, importedFile } from './compiled-modules.js';
 import { tookEffect } from './effects.js';
 
-/** Modules that patched code shares with the rest of Assay, which recognises errors by their class. */
+/**
+ * Modules that are not loaded again for a patch. Assay recognises errors by their class, so patched code must throw the
+ * same classes.
+ */
 const SHARED: Readonly<Record<string, object>> = { 'src/core/kernel/errors.ts': errors };
 
 /** For each patch that this thread has used: the function that returns the exports of a module. */
@@ -37,8 +40,8 @@ function loaderOf(codeOf: CodeOf): (file: string) => object {
     const filename = `/patched/${file.replace(/\.ts$/, '.js')}`;
     const run = compileFunction(`'use strict';${codeOf(file)}`, ['module', 'require', 'tookEffect'], { filename });
     run(module, importOf, tookEffect);
-    // The compiler exports getters, but plain properties are faster. The copy is complete, because no imports are
-    // circular.
+    // Copy the exports: the compiler defines them as getters, and plain properties are faster. All exports are set by
+    // now, because no imports are circular.
     const exported = { ...module.exports };
     modules.set(file, exported);
     return exported;

@@ -24,7 +24,7 @@ export function replyText(request: { client: string; timestamp: number }, view: 
   return `Reply\n${request.client}\n${request.timestamp}\n${view}\n${result}`;
 }
 
-/** The text of the batch whose digest is voted on. */
+/** The text that is hashed to get a batch's digest, on which the replicas vote. */
 export function batchText(requests: readonly Digest[]): string {
   return `Batch\n${requests.join('\n')}`;
 }
@@ -66,13 +66,13 @@ export function statementText(message: Unsigned<Statement>): string {
 const KINDS: Readonly<Record<Statement['type'], 'mode' | 'signature' | 'macs'>> = {
   PrePrepare: 'mode',
   Prepare: 'mode',
-  // Only the receiver counts a COMMIT. No certificate contains one, so it need not convince third parties.
+  // MACs suffice: no certificate contains a COMMIT, so it only has to convince its receiver.
   Commit: 'macs',
   Checkpoint: 'signature',
   ViewChange: 'signature',
   NewView: 'signature',
   Status: 'macs',
-  // Only the receiver counts it, as with COMMITs.
+  // MACs suffice: like a COMMIT, a DECIDED only has to convince its receiver.
   Decided: 'macs',
   FetchBatch: 'macs',
   FetchState: 'macs',

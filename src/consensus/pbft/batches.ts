@@ -42,7 +42,7 @@ export class Batches {
     return ref;
   }
 
-  /** False if the batch was known. */
+  /** Stores a batch. Returns false if it was already known. */
   add(digest: Digest, requests: readonly Request[], sequence: number): boolean {
     const known = this.byDigest.get(digest);
     if (known !== undefined) {
@@ -80,7 +80,7 @@ export function clientExtra(extra: unknown): ClientExtra | undefined {
   if (extra.kind === 'await') return { kind: 'await' };
   if (extra.kind !== 'request' || !('readOnly' in extra) || !('auth' in extra)) return undefined;
   const { readOnly, auth } = extra;
-  // `wellFormed` checks the number of MACs later, because it knows how many replicas there are.
+  // Accept any number of MACs here. `wellFormed` limits it later, because it knows how many replicas there are.
   const isOne = typeof readOnly === 'boolean' && isAuthentication(auth, Number.POSITIVE_INFINITY);
   return isOne ? { kind: 'request', readOnly, auth } : undefined;
 }

@@ -104,7 +104,8 @@ export class Certificates {
   }
 
   /**
-   * §4.4: the digest that prepared in the highest view, because it may have committed. Null request if none prepared.
+   * Selects the digest that prepared in the highest view, because that one may have committed (§4.4). Selects the null
+   * request if none prepared.
    */
   private selectByProof(viewChanges: readonly ViewChange[], sequence: number): Digest {
     let best: PreparedClaim | undefined;
@@ -116,10 +117,12 @@ export class Certificates {
   }
 
   /**
-   * Thesis §3.2.4, for MACs, with which no replica can prove what prepared. Selects a digest that one replica claims to
-   * have prepared, if the claims of a quorum are compatible with it (A1) and f+1 replicas claim to have pre-prepared it
-   * (A2). Selects the null request if a quorum prepared nothing (B). Undefined if these VIEW-CHANGEs do not determine
-   * it yet.
+   * Selects the digest for a sequence number when replicas use MACs, and so can only claim what prepared (thesis
+   * §3.2.4).
+   * - A digest that some replica claims as prepared is selected if the claims of a quorum are compatible with it
+   *   (A1), and f+1 replicas claim to have pre-prepared it (A2).
+   * - The null request is selected if a quorum prepared nothing (B).
+   * - Otherwise the result is undefined: more VIEW-CHANGEs are needed.
    */
   private selectByClaims(viewChanges: readonly ViewChange[], sequence: number): Digest | undefined {
     const { quorum, weak } = this.quorums;

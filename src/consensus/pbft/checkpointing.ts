@@ -15,7 +15,8 @@ export class Checkpointing {
   isInWindow(sequence: number): boolean {
     const { node } = this;
     const { logWindow } = node.options;
-    // Slots far below `target` were deleted, and must not be accepted a second time.
+    // Refuse numbers more than L below the proven checkpoint: `learnStable` deleted their slots, so the replica no
+    // longer knows what it accepted there.
     if (sequence <= Math.max(node.stable.sequence, this.provenCheckpoint.sequence - logWindow)) return false;
     return sequence <= this.provenCheckpoint.sequence + logWindow;
   }
@@ -33,8 +34,8 @@ export class Checkpointing {
     const digest = node.keys.digest(data);
     const checkpoint = { sequence, digest, data, proof: [] };
     node.checkpoints.set(sequence, checkpoint);
-    // The state is persisted, because others may ask for it once a quorum has sent CHECKPOINTs for it, even if the
-    // whole quorum has restarted.
+    // Persist the state before announcing it. Once a quorum has sent CHECKPOINTs for it, other replicas may fetch it,
+    // even if that whole quorum has restarted since.
     node.persistence.write({ kind: 'checkpoint', checkpoint });
     node.trace({ name: 'TakeCheckpoint', sequence, digest });
     const message = node.statement<Checkpoint>({ type: 'Checkpoint', sequence, digest });
@@ -53,8 +54,8 @@ export class Checkpointing {
   }
 
   /**
-   * Takes the proof as a whole. If its CHECKPOINTs were counted one by one, a traitor's would be ignored whenever that
-   * traitor had sent a false one first.
+   * Accepts the proof as a whole, instead of adding its CHECKPOINTs to the votes. Only a replica's first vote counts
+   * there, so a traitor could spoil the proof by sending a false CHECKPOINT first.
    */
   handleStableProof({ sequence, digest, proof }: StableProof): void {
     this.learnStable({ sequence, digest, proof });
@@ -78,8 +79,8 @@ export class Checkpointing {
     } else if (sequence > this.provenCheckpoint.sequence) {
       node.target = proved;
       node.persistence.write({ kind: 'target', target: proved });
-      // Batches just below the checkpoint may still be executed in order. Only a state transfer can supply earlier
-      // ones.
+      // Delete the slots more than L below the checkpoint: only a state transfer can supply those. Keep the later ones,
+      // whose batches may still be executed in order.
       const end = sequence - node.options.logWindow;
       for (const slot of node.slots.values()) if (slot.sequence <= end) node.slots.delete(slot.sequence);
     }

@@ -62,7 +62,10 @@ export class Clients {
     }
   }
 
-  /** A request from its client or relayed. The primary orders it; a backup relays it and starts its timer (§4.4). */
+  /**
+   * Handles a request that came from its client or through another replica. The primary orders it; a backup relays it
+   * to the primary and starts the view-change timer (§4.4).
+   */
   handleRequest(request: Request): void {
     const { node } = this;
     if (node.machine.refusalOf(request.client)) return;

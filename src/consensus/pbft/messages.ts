@@ -83,7 +83,8 @@ export interface Checkpoint extends Statement {
 
 /**
  * The CHECKPOINTs of a quorum, relayed to a replica that is stuck below this checkpoint. The papers have no such
- * message. If a traitor is part of the quorum, the replica may never get enough CHECKPOINTs from their authors.
+ * message. It is needed when a traitor in the quorum withholds its CHECKPOINT from that replica, which then never
+ * collects enough of them directly.
  */
 export interface StableProof {
   readonly type: 'StableProof';
@@ -154,9 +155,11 @@ export interface Status extends Statement {
 
 /**
  * ⟨DECIDED, n, d, i⟩: the sender executed the batch with this digest at this sequence number. If f+1 replicas say so,
- * one of them is honest, so a quorum committed the batch in some view. The papers have no such message. A replica needs
- * it if it waits in a later view than the others and so cannot use their COMMITs, or if a traitor withholds from it the
- * pre-prepare or the last vote of a quorum.
+ * one of them is honest, so a quorum committed the batch in some view.
+ *
+ * The papers have no such message. It helps a replica that cannot commit the batch itself, in two cases. The replica
+ * waits in a later view than the others, and so cannot use their COMMITs. Or a traitor withholds the pre-prepare or the
+ * last vote of a quorum from it.
  */
 export interface Decided extends Statement {
   readonly type: 'Decided';

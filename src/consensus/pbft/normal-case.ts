@@ -46,7 +46,8 @@ export class NormalCase {
     if (replica !== node.certificates.primaryOf(view)) return;
     if (!node.checkpointing.isInWindow(sequence)) return;
     if (view > node.view || (view === node.view && !node.active)) {
-      // This pre-prepare overtook its NEW-VIEW. Keep only the one of the latest view for each sequence number.
+      // This pre-prepare overtook its NEW-VIEW, so buffer it until that view starts. Each slot buffers only the one of
+      // the latest view.
       const slot = node.slot(sequence);
       if (slot.early === undefined || slot.early.view < view) slot.early = proposal;
       return;
@@ -63,7 +64,8 @@ export class NormalCase {
     const slot = node.slot(sequence);
     if (slot.accepted?.view === view) {
       if (slot.accepted.digest === digest) {
-        // If the pre-prepare came in a NEW-VIEW, it had only the digest, so the batch may be missing.
+        // This pre-prepare is already accepted, but take its batch: the earlier copy may have come in a NEW-VIEW, which
+        // carries only digests.
         node.retransmission.learnMissingBatch(digest, requests);
         return;
       }
@@ -71,8 +73,9 @@ export class NormalCase {
       return;
     }
     if (!this.areAuthentic(requests)) {
-      // A faulty client can send MACs that convince only some replicas. So keep the proposal: with PREPAREs of f backups
-      // it would show that an honest replica authenticated the requests (thesis §3.2.2).
+      // A faulty client can send MACs that convince only some replicas. So keep the proposal, and accept it once f
+      // backups have sent PREPAREs for it: at least one honest replica has then authenticated the requests (thesis
+      // §3.2.2).
       if (node.options.authentication === 'macs') slot.unverified = proposal;
       if (!this.hasWeakCertificate(slot)) {
         node.reject();
@@ -245,7 +248,10 @@ export class NormalCase {
     node.viewChanging.updateViewChangeTimer();
   }
 
-  /** Persists that the batch was executed. This replica has no vote on disk that would show it after a restart. */
+  /**
+   * Persists that a batch was executed on the strength of DECIDED messages. This replica did not commit the batch
+   * itself, so nothing else on its disk would show the execution after a restart.
+   */
   private persistExecuted(): void {
     const { node } = this;
     node.executedBeforeRestart = Math.max(node.executedBeforeRestart, node.executed);
@@ -267,7 +273,8 @@ export class NormalCase {
       const isNew = latest === undefined || latest.serial < timestamp;
       const refusal = node.machine.admit(client, timestamp);
       const outcome = refusal ?? node.machine.apply({ operation, session: { client, serial: timestamp } });
-      // The state machine rejects a request if the client's session was dropped, or if its first timestamp is not 1.
+      // The request counts as executed only if the state machine recorded it. It does not if the client's session was
+      // dropped, or if the client's first timestamp is not 1.
       const isRemembered = node.machine.latestOf(client)?.serial === timestamp;
       (isNew && isRemembered ? executed : skipped).push(node.batches.refOf(request));
       node.requests.markExecuted(client, timestamp);

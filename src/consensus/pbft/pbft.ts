@@ -48,7 +48,10 @@ export class Pbft implements Protocol<PbftMessage> {
   view = 0;
   /** False during a view change: after sending a VIEW-CHANGE, until a valid NEW-VIEW arrives (§4.4). */
   active = true;
-  /** The view that a restart would recover. `viewsByToken` has the later views, by the token of their pending write. */
+  /**
+   * The view that a restart would recover. Later views are in `viewsByToken`, keyed by the token of the write that will
+   * make them durable.
+   */
   private durableView = 0;
   readonly viewsByToken = new Map<number, number>();
   /** NEW-VIEW that started the latest active view. Undefined for view 0. */
@@ -121,8 +124,8 @@ export class Pbft implements Protocol<PbftMessage> {
     this.certificates = new Certificates(nodes, this.quorums, options, this.authenticator);
     this.timeoutUs = usFromMs(options.viewChangeTimeoutMs);
     this.batches = new Batches(keys);
-    // Keep room for many requests even if `maxSessions` is small, so that abandoned sessions cannot crowd out live
-    // ones.
+    // Allow pending requests of many clients even if `maxSessions` is small, so that abandoned sessions cannot crowd
+    // out live ones.
     this.requests = new Requests(Math.max(options.maxSessions, DEFAULT_PBFT_OPTIONS.maxSessions));
     this.clients = new Clients(this);
     this.normalCase = new NormalCase(this);
@@ -245,8 +248,8 @@ export class Pbft implements Protocol<PbftMessage> {
         this.viewChanging.handleNewView(message);
         break;
       case 'Status':
-        // Ignore a relayed STATUS. Otherwise a traitor could replay an old one between two new ones, and their author
-        // would never appear stuck.
+        // Ignore a relayed STATUS. Peers detect a stuck replica by consecutive STATUS messages without progress, and a
+        // traitor could break that sequence by replaying an old one.
         if (from === message.replica) this.retransmission.handleStatus(message);
         break;
       case 'Decided':
@@ -344,7 +347,10 @@ export class Pbft implements Protocol<PbftMessage> {
     this.emit({ kind: 'trace', step });
   }
 
-  /** Reports a view only once it is durable, because the reported view must not decrease after a restart. */
+  /**
+   * The replica's status. It shows the durable view, not the current one, so that the reported view never decreases
+   * after a restart.
+   */
   status(): ProtocolStatus {
     const { counters, durableView: view, primary } = this;
     const active = this.active && view === this.view;

@@ -2,9 +2,9 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Status } from './messages.js';
 
 /**
- * After this many consecutive STATUS messages without progress, resending has failed. The second STATUS makes the peers
- * resend their votes, from which the replica learns which pre-prepares it lacks. The third makes them resend those
- * pre-prepares.
+ * Number of consecutive STATUS messages without progress after which resending counts as failed. Resending gets two
+ * chances before that. After the second STATUS the peers resend their votes, which show the replica which pre-prepares
+ * it lacks. After the third they resend those pre-prepares.
  */
 const STATUSES_IN_VAIN = 4;
 
@@ -19,8 +19,8 @@ export interface Lag {
 }
 
 /**
- * A replica's last STATUS, and for how many consecutive STATUS messages it has lagged with the same `stable`, and with
- * the same `executed`.
+ * A replica's last STATUS, and how long it has been stuck. The counters say how many consecutive STATUS messages were
+ * behind this replica with an unchanged `stable`, or an unchanged `executed`.
  */
 interface Heard {
   readonly status: Status;
@@ -29,8 +29,8 @@ interface Heard {
 }
 
 /**
- * Uses STATUS messages to detect replicas that stay behind even though their peers resend their own messages. That
- * happens if the quorum included a traitor: it resends nothing, so the resent messages fall short of a quorum.
+ * Detects, from STATUS messages, replicas that stay behind even though their peers resend messages to them. That
+ * happens if the quorum included a traitor: the traitor resends nothing, so the resent messages fall short of a quorum.
  */
 export class PeerStatuses {
   private readonly heard = new Map<NodeId, Heard>();

@@ -17,7 +17,7 @@ export type PbftRecord =
   | { readonly kind: 'checkpoint'; readonly checkpoint: StateCheckpoint }
   /** A stable checkpoint whose state this replica lacks. */
   | { readonly kind: 'target'; readonly target: Omit<StateCheckpoint, 'data'> }
-  /** The replica asked for this view, and left all earlier ones. */
+  /** The replica sent a VIEW-CHANGE for this view, and so left all earlier ones. */
   | { readonly kind: 'view'; readonly view: number }
   /** The replica entered this view. */
   | { readonly kind: 'new-view'; readonly newView: NewView }

@@ -50,8 +50,9 @@ export class Recovery {
   }
 
   /**
-   * A power failure may keep the record of a NEW-VIEW and lose those of its pre-prepares. Their sequence numbers would then
-   * seem free, and the replica could propose or accept other batches for them.
+   * After a restart, accepts again those pre-prepares of the current NEW-VIEW whose records are missing. A power
+   * failure may keep the NEW-VIEW's record and lose theirs. Their sequence numbers would then seem free, and the
+   * replica could propose or accept other batches for them.
    */
   resumeView({ view, viewChanges, prePrepares }: NewView): void {
     const { node } = this;
@@ -59,7 +60,7 @@ export class Recovery {
     node.lastSequence = Math.max(node.lastSequence, minS, prePrepares.at(-1)?.sequence ?? 0);
     for (const header of prePrepares) {
       const isLost = node.slots.get(header.sequence)?.accepted?.view !== view;
-      // Slots far below a proven checkpoint were dropped on purpose.
+      // Do not restore slots far below the proven checkpoint: they were dropped on purpose.
       const isKept = header.sequence > node.checkpointing.provenCheckpoint.sequence - node.options.logWindow;
       if (isLost && isKept) node.viewChanging.acceptFromNewView(header);
     }

@@ -26,7 +26,10 @@ export class Requests {
     return this.byClient.size;
   }
 
-  /** False if this request or a later one of the client is known, or if there are too many clients. */
+  /**
+   * Adds a request. Returns false, and adds nothing, if this request or a later one of the client is known, or if there
+   * are too many clients.
+   */
   add(request: Request): boolean {
     const known = this.byClient.get(request.client);
     if (known !== undefined && known.timestamp >= request.timestamp) return false;
@@ -85,7 +88,7 @@ export class Requests {
     this.proposed.set(request.client, request.timestamp);
   }
 
-  /** A new view starts, so requests that the earlier primary proposed may be proposed again. */
+  /** Call this when a new view starts, so that requests that the earlier primary proposed can be proposed again. */
   forgetProposed(): void {
     this.proposed.clear();
   }

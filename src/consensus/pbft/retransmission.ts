@@ -40,14 +40,18 @@ export class Retransmission {
       const accepted = node.slots.get(sequence)?.accepted;
       if (accepted?.view !== node.view || this.wantsBatch(accepted.digest)) missing.push(sequence);
     }
-    // A pending request may be in a later batch whose messages were all lost.
+    // If there is no gap but a request is still pending, report the next sequence number as missing: the request may be
+    // in a batch whose messages were all lost.
     return missing.length === 0 && node.requests.size > 0 ? [last + 1] : missing;
   }
 
   /**
-   * Resends what a replica lacks, if its previous STATUS showed the same gap. After only one STATUS, the messages may
-   * still be in flight. If resending does not help, a traitor may be withholding its part of a quorum. The replica then
-   * gets messages that do not depend on the traitor: the proof of the stable checkpoint, and the decisions after it.
+   * Resends what another replica lacks, if two consecutive STATUS messages from it show the same gap. After only one,
+   * the missing messages may still be in flight.
+   *
+   * If resending does not help, a traitor may be withholding its part of a quorum. The lagging replica then gets
+   * messages that do not depend on the traitor: the proof of the stable checkpoint, and DECIDED for the batches after
+   * it.
    */
   handleStatus(status: Status): void {
     const { node } = this;
@@ -60,7 +64,8 @@ export class Retransmission {
     if (view !== before.view || active !== before.active) return;
     const isBehind = view < node.view || (view === node.view && !active);
     if (isBehind) this.resendView(replica);
-    // First the other replica must enter this view. Its next STATUS shows what it still lacks.
+    // Resend no votes if the other replica is making progress, or must first enter this view. Its next STATUS will show
+    // what it still lacks.
     if (executed !== before.executed || (isBehind && node.active)) return;
     const isInThisView = view === node.view && active && node.active;
     if (isInThisView) this.resendVotes(status);
@@ -105,9 +110,11 @@ export class Retransmission {
   }
 
   /**
-   * Reports executed batches to a replica that cannot use votes: it is not active in this view, has accepted another
-   * batch, or receives too few votes. While the replica lags, it may block a client that needs replies from a quorum
-   * (Berger et al., "Making Reads in BFT State Machine Replication Fast, Linearizable, and Live", 2021).
+   * Sends DECIDED for executed batches to a replica that votes cannot help: it is not active in this view, has accepted
+   * another batch, or receives too few votes.
+   *
+   * That replica must catch up, or it may block a client that needs replies from a quorum (Berger et al., "Making Reads
+   * in BFT State Machine Replication Fast, Linearizable, and Live", 2021).
    */
   private sendDecisions({ replica: to, executed }: Status): void {
     const { node } = this;

@@ -2,8 +2,9 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Commit, Digest, PrePrepare, Prepare, PreparedClaim, Proposal } from './messages.js';
 
 /**
- * The votes of one phase for one sequence number. Only one vote per replica is kept, its first in its latest view, so
- * traitors cannot exhaust memory. That view may be ahead of this replica's own, because messages are reordered.
+ * The votes of one phase for one sequence number. Only one vote per replica is kept, so that traitors cannot exhaust
+ * memory: the first vote in the latest view in which that replica voted. That view may be ahead of this replica's own,
+ * because messages are reordered.
  */
 export class Votes<Vote extends Prepare | Commit> {
   private readonly byReplica = new Map<NodeId, Vote>();

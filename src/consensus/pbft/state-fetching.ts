@@ -13,7 +13,7 @@ export class StateFetching {
     this.transfer = new StateTransfer(node.peers);
   }
 
-  /** Called when the replica has executed nothing since its last STATUS. */
+  /** Starts or retries the state transfer. Called when the replica has executed nothing since its last STATUS. */
   poll(): void {
     this.fetchState(this.transfer.poll(this.node.executed));
   }

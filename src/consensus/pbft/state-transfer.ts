@@ -14,7 +14,7 @@ const MAX_POLLS_WITHOUT_CHUNK = 4;
 const POLLS_PER_PEER = 16;
 const MAX_DOUBLINGS = 6;
 
-/** In characters. Without a limit, a traitor could send chunks forever. */
+/** Size limit of a fetched state, in characters. Without it, a traitor could send chunks forever. */
 const LARGEST_STATE = 1 << 26;
 
 /**
@@ -36,7 +36,10 @@ export class StateTransfer {
 
   constructor(private readonly peers: readonly NodeId[]) {}
 
-  /** Called periodically while the replica needs a state later than `executed`. Undefined while chunks arrive. */
+  /**
+   * Returns the fetch request to send now, or undefined while chunks keep arriving. Call it periodically while the
+   * replica needs a state later than `executed`.
+   */
   poll(executed: number): Fetch | undefined {
     this.polls++;
     this.pollsOfPeer++;
@@ -53,7 +56,7 @@ export class StateTransfer {
     return { from: this.peer, sequence: executed + 1, offset: 0 };
   }
 
-  /** Adds a chunk. False if it is not the next one of the current peer. */
+  /** Adds a chunk. Returns false, and ignores the chunk, unless it is the next one expected from the current peer. */
   addChunk(from: NodeId, { sequence, digest, offset, data, done }: StateChunk): boolean {
     if (from !== this.peer) return false;
     if (offset === 0 && (this.partial?.sequence !== sequence || this.partial.digest !== digest)) {

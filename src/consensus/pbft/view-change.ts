@@ -12,7 +12,7 @@ const MAX_DOUBLINGS = 6;
 
 /** View changes (§4.4), and the timers that make them live (§4.5.2). */
 export class ViewChanging {
-  /** The latest view for whose NEW-VIEW the timer was started. */
+  /** The latest view for which the timer was started to wait for the NEW-VIEW. */
   private timedView = 0;
   /** The request that must be executed before the view-change timer fires. */
   private timedRequest: Request | undefined;
@@ -108,8 +108,8 @@ export class ViewChanging {
     const changes = [...node.viewChanges.values()].filter(({ view }) => view === node.view);
     const { quorum } = node.quorums;
     if (changes.length >= quorum && node.primary === node.id && this.beginView(changes)) return;
-    // §4.5.2: the timeout starts when a quorum has left the earlier views. Replicas that are already at a later view
-    // count too. They no longer send a VIEW-CHANGE for this one, so without them this replica could wait forever.
+    // §4.5.2: start the timer once a quorum has left the earlier views. Count replicas that are already at a later view
+    // too: they no longer send a VIEW-CHANGE for this view, so without them this replica could wait forever.
     const left = [...node.viewChanges.values()].filter(({ view }) => view >= node.view).length;
     if (left < quorum || this.timedView === node.view) return;
     this.timedView = node.view;

@@ -121,7 +121,9 @@ function roomLeft(value: unknown, room: number, depth: number): number {
   return left;
 }
 
-/** For pre-prepares, prepares and commits. */
+/**
+ * Checks the shape that PRE-PREPARE, PREPARE and COMMIT share. `fields` is the most fields that the message may have.
+ */
 function isVote(message: Fields, limits: Limits, fields: number): boolean {
   const { view, sequence, digest } = message;
   return isCount(view) && isCount(sequence) && isText(digest) && isStatement(message, limits, fields);
@@ -141,7 +143,7 @@ function isCheckpoint(value: unknown, limits: Limits): boolean {
   );
 }
 
-/** For messages that name a checkpoint and carry its proof. */
+/** Checks the shape of the checkpoint and its proof, in a `StableProof` or a `StateChunk`. */
 function hasProof({ sequence, digest, proof }: Fields, limits: Limits): boolean {
   return (
     isCount(sequence) && isText(digest) && isListOf(proof, limits.nodes.size, (item) => isCheckpoint(item, limits))
@@ -188,14 +190,17 @@ function isStatement(message: Fields, { nodes }: Limits, fields: number): boolea
   );
 }
 
-/** `readers` is the maximum number of MACs in a valid authentication. */
+/** Checks the shape of an authentication: one signature, or at most `readers` MACs. */
 export function isAuthentication(value: unknown, readers: number): value is Authentication {
   if (!isFields(value) || !hasNoMore(value, 1)) return false;
   if ('signature' in value) return isText(value.signature);
   return isFields(value.macs) && hasNoMore(value.macs, readers) && Object.values(value.macs).every(isText);
 }
 
-/** Rejects additional fields. They would be stored and relayed unread, with any content. */
+/**
+ * Whether the object has at most `fields` fields. Extra fields could hold anything, and would be stored and relayed
+ * unchecked.
+ */
 function hasNoMore(value: Fields, fields: number): boolean {
   return Object.keys(value).length <= fields;
 }

@@ -37,7 +37,10 @@ export class Clients {
     }
   }
 
-  /** The leadership has ended. The outcome of a command is unknown, because the next leader may commit it. */
+  /**
+   * Answers all waiting clients when the leadership ends. Reads are redirected. Commands get `info` (outcome unknown),
+   * because the next leader may still commit them.
+   */
   abandonRequests(): void {
     const { node } = this;
     for (const id of node.reads.endLeadership()) node.reply(id, { type: 'redirect', leader: node.leader });

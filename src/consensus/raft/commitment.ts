@@ -34,8 +34,8 @@ export class Commitment {
     const from = node.lastApplied + 1;
     const entries = node.log.slice(from, node.commitIndex);
     node.lastApplied = node.commitIndex;
-    // The trace has `Apply` before the replies, but the hash is known only after the loop. It can still be set then,
-    // because the host carries out the effects only after this input has been handled.
+    // Emit `Apply` now, so that it precedes the replies in the trace, and fill in its hash after the loop. That is
+    // safe, because the host carries out the effects only after this input has been handled.
     const step = { name: 'Apply' as const, from, entries, stateHash: 0 };
     node.trace(step);
     let index = from;

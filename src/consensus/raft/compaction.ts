@@ -30,11 +30,15 @@ export class Compaction {
   }
 
   /**
-   * The index up to which a leader compacts its log: `wanted`, or less for the sake of a lagging follower. If the
-   * leader dropped the entries that it appends while it sends a snapshot, the follower would need snapshot after
-   * snapshot as long as clients write, and a learner would never be promoted. So from a follower's second consecutive
-   * snapshot on, the leader keeps the entries that the follower will need. It drops them if sending them would take
-   * more round trips than a new snapshot, which also bounds the log if the follower has died.
+   * Returns the index up to which a leader compacts its log: `wanted`, or less if a lagging follower still needs
+   * entries.
+   *
+   * While the leader sends a snapshot, clients keep writing. If the leader compacted those new entries too, the
+   * follower would need snapshot after snapshot, and a learner would never be promoted. So once a follower needs a
+   * second snapshot in a row, the leader keeps the entries that this follower will need.
+   *
+   * It drops them anyway if sending them would take more round trips than a new snapshot. That also bounds the log if
+   * the follower has died.
    */
   private spareFollowers(wanted: number): number {
     const { log, options, progress: followers, snapshot } = this.node;

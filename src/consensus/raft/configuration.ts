@@ -39,8 +39,8 @@ export function membersOf(configuration: Configuration): readonly NodeId[] {
 }
 
 /**
- * Whether the configuration reflects the change. A joint configuration does not, unless the change asks to stay in
- * joint consensus (`staysJoint`).
+ * Whether the configuration already contains the change. During joint consensus a change counts as unfinished, unless
+ * it asked to stop there (`staysJoint`).
  */
 export function hasMade(configuration: Configuration, { change, node, staysJoint }: MembershipChange): boolean {
   if (configuration.next !== undefined)

@@ -9,7 +9,9 @@ export const MESSAGE_VERSIONS = { first: 1, latest: 2 } as const;
 
 type ConflictHint = Pick<AppendEntriesRejected, 'conflictTerm' | 'conflictIndex'>;
 
-/** What version 1 sends, and what a node sends to a leader of an earlier term, which needs no hint. */
+/**
+ * The empty hint. Version 1 always sends it. Version 2 sends it to a leader of an earlier term, which needs no hint.
+ */
 export const NO_HINT: ConflictHint = { conflictTerm: 0, conflictIndex: 0 };
 
 /** Whether the rejection says where the logs differ. Indexes begin at 1. */
@@ -18,8 +20,8 @@ export function hasHint({ conflictIndex }: ConflictHint): boolean {
 }
 
 /**
- * The next index to try at a follower that rejected the entry after `prevLogIndex` without a hint: halfway back to the last
- * index that is known to match. One step at a time, as in Figure 2, would take a round trip for each missing entry.
+ * The next index to try after a follower rejected the entry after `prevLogIndex` without a hint: halfway back to the
+ * last index that is known to match. Going back by one, as in Figure 2, would take a round trip for each missing entry.
  */
 export function indexWithoutHint(matchIndex: number, prevLogIndex: number): number {
   return matchIndex + Math.ceil((prevLogIndex - matchIndex) / 2);

@@ -30,8 +30,8 @@ export class Election {
   electionTimerFired(): void {
     const { node } = this;
     if (node.role === 'leader') return;
-    // The timer may fire before the deadline: a message from the leader moves only the deadline, which is cheaper than
-    // a restart of the timer.
+    // Set the timer again if the deadline has moved. A message from the leader only moves the deadline, because that is
+    // cheaper than restarting the timer.
     if (node.nowUs < this.electionDeadlineUs) {
       node.emit({ kind: 'set-timer', timer: ELECTION_TIMER, afterUs: this.electionDeadlineUs - node.nowUs });
     } else if (!this.mayCampaign()) {
@@ -126,7 +126,10 @@ export class Election {
     node.sendWhenDurable(from, { type: 'RequestVoteResponse', term: node.currentTerm, preVote, granted }, 0);
   }
 
-  /** "Within the minimum election timeout of hearing from a current leader" (thesis §4.2.3). A leader hears itself. */
+  /**
+   * Whether the node is "within the minimum election timeout of hearing from a current leader" (thesis §4.2.3). Always
+   * true on a leader, and always false without `checkQuorum`.
+   */
   private hearsFromLeader(): boolean {
     const { node } = this;
     if (!node.options.checkQuorum) return false;
@@ -173,7 +176,8 @@ export class Election {
     node.membership.followMembers();
     node.quorum.count(node.configuration, node.progress);
     node.reads.beginLeadership();
-    // §8: a new leader knows which entries are committed only after it has committed an entry of its own term.
+    // §8: append a no-op. A new leader knows which entries are committed only after it has committed an entry of its
+    // own term.
     node.noOpIndex = node.log.lastIndex + 1;
     node.replication.appendAsLeader({ term: node.currentTerm, digest: NO_OP_DIGEST, command: null });
   }

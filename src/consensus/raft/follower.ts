@@ -27,7 +27,8 @@ export class Follower {
       }
       this.appendAsFollower(prevLogIndex, entries);
     } else {
-      // Compacted entries are committed, so the leader's log has them too.
+      // Skip the entries that this node has compacted. They need no check: they are committed, so they match the
+      // leader's.
       this.appendAsFollower(snapshotIndex, entries.slice(snapshotIndex - prevLogIndex));
     }
     const lastNewIndex = prevLogIndex + entries.length;

@@ -14,7 +14,7 @@ export class IncomingSnapshot {
       this.first = chunk;
       this.data = '';
     }
-    // The chunk is a duplicate, or an earlier chunk is missing.
+    // Ignore a duplicate chunk, or one that comes after a gap, and ask for the expected offset.
     if (chunk.offset !== this.data.length) return { nextOffset: this.data.length };
     this.data += chunk.data;
     const { data } = this;

@@ -7,7 +7,7 @@ import { TRANSFER_TIMER } from './timers.js';
 
 /** A transfer that has begun. */
 interface Transfer {
-  /** The request that asked for it. */
+  /** Id of the request that started the transfer. */
   readonly id: number;
   readonly target: NodeId;
   readonly term: number;
@@ -61,13 +61,16 @@ export class LeadershipTransfer {
     node.send(progress.id, { type: 'TimeoutNow', term: node.currentTerm });
   }
 
-  /** The target needs neither an election timeout nor pre-votes. */
+  /** Starts an election at once: the target of a transfer skips the election timeout and the pre-vote. */
   handleTimeoutNow(from: NodeId, { term }: TimeoutNow): void {
     const { node } = this;
     if (node.follower.followIfLeader(from, term)) node.election.becomeCandidate(true);
   }
 
-  /** The target may be down: after an election timeout, the leader takes requests again. */
+  /**
+   * Gives up the transfer after an election timeout, since the target may be down. The leader then takes requests
+   * again.
+   */
   transferTimerFired(): void {
     const { node } = this;
     if (this.transfer === undefined) return;
@@ -76,7 +79,10 @@ export class LeadershipTransfer {
     node.membership.changeConfiguration();
   }
 
-  /** A later term shows that another node campaigns, so the transfer has succeeded. */
+  /**
+   * Ends the transfer and answers its request. It counts as a success if the term has risen, which shows that another
+   * node is campaigning.
+   */
   endTransfer(): void {
     const { node, transfer } = this;
     if (transfer === undefined) return;

@@ -56,7 +56,7 @@ export class RaftLog {
     return latest === undefined ? this.compactedConfiguration : latest.configuration;
   }
 
-  /** Undefined if the entry at `index` was compacted, or does not exist yet. */
+  /** The term of the entry at `index`. Undefined if that entry was compacted, or does not exist yet. */
   termAt(index: number): number | undefined {
     if (index === this.compactedIndex) return this.compactedTerm;
     return this.entries[index - this.compactedIndex - 1]?.term;
@@ -135,7 +135,7 @@ export class RaftLog {
     for (let index = Math.min(from, this.lastIndex); index >= this.compactedIndex; index--) {
       const found = this.termAt(index);
       if (found === term) return index;
-      // Terms never decrease along a log, so no earlier entry can have a larger term than this one.
+      // Stop searching: terms never decrease along a log, so no earlier entry can have `term`.
       if (found === undefined || found < term) return undefined;
     }
     return undefined;

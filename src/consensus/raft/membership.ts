@@ -26,18 +26,22 @@ export class Membership {
       const isMade = hasMade(node.configuration, change);
       const replaced = this.requests.add(id, change, isMade ? node.log.lastIndex + 1 : undefined);
       if (replaced !== undefined) node.reply(replaced, { type: 'info', error: 'another request followed' });
-      // A leader that is cut off may have an old configuration. Only a committed entry shows that this one is the latest.
+      // Even if the change seems already made, confirm it by committing a no-op. A leader that is cut off may have an
+      // outdated configuration.
       if (isMade) node.replication.appendAsLeader({ term: node.currentTerm, digest: NO_OP_DIGEST, command: null });
       else this.changeConfiguration();
     }
   }
 
-  /** The leadership has ended. The next leader may still commit the changes. */
+  /**
+   * Answers all open requests with `info` (outcome unknown) when the leadership ends, because the next leader may still
+   * commit the changes.
+   */
   abandonChanges(): void {
     for (const id of this.requests.takeAll()) this.node.reply(id, { type: 'info', error: 'leadership-lost' });
   }
 
-  /** Called whenever the log has changed: a node uses the latest configuration in it, committed or not. */
+  /** Switches to the latest configuration in the log, committed or not. Call it whenever the log has changed. */
   useConfiguration(): void {
     const { node } = this;
     const configuration = node.log.configuration ?? node.initialConfiguration;
@@ -48,7 +52,7 @@ export class Membership {
     node.quorum.count(node.configuration, node.progress);
   }
 
-  /** Called at the end of each step. */
+  /** Records `UseConfiguration` in the trace if the configuration has changed. Called at the end of each step. */
   traceConfiguration(): void {
     const { configuration } = this.node;
     if (configuration === this.traced) return;
@@ -56,7 +60,9 @@ export class Membership {
     this.node.trace({ name: 'UseConfiguration', configuration });
   }
 
-  /** A leader sends entries to all members, also to learners. */
+  /**
+   * Makes the leader track exactly the current members, including learners, so that it sends entries to all of them.
+   */
   followMembers(): void {
     const { node } = this;
     const { progress } = node;
@@ -104,11 +110,14 @@ export class Membership {
       command: null,
       configuration: next,
     });
-    // The majority may be smaller now, which can confirm waiting reads.
+    // Check the waiting reads again: the new configuration may need a smaller majority to confirm them.
     node.reads.confirm();
   }
 
-  /** Called after each advance of a leader's commit index. A leader that has committed its own removal steps down. */
+  /**
+   * Answers the requests whose change is now committed. Then the leader starts the next change, or steps down if it has
+   * committed its own removal. Called after each advance of a leader's commit index.
+   */
   configurationCommitted(): void {
     const { node } = this;
     for (const { id, index } of this.requests.takeCommitted(node.commitIndex)) {

@@ -44,9 +44,10 @@ export interface TimeoutNow {
 }
 
 /**
- * The round in a response to a leader's message from an earlier term. It confirms no read. Echoing the real round would
- * be unsafe: the sender may have restarted and now lead a new term, in which it counts rounds from 1 again. The old
- * round could be higher, and would then confirm any read.
+ * The round that a node echoes in response to a leader of an earlier term. It confirms no read.
+ *
+ * Echoing the real round would be unsafe. The sender may have restarted and now lead a new term, in which it counts
+ * rounds from 1 again. The old round could be higher than the new ones, and would then confirm any read.
  */
 export const NO_ROUND = 0;
 

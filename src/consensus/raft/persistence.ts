@@ -38,7 +38,7 @@ export class Persistence {
   private waiting: Effect<RaftMessage>[] = [];
   private tokens = 0;
 
-  /** The log was recovered from disk up to `lastIndex`, so that part is durable. */
+  /** Marks the log up to `lastIndex` as durable, because it was just recovered from disk. */
   recovered(lastIndex: number): void {
     this.durableIndex = lastIndex;
     this.unwrittenFrom = lastIndex + 1;
@@ -48,14 +48,17 @@ export class Persistence {
     this.hardStateUnwritten = true;
   }
 
-  /** The log changed, from index `from` on. */
+  /** Marks the log from index `from` on as unwritten and not durable, because it has changed. */
   logChanged(from: number): void {
     if (from < this.unwrittenFrom) this.unwrittenFrom = from;
     if (from <= this.durableIndex) this.durableIndex = from - 1;
     if (this.writing && from <= this.writing.step.lastIndex) this.writing.step.lastIndex = from - 1;
   }
 
-  /** There is a new snapshot. The log has changed only after index `unchangedTo`. */
+  /**
+   * Makes the next write replace all records, because there is a new snapshot. The log up to `unchangedTo` has not
+   * changed.
+   */
   snapshotChanged(unchangedTo: number): void {
     this.replaceAll = true;
     this.logChanged(unchangedTo + 1);
@@ -81,7 +84,7 @@ export class Persistence {
     else this.waiting.push(effect);
   }
 
-  /** The write in progress is durable. */
+  /** Call this when the write in progress has become durable. */
   completed(token: number): void {
     const { writing } = this;
     invariant(writing?.token === token, () => `persisted ${token}, but ${writing?.token ?? 'nothing'} was under way`);
@@ -130,7 +133,8 @@ export class Persistence {
     const from = this.replaceAll ? snapshot.index + 1 : this.unwrittenFrom;
     const entries: RaftRecord | undefined =
       from <= log.lastIndex ? { kind: 'entries', from, entries: log.slice(from, log.lastIndex) } : undefined;
-    // By far the most frequent case. The array is long-lived, so use a literal, which has no spare capacity.
+    // Fast path for the most frequent case, only new entries. The array is long-lived, so use a literal, which has no
+    // spare capacity.
     if (entries && !this.hardStateUnwritten && !this.replaceAll) return [entries];
     const records: RaftRecord[] = [];
     if (this.hardStateUnwritten || this.replaceAll) {
@@ -142,7 +146,10 @@ export class Persistence {
   }
 }
 
-/** Usually at most one effect waits. An array literal of exactly that size takes a third of the memory of a spread. */
+/**
+ * Prepends the trace step to the waiting effects. Usually at most one effect waits, so that case gets an array literal,
+ * which takes a third of the memory of a spread.
+ */
 function afterTrace(step: DurableStep, waiting: readonly Effect<RaftMessage>[]): Effect<RaftMessage>[] {
   const trace: Effect<RaftMessage> = { kind: 'trace', step };
   const [first] = waiting;

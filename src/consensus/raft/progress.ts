@@ -40,8 +40,8 @@ export class Progress {
     readonly id: NodeId,
     public nextIndex: number,
     /**
-     * When the leader began to track this follower. A response to an older message may come from a server that has
-     * since been removed and has lost its disk.
+     * When the leader began to track this follower. Responses to older messages do not count: the server may have been
+     * removed since, and lost its disk.
      */
     readonly sinceUs: Micros,
   ) {
@@ -69,7 +69,7 @@ export class Progress {
     return this.transfer;
   }
 
-  /** The follower's log durably matches the leader's up to `matchIndex`. */
+  /** Records that the follower's log durably matches the leader's up to `matchIndex`. */
   advanceMatch(matchIndex: number): void {
     if (matchIndex > this.matchIndex) this.matchIndex = matchIndex;
     if (this.nextIndex <= this.matchIndex) this.nextIndex = this.matchIndex + 1;

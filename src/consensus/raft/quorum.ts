@@ -23,7 +23,7 @@ export class Quorum {
     return this.electorates.some(({ hasSelf }) => hasSelf);
   }
 
-  /** Called whenever the configuration or a leader's followers have changed. */
+  /** Recomputes the lists of voters. Call it whenever the configuration or a leader's followers have changed. */
   count(configuration: Configuration, progress: ReadonlyMap<NodeId, Progress>): void {
     this.electorates = electoratesOf(configuration, this.self, progress);
   }
@@ -36,7 +36,10 @@ export class Quorum {
     });
   }
 
-  /** The largest value that a majority has reached. The leader has reached `own`, a follower `of(progress)`. */
+  /**
+   * The largest value that a majority has reached, for example the highest index that a majority stores. `own` is the
+   * leader's value, and `of` gives a follower's.
+   */
   agreed(own: number, of: (progress: Progress) => number): number {
     const { scratch } = this;
     let agreed = Number.POSITIVE_INFINITY;

@@ -91,7 +91,10 @@ export class Reads {
     this.confirm();
   }
 
-  /** Called whenever a majority may have echoed a new round. */
+  /**
+   * Updates the confirmed round, and answers the reads that are ready. Call it whenever a majority may have echoed a
+   * new round.
+   */
   confirm(): void {
     if (this.pending.length === 0) return;
     this.confirmedRound = Math.max(this.confirmedRound, this.quorum.agreed(this.round, echoedRoundOf));
@@ -99,7 +102,10 @@ export class Reads {
     this.broadcast();
   }
 
-  /** Step 3 of thesis §6.4. Reads that arrive during a round are confirmed together by the next round. */
+  /**
+   * Step 3 of thesis §6.4: sends heartbeats for a new round, unless a round is still in flight. Reads that arrive
+   * during a round are confirmed together by the next one.
+   */
   private broadcast(): void {
     const newest = this.pending.at(-1)?.round ?? 0;
     if (newest <= this.broadcastRound || this.broadcastRound > this.confirmedRound) return;
@@ -130,9 +136,9 @@ export class Reads {
   }
 
   /**
-   * A majority followed this leader at `start`. Those nodes elect no other leader for a minimum election timeout after
-   * that, measured by their own clocks. On the leader's clock, that is at least the timeout divided by
-   * `clockDriftBound`.
+   * Whether the leader may answer reads from its lease. The lease begins at `start`, the latest time at which a
+   * majority is known to have followed this leader. Those nodes elect no other leader for a minimum election timeout,
+   * by their own clocks. On the leader's clock, that is at least the timeout divided by `clockDriftBound`.
    */
   holdsLease(nowUs: Micros): boolean {
     const start = this.quorum.agreed(nowUs, echoedSentAtUsOf);

@@ -4,7 +4,7 @@ import { sha256 } from './sha256.js';
 /** Default number of slots, a power of two. */
 const DEFAULT_SLOTS = 1 << 14;
 
-/** Longer texts are stored as their digest. */
+/** A text with more characters than this is cached as its digest. */
 const LONG_CHARACTERS = 1000;
 
 /** Capacity of a {@link BoundedMap}. */

@@ -8,7 +8,7 @@ const PUBLIC_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
 const PUBLIC_KEY_BYTES = 32;
 const SIGNATURE_BYTES = 64;
 
-/** A private key and its public key, the latter as text. */
+/** A private key, and its public key as text. */
 export interface KeyPair {
   readonly privateKey: KeyObject;
   readonly publicKey: string;
@@ -28,7 +28,7 @@ function privateKeyOf(seed: string): KeyObject {
   try {
     return createPrivateKey({ key: { kty: 'OKP', crv: 'Ed25519', d: seed, x: '' }, format: 'jwk' });
   } catch {
-    // A runtime may insist on the public key `x`, which is not known yet.
+    // Fall back to PKCS #8: a runtime may reject a JWK without the public key `x`, which is not known yet.
     const der = Buffer.concat([PRIVATE_PREFIX, Buffer.from(seed, 'base64url')]);
     return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
   }

@@ -9,7 +9,7 @@ import { realSignatures, type Signatures } from './signatures.js';
 
 /** One node's share of a run's keys, as JSON. Each key is 32 bytes in base64url. */
 export interface NodeKeys {
-  /** The node's private key (RFC 8032 §5.1.5). */
+  /** The seed of the node's private signing key (RFC 8032 §5.1.5). */
   readonly signingSeed: string;
   /** The public keys of all nodes. */
   readonly publicKeys: Readonly<Record<NodeId, string>>;
@@ -64,7 +64,10 @@ interface OwnKeys {
   readonly secretWith: (other: Principal) => string | undefined;
 }
 
-/** One key for each direction, so that nobody can replay a principal's own messages to it. */
+/**
+ * The MAC keys shared with one other principal. Each direction has its own key, so that a message cannot be reflected
+ * back to its sender.
+ */
 interface Channel {
   readonly outgoing: MacKey;
   readonly incoming: MacKey;
@@ -91,7 +94,7 @@ class OwnKeyring implements Keyring {
   }
 
   verify(signer: Principal, text: string, signature: string): boolean {
-    // Both values come from the network.
+    // Check the types at run time, because both values come from the network.
     if (typeof signer !== 'string' || typeof signature !== 'string') return false;
     const publicKey = this.own.publicKeys.get(signer) ?? signer.slice(signer.lastIndexOf('.') + 1);
     const known = this.cache.judgement(publicKey, text, signature);

@@ -25,8 +25,8 @@ export function realSignatures(): Signatures {
 }
 
 /**
- * Signatures that only the holder of `secret` can make and check, in a twentieth of the time. They are as long as real ones, so
- * messages and logs keep their sizes.
+ * A fast stand-in for Ed25519: a keyed hash that takes a twentieth of the time. Only holders of `secret` can sign and
+ * verify. The signatures are as long as real ones, so messages and logs keep their sizes.
  */
 export function simulatedSignatures(secret: string): Signatures {
   const signatureOf = (publicKey: string, text: string): string => {

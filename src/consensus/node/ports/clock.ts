@@ -72,7 +72,7 @@ export class RealClock implements Clock {
   }
 
   private expire(timer: Timer): void {
-    // Node's timers follow another clock and may fire a little early.
+    // Set the timer again if it is not due yet: Node's timers follow another clock and may fire a little early.
     if (this.nowUs() < timer.dueUs) {
       this.arm(timer);
       return;

@@ -46,7 +46,8 @@ export class FileDisk implements Disk {
   }
 
   /**
-   * Returns only durable data: a node that acts on a recovered vote must not lose the vote in the next power failure.
+   * Reads a file, and first syncs any part that is not durable yet. Otherwise a node could act on a recovered vote and
+   * then lose that vote in the next power failure.
    */
   read(file: string): Uint8Array | undefined {
     // Unlike `existsSync`, this throws if the folder cannot be read, so the node does not mistake its log for missing.
@@ -221,7 +222,10 @@ class StoredFile {
     this.isNameNew = false;
   }
 
-  /** One small write of fixed width, which a SIGKILL cannot tear. It need not survive a real power failure. */
+  /**
+   * Stores the synced length in the companion file. This is one small write of fixed width, which a SIGKILL cannot
+   * tear. It needs no fsync, because it need not survive a real power failure.
+   */
   private recordSynced(synced: number | typeof WHOLE_FILE): void {
     fs.writeSync(this.companion, `${String(synced).padEnd(16)}\n`, 0);
   }
@@ -232,7 +236,7 @@ class StoredFile {
 }
 
 function diskFailure(path: string, error: unknown): AssayError {
-  // An AssayError comes from writing the trace, which is flushed before the file is written.
+  // Pass an AssayError on unchanged: it comes from flushing the trace before the write, not from this file.
   if (error instanceof AssayError) return error;
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   const isFull = code === 'ENOSPC' || code === 'EDQUOT' || code === 'EFBIG';

@@ -15,9 +15,9 @@ const MAX_QUEUED = 256;
 const MAX_UNSENT_BYTES = 4 * 1024 * 1024;
 
 /**
- * Timeouts of a link, in real milliseconds. After a partition heals, a new attempt must succeed within about a second.
- * TCP's own retransmission doubles its wait after each loss, so a connection that was cut for a minute would stay
- * silent for another.
+ * Timeouts of a link, in real milliseconds. They ensure that a link works again within about a second after a partition
+ * heals. TCP alone would not: it doubles its wait after each loss, so a connection that was cut for a minute would stay
+ * silent for another minute.
  */
 export interface LinkTiming {
   /**
@@ -89,7 +89,8 @@ export class PeerLink {
       socket.write(`H${JSON.stringify({ from: self, to: peer })}\n`);
     });
     socket.on('data', () => {
-      // On this connection the peer sends only W (welcome) and A (answer to a ping). Both show that it is alive.
+      // No need to parse the data: the peer sends only W (welcome) and A (answer to a ping) here, and both show that it
+      // is alive.
       heardUs = monotonicUs();
       if (this.isUp) return;
       clearTimeout(attemptTimer);
@@ -106,8 +107,8 @@ export class PeerLink {
     });
     const watch = setInterval(() => {
       const nowUs = monotonicUs();
-      // This process may itself have been stopped (SIGSTOP, a busy machine). The peer then gets another period to
-      // answer.
+      // If this timer fires very late, this process itself was stalled (SIGSTOP, a busy machine). The silence is then
+      // not the peer's fault, so its timeout starts again.
       const wasStalled = nowUs - pingedUs > 2000 * timing.pingIntervalMs;
       pingedUs = nowUs;
       if (!this.isUp) return;

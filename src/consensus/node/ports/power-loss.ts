@@ -57,7 +57,8 @@ export function applyPowerLoss(folder: string, log: Log): void {
       lostBytes: size - kept,
     });
   }
-  // Removed last: if the process is killed before that, the next boot cuts again, with the same result.
+  // Remove the marker last: if the process is killed before this line, the next boot repeats the cut, with the same
+  // result.
   rmSync(markerPath);
 }
 

@@ -95,8 +95,9 @@ export class TcpNetwork implements Network<unknown> {
     const lines = new LineSplitter(MAX_LINE_LENGTH);
     let from: NodeId | undefined;
     socket.setEncoding('utf8');
-    // Peers ping several times a second. This idle timeout is far above theirs, so that a node that was paused still
-    // receives the messages buffered in its sockets: the pause fault is meant to produce late messages.
+    // Close the connection only after a long silence, although peers ping several times a second. A node that was
+    // paused should still receive the messages buffered in its sockets: the pause fault is meant to produce late
+    // messages.
     socket.setTimeout(60_000, () => socket.destroy());
     socket.on('error', () => undefined); // 'close' follows, and the peer reconnects.
     socket.on('close', () => this.incoming.delete(socket));

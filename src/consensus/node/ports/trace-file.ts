@@ -61,7 +61,10 @@ export class TraceFile {
   }
 }
 
-/** Removes an unfinished last line, which a SIGKILL can leave. None of its effects had left the node. */
+/**
+ * Removes an unfinished last line, which a SIGKILL can leave. That is safe: the trace is flushed before anything leaves
+ * the node, so nobody has seen the effects of that step.
+ */
 function cutTornLine(descriptor: number): void {
   const NEWLINE = 10;
   const chunk = Buffer.alloc(64 * 1024);

@@ -10,8 +10,8 @@ const LOW = [0, -1, 0.5];
 /** Values at the limits of 32-bit integers and of safe integers. */
 const HIGH = [2 ** 31 - 1, 2 ** 31, 2 ** 32, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER + 1];
 /**
- * Fraction of the turns as a traitor in which views may take {@link HIGH} values. Receivers keep only a replica's
- * highest view, so one huge view masks all later lies.
+ * Probability that views may take {@link HIGH} values, drawn each time the replica turns traitor. It is low because
+ * receivers keep only a replica's highest view, so one huge view masks all later lies.
  */
 const HIGH_VIEWS = 0.3;
 /** Fraction of the lies that use a protocol limit, such as a watermark, instead of a numeric limit. */
@@ -83,7 +83,7 @@ class BoundaryValues implements Lies {
     const statuses = this.parts.all('Status');
     if (field === 'timestamp' || field === 'offset' || statuses.length === 0) return [];
     const { stable, executed } = random.pick(statuses);
-    // The STATUS may be another traitor's lie, with huge numbers.
+    // Use no limits from a STATUS with huge numbers: it is another traitor's lie.
     if (Math.max(stable, executed) >= Math.min(...HIGH)) return [];
     return [stable, executed, stable + options.logWindow].flatMap((limit) => [limit, limit + 1]);
   }

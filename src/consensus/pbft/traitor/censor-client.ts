@@ -26,7 +26,10 @@ export function censorClient(tools: TraitorTools): Hooks {
   };
 }
 
-/** Depends only on the client's name, so that all traitors censor the same clients. */
+/**
+ * Whether the traitor ignores this client. It depends only on the client's name, so that all traitors censor the same
+ * clients.
+ */
 export function isCensored(client: string): boolean {
   return hash32(client) % 2 === 0;
 }

@@ -6,8 +6,9 @@ import type { Effects, Hooks } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
 /**
- * Equivocates together with the other colluders, which have the same `against`. Also replies to some requests at once
- * with a false outcome. All colluders give the same one, so a client believes it if there are f+1 of them.
+ * Equivocates together with the other colluders, which all target the same nodes (`against`). Also replies to some
+ * requests at once with a false outcome. All colluders give the same false outcome, so f+1 colluders can make a client
+ * believe it.
  */
 export function collude(tools: TraitorTools): Hooks {
   const equivocation = new Equivocation(tools);

@@ -5,8 +5,8 @@ import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /**
- * Sends two votes with different digests for each sequence number, and two DECIDED. The nodes in `against` get the
- * false one first, the others the true one.
+ * Sends each PREPARE, COMMIT and DECIDED twice: with the true digest and with a false one. The nodes in `against` get
+ * the false one first, the others the true one.
  */
 export function conflictingVotes(tools: TraitorTools): Hooks {
   const falseMessages = new Memo<Prepare | Commit | Decided, Prepare | Commit | Decided>();

@@ -42,8 +42,8 @@ interface Slot {
 export class Equivocation {
   private readonly slots = new BoundedMap<string, Slot>(MAX_SLOTS);
   /**
-   * The latest request of each client. Conflicting proposals are built from these, because replicas reject invented
-   * requests.
+   * The latest request of each client. Conflicting proposals are built from these real requests, because replicas
+   * reject invented ones.
    */
   private readonly requests = new BoundedMap<string, Request>(MAX_REQUESTS);
 
@@ -139,7 +139,7 @@ export class Equivocation {
     });
   }
 
-  /** The digest that the primary sent to `node`. Undefined if this traitor learns it only from the vote of `node`. */
+  /** The digest that the primary sent to `node`. Undefined if this traitor cannot know it until `node` has voted. */
   private digestSentTo(node: NodeId, slot: Slot, { view, digest }: Prepare | Commit): Digest | undefined {
     const { tools } = this;
     if (slot.own !== undefined) return tools.isAgainst(node) ? (slot.other?.digest ?? digest) : slot.own.digest;

@@ -48,7 +48,10 @@ function ownPrepares(
   return Array.from({ length: count }, () => prepare);
 }
 
-/** A certificate made with one replica's keys: its own PREPARE several times, or forged ones of others. */
+/**
+ * Forges a prepared certificate with the traitor's keys alone. It contains the traitor's own PREPARE several times, or
+ * PREPAREs in the names of other replicas.
+ */
 function falseProof(tools: TraitorTools, view: number, sequence: number, digest: string): PreparedClaim['proof'] {
   if (tools.options.authentication === 'macs') return null;
   const { authenticator, context, random } = tools;

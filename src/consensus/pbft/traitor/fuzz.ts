@@ -16,23 +16,32 @@ const TICK = 'fuzz';
  * Ticks per view-change timeout. On each tick the traitor sends unsolicited messages, and those that it has held back.
  */
 const TICKS = 8;
-/** Possible fractions of a type's messages to lie about. Each turn as a traitor draws one fraction per message type. */
+/**
+ * Possible values for the fraction of messages that the traitor lies about. Each time the replica turns traitor, it
+ * draws one value per message type.
+ */
 const LIE_SHARES = [0, 0.05, 0.2, 1];
 /**
- * Number of false versions of one VIEW-CHANGE or NEW-VIEW that are sent in a row. A rejected lie changes nothing, so
- * the next can follow at once.
+ * Length of a volley: the number of false versions of one VIEW-CHANGE or NEW-VIEW that are sent in a row. A rejected
+ * lie changes nothing, so the next can follow at once.
  */
 const VOLLEY = 16;
-/** Approximate limit on the claims in all messages of a volley, because each lie is signed and verified as a whole. */
+/**
+ * Approximate limit on the number of prepared claims or pre-prepares in a whole volley. Large messages get shorter
+ * volleys, because each lie is expensive to sign and verify.
+ */
 const VOLLEY_CLAIMS = 150;
 /** Fraction of the lies after which the true message is not sent. */
 const WITHHELD = 0.25;
 /**
- * Fraction of the false proposals that are for a later sequence number. A false proposal for the current one soon gets
- * the traitor deposed.
+ * Fraction of the false proposals that are for a later sequence number. It is high because a false proposal for the
+ * current one soon gets the traitor deposed.
  */
 const AHEAD = 0.85;
-/** Fraction of the turns as a traitor in which it keeps sending VIEW-CHANGEs for ever higher views. */
+/**
+ * Probability that the traitor keeps sending VIEW-CHANGEs for ever higher views, drawn each time the replica turns
+ * traitor.
+ */
 const RESTLESS = 0.3;
 const MAX_HELD = 1000;
 
@@ -68,7 +77,7 @@ export function fuzzWith(
   const tick = tools.timer(TICK, Math.ceil(usFromMs(options.viewChangeTimeoutMs) / TICKS));
   let held: Effect<PbftMessage>[] = [];
 
-  /** Sends at the next tick, so that what is sent now arrives first. */
+  /** Delays the effects until the next tick, so that messages sent now arrive before them. */
   function hold(effects: Effects): void {
     if (held.length < MAX_HELD) held.push(...effects);
   }
@@ -136,8 +145,8 @@ export function fuzzWith(
   }
 
   /**
-   * Sends a false proposal ahead of the NEW-VIEW. Each backup gets a different volley, because it ignores all lies
-   * after the first valid one.
+   * Plans the lies around a NEW-VIEW: first a false proposal, then a volley of false NEW-VIEWs before the true one.
+   * Each backup gets its own volley, which tests more lies, since a backup ignores all after the first valid one.
    */
   function plotForNewView(message: NewView, isWithheld: boolean): (to: NodeId) => Effects {
     const proposal = untimely.proposalBefore(message);

@@ -14,8 +14,9 @@ const FAR_AHEAD = 0.25;
 const ABOVE_WINDOW = 0.1;
 
 /**
- * Sends CHECKPOINTs with false digests, some of them far ahead, false proofs to replicas that lag, and false state to
- * those that ask for it. As primary, it proposes some batches far above the high watermark.
+ * Lies about checkpoints. It sends CHECKPOINTs with false digests, some for sequence numbers far ahead. It sends false
+ * proofs to replicas that lag, and false state to those that fetch state. As primary, it proposes some batches far
+ * above the high watermark.
  */
 export function lyingCheckpoint(tools: TraitorTools): Hooks {
   const checkpoints = new Memo<PbftMessage, readonly Checkpoint[]>();

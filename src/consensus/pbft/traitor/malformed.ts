@@ -48,7 +48,7 @@ export function malformed(tools: TraitorTools): Hooks {
   function inFields(part: Fields): Fields {
     // Skip an operation's `value`, which may be anything.
     const fields = Object.keys(part).filter((each) => each !== 'value');
-    // Authentication does not cover an extra field, so replicas might store and relay it.
+    // Sometimes add an extra field. Authentication does not cover it, so a careless replica would store and relay it.
     if (fields.length === 0 || random.chance(WHOLE)) return { ...part, surplus: random.pick(STRANGE) };
     const field = random.pick(fields);
     const { [field]: before, ...rest } = part;

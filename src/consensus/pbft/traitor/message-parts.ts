@@ -68,7 +68,7 @@ export class MessageParts {
   }
 }
 
-/** Parts of one kind can replace each other in a well-formed message. */
+/** Classifies a part of a message. Parts of the same kind can replace each other, and the message stays well-formed. */
 function kindOf(value: unknown, field: string): string {
   if (isFields(value)) return `${value.type} ${contentFields(value).sort().join(' ')}`;
   return `${Array.isArray(value) ? 'list' : typeof value} ${field}`;

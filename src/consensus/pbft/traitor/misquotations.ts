@@ -73,7 +73,7 @@ export class Misquotations implements Lies {
     return { ...quote, ...random.pick(changes) } as PbftMessage;
   }
 
-  /** Begins a view with the VIEW-CHANGEs that others have sent for other views. */
+  /** Forges a NEW-VIEW from VIEW-CHANGEs that other replicas sent for other views. */
   newView(view: number): NewView {
     const { id, peers, random, authenticator } = this.tools;
     const viewChanges = this.quotes

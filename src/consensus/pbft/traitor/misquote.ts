@@ -8,8 +8,8 @@ import { Quotes } from './quotes.js';
 import type { TraitorTools } from './tools.js';
 
 /**
- * Fraction of the traitor's proposals for which the nodes in `against` get the previous batch instead, with that
- * batch's votes.
+ * Probability that the traitor, as primary, sends the nodes in `against` the previous batch and its votes instead of
+ * the new proposal.
  */
 const REPEATED = 0.15;
 /** Fraction of the ticks on which the traitor sends an unsolicited checkpoint proof or NEW-VIEW. */

@@ -34,7 +34,7 @@ export class Quotes {
     this.kept.set(key, [...(this.kept.get(key) ?? []).slice(1 - KEPT), message]);
   }
 
-  /** Oldest first. */
+  /** The recorded statements of one type by one author, oldest first. */
   by<Type extends Statement['type']>(type: Type, author: NodeId): readonly Quote<Type>[] {
     return (this.kept.get(`${type} ${author}`) ?? []) as Quote<Type>[];
   }

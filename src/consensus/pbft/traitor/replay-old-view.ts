@@ -7,7 +7,10 @@ import { Memo } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 const MAX_RECORDED = 400;
-/** Fraction of messages that are followed by an old one, and of proposals that contain an old request. */
+/**
+ * Probability that a sent message is followed by an old one. Also the probability that a proposal gets an old request
+ * added.
+ */
 const REPLAYED = 0.25;
 const MAX_PROPOSED = 100;
 
@@ -19,9 +22,9 @@ export function replayOldView(tools: TraitorTools): Hooks {
   const recorded: PbftMessage[] = [];
   const proposals = new Memo<Proposal, Proposal>();
   const commits = new Memo<Commit, Commit>();
-  /** The first request of each batch that it proposed. */
+  /** The first request of each batch that the traitor proposed. */
   const proposed = new BoundedMap<Digest, Request>(MAX_PROPOSED);
-  /** New digests of the batches to which it added an old request, by their original digest. */
+  /** For each batch to which the traitor added an old request: its new digest, keyed by the original one. */
   const changedDigests = new BoundedMap<Digest, Digest>(MAX_PROPOSED);
   let recordings = 0;
 

@@ -9,7 +9,10 @@ import type { TraitorTools } from './tools.js';
 const DEPTH_WEIGHT = 2;
 /** Fraction of the changes to a list or object that affect it as a whole instead of a part inside it. */
 const WHOLE = 0.35;
-/** Fraction of the changes to a scalar field that are also made wherever the neighbouring parts have the same value. */
+/**
+ * Probability that a change to a scalar field is repeated in the nested parts that hold the same value, such as a
+ * sequence number and its copies in the proof.
+ */
 const THROUGHOUT = 0.3;
 /** Fraction of the changes inside a list that pick the traitor's own statement, which it can sign again. */
 const OWN = 0.7;
@@ -37,7 +40,7 @@ export class SmallChanges {
   /** Returns a mutated copy. It may still be valid, because some changes break no rule. */
   of(message: PbftMessage): PbftMessage {
     const fields = message as unknown as Fields;
-    // Forging the sender is left to the behaviour `forged-sender`.
+    // Never change `replica` here: forging the sender is left to the behaviour `forged-sender`.
     const changeable = contentFields(fields).filter((field) => field !== 'replica');
     return this.inFields(fields, changeable, { type: message.type, wholes: WHOLE }) as unknown as PbftMessage;
   }
@@ -141,7 +144,10 @@ function hasParts(value: unknown): boolean {
   return Array.isArray(value) ? value.length > 0 : isFields(value);
 }
 
-/** A VIEW-CHANGE's `stable` is the same number as `sequence` in the CHECKPOINTs that prove it. */
+/**
+ * Gives fields with the same meaning one name: a VIEW-CHANGE's `stable` is the `sequence` of the CHECKPOINTs that prove
+ * it.
+ */
 function meaningOf(field: string): string {
   return field === 'stable' ? 'sequence' : field;
 }

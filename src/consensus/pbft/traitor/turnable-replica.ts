@@ -83,7 +83,8 @@ export class TurnableReplica implements Protocol<PbftMessage> {
     input: Input<PbftMessage>,
     nowUs: Micros,
   ): Effect<PbftMessage>[] {
-    // Other traitors may send malformed messages. Hooks need not handle them: the honest replica rejects them.
+    // Pass a malformed message, which another traitor may send, straight to the honest replica. It rejects the message,
+    // and the hooks need not handle such input.
     if (input.kind === 'receive' && wellFormed(input.message, tools.limits) === undefined) {
       return this.applyHooks(hooks, this.honest.step(input, nowUs));
     }
@@ -112,7 +113,7 @@ export class TurnableReplica implements Protocol<PbftMessage> {
           changed.push({ ...effect, then: this.applyHooks(hooks, effect.then) });
           break;
         case 'trace':
-          // `traced` adds a Send step for each message that really leaves.
+          // Drop the honest replica's Send steps: `traced` adds one for each message that is really sent.
           if (effect.step.name !== 'Send') changed.push(effect);
           break;
         default:

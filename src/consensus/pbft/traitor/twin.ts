@@ -7,9 +7,9 @@ import type { TraitorTools } from './tools.js';
 const PREFIX = 'twin-';
 
 /**
- * Runs a second honest replica with the same name and keys (Bano et al., "Twins: BFT systems made robust"). The two do
- * not know of each other. The nodes in `against` communicate with the second one, the other nodes with the first, and
- * clients with both. The second one keeps its records in memory only.
+ * Runs a second honest replica with the same name and keys (Bano et al., "Twins: BFT systems made robust"). The two are
+ * unaware of each other. The nodes in `against` communicate with the twin, the other nodes with the original, and
+ * clients with both. The twin keeps its records in memory only.
  */
 export function twin(tools: TraitorTools): Hooks {
   const second = tools.context.createTwin();

@@ -24,7 +24,8 @@ export class UntimelyMessages {
     if (message === undefined || !('replica' in message)) return message;
     if (!('view' in message)) return this.mender.mend({ ...message, replica: id }, 'replica');
     const current = this.tools.view();
-    // Receivers keep only a replica's highest VIEW-CHANGE, so one that is far ahead would mask all lies in lower ones.
+    // Do not move a VIEW-CHANGE far ahead: receivers keep only a replica's highest one, so it would mask all lies in
+    // lower views.
     const later = message.type === 'ViewChange' ? [] : [this.tools.nextOwnView()];
     const view = random.pick([message.view, current, current + 1, ...later]);
     return this.mender.mend({ ...message, view, replica: id }, 'view');

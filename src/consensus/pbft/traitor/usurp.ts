@@ -10,9 +10,9 @@ import type { TraitorTools } from './tools.js';
 const COUPS = 0.2;
 
 /**
- * Does what only a primary or a quorum may do, without waiting for a view change. It proposes as a backup, asks for the
- * next view with a forged certificate, and announces views that nobody else asked for. When others do ask for a view,
- * it sends the NEW-VIEW in place of that view's primary.
+ * Does what only a primary or a quorum may do, without waiting for a view change. It proposes batches as a backup,
+ * sends a VIEW-CHANGE with a forged certificate, and sends NEW-VIEWs for views that no other replica wants. When the
+ * others do change the view, it sends the NEW-VIEW in place of the new primary.
  */
 export function usurp(tools: TraitorTools): Hooks {
   const { id, random, authenticator, options } = tools;
@@ -45,7 +45,10 @@ export function usurp(tools: TraitorTools): Hooks {
     return authenticator.sign<NewView>({ type: 'NewView', view, replica: id, viewChanges, prePrepares: [] });
   }
 
-  /** Starts a view of another primary. If a quorum has asked for the view, only the sender is wrong. */
+  /**
+   * Forges the NEW-VIEW for a view whose primary is another replica. If a quorum has sent VIEW-CHANGEs for that view,
+   * the message is valid except for its sender.
+   */
   function stolenView(view: number): NewView {
     const viewChanges = [viewChange(view, id), ...[...heard.values()].filter((change) => change.view === view)];
     const prePrepares = (certificates.select(viewChanges)?.proposals ?? []).map((proposal) =>
@@ -54,7 +57,10 @@ export function usurp(tools: TraitorTools): Hooks {
     return authenticator.sign<NewView>({ type: 'NewView', view, replica: id, viewChanges, prePrepares });
   }
 
-  /** Answers the VIEW-CHANGE that completes a quorum. */
+  /**
+   * Records a VIEW-CHANGE. If it completes a quorum for another primary's view, returns a forged NEW-VIEW for that
+   * view.
+   */
   function hear(change: ViewChange): PbftMessage[] {
     const { view, replica } = change;
     if (replica === id || heard.get(replica)?.view === view || !certificates.isValidViewChange(change)) return [];
@@ -63,14 +69,18 @@ export function usurp(tools: TraitorTools): Hooks {
     return others + 1 === quorums.quorum && primaryOf(view, nodes) !== id ? [stolenView(view)] : [];
   }
 
-  /** Claims the next view of the traitor, and the next view of another primary. */
+  /**
+   * Forges two NEW-VIEWs: for the next view that the traitor would lead, and for the next view that another replica
+   * would lead.
+   */
   function coup(current: number): NewView[] {
     return [newView(current), stolenView(current + (primaryOf(current + 1, nodes) === id ? 2 : 1))];
   }
 
   function forgeries({ requests, ...header }: Proposal): PbftMessage[] {
     const { view, sequence } = header;
-    // The next sequence number is still free, so only the sender is wrong.
+    // Propose the same batch at the next sequence number. That number is still free, so the proposal is valid except
+    // for its sender.
     const proposal: Proposal = { ...tools.alter(header, { sequence: sequence + 1, replica: id }), requests };
     if (!random.chance(COUPS)) return [proposal];
     return [proposal, withFalseClaim(tools, viewChange(view + 1, id), [header]), ...coup(view)];
@@ -85,11 +95,11 @@ export function usurp(tools: TraitorTools): Hooks {
       if (input.kind !== 'receive') return [];
       if (input.message.type === 'ViewChange') return broadcast(hear(input.message));
       if (input.message.type !== 'PrePrepare') return [];
-      // Two usurpers must not answer each other without end.
+      // React only to the real primary's proposals, or two usurpers would answer each other's forgeries forever.
       const { replica, view } = input.message;
       return replica !== id && replica === primaryOf(view, nodes) ? broadcast(forgeries(input.message)) : [];
     },
-    /** As primary, it lays claim to later views too. */
+    /** As primary, the traitor follows some of its proposals with forged NEW-VIEWs for later views. */
     send(to, message) {
       const isCoup = message.type === 'PrePrepare' && random.chance(COUPS);
       return [

@@ -15,14 +15,16 @@ const TOPICS: readonly (readonly PbftMessage['type'][])[] = [
   ['Batch', 'StateChunk'],
 ];
 
-/** Fraction of the turns as a traitor in which only one topic is withheld from the nodes in `against`. */
+/**
+ * Probability that only one topic is withheld from the nodes in `against`, drawn each time the replica turns traitor.
+ */
 const ONE_TOPIC = 0.3;
-/** Fraction of the turns as a traitor in which one topic is also withheld from the other nodes. */
+/** Probability that one topic is also withheld from the other nodes, drawn each time the replica turns traitor. */
 const FROM_THE_REST = 0.3;
 
 /**
- * Withholds some types of messages, but never lies. Each turn as a traitor draws the withheld types for each node in
- * `against`, the types for the other nodes, and whether clients get replies.
+ * Withholds some types of messages, but never lies. Each time the replica turns traitor, it draws anew which types it
+ * withholds from each node in `against`, which from the other nodes, and whether clients get replies.
  */
 export function withhold(tools: TraitorTools): Hooks {
   const { random, peers } = tools;

@@ -9,8 +9,8 @@ const OTHER_BATCH = 0.5;
 
 /**
  * Sends votes and DECIDED with digests that nobody proposed, proposals whose digest does not match the batch, and
- * replies with false outcomes. A false proposal either has the same false digest for all, or another batch for
- * `against`.
+ * replies with false outcomes. There are two kinds of false proposal: all replicas get a false digest, or the nodes in
+ * `against` get the true digest with another batch.
  */
 export function wrongDigest(tools: TraitorTools): Hooks {
   const falseMessages = new Memo<PbftMessage, PbftMessage>();
