@@ -64,7 +64,8 @@ class ReportChecker implements LinearizabilityChecker {
     const history: EtcdHistory = { operations, refusals, leases: new Leases(operations), partial };
     const broken = watches.map((watch) => contradictionOf(() => checkStream(watch)));
     const sound = watches.filter((_, index) => broken[index] === undefined);
-    // Watch events reveal most of what the search would otherwise have to guess, so the first check includes them.
+    // Check the operations together with the watches first. Watch events reveal most of what the search would otherwise
+    // have to guess.
     const together = decide(history, sound, deadline);
     const isBlameOpen = together.verdict === 'illegal' && sound.length > 0;
     const alone = isBlameOpen ? decide(history, [], deadline.part(BLAME_SHARE)) : together;

@@ -6,7 +6,10 @@ import type { RevisionOrder } from './revision-order.js';
 export interface Refusal {
   readonly operation: EtcdOperation;
   readonly reason: 'compacted' | 'future';
-  /** Whether etcd's tests judge this refusal. They ignore one that they recorded as `Error`. */
+  /**
+   * Whether a wrong refusal is a violation. False if the report recorded it as `Error`, because etcd's own tests ignore
+   * those.
+   */
   readonly binding: boolean;
 }
 

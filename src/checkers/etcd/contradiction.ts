@@ -7,15 +7,15 @@ import { describe } from '../models/etcd-words.js';
 
 export type EtcdOperation = ClientOperation<EtcdRequest, EtcdResponse>;
 
-/** Something that a watch received. */
+/** An event or a progress notification that a watch received. */
 export interface Delivery {
   readonly process: number;
   /** Start of the watch. */
   readonly call: Micros;
   readonly atUs: Micros;
-  /** "the watch of /pods/* from revision 7" */
+  /** The watch's name in messages, such as "the watch of /pods/* from revision 7". */
   readonly watch: string;
-  /** "put(a, 1) of revision 9" */
+  /** What the watch received, such as "put(a, 1) of revision 9". */
   readonly what: string;
 }
 
@@ -26,7 +26,7 @@ export function isDelivery(witness: Witness): witness is Delivery {
   return 'watch' in witness;
 }
 
-/** "process 3", "the watch of /pods/* from revision 7" */
+/** Names a witness in a message, such as "process 3" or "the watch of /pods/* from revision 7". */
 export function who(witness: Witness): string {
   return isDelivery(witness) ? witness.watch : `process ${witness.process}`;
 }

@@ -21,7 +21,7 @@ export interface Change {
   readonly write?: Write;
   value?: { readonly is: StoredValue; readonly by: Witness };
   version?: { readonly is: number; readonly by: Witness };
-  /** The latest revision at which the key was seen still in the state that this change left. */
+  /** The latest revision at which a client saw the key still unchanged since this change, and who saw it. */
   seen: { readonly at: number; readonly by: Witness };
 }
 
@@ -62,14 +62,17 @@ export interface KeyFacts {
 }
 
 /**
- * What answers and watch events say about each key at each revision. A read that finds a value of revision 7 at revision
- * 9 says that the key was put at 7 and not changed at 8 and 9, whoever wrote it.
+ * Collects what answers and watch events prove about each key at each revision. For example, a read at revision 9
+ * returns a value with modification revision 7. Then the key was put at revision 7 and not changed at 8 or 9, whoever
+ * wrote it.
  */
 export class Facts {
   readonly keys = new Map<string, KeyFacts>();
   readonly byRevision = new Map<number, Change[]>();
   private readonly listings: Listing[] = [];
-  /** For each set of keys that is watched, its spans of revisions: ascending, and merged by {@link compare}. */
+  /**
+   * For each watched range of keys: the spans of revisions that watches cover. {@link compare} sorts and merges them.
+   */
   private readonly watched = new Map<string, Watched[]>();
 
   /** @throws Contradiction if an answer contradicts a write or another answer */
@@ -284,12 +287,12 @@ export class Facts {
   }
 }
 
-/** "process 3 saw", "the watch of a reported" */
+/** Begins a sentence about a witness, such as "process 3 saw" or "the watch of a reported". */
 export function saw(by: Witness): string {
   return `${who(by)} ${isDelivery(by) ? 'reported' : 'saw'}`;
 }
 
-/** "put(a, 1)", "delete(a)" */
+/** Describes a change, such as "put(a, 1)" or "delete(a)". */
 export function changeText(key: string, put: boolean, value: StoredValue | undefined): string {
   return put ? `put(${key}${value === undefined ? '' : `, ${value}`})` : `delete(${key})`;
 }

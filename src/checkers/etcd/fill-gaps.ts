@@ -8,8 +8,8 @@ import type { Narrowed } from './narrow-gaps.js';
 import { type Mark, Replay } from './replay.js';
 
 /**
- * Number of dead ends before the search restarts its latest choices in another order. The limit grows with each
- * restart.
+ * Number of dead ends after which the search undoes its latest choices and retries them in a randomized order. The
+ * limit grows with each restart.
  */
 const FIRST_PATIENCE = 30;
 const PATIENCE_GROWTH = 1.05;
@@ -20,7 +20,7 @@ interface Frame {
   readonly mark: Mark;
   /** Fillers that are left to try, the best last. */
   readonly untried: Filler[];
-  /** The conflict set: earlier gaps whose chosen fillers made the fillers tried here fail. */
+  /** The conflict set: the earlier gaps whose choices caused fillers of this gap to fail. */
   readonly culprits: Set<Gap>;
   taken?: Pool | undefined;
 }
@@ -167,8 +167,8 @@ export class GapSearch {
       if (step.kind === 'put')
         blame(this.revokes.get(step.lease)?.filter((gap) => gap.revision <= revision) ?? [], culprits);
     }
-    // If the operation's own revision is a gap, its answer may be wrong only because another request was chosen to fill
-    // that gap.
+    // Also blame the gap at the operation's own revision, if there is one. The answer may be wrong only because another
+    // request was chosen to fill that gap.
     const own = this.frames.findLast(({ gap }) => gap.revision <= revision)?.gap;
     if (own?.revision === operation.output?.revision && own !== undefined) blame([own], culprits);
   }

@@ -87,13 +87,14 @@ export function gapsOf(known: Known): Gap[] {
     gap.fillers = [...own, ...others].filter((filler) => fits(filler, gap, known));
     if (gap.fillers.length === 0) throw unfilled(gap, known);
     gaps.push(gap);
-    // With more gaps than timed-out writes, the matching is bound to fail. Stop here: billions of gaps may follow.
+    // Stop once there are more gaps than timed-out writes. The matching is then bound to fail, and billions of gaps may
+    // follow.
     if (unclear.length === 0 && ++unanswered > order.timedOut.length) break;
   }
   return gaps;
 }
 
-/** The contradiction of a gap that no request can fill. */
+/** Builds the contradiction for a gap that no request can fill. */
 export function unfilled({ revision, changes }: Gap, { order }: Known): Contradiction {
   const [change] = changes;
   const hint = 'If the operations of a client are missing, add its operations.json.';
@@ -152,7 +153,7 @@ function fillersOf(operations: readonly EtcdOperation[], { facts, leases }: Know
 function demanding(writes: readonly Write[], conditions: readonly EtcdCondition[]): HiddenWrite[] {
   return writes.map((write) => {
     const condition = conditions.find(({ key }) => key === write.key);
-    // A delete makes a revision only if the key exists.
+    // If the only write is a delete, require that the key exists. Otherwise the request would not create a revision.
     return { ...write, ...(condition && { condition }), ...(writes.length === 1 && !write.always && { exists: true }) };
   });
 }

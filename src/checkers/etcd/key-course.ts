@@ -5,14 +5,17 @@ import { type Change, type Presence, saw } from './facts.js';
 import type { Gap, HiddenWrite, Known } from './gaps.js';
 import { deletionOf, type Write } from './writes.js';
 
-// A key's state is packed into one number: its version, plus VERSIONS times its revision if some transaction's
-// condition compares against that revision.
+// A key's state is packed into one number: version + VERSIONS × revision. The revision is included only if some
+// transaction's condition compares against it.
 const VERSIONS = 2 ** 26;
 const ABSENT = 0;
-/** Stands for any version. */
+/** The key exists, but its version is unknown or does not matter. */
 const PRESENT = VERSIONS - 1;
 
-/** The least and the most writes to a key that the coming gaps can contain, given the later facts about the key. */
+/**
+ * The minimum and maximum number of writes to a key that the coming gaps can contain, given the later facts about the
+ * key.
+ */
 export interface Cost {
   readonly least: number;
   readonly most: number;
@@ -26,11 +29,15 @@ export interface Opening {
   readonly course: KeyCourse;
   readonly gap: Gap;
   readonly change: Change | undefined;
-  /** Whether the key is known not to change here. A delete is then possible only if the key does not exist. */
+  /** Whether the key is known not to change in this gap. A filler may then delete it only if it does not exist. */
   readonly still: boolean;
-  /** What the gap's fillers may do to the key; `undefined`: nothing. */
+  /**
+   * The writes that the gap's fillers may make to the key. An `undefined` entry means that the key may stay untouched.
+   */
   readonly writes: (HiddenWrite | undefined)[];
-  /** The states that the key can have before and after the gap. The costs count up to {@link due}. */
+  /**
+   * The states that the key can have before and after the gap. Their costs cover the gaps up to revision {@link due}.
+   */
   before: Costs;
   after: Costs;
   /** The next revision at which the key's state is certain. */
@@ -44,12 +51,14 @@ interface Step {
   readonly presence?: Presence;
 }
 
-/** For the key after the step at `revision`: the earliest revisions whose gaps can still influence it. */
+/**
+ * How far back the key depends on gaps, after the step at `revision`. The search uses it to decide how far to backjump.
+ */
 interface Roots {
   readonly revision: number;
-  /** The earliest that can influence the key's packed state. */
+  /** Gaps before this revision cannot influence the key's packed state. */
   readonly state: number;
-  /** The earliest that can influence anything about the key, including its revision and its lease. */
+  /** Gaps before this revision cannot influence anything about the key, including its revision and its lease. */
   readonly whole: number;
 }
 
@@ -71,7 +80,7 @@ export class KeyCourse {
     this.counted = known.facts.of(key).counted;
   }
 
-  /** Adds a gap. Gaps come in ascending order. */
+  /** Adds a gap. Gaps must be added in ascending order. */
   open(gap: Gap): Opening {
     const { facts } = this.known;
     const change = facts.of(this.key).byRevision.get(gap.revision);

@@ -5,7 +5,7 @@ interface Lease {
   readonly revokes: EtcdOperation[];
   /** Keys that some request puts with this lease. */
   readonly keys: Set<string>;
-  /** The subset of {@link keys} with such a put whose answer does not show that it took effect. */
+  /** The subset of {@link keys} for which it is uncertain whether one of those puts took effect. */
   readonly hidden: Set<string>;
 }
 

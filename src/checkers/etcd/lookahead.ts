@@ -6,7 +6,9 @@ import type { Narrowed } from './narrow-gaps.js';
 
 /** How many gaps to look ahead when checking that the keys allow enough writes to fill them. */
 const HORIZON = 100;
-/** With at most this many spare writes, the score strongly prefers fillers that keep later writes possible. */
+/**
+ * If the slack (see `spareWrites`) is at most this, the score strongly prefers fillers that keep later writes possible.
+ */
 const TIGHT = 4;
 
 export interface Choices {
@@ -65,7 +67,8 @@ export class Lookahead {
         : forced.find(({ course }) => !writes.some(({ key }) => key === course.key));
       if (obstacle) obstacles.add(obstacle.course);
       else if (request === undefined || request.call > gap.deadline) exhausted.push(pool);
-      // An acknowledged request with this revision is by far the most likely.
+      // Give an acknowledged request the top score. Its answer carries this revision, so it is by far the most likely
+      // filler.
       else if (request.return !== undefined) scored.push([filler, 100]);
       else scored.push([filler, this.score(writes, openings, needs, pressure, spare) + noise()]);
     }
@@ -77,8 +80,8 @@ export class Lookahead {
   }
 
   /**
-   * Scores a filler. It scores higher if it writes the key that is due first, if the number of needed writes that it
-   * supplies is close to `pressure`, and if it keeps later writes possible.
+   * Scores a filler. Three things raise the score: it writes the key whose needed write is due first; the number of
+   * needed writes that it supplies is close to `pressure`; and it keeps later writes possible.
    */
   private score(
     writes: readonly HiddenWrite[],
@@ -106,8 +109,8 @@ export class Lookahead {
   }
 
   /**
-   * How many needed writes each gap must supply on average. If the gaps cannot supply enough, returns the keys that
-   * together need too many.
+   * Later facts may require certain writes to a key. Returns how many of these needed writes each gap must supply on
+   * average. If the gaps cannot supply enough, returns the keys that together need too many.
    */
   private pressure({ index }: Gap, needs: readonly Need[]): number | Set<KeyCourse> {
     let total = 0;
@@ -124,8 +127,9 @@ export class Lookahead {
   }
 
   /**
-   * The slack: how many more writes the keys allow than the next gaps require. If it is negative, returns the keys that
-   * together allow too few.
+   * Computes the slack. Each of the next gaps must contain a write, but later facts limit how often each key can be
+   * written. The slack is the number of writes allowed minus the number required. If it is negative, returns the keys
+   * that together allow too few.
    */
   private spareWrites(gap: Gap): number | Set<KeyCourse> {
     const allowed = new Map<KeyCourse, { due: number; left: number }>();

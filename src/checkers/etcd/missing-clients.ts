@@ -10,7 +10,7 @@ const FOREIGN_VALUES = 3;
 
 /** Why a history seems to lack the operations of some clients. */
 export interface MissingClients {
-  /** False if a store that makes unrequested changes could produce the same history. */
+  /** False if a buggy store that changes keys on its own could produce the same history. */
   readonly certain: boolean;
   readonly text: string;
 }
@@ -37,8 +37,8 @@ export function missingClients(
     }
   }
   const foreign = new Set<number>();
-  // Set if a value of this history shows up at a revision that no answer accounts for. The store may then have applied
-  // a request twice.
+  // Set if a value that one of the known requests wrote appears at a revision that no answer accounts for. The store
+  // may then have applied a request twice.
   let isOwnSeen = false;
   const see = ({ value, revision }: { readonly value?: string; readonly revision: number }) => {
     if (value === undefined || answered.has(revision)) return;

@@ -7,7 +7,7 @@ const ROUNDS = 6;
 /** The keys that may change in the gaps. */
 export interface Narrowed {
   readonly courses: ReadonlyMap<string, KeyCourse>;
-  /** For each gap, by key. */
+  /** For each gap, the openings of the keys that it may change. */
   readonly openings: readonly ReadonlyMap<string, Opening>[];
 }
 

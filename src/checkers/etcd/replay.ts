@@ -4,7 +4,7 @@ import type { EtcdOperation } from './contradiction.js';
 import type { Filler, Known } from './gaps.js';
 import { leaseOfSolePut } from './revision-order.js';
 
-/** A map that notes how to undo each change. */
+/** A map that logs how to undo each change. */
 class UndoableMap<Item> extends Map<string, Item> {
   constructor(private readonly undo: (() => void)[]) {
     super();
@@ -68,13 +68,13 @@ export class Replay {
     this.state.revision = revision;
   }
 
-  /** Executes a request in the filler's branch. Returns whether it made the next revision. */
+  /** Executes a request to fill a gap. Returns true if it takes the filler's branch and creates the next revision. */
   fill(operation: EtcdOperation, { failure, writes }: Filler): boolean {
     const { state } = this;
     const { input } = operation;
     if (input.f === 'txn') {
       if (fails(state, input) !== failure) return false;
-      // etcd refuses the whole request if one of its leases is gone.
+      // Reject the filler if it uses a lease that is gone: etcd would refuse the whole request.
       const isGone = (lease: string) => lease !== '' && !state.leases.has(lease) && !this.known.leases.isLoose(lease);
       if (writes.some(({ lease }) => isGone(lease))) return false;
     }
@@ -131,8 +131,8 @@ export class Replay {
   }
 
   /**
-   * Whether the lease may already have been revoked when the put executed. Revoking a lease without keys creates no
-   * revision, so such a revoke never appears as a filler.
+   * Whether the lease may already have been revoked when the put executed. This needs a separate check: revoking a
+   * lease without keys creates no revision, so such a revoke never appears as a filler.
    */
   private mayBeGone(lease: string, put: EtcdOperation): boolean {
     const { state } = this;

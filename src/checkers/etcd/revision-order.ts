@@ -18,8 +18,8 @@ export interface Revision {
   /** Of the operations that saw this revision or a later one, the one that returned first. */
   firstToReturn?: EtcdOperation;
   /**
-   * The latest call time among the operations that took effect before {@link others}. Those cannot have taken effect
-   * earlier than this.
+   * The earliest time at which {@link others} can have taken effect: the latest call among the operations ordered
+   * before them.
    */
   notBefore: number;
 }

@@ -20,7 +20,7 @@ import type { Keys } from './facts.js';
 export interface Watch {
   readonly process: number;
   readonly call: Micros;
-  /** "the watch of /pods/* from revision 7" */
+  /** The watch's name in messages, such as "the watch of /pods/* from revision 7". */
   readonly name: string;
   /** Absent if the record has no request, or one with an unsupported field. */
   readonly request?: Keys & { readonly from: number; readonly withPrevious: boolean };
@@ -79,7 +79,7 @@ export function readWatch({ invoke, completion }: PairedOperation, onUnused: OnU
 function eventOf(value: Value, timeUs: Micros, onUnused: OnUnsupported): WatchEvent {
   const event = fields(value);
   for (const field of unsupportedFields(event, EVENT)) onUnused(`Events.${field}`);
-  // The oldest reports have the change in `Op`.
+  // Merge in `Op`, where the oldest reports keep the type, key and value.
   const { Type: type, Key, Value: held } = { ...event, ...fields(event.Op) };
   const put = type === 'put-operation' || type === 'put';
   if (!put && type !== 'delete-operation' && type !== 'delete') {

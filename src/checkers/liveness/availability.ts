@@ -14,7 +14,10 @@ export interface AvailabilityOptions {
    * quorum.
    */
   readonly cluster?: QuorumRule;
-  /** Kinds of faults after which correct nodes may take longer, each with the reason. A late recovery is then only a warning. */
+  /**
+   * Kinds of faults after which correct nodes may need longer than `recoveryMs`, each with the reason. A late recovery
+   * is then only a warning.
+   */
   readonly excuses?: ReadonlyMap<string, string>;
 }
 
@@ -52,11 +55,11 @@ export class Availability implements ProgressRule {
   private wasBusy = false;
   private lastUs: Micros = 0;
   private readonly load = { ended: 0, ok: 0, lastOkUs: 0, outageUs: 0, outageEndUs: 0 };
-  /** Kinds of operations that clients invoked before the final reads. */
+  /** The services (read, update) that clients invoked before the final reads. */
   private readonly asked = new Set<Service>();
   /**
-   * For each kind, after the recovery began: the time of the first invocation, and the time at which an operation
-   * invoked since then first succeeded.
+   * For each service, counted from the start of the recovery: `askedUs` is when it was first invoked, and `servedUs` is
+   * when a new invocation first succeeded.
    */
   private readonly askedUs = new Map<Service, Micros>();
   private readonly servedUs = new Map<Service, Micros>();
@@ -90,7 +93,8 @@ export class Availability implements ProgressRule {
         if (event.phase === 'load') this.load.lastOkUs = event.timeUs;
         if (event.phase === 'heal') this.endOutage(event.timeUs);
         if (event.phase === 'recovery') {
-          // Operations still in flight count as asked, so that a cluster on which all clients hang does not pass.
+          // Treat operations still in flight as invoked at the start of the recovery. Otherwise a cluster on which all
+          // clients hang would count as untested instead of failing.
           for (const invoke of this.outstanding.values()) this.askedUs.set(serviceOf(invoke), event.timeUs);
         }
         break;
@@ -134,12 +138,14 @@ export class Availability implements ProgressRule {
         anomalies: [],
       };
     }
-    // Operations that clients never invoked, or first invoked too late to expect an answer in time.
+    // Find the services that were not really tested: clients never invoked them, or first did so in the second half of
+    // the time allowed.
     const untested = missing.filter(
       (service) => (this.askedUs.get(service) ?? boundUs) > recoveryAt + this.recoveryUs / 2,
     );
     if (untested.length > 0 && untested.length === missing.length) {
-      // If the clients were stuck on a failing cluster, they had no chance to ask. That is not merely thin evidence.
+      // Give the reason `thin-evidence` only if the cluster was serving and the clients were idle. Clients that were
+      // stuck on a failing cluster had no chance to invoke anything.
       const wasIdle = this.servedUs.size > 0 && this.unserved.length === 0 && !this.wasBusy;
       return {
         ...base,
@@ -180,7 +186,7 @@ export class Availability implements ProgressRule {
     return { ...base, verdict: 'valid', summary, anomalies };
   }
 
-  /** Ignores the final reads, which {@link finalReads} covers. */
+  /** Records which service an invocation uses. Skips the final reads, which {@link finalReads} tracks. */
   private observeAsked(invoke: InvokeEvent): void {
     if (this.phases.has('final')) return;
     const service = serviceOf(invoke);

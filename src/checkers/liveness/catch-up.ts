@@ -33,8 +33,8 @@ interface Goal {
  * Clients do not notice a stuck node while the others form a quorum, but the cluster then tolerates one fault less than
  * it should.
  *
- * Only honest nodes are checked. Traitors do not excuse a lagging node, even if they stay to the end, unless there are
- * more than the cluster tolerates.
+ * Traitors (Byzantine nodes) are not checked. Honest nodes must catch up even if the traitors stay to the end, unless
+ * there are more traitors than the cluster tolerates.
  */
 export class CatchUp implements ProgressRule {
   readonly name = 'catch-up';
@@ -46,7 +46,8 @@ export class CatchUp implements ProgressRule {
   /** Why the nodes cannot be expected to catch up. */
   private excuse: string | undefined;
   /**
-   * The latest term that had a leader, and when it was first reported. Each new leader restarts the snapshot transfer.
+   * The latest term that had a leader, and when it was first reported. It is tracked because each new leader restarts a
+   * snapshot transfer, which delays a lagging node.
    */
   private leadership = { term: 0, sinceUs: 0 };
   private goal: Goal | undefined;
@@ -131,8 +132,8 @@ export class CatchUp implements ProgressRule {
     if (this.health.traitors.has(node)) return;
     if (role === 'leader' && term > this.leadership.term) this.leadership = { term, sinceUs: timeUs };
     const before = this.standings.get(node)?.commitIndex ?? -1;
-    // Once the goal is set, only increases count, so that a node whose index goes up and down cannot prolong the run
-    // for ever.
+    // Once the goal is set, ignore decreases. Otherwise a node whose index goes up and down would look like progress
+    // and prolong the run for ever.
     if (commitIndex === undefined || commitIndex === before || (this.goal && commitIndex < before)) return;
     this.standings.set(node, { commitIndex, sinceUs: timeUs });
   }
@@ -153,8 +154,9 @@ export class CatchUp implements ProgressRule {
   }
 
   /**
-   * Judges nodes that were not added back. A leader may refuse a node that never catches up with the clients' writes
-   * (thesis §4.2.1), but the node must still make progress.
+   * Judges removed nodes that the harness failed to add back. A leader may refuse a node that never catches up with the
+   * clients' writes (thesis §4.2.1). So this is a violation only if the node's commit index did not advance at all for
+   * too long.
    */
   private judgeRefusal(nodes: readonly NodeId[], event: FaultEvent): void {
     if (this.excuse !== undefined || this.health.inForce().length > 0 || this.isRestless(event.timeUs)) return;
@@ -170,13 +172,13 @@ export class CatchUp implements ProgressRule {
     const lasting = this.health.inForce().find(({ fault }) => !['upgrade', 'byzantine'].includes(fault.kind));
     if (lasting) this.excuse ??= `${lasting.fault.kind} was never healed`;
     const indexes = [...this.standings.values()].map(({ commitIndex }) => commitIndex);
-    // Half of the honest nodes are at least f+1 nodes, which is enough for a replica of a Byzantine protocol to trust
-    // them.
+    // Take the median: the index that half of the honest nodes have reached. Those are at least f+1 nodes, enough for a
+    // replica of a Byzantine protocol to trust them.
     const commitIndex = indexes.sort((left, right) => left - right)[Math.floor(indexes.length / 2)];
     if (commitIndex !== undefined) this.goal = { commitIndex, fromUs };
   }
 
-  /** Whether the latest leader has had too little time to send a snapshot. */
+  /** Whether the leader changed so recently that it has had too little time to send a snapshot. */
   private isRestless(nowUs: Micros): boolean {
     return nowUs - this.leadership.sinceUs < this.patienceUs / 2;
   }
@@ -217,8 +219,8 @@ export class CatchUp implements ProgressRule {
       ],
       operations: [],
       nodes: [node],
-      // Dated at the moment when the violation became certain, so that the story presents earlier failures as its
-      // cause.
+      // Date the anomaly at the moment when it became certain, so that the report's story presents earlier failures as
+      // its cause.
       fromUs: this.lastUs,
       toUs: this.lastUs,
     };

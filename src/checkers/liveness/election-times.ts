@@ -6,28 +6,31 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import type { Health } from './health.js';
 
-/** Time for the messages and syncs of one election in the simulator, and for the answer to a request for a status. */
+/**
+ * Time added to an election's limit. It covers the election's messages and fsyncs in the simulator, and the reply to a
+ * status poll.
+ */
 const MESSAGES_US = usFromMs(50);
 
 /**
- * The significance level: elections are too slow if a correct cluster would have this many slow ones with a lower
- * probability.
+ * The significance level. The check fails if the probability that a correct cluster has this many slow elections is
+ * below it.
  */
 const LEAST_CHANCE = 1e-9;
 
 /** Number of slow elections that a story lists. */
 const LISTED = 3;
 
-/** An election that follows when a fault takes the leader away from a healthy cluster. */
+/** An election that starts when a fault removes the leader from a healthy cluster. */
 interface Election {
   readonly former: NodeId;
   readonly fromUs: Micros;
   /**
-   * The nodes that could have won and still might have. A node is removed when, after the time limit, it reports that
-   * it does not lead.
+   * The nodes that may still turn out to have won in time. A node is removed once it reports, after the time limit,
+   * that it does not lead. If none is left, the election was slow.
    */
   readonly undecided: Set<NodeId>;
-  /** When it was known to be over, or to be slow. */
+  /** When the status reports showed that the election was over, or that it was slow. */
   knownUs: Micros;
 }
 
@@ -64,8 +67,8 @@ export class ElectionTimes {
 
   /** @param quorum the nodes that are healthy now, if they form a quorum and no other node can reach them */
   observeFault({ timeUs, beganUs = 0 }: FaultEvent, quorum: readonly NodeId[] | undefined): void {
-    // A fault's event is recorded only after its probe. So discard the elections that ended after the fault actually
-    // began.
+    // Discard the elections that ended after this fault began, because it may have disturbed them. They can exist
+    // because a fault's event is recorded only after its probe.
     this.ended = this.ended.filter(({ knownUs }) => knownUs <= beganUs);
     this.current = undefined;
     const { wasCalm, changedUs } = this.health.before;
@@ -101,7 +104,7 @@ export class ElectionTimes {
       ],
       operations: [],
       nodes: [first.former],
-      // In a story, the first slow election stands for all of them.
+      // Date the anomaly at the first slow election, which represents all of them in the report's story.
       fromUs: first.fromUs + limitUs,
       toUs: first.fromUs + limitUs,
     };

@@ -3,8 +3,8 @@ import { formatDuration } from '../../core/kernel/units.js';
 import type { Health } from './health.js';
 
 /**
- * Turns an invalid check into `unknown` if an overloaded machine explains it: each of its violations missed a time
- * limit by no more than the time that the machine lost in that period. Otherwise the violations stand.
+ * Turns an `invalid` check into `unknown` if an overloaded machine explains every violation. A violation is explained
+ * if it missed a time limit by no more than the time that the machine lost in that period.
  */
 export function excusedByLag(check: CheckResult, health: Health): CheckResult {
   const isExplained = ({ late }: Anomaly) => late && health.lostUs(late.fromUs, late.toUs) >= Math.max(1, late.byUs);

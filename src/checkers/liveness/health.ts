@@ -20,15 +20,15 @@ export class Health {
    */
   private readonly lasting = new Map<number, FaultEvent>();
   /**
-   * For each fault: the start of the disturbance that it belongs to. Faults with no time to settle between them form
-   * one disturbance.
+   * For each fault: the start of the disturbance that it belongs to. A fault that begins before the previous one has
+   * settled (see {@link settledUs}) continues the same disturbance.
    */
   private readonly disturbedUs = new Map<number, Micros>();
   private unsettled = { fromUs: 0, untilUs: 0 };
   private readonly lags: LagEvent[] = [];
   /** The kinds of all faults so far, in order of first occurrence. */
   readonly kinds = new Set<FaultEvent['fault']['kind']>();
-  /** Nodes that have been traitors. What they report proves nothing. */
+  /** Nodes that have been made Byzantine at some point. Their status reports cannot be trusted. */
   readonly traitors = new Set<NodeId>();
   /** Why the cluster may be unhealthy although no fault is in force: "n2 crashed". */
   doubt: string | undefined;
@@ -72,8 +72,8 @@ export class Health {
   }
 
   /**
-   * The time from which healed faults can no longer affect a real machine. After its heal, a fault may be felt for as
-   * long as it lasted, because TCP has backed off exponentially and nodes must catch up.
+   * The time from which healed faults can no longer affect a real machine. A fault may have effects after its heal for
+   * as long as it lasted, because TCP has backed off exponentially and nodes must catch up.
    */
   get settledUs(): Micros {
     return this.unsettled.untilUs;

@@ -10,7 +10,7 @@ import type { Health } from './health.js';
  */
 const MEASURED_US = { least: usFromMs(1000), most: usFromMs(10_000) } as const;
 
-/** A longer time between two successful updates is an outage. */
+/** If two successful updates are further apart than this, the time between them counts as an outage. */
 const LONGEST_PAUSE_US = usFromMs(1000);
 
 /** Whether a node reports that it is the leader. If its status has no role, that means naming itself as `leader`. */
@@ -43,8 +43,8 @@ export class Leaderships {
   }
 
   /**
-   * The mean tenure of a leader under load. Time under faults or in outages is excluded, because these also delay a
-   * protocol that rotates its leaders.
+   * The mean tenure of a leader under load. Time under faults or in outages is excluded, because it would lengthen the
+   * tenures even of a protocol that rotates its leaders on purpose.
    */
   get meanLeadUs(): Micros {
     return this.calm.servedUs / (this.calm.changes + 1);
@@ -55,7 +55,7 @@ export class Leaderships {
   }
 
   /**
-   * The estimated election time: the first election or the median of the later ones, whichever is longer, doubled
+   * The estimated election time. It is the longer of the first election and the median of the later ones, doubled
    * because election timeouts are random.
    */
   get electionUs(): Micros {

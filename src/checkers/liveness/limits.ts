@@ -8,7 +8,7 @@ export interface ProgressLimits {
   readonly catchUpMs: number | undefined;
   readonly membershipChangeMs: number | undefined;
   readonly atRestMs: number | undefined;
-  /** The declared time of one election. Undefined: it is measured. */
+  /** The declared time of one election. If undefined, the run measures it. */
   readonly electionMs: number | undefined;
   /**
    * False if the adapter withdraws its promise of a stable leader for these options, for example because heartbeats are

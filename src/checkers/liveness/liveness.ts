@@ -60,8 +60,8 @@ export class Liveness {
   private skipped: string | undefined;
   private readonly availability: Availability;
   /**
-   * The catch-up rule of a run that does not wait for its nodes after the final reads. It is judged in the last phase
-   * instead.
+   * The catch-up rule if the run does not wait for lagging nodes after the final reads. It is then judged in the last
+   * phase.
    */
   private readonly lateCatchUp: CatchUp | undefined;
   private readonly leaderships = new Leaderships(this.health);
@@ -131,7 +131,10 @@ export class Liveness {
     return this.options.system.stickyClients === true || this.unserved.areRefusedAtHome;
   }
 
-  /** Completes the checks of a run with what the last phase showed, and excuses what the machine's lag explains. */
+  /**
+   * Completes the results of a run's checks with the findings of the last phase. Violations that an overloaded machine
+   * explains become `unknown`.
+   */
   conclude(checks: readonly CheckResult[]): CheckResult[] {
     const { lastPhase, health, skipped } = this;
     const judged = [...checks, ...this.lateCatchUpResult()];
@@ -210,14 +213,15 @@ export class Liveness {
   }
 
   /**
-   * Downgrades an `availability` violation to a warning if the load's clients were only stuck on nodes that do not
-   * serve. Liveness is a property of the cluster: it has recovered if another node served a new client.
+   * Downgrades an `availability` violation to a warning if the workload's clients were merely stuck on nodes that do
+   * not serve. The cluster as a whole has recovered if another node served a new client in the last phase.
    */
   private servedElsewhere(check: CheckResult): CheckResult | undefined {
     const { lastPhase, unserved } = this;
     if (check.checker !== AVAILABILITY || check.verdict !== 'invalid' || !this.asksEachNode) return undefined;
     if (!lastPhase?.end || lastPhase.convergence.pending() || lastPhase.convergence.failure) return undefined;
-    // Clients that can fail over would have found the serving node, so timeouts suggest that they left it for a reason.
+    // Keep the violation if requests timed out and the clients can fail over. Such clients would have found the serving
+    // node, so the timeouts suggest that it failed them too.
     if (lastPhase.hadTimeouts && !this.options.system.stickyClients) return undefined;
     const { nodes: failed } = unserved.failures;
     const unasked = [...lastPhase.serving].filter((node) => !failed.has(node));

@@ -8,8 +8,8 @@ import type { ProgressRule } from './progress-rule.js';
 import { type SteadyServiceOptions, steadyService } from './steady-service.js';
 
 /**
- * `steady-service` for a system that declares no limits. They are derived from the run's first election. A finding is
- * only a warning, because the system has not promised to serve while a minority is down.
+ * The `steady-service` rule for a system that declares no limits. The limits are derived from the run's first election
+ * instead. A finding is only a warning, because the system has not promised to serve while a minority is down.
  */
 export function measuredSteadiness(
   health: Health,

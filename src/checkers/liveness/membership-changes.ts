@@ -9,12 +9,15 @@ import type { ProgressRule } from './progress-rule.js';
 export const MEMBERSHIP = 'membership';
 
 /**
- * Lower bound on the limit, however short the timeouts. It spans enough status polls to show which nodes are catching
- * up.
+ * Lower bound on the time limit for a change, however short the system's timeouts. It spans enough status polls to show
+ * which nodes are catching up.
  */
 const LEAST_LIMIT_MS = 5000;
 
-/** Factor for the limit if the cluster has no lasting leader: several elections in a row may fail. */
+/**
+ * The time limit is multiplied by this if the cluster has no lasting leader, because several elections in a row may
+ * fail.
+ */
 const WITHOUT_LEADER = 4;
 
 /**
@@ -49,7 +52,7 @@ export class MembershipChanges implements ProgressRule {
   /** Each node's last log index, and the number of consecutive status reports in which it was behind the leader. */
   private readonly logs = new Map<NodeId, { readonly index: number; readonly behind: number }>();
   /**
-   * `index`: a node whose log ends before it counts as behind. `lastIndex`: the last log index in the leader's latest
+   * A node counts as behind if its log ends before `index`. `lastIndex` is the last log index in the leader's latest
    * report.
    */
   private level = { index: 0, lastIndex: 0 };
@@ -57,8 +60,8 @@ export class MembershipChanges implements ProgressRule {
   /** When a node last reported that it leads. */
   private ledUs: Micros = 0;
   /**
-   * `calmUs`: since when no fault has begun or ended and no node has been catching up. `commits`: the commit indexes
-   * that leaders have reported since then.
+   * `calmUs` is the last time that a fault began or ended, or that a node was catching up. `commits` has the commit
+   * indexes that leaders have reported since then.
    */
   private calmUs: Micros = 0;
   private commits: { readonly timeUs: Micros; readonly index: number }[] = [];
@@ -121,16 +124,16 @@ export class MembershipChanges implements ProgressRule {
       const before = this.logs.get(node) ?? { index, behind: 0 };
       const behind = index < this.level.index ? before.behind + 1 : 0;
       this.logs.set(node, { index, behind });
-      // Being behind in a single report does not count as catching up: the report may fall between an entry's commit
-      // and its arrival at this node.
+      // Restart the clock if this node is catching up: its log changed while it was behind in at least two reports in a
+      // row. One report is not enough, because it may fall between an entry's commit and its arrival at the node.
       if (index !== before.index && Math.max(behind, before.behind) > 1) this.beginAnew(timeUs);
     }
   }
 
   private observeFault(event: FaultEvent): void {
     const { fault, timeUs, beganUs = 0 } = event;
-    // A fault's event is recorded only after its probe. So withdraw the violations whose limit expired after the fault
-    // actually began.
+    // Withdraw the violations whose limit expired after this fault began, because it may have caused them. They can
+    // exist because a fault's event is recorded only after its probe.
     this.stuck = this.stuck.filter(({ overUs }) => overUs <= beganUs);
     if (fault.kind === 'remove-member') this.judge(fault.nodes, event);
     this.excuse ??= this.health.doubt;
@@ -192,7 +195,8 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
     ],
     operations: [],
     nodes: [...new Set([...(leadership ? [leadership.node] : []), ...nodes])],
-    // Dated at the start of the standstill, so that the story ends there: later events cannot explain it.
+    // Date the anomaly at the start of the standstill, so that the report's story ends there: later events cannot
+    // explain it.
     fromUs,
     toUs: fromUs,
   };

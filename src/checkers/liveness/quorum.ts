@@ -10,8 +10,8 @@ const STOPS: ReadonlySet<FaultKind> = new Set(['kill', 'pause', 'power']);
 interface Quorum {
   readonly nodes: readonly NodeId[];
   /**
-   * Whether no message passes between these nodes and the others. False during a membership change, which some node may
-   * not know of.
+   * Whether these nodes are completely cut off from the other running nodes. Always false during a membership change,
+   * because some node may not know of the change.
    */
   readonly isAlone: boolean;
 }
@@ -29,7 +29,8 @@ export interface QuorumRule {
  * modelled. Modelled are faults that stop nodes, cut links, or hold a node at one stage of a membership change.
  */
 export function healthyQuorum(health: Health, rule: QuorumRule): Quorum | undefined {
-  // If the probe did not confirm a membership change, its stage is unknown.
+  // If the probe did not confirm a membership change, clear its stage (`staysAt`), because it is unknown. No quorum is
+  // then reported.
   const faults = health
     .unhealed()
     .map(({ fault, probe }) =>
@@ -63,8 +64,8 @@ function quorumUnder(faults: readonly Fault[], { nodes, quorum }: QuorumRule): Q
       (fault.staysAt === 'learner' ? learners : leaving).push(...fault.nodes);
     else return undefined;
   }
-  // Starting another change ends the previous joint configuration. So if several nodes are leaving, any of them may
-  // already be gone.
+  // Give up if several nodes are leaving. Starting another change ends the previous joint configuration, so any of them
+  // may already be gone.
   if (leaving.length > 1) return undefined;
   const isChanging = learners.length + leaving.length > 0;
   const voters = nodes.filter((node) => !learners.includes(node));
@@ -76,7 +77,8 @@ function quorumUnder(faults: readonly Fault[], { nodes, quorum }: QuorumRule): Q
   const running = nodes.filter((node) => !stopped.has(node));
   const works = (from: NodeId, to: NodeId): boolean => !cut.has(`${from} ${to}`);
   for (const first of running) {
-    // Greedy, so it may miss a quorum in a tangled partition. That time is then not judged.
+    // Grow a fully connected group greedily. In a complex partition this may miss a quorum, and that period is then not
+    // judged.
     const group = [first];
     for (const node of running)
       if (node !== first && group.every((inside) => works(inside, node) && works(node, inside))) group.push(node);

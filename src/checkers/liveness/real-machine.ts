@@ -6,7 +6,10 @@ import type { Health } from './health.js';
 /** Time between two requests for a node's status. */
 const POLL_US = usFromMs(250);
 
-/** An election takes several messages and syncs in a row, so each may use only this share of the tolerated stall. */
+/**
+ * The share of the tolerated stall that a single message or fsync may take. It is below 1 because an election takes
+ * several of them in a row.
+ */
 const SHARE = 1 / 3;
 
 /**

@@ -23,7 +23,7 @@ import { type RegisterAssumptions, registerStates, StateOrder } from './version-
 import { type UnorderedPairs, unorderedAppends, unorderedWrites } from './version-order/unordered-writes.js';
 
 export interface AnalysisOptions extends RegisterAssumptions {
-  /** The level that the transactions should keep. Default: `strict-serializable`. */
+  /** The isolation level that the transactions must satisfy. Default: `strict-serializable`. */
   readonly isolation?: IsolationLevel;
   /**
    * For registers: whether transactions that read and overwrite each other's values count as a write cycle (G0), which
@@ -48,7 +48,7 @@ export interface TransactionsResult {
   readonly found: Readonly<Record<string, number>>;
   /** Levels that the anomalies violate, weakest first. */
   readonly excluded: readonly IsolationLevel[];
-  /** All other levels. They are proved to hold only if they are not in `untried`. */
+  /** The levels that no anomaly violates. Such a level is proved to hold only if it is not in `untried`. */
   readonly notExcluded: readonly IsolationLevel[];
   /** Levels for which not every possible order of the writes was tried. */
   readonly untried: readonly IsolationLevel[];
@@ -162,8 +162,8 @@ function reportCycles(log: TransactionLog, cycles: readonly Cycle[], findings: F
   for (const cycle of cycles) {
     findings.add(cycle.kind, () => ({
       ...describeCycle(log, cycle),
-      // A transaction with an unknown outcome on this cycle may have aborted. Read uncommitted allows reads of aborted
-      // writes, so the cycle does not violate that level.
+      // If a transaction on this write cycle has an unknown outcome, report the levels of G1c instead of G0. That
+      // transaction may have aborted, and read uncommitted allows reads of aborted writes.
       ...(cycle.kind === 'G0' && !isCertain(cycle) && { excludes: levelsExcludedBy('G1c') }),
     }));
   }

@@ -12,8 +12,10 @@ const LONGEST_TEXT = 200;
 
 /**
  * Compares each acknowledged transaction with its request. The answer must have the same steps in the same order, with
- * the results of the reads. Three quirks of Jepsen's clients are allowed: a request may omit a key, a value or all
- * steps (`nil`, `[]`), an answer may omit written values, and a read-only transaction may list its reads in any order.
+ * the results of the reads filled in.
+ *
+ * Three quirks of Jepsen's clients are allowed. A request may omit a key, a value or all steps (`nil`, `[]`). An answer
+ * may omit written values. A read-only transaction may list its reads in any order.
  */
 export class AnsweredSteps {
   private readonly anomalies: Anomaly[] = [];

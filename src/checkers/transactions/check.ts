@@ -8,7 +8,10 @@ const CHECK_TIME = 0x7f;
 
 export interface CheckTransactionsOptions extends AnalysisOptions {
   readonly model: TransactionModel;
-  /** What every key holds at first, or a map with the value of each key. For lists, only lists count. Default: nothing. */
+  /**
+   * The initial value of every key, or a map with the value of each key. For `list-append`, values other than lists are
+   * ignored. Default: null.
+   */
   readonly initial?: Value;
 }
 
@@ -36,8 +39,8 @@ export function checkTransactions(
   const log = new TransactionLog(options.model, options.initial);
   let count = 0;
   for (const transaction of transactions) {
-    // After this break, the analysis only reports that time ran out, because the missing transactions could explain any
-    // anomaly.
+    // Stop reading if time is up. The analysis then reports only that time ran out and no anomalies, because the unread
+    // transactions could explain any of them.
     if ((++count & CHECK_TIME) === 0 && deadline.passed()) break;
     log.add(transaction);
   }

@@ -5,9 +5,9 @@ import { type AnomalyKind, levelsExcludedBy, severity } from './isolation-levels
 export interface TransactionAnomaly {
   readonly kind: AnomalyKind;
   readonly title: string;
-  /** The proof, one sentence for each item. */
+  /** The proof, as a list of sentences. */
   readonly story: readonly string[];
-  /** Indices of the transactions in the history. Those of a cycle are in its order. */
+  /** Indices of the transactions in the history. For a cycle, they are in the order of the cycle. */
   readonly transactions: readonly number[];
   /** Isolation levels that forbid this anomaly, weakest first. */
   readonly excludes: readonly IsolationLevel[];

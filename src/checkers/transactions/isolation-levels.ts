@@ -63,7 +63,8 @@ const EXCLUDED_BY: Readonly<Record<AnomalyKind, readonly IsolationLevel[]>> = {
   'G-single-realtime': STRICT,
   'G-nonadjacent-realtime': STRICT,
   'G2-item-realtime': STRICT,
-  // Every order of the writes would close a cycle, so these kinds violate the same levels as that cycle.
+  // A `no-order` anomaly means that every order of the writes closes a cycle, so it violates the same levels as such a
+  // cycle.
   'no-order-nonadjacent': SNAPSHOT,
   'no-order': SERIALIZABLE,
   'no-order-process': SESSION,
@@ -78,12 +79,12 @@ export function levelsExcludedBy(kind: AnomalyKind): readonly IsolationLevel[] {
 
 const SEVERITY = new Map(Object.keys(EXCLUDED_BY).map((kind, index) => [kind, index]));
 
-/** Smaller is worse. */
+/** The rank of a kind of anomaly by severity. Smaller is worse. */
 export function severity(kind: AnomalyKind): number {
   return SEVERITY.get(kind) ?? SEVERITY.size;
 }
 
-/** "read committed", "repeatable read (PL-2.99)" */
+/** The name of a level for messages, such as "read committed" or "repeatable read (PL-2.99)". */
 export function levelName(level: IsolationLevel): string {
   return level === 'repeatable-read' ? 'repeatable read (PL-2.99)' : level.replaceAll('-', ' ');
 }

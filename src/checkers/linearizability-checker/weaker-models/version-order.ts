@@ -142,8 +142,8 @@ class Emission {
   readonly order: number[] = [];
   private readonly prerequisites: BlockPrerequisite[][];
   /**
-   * For each process, a union-find array that skips emitted operations: entry n is n until the process's n-th awaited
-   * operation is emitted, and then points to a smaller index.
+   * For each process, a union-find array for skipping emitted operations. Entry n holds n until the process's n-th
+   * awaited operation is emitted. From then on, it points to a smaller index.
    */
   private readonly open: Int32Array[];
   private readonly awaitedIndex: Int32Array;
@@ -166,7 +166,7 @@ class Emission {
       const open = new Int32Array(awaited.length + 1);
       awaited.forEach((op, index) => {
         if ((index & LOOK) === 0) pulse();
-        // Operations without a version are not awaited here.
+        // Treat an operation without a version as already emitted, so that no block waits for it.
         open[index + 1] = (blocks.of[op] as number) < 0 ? index : index + 1;
         this.awaitedIndex[op] = index;
       });
@@ -219,7 +219,7 @@ class Emission {
   private missing(block: number): { awaited: number; asker: number } | undefined {
     for (const demand of this.prerequisites[block] as BlockPrerequisite[]) {
       const awaited = this.source.awaited[demand.process] as readonly number[];
-      // Starts with the last awaited operation, because it is usually emitted last.
+      // Check the last awaited operation first, because it is usually emitted last.
       let index = this.lastOpen(demand.process, demand.until);
       while (index >= 0 && this.blocks.of[awaited[index] as number] === block) {
         index = this.lastOpen(demand.process, index);
@@ -277,7 +277,10 @@ class Emission {
   }
 }
 
-/** Adds the operations that wrote the versions in question, and those between them in a block. */
+/**
+ * Extends a contradiction with the writers of the versions that its operations touch, and of the versions between those
+ * in the same block.
+ */
 function withMakers(operations: readonly number[], versions: Versions, blocks: Blocks): number[] {
   const result = new Set(operations);
   const range = new Map<number, { from: number; to: number }>();
@@ -343,7 +346,8 @@ function placeFailedCas(
       mine.pop();
       if (versions.not[op] === version) {
         eligible.push(op);
-        // Keep looping: if the guarantee does not order this session's observations, the next one may come first.
+        // Do not stop at this waiting compare-and-set. If the guarantee does not order the session's observations, the
+        // next one may be placed before it.
       } else put(op);
     }
   };

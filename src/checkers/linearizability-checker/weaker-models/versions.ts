@@ -257,7 +257,8 @@ function valueVersions(
   }
   const builder = new Builder(history.size, pulse);
   /**
-   * An append treats a non-string value, such as a number, as its text. So a text prefix may stand for such a value.
+   * Collect the texts of all non-string values. An append converts such a value to text, so the prefix "5" of a string
+   * may stand for the number 5.
    */
   const textsOfOthers = new Set<string>();
   if (appends.size > 0) {
@@ -268,8 +269,8 @@ function valueVersions(
   const known = new Map<Scalar, number>([[initial, 0]]);
 
   /**
-   * The operations that can have produced this value; −1 stands for the initial value. A long list may be cut short,
-   * but keeps at least two.
+   * The operations that can have produced this value; −1 stands for the initial value. A long list may be truncated,
+   * because callers only need to know whether there are none, one or several.
    */
   const candidates = (value: Scalar): number[] => {
     const found = (makers.get(value) ?? []).slice(0, 2);
@@ -292,9 +293,13 @@ function valueVersions(
   // Give up: an append that was never read may have produced the value that a failed compare-and-set expected.
   if (refusals && appends.size > 0) return undefined;
 
-  /** The version with this value, or why there is none; `undefined` if it may be one of several. */
+  /**
+   * Returns the version with the observed value, or a contradiction if there is none. Returns `undefined` if it may be
+   * one of several versions.
+   */
   const resolve = (observer: number, observed: Scalar): number | Contradiction | undefined => {
-    // Goes back from the observed value to a known version, and then forward again.
+    // Walk back from the observed value through appends and compare-and-sets, until a known version or a write. Then
+    // create the versions in forward order.
     const chain: { readonly value: Scalar; readonly op: number }[] = [];
     let value = observed;
     let watcher = observer;
@@ -325,7 +330,8 @@ function valueVersions(
       else if (access.kind === 'append') {
         const text = value as string;
         const before = text.slice(0, text.length - (access.value as string).length);
-        // A missing key counts as the empty text, so either may be the previous value.
+        // If nothing precedes the appended text, the previous value was either the empty string or a missing key
+        // (null). Give up if that cannot be decided.
         if (before === '') {
           if (initial === null && candidates('').length === 0 && (makers.get(null) ?? []).length === 0) version = 0;
           else if (candidates(null).length > 0) return undefined;
@@ -368,7 +374,8 @@ function valueVersions(
       if (unwanted.length > 1) return undefined;
       const maker = unwanted[0];
       if (maker === undefined) continue;
-      // An update that need not have happened never causes a conflict.
+      // Ignore the expected value if its writer has an unknown outcome and was never observed. That write need not have
+      // happened, so it cannot conflict with the failed compare-and-set.
       if (maker >= 0 && builder.of[maker] === UNSEEN && history.returned[maker] === 0) continue;
       builder.not[op] = maker < 0 ? 0 : (builder.of[maker] as number);
       if (builder.not[op] === UNSEEN) builder.not[op] = builder.make(maker, -1);

@@ -1,7 +1,7 @@
 import type { RestEvent } from '../../../core/history/liveness-events.js';
 import type { Goal, Lack, Pending } from './pending.js';
 
-/** Goes through the goals of the last phase, one at a time, and says what is still pending. */
+/** Works through the goals of the last phase in order, and reports what is still pending. */
 export class Convergence {
   private place = 0;
   /** The goals that timed out. The first one that is more than a warning ends the phase. */

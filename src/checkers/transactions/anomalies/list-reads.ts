@@ -58,7 +58,10 @@ export function findListAnomalies(
   }
 }
 
-/** Of two reads of a key, the one that returned the longer list. -1 means no read, and writes do not count. */
+/**
+ * Returns whichever of two reads of a key returned the longer list. `longest` is -1 if there was no read yet. If `next`
+ * is a write, it is ignored.
+ */
 function longerRead(log: TransactionLog, longest: number, next: number): number {
   return log.writesAt(next) || (longest !== -1 && log.valueAt(longest) >= log.valueAt(next)) ? longest : next;
 }
@@ -84,7 +87,7 @@ class SeenVersions {
   }
 }
 
-/** 1 for each version after which the same transaction appended to the key again. */
+/** Marks intermediate versions with 1: those after which the same transaction appended to the key again. */
 function intermediateVersions(log: TransactionLog, accesses: KeyAccesses, pulse: Pulse): Uint8Array {
   const intermediate = new Uint8Array(log.versionValues.length);
   for (let operation = 0; operation < log.operations; operation++) {
@@ -207,7 +210,7 @@ function findReversed(
   const at = positions[second] as number;
   const before = positions[first] as number;
   if (at === -1 || at >= (certain[key] as number) || (before !== -1 && before <= at)) return;
-  // If other transactions appended the same value, the element in the list may be theirs.
+  // Skip values that were appended more than once: the element in the list may come from another transaction.
   if (isAmbiguous(log, first) || isAmbiguous(log, second)) return;
   findings.add('incompatible-order', () => {
     const { name, longestReader } = log.key(key);
@@ -266,7 +269,8 @@ function findInternal(
   if (agrees && before !== -1) {
     const earlier = log.listAt(before);
     agrees = earlier.length === end;
-    // Two prefixes of the same list with the same length are equal.
+    // Compare the elements only if the two reads are stored in different arrays. Equally long prefixes of one array are
+    // always equal.
     if (agrees && earlier.list !== list) {
       for (let index = 0; agrees && index < end; index++) agrees = earlier.list[index] === list[index];
     }

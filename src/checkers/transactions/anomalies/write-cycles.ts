@@ -67,8 +67,8 @@ function* overwrites(log: TransactionLog, pulse: Pulse): Generator<Overwrite> {
 }
 
 /**
- * Collects `installed`, the versions that are a transaction's final write of a key, and `readAfterWriting`, the
- * (transaction, version) pairs of reads that follow the transaction's own write of that key.
+ * Collects two sets. `installed` has the versions that are a transaction's final write of a key. `readAfterWriting` has
+ * a (transaction, version) pair for each read that follows the transaction's own write of that key.
  */
 function survey(log: TransactionLog, accesses: KeyAccesses, pulse: Pulse) {
   const installed = new Set<number>();

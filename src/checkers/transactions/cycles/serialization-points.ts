@@ -38,10 +38,11 @@ class SerializationPoints {
    * it, so points respect real time.
    */
   private readonly points: Float64Array;
-  /** For each transaction, the first point that is too late. */
+  /** For each transaction, the exclusive upper bound for its point, given by its completion. */
   private readonly ends: Float64Array;
   /**
-   * For each transaction: the next ones of its process that were invoked in the very microsecond in which it completed.
+   * For each transaction: the next transactions of its process, if they were invoked in the same microsecond in which
+   * it completed. The times alone do not order them.
    */
   private readonly successors = new Map<number, number[]>();
   private readonly isWaiting: Uint8Array;
@@ -111,7 +112,10 @@ class SerializationPoints {
     }
   }
 
-  /** Goes through the states of a list. The readers of a state come after its writer and before the next one. */
+  /**
+   * Goes through the states of one key's list and moves transactions later where needed: the readers of a state must
+   * come after its writer, and before the next writer.
+   */
   private visit(key: number): void {
     const { log, order, readers, points } = this;
     const offset = order.offsets[key] as number;
@@ -155,13 +159,14 @@ class SerializationPoints {
     let here = 0;
     for (let operation = log.start(transaction); operation < log.start(transaction + 1); operation++) {
       const key = log.keyAt(operation);
-      // The current key need not be scheduled if the transaction touches it only once: this visit still covers the rest
-      // of that key.
+      // Schedule each key of the transaction. The key being visited can be skipped if the transaction touches it only
+      // once, because the rest of this visit sees the new point.
       if (key !== this.current || ++here > 1) this.schedule(key);
     }
     const successors = this.successors.size === 0 ? undefined : this.successors.get(transaction);
     if (successors === undefined || this.late) return;
-    // A successor may be in a part of the current key that this visit has already passed.
+    // Unset `current` while moving the successors, so that this key can be scheduled again. A successor may be in a
+    // part of the key that this visit has already passed.
     const { current } = this;
     this.current = -1;
     for (const successor of successors) this.moveTo(successor, point + STEP);

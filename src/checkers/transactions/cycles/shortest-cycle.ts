@@ -52,7 +52,8 @@ export class PathSearch {
     const startVertex = targets[first] as number;
     const startAnti = ((kinds[first] as number) & RW) !== 0;
     const start = 2 * startVertex + (startAnti && rule !== 'any' ? 1 : 0);
-    // If the path starts at a hub, the hub does not count as visited: it may be needed again to reach the source.
+    // Mark the start as visited, unless it is a hub (see {@link Graph}). The path may need the same hub again to get
+    // back to the source.
     if (startVertex < transactions || !startAnti) this.stamps[start] = stamp;
     let level = [start];
     let opening = true;
@@ -63,7 +64,8 @@ export class PathSearch {
         const taken = state & 1;
         const half = vertex >= transactions;
         const parent = opening ? START : state;
-        // The edges into and out of a hub are one step, which must not lead back to the same transaction.
+        // At a hub, remember which transaction the path came from. The edges into and out of a hub are one step, which
+        // must not lead back to that transaction.
         const entered = !half ? -1 : opening ? source : (this.parents[state] as number) >> 1;
         opening = false;
         const end = offsets[vertex + 1] as number;

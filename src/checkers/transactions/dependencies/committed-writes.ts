@@ -4,9 +4,11 @@ import type { ListOrder } from '../version-order/list-order.js';
 import { GraphBuilder, WW } from './graph.js';
 
 /**
- * The graph for PL-1: only write dependencies between transactions that certainly committed. PL-1 allows reads of
- * aborted writes, so a read does not prove that a transaction with an unknown outcome committed. In each list, the
- * elements on which all reads agree are ordered before all other elements.
+ * Builds the graph for PL-1 (read uncommitted). It has only write dependencies, and only between transactions that
+ * certainly committed. A transaction with an unknown outcome is left out even if its write was read, because PL-1
+ * allows reads of aborted writes.
+ *
+ * In each list, the elements on which all reads agree are ordered before all other elements.
  */
 export function committedWrites(log: TransactionLog, { offsets, elements, certain }: ListOrder, pulse: Pulse) {
   const graph = new GraphBuilder(log.transactions, log.operations);

@@ -49,7 +49,8 @@ export function addRegisterDependencies(
     const writer = log.validWriter(state);
     if (writer !== NOBODY) graph.add(writer, accesses.transaction[operation] as number, WR, log.keyAt(operation));
   }
-  // The initial state comes before every version.
+  // Add anti-dependencies from the readers of each key's initial state to all its writers, because the initial state
+  // precedes every version.
   for (let key = 0; key < log.keys.length; key++) {
     pulse();
     graph.antiDependencies(readersOfState(versions + key), finalWriters[key] ?? [], key);
@@ -78,14 +79,15 @@ export function addRegisterDependencies(
     inRealTime = assumed;
     for (const [key, edges] of assumed) {
       if (!granted) {
-        // Only isolation levels that imply this order also imply these edges, so each edge is marked with the order.
+        // The caller does not guarantee this order. So tag each edge with it: the edge then counts only for the
+        // isolation levels that imply the order.
         addVersionEdges(log, graph, key, edges, readersOfState, order);
         continue;
       }
       const known = certain.get(key) ?? [];
       const initial = versions + key;
-      // The initial state precedes every version. Only an edge into the initial state can contradict that, so the
-      // implied edge out of it is added only for the sources of such edges.
+      // The initial state precedes every version, so an edge into it is a contradiction. Add the reverse of each such
+      // edge, so that the cycle search below finds it.
       const back = edges.filter(({ to }) => to === initial).map(({ from }) => ({ from: initial, to: from }));
       const cycle = cycleOfVersions([...known, ...edges, ...back], pulse);
       if (cycle) {
@@ -159,8 +161,8 @@ function addVersionEdges(
     const after = successors.get(from) ?? new Set();
     successors.set(from, after.add(writer));
   }
-  // An order that is inferred from reads must not produce G0, which is about writes alone. So such an edge counts as
-  // RW.
+  // If the order of the versions was inferred from reads, label the edge between two writers as RW. A WW edge could
+  // produce G0, which must rest on writes alone.
   const overwrites = order === 0 ? WW : RW | order;
   /**
    * Whether the process order or the real-time order already puts `before` ahead of `after`, so that no further edge is
@@ -175,7 +177,7 @@ function addVersionEdges(
     if (before !== NOBODY) {
       for (const writer of after) if (!isKnown(before, writer)) graph.add(before, writer, overwrites, key);
     }
-    // A transaction that reads its own write is already covered by the edge above.
+    // Leave out the state's own writer from its readers: the edges above already order it before the next writers.
     const readers = readersOfState(state).filter((reader) => reader !== before);
     if (order === 0) graph.antiDependencies(readers, [...after], key);
     else {

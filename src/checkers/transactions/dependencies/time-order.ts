@@ -18,8 +18,8 @@ export function addProcessOrder(log: TransactionLog, graph: GraphBuilder, pulse:
 }
 
 /**
- * Finds each item's direct predecessors in its process. There may be several, because two items can have the same
- * times.
+ * Finds each item's direct predecessors in its process. There may be several, because two items with identical times
+ * are unordered.
  */
 export class Sessions<Item> {
   private readonly recent = new Map<number, Item[]>();
@@ -150,7 +150,7 @@ export function inOrderOfInvocation(log: TransactionLog, pulse: Pulse = unhurrie
   const compare = (left: number, right: number) => {
     const invoked = log.invokeUs(left) - log.invokeUs(right);
     if (invoked !== 0) return invoked;
-    // Two infinite times give NaN. The order of the log decides then.
+    // Break ties by the order of the log. `||` also catches the NaN that two infinite completion times give.
     return log.completeUs(left) - log.completeUs(right) || left - right;
   };
   return sortedBy(numbers(log.transactions), compare, pulse);

@@ -27,8 +27,8 @@ export function keyAccessesOf(log: TransactionLog, pulse: Pulse = unhurried): Ke
       if (before >= start) previous[operation] = before;
       last[key] = operation;
     }
-    // Scans backwards, so the first write found for a key is the transaction's final write. -1 in `last` marks keys
-    // that are done.
+    // Mark the final writes. Scanning backwards, the first write found for a key is the transaction's final one. -1 in
+    // `last` marks keys that are done.
     for (let operation = end - 1; operation >= start; operation--) {
       const key = log.keyAt(operation);
       if (!log.writesAt(operation) || last[key] === -1) continue;

@@ -26,9 +26,9 @@ export interface KeyRecord {
   readonly name: string;
   /** Version ids by value. Each element of a list is a version. */
   readonly versions: Map<Scalar, number>;
-  /** The longest list that a read returned, among those that extend each other. */
+  /** The longest list that a read returned, not counting reads that contradicted it. */
   longest: readonly Scalar[];
-  /** The transaction that read it. */
+  /** The transaction that read `longest`. */
   longestReader: number;
   /** Number of leading elements on which all reads agree. Infinite if no reads contradict each other. */
   agreed: number;
@@ -151,7 +151,7 @@ export class TransactionLog {
     return this.outcomes.at(transaction) === 1;
   }
 
-  /** Index of the transaction's first micro-operation. Its last one comes right before the start of the next. */
+  /** Index of the transaction's first micro-operation. Its micro-operations end before `start(transaction + 1)`. */
   start(transaction: number): number {
     return transaction < this.starts.length ? this.starts.at(transaction) : this.values.length;
   }
@@ -164,7 +164,10 @@ export class TransactionLog {
     return this.keyOf.at(operation);
   }
 
-  /** A version id, or for a read of a list its length, or {@link UNKNOWN}, {@link INITIAL} or {@link DIVERGENT}. */
+  /**
+   * What the micro-operation wrote or read: usually a version id, but for a read of a list the list's length. It may
+   * also be {@link UNKNOWN}, {@link INITIAL} or {@link DIVERGENT}.
+   */
   valueAt(operation: number): number {
     return this.values.at(operation);
   }
@@ -260,7 +263,10 @@ export class TransactionLog {
     return value === this.key(key).initial ? INITIAL : this.version(key, value);
   }
 
-  /** Undefined if the list lacks its initial elements. */
+  /**
+   * Records a read of a list, without the key's initial elements. Returns undefined if the list does not begin with
+   * them.
+   */
   private readAfterInitial(reader: number, key: number, list: readonly Scalar[]): number | undefined {
     const { initialList } = this.key(key);
     if (initialList.length === 0) return this.readList(reader, key, list);

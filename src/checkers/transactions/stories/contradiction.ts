@@ -50,7 +50,7 @@ function exclusions(
   return [...sentences, ...open, 'Every combination of these orders leads to a cycle.'];
 }
 
-/** "x held 2 before 1" */
+/** Describes one order of the two writes, such as "x held 2 before 1". */
 function orderOf(log: TransactionLog, { order: { key, writes } }: Choice, first: 0 | 1): string {
   const value = (index: number) => showValue(log.versionValues[writes[index]?.version as number]);
   return `${log.key(key).name} held ${value(first)} before ${value(1 - first)}`;

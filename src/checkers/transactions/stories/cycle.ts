@@ -93,7 +93,8 @@ function registerSentence(log: TransactionLog, names: TransactionNames, step: St
     const read = readOf(log, step.to, step.key, (operation) => lastWriter(log, operation) === step.from);
     return `${to} read ${key} = ${read === undefined ? 'a value' : found(log, read)}, which ${from} had written`;
   }
-  // If there are several reads of the key, takes the one whose value was certainly overwritten.
+  // If the first transaction read the key several times, pick the read whose value was certainly overwritten: the
+  // initial value, or the value that the second transaction read too.
   const overwritten = readOf(log, step.to, step.key, () => true);
   const same = (operation: number) => overwritten !== undefined && log.valueAt(operation) === log.valueAt(overwritten);
   const initial = (operation: number) => log.valueAt(operation) === INITIAL;
@@ -172,8 +173,8 @@ function readOf(
 }
 
 /**
- * The transaction that wrote the value which this read returned. For a list, the one that appended the last element
- * among those that may have committed.
+ * The transaction that wrote the value which this read returned. For a list, it is the writer of the last element,
+ * skipping elements whose writer aborted or is unknown.
  */
 function lastWriter(log: TransactionLog, operation: number): number {
   const value = log.valueAt(operation);

@@ -12,7 +12,7 @@ export class TransactionNames {
     return this.mentioned.includes(transaction) ? this.short(transaction) : this.full(transaction);
   }
 
-  /** "T1" */
+  /** The short name, such as "T1". */
   short(transaction: number): string {
     const known = this.mentioned.indexOf(transaction);
     return `T${known >= 0 ? known + 1 : this.mentioned.push(transaction)}`;

@@ -83,7 +83,10 @@ function consequences({ writes }: UnorderedPair, first: 0 | 1): Edge[] {
   return edges;
 }
 
-/** The strongly connected components of the graph with the edges for both orders of every pair. */
+/**
+ * Splits the problem into independent parts: the strongly connected components of the graph, after adding the edges for
+ * both orders of every pair.
+ */
 function parts(graph: Graph, orders: readonly UnorderedPair[], { mask }: OrderRules, pulse: Pulse): Part[] {
   const possible = new GraphBuilder(graph.vertices, graph.targets.length + 4 * orders.length);
   for (let vertex = 0; vertex < graph.vertices; vertex++) {
@@ -111,7 +114,7 @@ function parts(graph: Graph, orders: readonly UnorderedPair[], { mask }: OrderRu
     part.vertices.push(vertex);
     if (part.vertices.length <= MAX_VERTICES) part.edges.push(...edgesWithin(graph, vertex, component, mask));
   }
-  // Two writers without any other edge can have either order.
+  // Drop parts that are just two writers without an edge between them: either order works.
   return [...found.values()].filter(({ vertices, edges }) => vertices.length > 2 || edges.length > 0);
 }
 
@@ -196,7 +199,8 @@ function isPossible({ size, links, choices }: Polygraph, pulse: Pulse): boolean 
   if (known === undefined) return false;
   const open = propagate(known, choices, pulse);
   if (open === undefined) return false;
-  // The first alternatives usually work, because writes are in the order of their invocation.
+  // First try the first alternative of every choice, without backtracking. This usually works, because it puts the
+  // writes in the order of their invocation.
   if (open.length === 0 || isPossibleAtOnce(size > MAX_VERTICES_FOR_SEARCH ? known : known.copy(), open, pulse))
     return true;
   if (size > MAX_VERTICES_FOR_SEARCH) return undefined;

@@ -27,7 +27,8 @@ export class Reachability {
       (left[from] as number)++;
     }
     const reached = new Reachability(vertices);
-    // In reverse topological order, so that a vertex is complete before its predecessors copy it.
+    // Process the vertices in reverse topological order, so that a vertex's row is complete before its predecessors
+    // copy it.
     const complete = [...left.keys()].filter((vertex) => left[vertex] === 0);
     for (const vertex of complete) {
       pulse();

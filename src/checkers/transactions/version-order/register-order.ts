@@ -109,7 +109,7 @@ function linkProcesses(log: TransactionLog, visits: readonly Visit[], link: Link
   for (const visit of visits) sessions.follow(visit, (before) => link(before, visit));
 }
 
-/** Links only direct successors. The others follow by transitivity. */
+/** Links each visit to the visits that directly precede it in real time. Earlier ones follow by transitivity. */
 function linkRealTime(log: TransactionLog, visits: readonly Visit[], link: Link): void {
   const completions = visits.filter(({ transaction }) => log.completeUs(transaction) < Number.POSITIVE_INFINITY);
   completions.sort((left, right) => log.completeUs(left.transaction) - log.completeUs(right.transaction));
@@ -131,14 +131,16 @@ function linkRealTime(log: TransactionLog, visits: readonly Visit[], link: Link)
 /** Number of states that {@link StateOrder} visits before it gives up. */
 const MAX_VISITED = 100;
 
-/** Tells whether one state of a key came before another, if the path between them is short. */
+/**
+ * Determines whether one state of a key came before another. It may miss the order if the path between them is long.
+ */
 export class StateOrder {
   private key = -1;
   private after = new Map<number, number[]>();
 
   constructor(private readonly edges: ReadonlyMap<number, readonly VersionEdge[]>) {}
 
-  /** Fast if consecutive calls are about the same key. */
+  /** Whether state `first` came before state `second`. Fast if consecutive calls are about the same key. */
   readonly isBefore = (key: number, first: number, second: number): boolean => {
     if (key !== this.key) {
       this.key = key;
