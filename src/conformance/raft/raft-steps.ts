@@ -19,7 +19,10 @@ export interface RaftStepsContext {
   readonly leaseUs?: Micros | undefined;
   /** Whether the events of all nodes come in the order in which they happened. */
   readonly inOrder?: boolean | undefined;
-  /** Whether all nodes' times come from one clock. Default: true. Otherwise the check cannot detect forged messages. */
+  /**
+   * Whether the timestamps of all nodes come from one clock. Default: true. With separate clocks, the check cannot
+   * detect forged messages.
+   */
   readonly oneClock?: boolean | undefined;
   /** The result of `raft-safety` on the same trace. */
   readonly secondOpinion?: Checker['conclude'] | undefined;

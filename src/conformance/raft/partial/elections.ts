@@ -17,7 +17,10 @@ function entered(state: PossibleState, term: number): PossibleState {
   return { ...state, roles: ['follower'], term: exactly(term), vote: null };
 }
 
-/** The node records that it is in `term`. It was in that term before, or has entered it since its last event (§5.1). */
+/**
+ * Handles an event that shows the node in `term`. The node must have been in that term already, or have entered it
+ * since its last event (§5.1).
+ */
 export function inTerm(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term: number): void {
   const { states, observed } = node;
   const fell = states.every((state) => term < state.term.from);
@@ -35,10 +38,11 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
     to: (state) => {
       if (term < state.term.from) return `no earlier term than ${state.term.from}`;
       if (includes(state.term, term)) return pinned(state, term, observed.has('roles'));
-      // A node may record its new term before it records that it campaigns in it.
+      // Treat the next term as the start of a campaign: a node may record its new term before it records its candidacy.
+      // {@link hasCampaigned} checks that the candidacy follows.
       if (!isShown && term === state.term.to + 1) return campaigning(node, entered(state, term));
       if (!isShown) return `to stay in term ${inWords(state.term)}, because no message showed it term ${term}`;
-      // If roles are not recorded, it may also have campaigned.
+      // If roles are not recorded, the node may also have campaigned, so its role and vote become unknown.
       if (!observed.has('roles')) return { ...entered(state, term), roles: ROLES, vote: undefined };
       return entered(state, term);
     },
@@ -49,8 +53,8 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
 }
 
 /**
- * §5.1: called at a node's next input. If the node has entered a term that no message showed, it must have campaigned
- * in that term by now.
+ * Checks that a node which raised its term without receiving that term in a message has campaigned in it (§5.1). Called
+ * at the node's next receipt, which is the deadline.
  */
 export function hasCampaigned(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
   const { unexplained: term } = node;
@@ -64,8 +68,9 @@ export function hasCampaigned(context: PartialContext, node: PartialNode, event:
 }
 
 /**
- * A term may decrease at a recorded restart only if it was not durable. If the trace records no syncs, this cannot be
- * decided, and the step is excused.
+ * Compares the node's term after a recorded restart with its term before. A lower term is legal only if the higher one
+ * was not durable yet. If the trace records no syncs, that cannot be decided, so the step is listed as a possible
+ * violation.
  */
 export function compareTermAfterStart(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
   const [before, term] = [node.termBeforeStart, termOf(node)];
@@ -76,7 +81,7 @@ export function compareTermAfterStart(context: PartialContext, node: PartialNode
   context.findings.excuse(node, event, { rule: PARTIAL_RULES.termMonotonic, did, by: LOST_WRITE, needs: NEEDS.syncs });
 }
 
-/** §5.2: a node that has stopped leading a term does not lead it again. */
+/** Checks that a node which has stopped leading a term does not lead that term again (§5.2). */
 export function leadsAgain(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
   const { term, after } = node.newLeadership ?? {};
   const rule = PARTIAL_RULES.becomeLeader;
@@ -97,7 +102,7 @@ export function leadsAgain(context: PartialContext, node: PartialNode, event: Pa
   }
 }
 
-/** The state, narrowed to a term that is now known. */
+/** Narrows a state's range of terms to `term`, which the trace has just revealed. */
 function pinned(state: PossibleState, term: number, recordsRoles: boolean): PossibleState {
   if (termIsKnown(state)) return state;
   const enters = term > state.term.from;
@@ -131,7 +136,7 @@ export function showsTerm(
   );
 }
 
-/** §5.2: the node campaigns in its next term and votes for itself. */
+/** Handles a candidacy: the node must campaign in its next term, and votes for itself (§5.2). */
 export function campaign(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term?: number): void {
   if (term === undefined) {
     node.campaignedInUnknownTerm = true;
@@ -147,7 +152,8 @@ export function campaign(context: PartialContext, node: PartialNode, event: Part
     did: `campaigned in term ${term}`,
     to: (state) => {
       const campaigns = campaigning(node, { ...state, term: exactly(term) });
-      // A message may have moved it to a later term just before.
+      // The term from which the node campaigned. It may exceed the last recorded term, if a message raised the node's
+      // term just before.
       const before = term - 1;
       if (isEntering(context, node, state) && state.term.from === term && (state.vote ?? node.id) === node.id)
         return campaigns;
@@ -163,8 +169,8 @@ export function campaign(context: PartialContext, node: PartialNode, event: Part
 }
 
 /**
- * Whether the node may be about to record a candidacy: it has already recorded the new term, perhaps with its vote, and no
- * message showed it that term.
+ * Whether the node may be about to record a candidacy: it has already recorded the new term, perhaps with its vote,
+ * although no received message carried that term.
  */
 function isEntering({ observations }: PartialContext, node: PartialNode, { term: { from } }: PossibleState): boolean {
   const isShown = node.receives && observations.allMessages && node.heard.has(from);
@@ -175,17 +181,22 @@ function campaigning(node: PartialNode, state: PossibleState): PossibleState {
   return { ...state, roles: ['candidate'], vote: node.id };
 }
 
-/** The node becomes a follower. Every role allows that: a leader may step down by itself (thesis §6.2). */
+/**
+ * Makes the node a follower. There is nothing to check, because even a leader may step down by itself (thesis §6.2).
+ */
 export function follow(node: PartialNode): void {
   node.states = node.states.map((state) => ({ ...state, roles: ['follower'] }));
 }
 
-/** Rules out that the node is leader, because it takes a step that leaders never take. */
+/** Removes `leader` from the node's possible roles. Called for a step that leaders never take. */
 export function isNoLeader(node: PartialNode): void {
   node.become(node.states.map((state) => ({ ...state, roles: ROLES.filter((role) => role !== 'leader') })));
 }
 
-/** §5.2, §5.4: a candidate becomes leader. Its log must have everything that was committed in earlier terms. */
+/**
+ * Handles an election. The node must be a candidate with a majority, and its log must have every entry that was
+ * committed in earlier terms (§5.2, §5.4).
+ */
 export function lead(
   context: PartialContext,
   node: PartialNode,
@@ -260,7 +271,7 @@ export function isElected(
   });
 }
 
-/** ElectionSafety: `leader` leads `term`, as this node or one of its messages shows. */
+/** Checks ElectionSafety, given that an event of `node` shows `leader` as the leader of `term`. */
 export function leads(
   context: PartialContext,
   node: PartialNode,
@@ -282,8 +293,8 @@ export function leads(
 }
 
 /**
- * The node records which leader it follows. If that leader's own trace shows that it did not lead the term, the
- * follower is blamed, and the term is not reported as having two leaders.
+ * Handles an event in which the node names the leader that it follows. If that leader's own trace shows that it did not
+ * lead the term, this reports the follower for following a wrong node, instead of reporting two leaders.
  */
 export function follows(
   context: PartialContext,
@@ -312,7 +323,10 @@ export function termOf({ states: [state] }: PartialNode): number | undefined {
   return state !== undefined && termIsKnown(state) ? state.term.from : undefined;
 }
 
-/** The node records its role. If it records every role change, its role can have changed only in a recorded step. */
+/**
+ * Handles an event that shows the node's role. If the node records every role change, the role must be the one from its
+ * last recorded change.
+ */
 export function inRole(context: PartialContext, node: PartialNode, event: PartialTraceEvent, role: Role): void {
   const strict = node.observed.has('roles');
   const rules = {
@@ -339,8 +353,9 @@ export function inRole(context: PartialContext, node: PartialNode, event: Partia
 }
 
 /**
- * The role that a `State` event really means. Many servers call themselves candidates while they only ask for
- * pre-votes, still in their old term and with their old vote.
+ * Interprets the role in a `State` event. A "candidate" that has voted for another node is taken to be a pre-candidate:
+ * many servers call themselves candidates while they only ask for pre-votes, still in their old term and with their old
+ * vote.
  */
 export function roleOf(
   { findings }: PartialContext,
@@ -385,7 +400,7 @@ export function hasVoted(
       if (state.vote !== undefined && state.vote !== null) {
         return `no second vote in term ${inWords(state.term)}, because it has voted for ${state.vote}`;
       }
-      // An unknown vote may be for any node: it may have been cast before the trace or the process began.
+      // If the node's vote is unknown, accept any vote: it may have been cast before the trace or the process began.
       if (vote === null || state.vote === undefined) return { ...state, vote };
       if (vote === id) {
         return state.roles.includes('candidate') || !observed.has('roles') || isEntering(context, node, state)
@@ -432,8 +447,8 @@ export function isUpToDate(
 }
 
 /**
- * VoteOnce: a received vote proves that the voter cast it, so no other node may receive a vote from that voter in the
- * same term.
+ * Checks VoteOnce when the node receives a vote. The receipt proves that `voter` cast it, so no other node may receive
+ * a vote from that voter in the same term.
  */
 export function voteArrived(
   context: PartialContext,

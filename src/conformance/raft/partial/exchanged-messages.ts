@@ -16,14 +16,19 @@ interface Receipt {
 }
 
 /**
- * All sent and received messages. The nodes' clocks are not used, and the send of a message may be read after its
- * receipt. A message counts as forged only if the sender's trace certainly continues after the receipt. This is certain
- * if the sender received a message that the receiver sent later.
+ * Matches received messages with sent ones, to find forgeries. It does not use the nodes' clocks, and a send may be
+ * read after its receipt.
+ *
+ * A receipt without a send counts as forged only if the sender's trace cannot have been cut off before the send. That
+ * is certain if the sender's trace has the receipt of a message that the receiver sent later.
  */
 export class ExchangedMessages {
   /** Sent messages, with the number of the first event that sent each, by sender, receiver, type and term. */
   private readonly sent = new Map<string, Map<string, { readonly message: PartialMessage; readonly number: number }>>();
-  /** The same messages, also grouped by index, so that few need comparing if one side recorded fewer fields. */
+  /**
+   * The same messages, further grouped by log index. This narrows the search when a receipt must be compared field by
+   * field, because one side recorded fewer fields.
+   */
   private readonly sentAbout = new Map<string, PartialMessage[]>();
   /** Received messages without duplicates, by receiver and sender. */
   private readonly received = new Map<string, Map<string, Receipt>>();
@@ -61,15 +66,16 @@ export class ExchangedMessages {
   }
 
   /**
-   * Number of the last event in which `from` sent a message that `to` received. The trace of `to` continues after it.
+   * Among the messages from `from` that `to` received, finds the one sent last, and returns its event number in the
+   * trace of `from`. The trace of `to` certainly continues past that event.
    */
   private reached(from: NodeId, to: NodeId): number {
     const alike = (message: PartialMessage) => this.sent.get(sentKey(from, to, message));
     const latest = [...(this.received.get(`${to} ${from}`)?.values() ?? [])]
       .flatMap(({ message }) => alike(message)?.get(JSON.stringify(message)) ?? [])
       .sort((one, other) => other.number - one.number);
-    // The receipt may belong to an earlier message whose send was recorded with different fields, so take the earliest
-    // compatible send.
+    // Use the earliest compatible send: the receipt may belong to an earlier message whose send was recorded with
+    // different fields.
     const earliest = ({ message }: (typeof latest)[number]) =>
       [...(alike(message)?.values() ?? [])].find((sent) => compatible(sent.message, message))?.number ?? 0;
     return Math.max(0, ...latest.slice(0, COMPARED).map(earliest));
@@ -79,7 +85,7 @@ export class ExchangedMessages {
     const alike = this.sent.get(sentKey(from, to, message));
     if (alike === undefined) return false;
     if (alike.has(JSON.stringify(message))) return true;
-    // If one side recorded fewer fields, only those that both have are compared.
+    // There is no exact match. One side may have recorded fewer fields, so compare only the fields that both have.
     const place = placeOf(message);
     if (place === undefined) return [...alike.values()].some((sent) => compatible(sent.message, message));
     return [place, undefined].some((at) =>

@@ -14,7 +14,7 @@ export interface Finding {
   readonly allowed: string;
   /** What the node did, as a clause without a subject: "campaigned in term 4". */
   readonly did: string;
-  /** Distinguishes this defect from others that break the same rule. */
+  /** A label that distinguishes this defect from others that break the same rule: "a deposed leader's request". */
   readonly place?: string;
   /**
    * The earlier events that prove the violation, one sentence each. The report shows them instead of the node's
@@ -37,11 +37,11 @@ export interface Excuse {
   readonly rule: PartialRule;
   /** What the node did, as a clause without a subject: "campaigned in term 4". */
   readonly did: string;
-  /** What the specification allows otherwise. */
+  /** What the specification allows if the explanation in `by` does not apply. */
   readonly allowed?: string;
-  /** What would explain it: "an unrecorded restart". */
+  /** The unrecorded event that would make the step legal: "an unrecorded restart". */
   readonly by: string;
-  /** What the trace would have to record to decide. */
+  /** What the trace would have to record to settle whether the step is a violation. */
   readonly needs: Need;
 }
 
@@ -59,7 +59,10 @@ export interface Unchecked {
   readonly inPart: number;
 }
 
-/** How often each rule was checked, its violations, and what was excused. */
+/**
+ * Collects the results per rule: how often it was checked, its violations, and the steps that were excused (see {@link
+ * Excuse}).
+ */
 export class Findings {
   readonly violations = new Violations();
   private readonly checks = new Map<PartialRule, number>();
@@ -111,7 +114,7 @@ export class Findings {
     this.excuses.set(rule, { times: 1, first, needs });
   }
 
-  /** What was excused, by the name of the rule. */
+  /** For each rule with excused steps, by name: a description of the first such step. */
   excused(): Map<string, string> {
     const more = (times: number) => (times > 1 ? ` (and ${count(times - 1, 'more step')})` : '');
     return new Map([...this.excuses].map(([{ name }, { times, first }]) => [name, `${first}${more(times)}`]));
@@ -155,12 +158,14 @@ export class Findings {
   }
 }
 
-/** Sentences for the summary. */
+/** Turns the excused steps into sentences for the summary. */
 export function excusedInWords(excused: Iterable<readonly [rule: string, what: string]>): string[] {
   return [...excused].map(([rule, what]) => `Possible violation of ${rule}: ${what}.`);
 }
 
-/** A sentence for the summary. Empty if all rules were checked. */
+/**
+ * A sentence for the summary that lists the rules that were not checked, or only in part. Empty if all were checked.
+ */
 export function uncheckedInWords(unchecked: readonly Unchecked[]): string {
   const names = (rules: readonly Unchecked[]) => rules.map(({ name }) => name).join(', ');
   const none = names(unchecked.filter(({ inPart }) => inPart === 0));

@@ -44,9 +44,11 @@ function impossibleState(observed: Observed, state: Step<'State'>): Finding | un
       did: `had the commit index ${commitIndex}, beyond the end of its log at index ${lastIndex}`,
     };
   }
-  // A process that recovers its state machine may report commit index 0 until a leader sends it a higher one.
+  // If the commit index is 0 or absent, compare `applied` with the end of the log instead. A process that recovers its
+  // state machine may report commit index 0 until a leader sends it a higher one.
   const [limit, name] = commitIndex ? [commitIndex, 'its commit index'] : [lastIndex, 'where its log ends'];
-  // Figure 13 does not say that an installed snapshot moves the commit index.
+  // Allow `applied` to exceed the limit if it is the index of an installed snapshot. Figure 13 does not say that
+  // installing one moves the commit index.
   if (applied !== undefined && limit !== undefined && applied > limit && !observed.installed.has(applied)) {
     return {
       rule: PARTIAL_RULES.apply,
@@ -77,8 +79,8 @@ function impossibleMessage(
   did: () => string,
 ): Finding | undefined {
   const terms = termsIn(message);
-  // A torn write may keep an entry but lose the node's term. That shows only if the node records its term when it
-  // starts.
+  // Skip the vote requests of a node that does not record its term at start. A torn write may keep an entry but lose
+  // the term, and the trace would not show that.
   if (message.type === 'RequestVote' && sender?.startsWithoutTerm) return undefined;
   const rule = message.type === 'RequestVote' ? PARTIAL_RULES.requestVote : PARTIAL_RULES.appendEntries;
   const found = impossibleTerms(rule, 'with', terms, limitOf(sender, message.term));
@@ -96,14 +98,17 @@ function termsOf(entries: readonly { readonly term?: Term }[] = []): Term[] {
 }
 
 /**
- * The highest entry term that a node in `term` may have; undefined if there is no limit, because it was seeded with
- * entries.
+ * The highest entry term that a node in `term` may have. Undefined (no limit) if the node started with entries that it
+ * was seeded with.
  */
 function limitOf(node: Observed | undefined, term: Term): Term {
   return node !== undefined && node.seededTo > 0 ? undefined : term;
 }
 
-/** §5.3: terms do not decrease along a log, and no entry is of a later term than the node that has it. */
+/**
+ * Checks a sequence of entry terms (§5.3): they must not decrease, and must not exceed `limit`, the term of the node
+ * that has the entries.
+ */
 function impossibleTerms(rule: PartialRule, verb: string, terms: readonly Term[], limit: Term): Finding | undefined {
   let before = 0;
   for (const term of terms) {

@@ -78,7 +78,10 @@ export class KnownLog {
     return from === to ? this : new KnownLog(exactly(index), this.points);
   }
 
-  /** A log that has the known entries of this one up to `index`, and unknown ones after it. */
+  /**
+   * Keeps what is known about the entries up to `index`, forgets the later ones, and sets the range in which the log
+   * ends.
+   */
   open(index: number, lastIndex: Range): KnownLog {
     return new KnownLog(
       lastIndex,

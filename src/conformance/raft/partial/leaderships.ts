@@ -9,14 +9,17 @@ export interface Leadership {
   /** Number of the first step in the node's trace, from 1. */
   readonly first: number;
   last: number;
-  /** What came between an earlier leadership of the same term and this one. Undefined if there was none. */
+  /**
+   * Set if the node has led this term before: `restart` if a recorded restart came in between, and `end` if the earlier
+   * leadership just ended.
+   */
   readonly after: 'restart' | 'end' | undefined;
 }
 
 /**
- * The spans in which one node is leader, collected in the first pass over a trace. A process starts as a follower and
- * campaigns in a later term (§5.2). So a node that leads the same term at two of its steps has not restarted between
- * them.
+ * The spans in which one node is leader, collected in the first pass over a trace. They rule out unrecorded restarts: a
+ * restarted process is a follower and campaigns in a later term (§5.2). So a node that leads the same term at two steps
+ * has not restarted between them.
  */
 export class Leaderships {
   /** In the order of the trace. */
@@ -34,7 +37,8 @@ export class Leaderships {
       this.current = undefined;
     }
     if (event.name === 'InitState') this.starts++;
-    // A second candidacy in the same term is checked as a separate step.
+    // Forget that the node has led this term if it campaigns in it again. The candidacy itself is checked, so the
+    // defect is reported only once.
     if (event.name === 'BecomeCandidate' && event.term !== undefined) this.ended.delete(event.term);
     const term = showsLeader(event) ? ownTerm(event) : undefined;
     if (term === undefined) return;

@@ -8,7 +8,9 @@ import { exactly, includes, inWords } from './range.js';
 import { type AppendEntries, endOf, noteEntries, taking } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
 
-/** "AppendEntries of term 3 (prevLogIndex 7, prevLogTerm 2, entries 1)". */
+/**
+ * Describes a message with its recorded fields: "AppendEntries of term 3 (prevLogIndex 7, prevLogTerm 2, entries 1)".
+ */
 export function describeMessage(message: PartialMessage): string {
   const { type, term, ...rest } = message;
   const recorded = Object.entries(rest).filter(([, value]) => value !== undefined);
@@ -17,8 +19,9 @@ export function describeMessage(message: PartialMessage): string {
 }
 
 /**
- * Records what a received message shows. Normally the node's state changes only when the node records a change. If it
- * does not record such changes, the message may have changed its state immediately.
+ * Records what a received message allows the node to do later. Normally the node's possible states change only at the
+ * event that records a change. If the node does not record its appends, the receipt itself adds the states in which it
+ * has taken the message's entries or snapshot.
  */
 export function receive(
   context: PartialContext,
@@ -27,7 +30,7 @@ export function receive(
   from: NodeId,
   message: PartialMessage,
 ): void {
-  // If the node has not used the previous message by now, it never will.
+  // Clear `pending`: if the node has not used the previous message by now, it never will.
   node.become(node.states.map((state) => ({ ...state, pending: false })));
   node.inbox = { from, message };
   const shown = termShown(message);
@@ -54,7 +57,7 @@ export function receive(
       if (message.prevLogIndex !== undefined && message.entries !== undefined) {
         noteEntries(context, node, event, message.prevLogIndex + 1, message.entries);
       }
-      // §5.1: the node must reject the message of an earlier term.
+      // Ignore a message of an earlier term, because the node must reject it (§5.1).
       if (node.states.every(({ term }) => message.term < term.from)) break;
       node.offered.set(from, Math.max(node.offered.get(from) ?? 0, end));
       node.noteLeaderCommit(message.term, message.leaderCommit ?? Number.POSITIVE_INFINITY, end);
@@ -79,7 +82,8 @@ export function receive(
       break;
     }
     case 'AppendEntriesResponse':
-      // In a trace of etcd-io/raft, a response without `success` answers a heartbeat.
+      // Count a response without `success` as an acknowledgement, except in a trace of etcd-io/raft, where it answers a
+      // heartbeat.
       if (message.success ?? !context.observations.otherMessages) {
         acknowledge(node, from, message.term, message.matchIndex);
       }
@@ -90,12 +94,15 @@ export function receive(
   }
 }
 
-/** The node may use the leader's entries or snapshot now, later or never. */
+/**
+ * Branches the node's possible states: it may have taken the leader's entries or snapshot now, or may take them later
+ * or never.
+ */
 function mayTake(node: PartialNode, message: PartialMessage): void {
   node.become(node.states.flatMap((state) => [{ ...state, pending: true }, ...taking(state, message)]));
 }
 
-/** The node may have used the last message since its latest recorded event. */
+/** Adds the states in which the node has taken its last received message since its previous event. */
 export function takeLate(node: PartialNode): void {
   const { inbox, states } = node;
   if (inbox === null) return;
@@ -104,15 +111,15 @@ export function takeLate(node: PartialNode): void {
 }
 
 /**
- * §5.1: the term that the message shows, which the receiver must enter if it is later than its own. A pre-vote request
- * carries the sender's term plus 1.
+ * The term that the receiver must enter if it is later than its own (§5.1). A pre-vote request carries the sender's
+ * term plus 1, so 1 is subtracted. A granted pre-vote shows no term.
  */
 function termShown(message: PartialMessage): number | undefined {
   if (message.type === 'RequestVote' && message.preVote) return message.term - 1;
   return message.type === 'RequestVoteResponse' && message.preVote && message.granted ? undefined : message.term;
 }
 
-/** An acknowledgement whose index is not recorded may cover any index. */
+/** Records a follower's acknowledgement. If the trace omits its index, it is assumed to cover every index. */
 function acknowledge(node: PartialNode, from: NodeId, term: number, index = Number.POSITIVE_INFINITY): void {
   const acknowledged = node.acknowledged.get(term) ?? new Map<NodeId, number>();
   node.acknowledged.set(term, acknowledged.set(from, Math.max(acknowledged.get(from) ?? 0, index)));
@@ -159,7 +166,10 @@ export function send(
   }
 }
 
-/** A response carries the sender's current term, or an earlier one if it is sent late. */
+/**
+ * Updates the node's possible terms from a response that it sends. A response carries the sender's current term, or an
+ * earlier one if it is sent late.
+ */
 function answerInTerm(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term: number): void {
   if (node.observed.has('roles') && node.states.every((state) => term < state.term.to)) {
     node.states = node.states.map((state) => ({
@@ -250,15 +260,18 @@ function pointsOf({ prevLogIndex, prevLogTerm, entries = [] }: AppendEntries): P
 }
 
 /**
- * Whether the node has led `term` but may no longer lead it. The message was then created earlier and is being sent
- * late.
+ * Whether a message of `term` is being sent late: the node has led that term, but may no longer lead it. The message
+ * was then built earlier, so it says nothing about the node's current state.
  */
 function leavesLate(node: PartialNode, term: number): boolean {
   const leads = termOf(node) === term && node.states.some(({ roles }) => roles.includes('leader'));
   return node.led.has(term) && !leads;
 }
 
-/** §5.2: a candidate's request describes its own log. The request may be sent late, once its term is durable. */
+/**
+ * Checks a sent vote request: it must describe the candidate's own log (§5.2). The request may be sent late, because it
+ * waits until its term is durable.
+ */
 function requestVote(
   context: PartialContext,
   node: PartialNode,
@@ -270,7 +283,7 @@ function requestVote(
   const { term, lastLogIndex, lastLogTerm } = message;
   const { observed } = node;
   if (!observed.has('roles')) {
-    // A request of an earlier term may be sent late.
+    // Update the node's term only if the request's may be later. A request of an earlier term may just be sent late.
     if (node.states.some((state) => term > state.term.from)) inTerm(context, node, event, term);
     node.campaigned.add(term);
   }
@@ -307,7 +320,10 @@ function requestVote(
   });
 }
 
-/** §5.3: a follower acknowledges only entries that are in its log and that it received in a message. */
+/**
+ * Checks a sent acknowledgement (§5.3): the entries must be in the follower's log, and it must have received them in a
+ * message.
+ */
 function acknowledges(
   context: PartialContext,
   node: PartialNode,
@@ -317,12 +333,13 @@ function acknowledges(
   index: number,
 ): void {
   const { observed, offered } = node;
-  // An acknowledgement that is sent in a later term cannot be compared with the current log.
+  // Skip the check unless the node is known to be in the acknowledgement's term. In a later term its log may have
+  // changed.
   if (termOf(node) !== term) return;
   const strict = node.receives && context.observations.messagesTell('AppendEntries');
   const most = offered.get(to) ?? -1;
-  // If commits are not recorded, the node may have committed up to the index that its leaders' messages allow. If it
-  // has been leader itself, its commit index has no known limit.
+  // A follower may acknowledge up to its commit index, so find a bound for a commit index that the trace does not
+  // record. The bound is what its leaders' messages allow, or infinite if the node has been leader itself.
   const unseen = observed.has('commits') ? 0 : node.led.size > 0 ? Number.POSITIVE_INFINITY : node.allowedCommit;
   take(context, node, event, {
     rule: PARTIAL_RULES.accept,
@@ -375,7 +392,10 @@ function voteIsDurable(
   });
 }
 
-/** §5.3: a follower must not reject entries that match its log. Checked only if no other message came in between. */
+/**
+ * Checks a sent rejection: a follower must not reject entries that match its log (§5.3). Checked only if the request is
+ * the last message that the node received.
+ */
 function rejects(
   context: PartialContext,
   node: PartialNode,
@@ -387,7 +407,8 @@ function rejects(
   if (inbox?.from !== to || inbox.message.type !== 'AppendEntries') return;
   const { prevLogIndex, prevLogTerm, term: leaderTerm } = inbox.message;
   if (prevLogIndex === undefined || prevLogTerm === undefined || leaderTerm !== term) return;
-  // The rejection may answer a later message, whose receipt is not recorded.
+  // If receipts may be missing, require the rejection to name this request's index. Otherwise it may answer a later,
+  // unrecorded request.
   if (!node.observed.has('receives') && rejected !== prevLogIndex) return;
   take(context, node, event, {
     rule: PARTIAL_RULES.reject,

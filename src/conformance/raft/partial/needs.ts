@@ -1,19 +1,22 @@
 import type { Recorded } from '../../../core/history/raft/schema.js';
 import type { Observations } from './observed.js';
 
-/** Something that a trace must record, so that every violation of a rule shows in it. */
+/** Something that a trace must record for the check to find every violation of a rule. */
 export interface Need {
   /** Completes the phrase "needs …". */
   readonly words: string;
   readonly isMet: (trace: Observations) => boolean;
 }
 
-/** Every node records all events of the kind. */
+/** Builds a test of whether every node records all events of this kind. */
 function all(kind: Recorded): (trace: Observations) => boolean {
   return (trace) => trace.everyNode((node) => node.has(kind));
 }
 
-/** The messages that a process has received are all known only if the trace includes its start. */
+/**
+ * Whether each node's trace begins with its start. Otherwise the node may have received messages before the trace
+ * began.
+ */
 const fromStart = (trace: Observations) => trace.everyNode((node) => node.beginsWithStart === true);
 const receives = (trace: Observations) => all('receives')(trace) && fromStart(trace);
 
@@ -126,7 +129,7 @@ export const NEEDS = {
     words: 'the same fields in sent and received messages',
     isMet: (trace) => all('sends')(trace) && all('receives')(trace) && trace.fields.unsent().length === 0,
   },
-  // A process that ends may lose its last records.
+  // Needed because a process that is killed may lose its last records.
   oneProcess: {
     words: 'nodes that start only once',
     isMet: (trace) => trace.everyNode((node) => node.hasOnlyProcess),

@@ -18,10 +18,16 @@ export interface Durable {
   lastIndex: number | undefined;
 }
 
-/** The variables that a restart may roll back, and whose values an election does not reveal. */
+/**
+ * The variables that a restart may roll back, and whose new values an election does not reveal. See {@link
+ * PartialNode.statesIfRestartedBeforeElection}.
+ */
 export type Variable = 'log' | 'commit' | 'applied';
 
-/** Maximum number of messages kept whose entries a node may still append. Beyond that, any entries are allowed. */
+/**
+ * Maximum length of {@link PartialNode.waiting}. If more messages are waiting, the check allows the node to append any
+ * entries.
+ */
 const MOST_WAITING = 64;
 
 /** What is known about one node: its possible states, and the messages that it received since its last restart. */
@@ -29,17 +35,20 @@ export class PartialNode {
   states: readonly PossibleState[] = [ANYTHING];
   /** Possible states before the current event. {@link states} may already include a part of the event. */
   before: readonly PossibleState[] = this.states;
-  /** Number of the current event in its trace, starting at 1. */
+  /** Number of the current event in the node's trace, starting at 1. */
   eventNumber = 0;
   /** File and line of the current event. */
   private place = '';
-  /** Whether the step before the current one came from the same line, so that nothing has happened in between. */
+  /**
+   * Whether the current step came from the same trace line as the previous one. If so, nothing unrecorded can have
+   * happened between them.
+   */
   continuesLine = false;
-  /** Number of the current step. One event may have several. */
+  /** Number of the current step. One event (a line of the trace) may yield several steps. */
   private stepNumber = 0;
-  /** How many of its leaderships have begun. */
+  /** How many of the node's leaderships have begun so far. */
   private leaderships = 0;
-  /** The variables that it has not recorded since its latest leadership began. */
+  /** The variables that the node has not recorded since its latest leadership began. */
   readonly unseenSinceElection = new Set<Variable>();
   /** Whether the current step contradicts itself. */
   isImpossible = false;
@@ -47,11 +56,11 @@ export class PartialNode {
   unseenRestarts = 0;
   /** The node's term before a recorded restart. Kept until the new process records its own term. */
   termBeforeStart: number | undefined;
-  /** Its last known vote, even if it has restarted since. */
+  /** The node's last known vote. It is kept across recorded restarts. */
   lastVote: { readonly term: number; readonly candidate: NodeId } | undefined;
   /** Whether the current process has recorded a commit index above 0. */
   hasCommitted = false;
-  /** Whether its trace has the start of the current process. */
+  /** Whether the node's trace includes the start of the current process. */
   started = false;
   restarted = false;
   /** The last received message. */
@@ -62,46 +71,49 @@ export class PartialNode {
   readonly asked = new Map<number, Map<NodeId, RequestVote>>();
   /** The vote requests that the node may have been allowed to grant when they arrived, as `${term} ${candidate}`. */
   readonly grantable = new Set<string>();
-  /** Nodes whose votes it received, by term. */
+  /** The nodes whose votes this node received, by term. */
   readonly grants = new Map<number, Set<NodeId>>();
   /** Highest index that each follower acknowledged, by term and follower. */
   readonly acknowledged = new Map<number, Map<NodeId, number>>();
-  /** Terms in which it was a candidate. */
+  /** The terms in which the node was a candidate. */
   readonly campaigned = new Set<number>();
-  /** Whether it was a candidate in a term that is not recorded. */
+  /** Whether the node was a candidate in a term that the trace does not record. */
   campaignedInUnknownTerm = false;
-  /** Terms that it led. */
+  /** The terms that the node led. */
   readonly led = new Set<number>();
   /** The terms in which the node received a message from the leader. */
   readonly followed = new Set<number>();
-  /** Highest index that each leader sent it; infinite if the messages' indexes are not recorded. */
+  /** The highest index that each leader sent this node. Infinite if the messages' indexes are not recorded. */
   readonly offered = new Map<NodeId, number>();
-  /** The highest index that any leader sent it, ignoring messages that have neither entries nor an index. */
+  /** The highest index that any leader sent this node, ignoring messages that have neither entries nor an index. */
   offeredEntries = 0;
   /**
    * The term of the last entry of each leader's message, keyed by `${term} ${index}`: the message's term and that
    * entry's index.
    */
   readonly leadersTerms = new Map<string, number>();
-  /** Highest index of a snapshot that it received. */
+  /** The highest index of any snapshot that the node received. */
   offeredSnapshot = -1;
   /** Highest commit index that the received messages allow. */
   allowedCommit = 0;
   /**
-   * The latest term whose leader sent entries, with that leader's highest commit index and the last index up to which
-   * its messages check that the logs match.
+   * Summarizes the AppendEntries of the latest term: the highest `leaderCommit` (`commit`), and the highest index up to
+   * which they establish that the logs match (`matched`).
    */
   private leaderCommit: { readonly term: number; readonly commit: number; readonly matched: number } | undefined;
   /**
-   * Messages of the latest term whose entries the node may still append; it may append those of several at once. Undefined if
-   * there were too many.
+   * The received AppendEntries of the latest term whose entries the node may still append. One append may cover several
+   * of them. Undefined if there were more than {@link MOST_WAITING}.
    */
   waiting: AppendEntries[] | undefined = [];
   /** The term that the node was leading when it last recorded its commit index. */
   committedIn: number | undefined;
-  /** Term that it last entered. */
+  /** The term that the node last entered. */
   entered: number | undefined;
-  /** A term that the node has entered since its last receipt, although no message showed that term. */
+  /**
+   * A term that the node has entered since its last receipt, although no received message carried that term. Only a
+   * candidacy can explain it.
+   */
   unexplained: number | undefined;
   /** Nodes whose votes count, if the node records them or if they never change. */
   voters: VoterLists | undefined;
@@ -109,20 +121,20 @@ export class PartialNode {
   newVotersIn: number | undefined;
   durable: Durable | null = null;
   /**
-   * The fields of {@link durable} that neither the node's start nor a later sync has recorded. For these, its disk may
-   * have more than is known.
+   * True for each field of {@link durable} that neither the node's start nor a later sync has recorded. The disk may
+   * then hold a higher value than the check knows.
    */
   recoveredUnseen = { term: false, lastIndex: false };
   /** The highest `joinedIndex` of the node's starts. Each loss of a disk raises it. */
   joinedIndex = 0;
-  /** Last index that its snapshot covers. */
+  /** The last index that the node's snapshot covers. */
   snapshotIndex = 0;
 
   constructor(
     readonly id: NodeId,
     nodes: readonly NodeId[] | undefined,
     readonly observed: Observed,
-    /** Undefined if the trace has none. */
+    /** Undefined if the trace records no configurations. */
     private readonly configurations?: RecordedConfigurations,
   ) {
     this.voters = nodes && [nodes];
@@ -164,19 +176,20 @@ export class PartialNode {
     }));
   }
 
-  /** Whether its trace has all messages that the current process received. */
+  /** Whether the node's trace has every message that the current process received. */
   get receives(): boolean {
     return this.observed.has('receives') && this.started;
   }
 
-  /** Whether its trace has all requests for votes, and all answers to its own, that the current process received. */
+  /** Whether the node's trace has every vote request and every vote response that the current process received. */
   get receivesVotes(): boolean {
     return this.receives || (this.observed.has('votes') && this.started);
   }
 
   /**
-   * Called for each step. Returns whether the step comes from a new line of the trace; only lines count as events. Between
-   * two lines the log may have changed without a record.
+   * Advances the step and event counters; called for each step. Returns whether the step comes from a new line of the
+   * trace, since only lines count as events. At a new line, it also allows for log changes that the node did not
+   * record.
    */
   count(event: PartialTraceEvent): boolean {
     this.stepNumber++;
@@ -190,7 +203,8 @@ export class PartialNode {
     this.eventNumber++;
     this.place = place;
     if (!this.observed.has('appends')) {
-      // No other node replaces a node's entries while it is still in the term that it has led (§5.3).
+      // The log can only have grown if the node is still in the term that it has led: no other node replaces its
+      // entries in that term (§5.3).
       const led = this.newLeadership === undefined ? this.leadership?.term : undefined;
       const staysIn = ({ term }: PossibleState) => term.from === led && ownTerm(event) === led;
       this.states = this.states.map((state) => this.aged(state, this.keepsLeading || staysIn(state)));
@@ -199,7 +213,10 @@ export class PartialNode {
     return true;
   }
 
-  /** The state after an unrecorded change of the log. */
+  /**
+   * Widens a state to allow for changes of the log that the node did not record. If `onlyGrows`, no entry can have been
+   * replaced.
+   */
   private aged(state: PossibleState, onlyGrows: boolean): PossibleState {
     const { log, commit, roles } = state;
     // The node may have replaced all uncommitted entries.
@@ -208,12 +225,12 @@ export class PartialNode {
     return { ...state, log: log.open(Number.POSITIVE_INFINITY, atLeast(log.lastIndex.from)) };
   }
 
-  /** Possible terms of its entry at `index` in this state. */
+  /** The possible terms of the node's entry at `index` in this state. */
   termAt({ log, term }: PossibleState, index: number): Range {
     return log.termAt(index, index <= this.observed.seededTo ? Number.POSITIVE_INFINITY : term.to);
   }
 
-  /** The highest term that any of its entries may have in this state. */
+  /** The highest term that any of the node's entries may have in this state. */
   ceiling({ term }: PossibleState): number {
     return this.observed.seededTo > 0 ? Number.POSITIVE_INFINITY : term.to;
   }
@@ -240,7 +257,7 @@ export class PartialNode {
     this.begin();
   }
 
-  /** Called at a restart: the new process does not know the earlier messages. */
+  /** Forgets the messages and elections of the previous process. Called at a restart. */
   begin(): void {
     this.inbox = null;
     this.heard.clear();
@@ -280,7 +297,10 @@ export class PartialNode {
     return [...this.acknowledged.values()].some((followers) => Math.max(...followers.values()) >= index);
   }
 
-  /** Figure 2: a follower commits up to what its leader committed, as far as its log equals the leader's. */
+  /**
+   * Updates {@link allowedCommit} from an AppendEntries. A follower may commit up to the leader's commit index, but
+   * only as far as its log is known to match the leader's (Figure 2).
+   */
   noteLeaderCommit(term: number, commit: number, matched: number): void {
     const known = this.leaderCommit;
     if (known === undefined || term > known.term) this.leaderCommit = { term, commit, matched };
@@ -303,10 +323,12 @@ export class PartialNode {
     return possible?.some((lists) => lists.every((list) => list.filter(has).length >= majority(list.length))) ?? true;
   }
 
-  /** The voters that may decide for the node in this state; undefined if they are unknown. */
+  /**
+   * The configurations that the node may be using in this state, to count majorities. Undefined if they are unknown.
+   */
   possibleVoters(state: PossibleState, elected?: number): readonly VoterLists[] | undefined {
     if (this.voters !== undefined) return [this.voters];
-    // A change of the log that is not recorded may change the configuration.
+    // Derive the configuration from the log only if all appends are recorded. An unrecorded append may change it.
     return this.observed.has('appends')
       ? this.configurations?.usedBy(state.log, this.ceiling(state), elected)
       : undefined;

@@ -14,19 +14,20 @@ export class Observed {
   /** Whether the node may have led terms that its trace does not show. */
   private mayHaveLedMore: boolean | undefined;
   readonly leaderships = new Leaderships();
-  /** Undefined if it has recorded nothing. */
+  /** Whether the node's first event is its start. Undefined if the node has recorded nothing. */
   beginsWithStart: boolean | undefined;
   /**
-   * Whether the node only ever had one process: its trace has a single start, at the beginning, and in no term above 0.
+   * Whether the node only ever had one process: its trace has exactly one start, which is its first event and has term
+   * 0 or no term.
    */
   hasOnlyProcess = false;
   startsWithoutTerm = false;
   /**
-   * Last index of the log that the node had in term 0. It was seeded with these entries, for example by a snapshot with
-   * which it joined, so their terms may be later than the node's own.
+   * The last index of the log that the node already had in term 0. The node was seeded with these entries, for example
+   * from a snapshot when it joined, so their terms may be later than its own term.
    */
   seededTo = 0;
-  /** Last indexes of the snapshots that it installed. */
+  /** The last index of each snapshot that the node installed. */
   readonly installed = new Set<number | undefined>();
 
   note(event: PartialTraceEvent): void {
@@ -59,7 +60,10 @@ export class Observed {
   }
 }
 
-/** The last index of a log that the event shows in term 0. Infinite if the log has entries but its end is unknown. */
+/**
+ * If the event shows the node in term 0, the last index of its log; otherwise 0. Infinite if that log has entries but
+ * its end is unknown.
+ */
 function seededBy(event: PartialTraceEvent): number {
   if (event.name === 'State' && event.term === 0) {
     return event.lastIndex ?? (event.lastTerm || event.commitIndex ? Number.POSITIVE_INFINITY : 0);
@@ -93,7 +97,10 @@ const STEPS_OF_ALL: readonly PartialTraceEvent['name'][] = [
   ...(['Append', 'Durable', 'AdvanceCommit', 'Apply', 'Send', 'Receive'] as const),
 ];
 
-/** The step of an optional feature that must have preceded this event, if any. */
+/**
+ * Names the step of an optional feature that this event implies, if any. For example, a TimeoutNow message implies a
+ * `TransferLeadership` step.
+ */
 function impliedBy(event: PartialTraceEvent): PartialTraceEvent['name'] | false {
   if (event.name === 'ServeRead') return event.how === 'read-index' && 'ReadRequest';
   if (event.name !== 'Send' && event.name !== 'Receive')
@@ -117,7 +124,10 @@ const IN_WHOLE_MESSAGES = ['Send', 'Receive'].flatMap((name): [string, string[]]
 /** Steps and fields that only the checkers of complete traces read. */
 const ONLY_IF_COMPLETE = ['ReadRequest', 'ServeRead', 'stateHash'];
 
-/** What a trace records, as found in a first pass. The check itself is a second pass. */
+/**
+ * Describes which kinds of events and fields a trace records. A first pass over the trace collects this, and the check
+ * itself is a second pass.
+ */
 export class Observations {
   readonly nodes = new Map<string, Observed>();
   /** All nodes that the trace mentions. */
@@ -127,8 +137,8 @@ export class Observations {
   /** Names and fields of all events. */
   private readonly seen = new Set<string>();
   /**
-   * The steps that this trace must have to be complete: those of every cluster, and those of the features that it
-   * shows.
+   * The steps that this trace must have to count as complete: those that every Raft cluster takes, and those of the
+   * optional features that the trace uses.
    */
   private readonly needed = new Set(STEPS_OF_ALL);
   readonly fields = new RecordedFields();
@@ -178,7 +188,8 @@ export class Observations {
     for (const voter of this.configurations.named()) this.named.add(voter);
     const recorded = header?.recorded;
     if (recorded === undefined) {
-      // If one of these steps never occurs, the nodes may not record it, so changes may be missing.
+      // Treat roles as completely recorded only if all three role changes occur somewhere. If one never occurs, the
+      // nodes may not record it.
       const roles = ['BecomeFollower', 'BecomeCandidate', 'BecomeLeader'].every((name) => this.seen.has(name));
       const snapshots = this.inMessages.has('InstallSnapshot') || this.sentTypes.has('InstallSnapshot');
       const appends = !snapshots || this.seen.has('InstallSnapshot');
@@ -205,7 +216,10 @@ export class Observations {
     return this.declared || this.sentTypes.has(type);
   }
 
-  /** Whether the trace has all steps with this name. If a header lists what is complete, other steps may be missing. */
+  /**
+   * Whether every step with this name is known to be recorded. That is assumed if one occurs, unless the trace's header
+   * lists what is complete.
+   */
   hasEach(name: string): boolean {
     return !this.declared && this.seen.has(name);
   }
@@ -231,7 +245,7 @@ export class Observations {
     return observed;
   }
 
-  /** Whether this is true of every node that has recorded something. */
+  /** Whether `isTrue` holds for every node that has recorded at least one event. */
   everyNode(isTrue: (node: Observed) => boolean): boolean {
     return [...this.nodes.values()].every((node) => node.beginsWithStart === undefined || isTrue(node));
   }
@@ -242,7 +256,7 @@ export class Observations {
     return [...this.named].some((id) => !members.has(id));
   }
 
-  /** Whether majorities can be counted. */
+  /** Whether the trace reveals who the voters are, so that majorities can be counted. */
   get knowsVoters(): boolean {
     if (this.tellsVoters) return true;
     if (!this.configurations.any) return !this.namesStrangers;

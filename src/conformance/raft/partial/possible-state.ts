@@ -8,8 +8,8 @@ export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 const MOST = 12;
 
 /**
- * A state that a node may be in, given its trace so far. A node has several if the trace is ambiguous, and in each some
- * variables may be unknown or ranges. Immutable.
+ * A state that a node may be in, given its trace so far. If the trace is ambiguous, a node has several possible states.
+ * Within one state, a variable may be a range or unknown. Immutable.
  */
 export interface PossibleState {
   readonly roles: readonly Role[];
@@ -25,7 +25,7 @@ export interface PossibleState {
 
 export const ROLES: readonly Role[] = ['follower', 'pre-candidate', 'candidate', 'leader'];
 
-/** Covers every state. */
+/** The state in which nothing is known. It covers every other state. */
 export const ANYTHING: PossibleState = {
   roles: ROLES,
   term: ANY,
@@ -76,7 +76,7 @@ function joined(left: PossibleState, right: PossibleState): PossibleState {
   };
 }
 
-/** "follower in term 3, vote for n1, log to index 7, commit index 5". */
+/** Describes a state: "follower in term 3, vote for n1, log to index 7, commit index 5". */
 function describe({ roles, term, vote, log, commit, applied }: PossibleState): string {
   const known = [
     `${roles.length < ROLES.length ? roles.join(' or ') : 'of unknown role'} in term ${inWords(term)}`,

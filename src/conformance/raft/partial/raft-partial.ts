@@ -60,8 +60,8 @@ export class RaftPartial {
   private readonly context: PartialContext;
   private readonly messages = new ExchangedMessages();
   /**
-   * Handles the events instead if the network recorded them, because they are then not in the order of the nodes'
-   * steps.
+   * Set if the network recorded the trace. It then handles all events, because they are not in the order of the nodes'
+   * own steps.
    */
   private readonly network: NetworkTrace | undefined;
   private events = 0;
@@ -72,7 +72,8 @@ export class RaftPartial {
   private readonly taken = new Map<string, number>();
 
   constructor(nodes: readonly NodeId[], observations: Observations) {
-    // The voters are unknown if nodes record them later, or if the trace mentions nodes that are not in the cluster.
+    // Use `nodes` as the fixed set of voters, unless the trace records voters or configurations itself, or mentions
+    // nodes outside the cluster.
     const more = [...observations.named].some((id) => !nodes.includes(id));
     const { configurations, tellsVoters } = observations;
     const voters = tellsVoters || configurations.any || more ? undefined : nodes;
@@ -204,19 +205,19 @@ export class RaftPartial {
   }
 
   /**
-   * Whether a leader is known to be in the last term that its trace shows. It is if the trace records one of the steps
-   * that begin its terms.
+   * Whether a leader is certainly still in the last term that its trace shows. That is so if the trace records all role
+   * changes, or every occurrence of one of these `steps`.
    */
   private leadsKnownTerm(node: PartialNode, steps = ['BecomeCandidate', 'BecomeLeader']): boolean {
     return node.observed.has('roles') || steps.some((name) => this.context.observations.hasEach(name));
   }
 
-  /** The node records some of its variables. Each is checked. */
+  /** Handles a `State` event: checks each variable that it records. */
   private state(node: PartialNode, event: Step<'State'>): void {
     const { context } = this;
     if (event.voters !== undefined && node.voters !== undefined && `${event.voters}` !== `${node.voters}`) {
-      // The node's previous voters may have elected it, or acknowledged the entries that it has committed since its
-      // last record.
+      // Note the change of voters, so that majority checks are relaxed. The previous voters may have elected the node,
+      // or acknowledged the entries that it has committed since its last event.
       node.newVotersIn = event.term ?? termOf(node);
       node.committedIn = undefined;
     }
@@ -231,8 +232,8 @@ export class RaftPartial {
       hasCommittedEntries(context, node, event, event.term, 'was');
       leaderEndsWith(context, node, event, event);
     }
-    // A process that recovers its state machine may report commit index 0 until a leader sends it a higher one (thesis
-    // §3.8).
+    // Ignore a commit index of 0 from a process that has recovered its state machine. Such a process may report 0 until
+    // a leader sends it a higher index (thesis §3.8).
     const recovered = ({ commit, applied }: PossibleState) =>
       (event.applied ?? 0) > 0 ? (event.applied ?? 0) <= applied.to : commit.from > 0;
     const isUntold = event.commitIndex === 0 && !node.hasCommitted && node.states.some(recovered);
@@ -296,7 +297,7 @@ export class RaftPartial {
     };
   }
 
-  /** The network neither forges nor changes messages (§2). */
+  /** Reports each received message that was never sent. The network neither forges nor changes messages (§2). */
   private receivedWasSent(): void {
     for (const receiver of this.nodes.values()) {
       for (const sender of this.nodes.values()) {

@@ -28,7 +28,7 @@ export function hull(left: Range, right: Range): Range {
   return { from: Math.min(left.from, right.from), to: Math.max(left.to, right.to) };
 }
 
-/** "7", "at least 7", "3 to 7", "unknown". */
+/** Describes a range: "7", "at least 7", "3 to 7" or "unknown". */
 export function inWords({ from, to }: Range): string {
   if (from === to) return `${from}`;
   if (to !== Number.POSITIVE_INFINITY) return `${from} to ${to}`;

@@ -16,7 +16,8 @@ export class RecordedFields {
   note(event: PartialTraceEvent): void {
     if (event.name === 'Send' || event.name === 'Receive') {
       const { message } = event;
-      // An acceptance needs only `matchIndex`, and a rejection only `prevLogIndex`.
+      // Count the field that this response does not need as present: an acceptance needs only `matchIndex`, and a
+      // rejection only `prevLogIndex`.
       const success = message.type === 'AppendEntriesResponse' ? message.success : undefined;
       const needless = success !== undefined && { [success ? 'prevLogIndex' : 'matchIndex']: 0 };
       this.add(`${event.name} ${message.type}`, { ...message, ...needless });

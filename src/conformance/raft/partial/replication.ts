@@ -29,7 +29,8 @@ function accepting(state: PossibleState, message: AppendEntries): PossibleState[
   const committed = state.commit.from;
   const matched = reachingBack(state.log, prevLogIndex, prevLogTerm);
   if (matched === undefined || end <= committed || (entries && holds(matched, prevLogIndex + 1, entries))) return [];
-  // A conflicting entry is dropped, and all that follow it.
+  // Forget the entries after `prevLogIndex`, except committed ones: a follower drops a conflicting entry and all that
+  // follow it.
   const kept = matched.open(Math.max(prevLogIndex, committed), exactly(end));
   const log = withEntries(kept, prevLogIndex, entries ?? []);
   return log === undefined ? [] : [{ ...state, log }];
@@ -40,7 +41,10 @@ function holds(log: KnownLog, from: number, entries: Entries): boolean {
   return entries.every(({ term }, place) => term !== undefined && log.has({ index: from + place, term }));
 }
 
-/** The possible states after a follower has used a leader's message. */
+/**
+ * The possible states after a follower has taken the entries or the snapshot of a leader's message. Empty if the
+ * message cannot change its log.
+ */
 export function taking(before: PossibleState, message: PartialMessage): PossibleState[] {
   const state = { ...before, pending: false };
   const leads = leadsOnly(state) && message.term <= state.term.from;
@@ -66,7 +70,7 @@ function installing(
   const commit = exactly(index);
   const applied = { from: state.applied.from, to: Math.max(state.applied.to, index) };
   const fresh = state.log.open(state.commit.from, exactly(index));
-  // If the log has the snapshot's last entry, it keeps the entries after it.
+  // Try both outcomes: the log is replaced, or it already has the snapshot's last entry and keeps the entries after it.
   return [fresh, state.log].flatMap((before) => {
     const log = reachingBack(before, index, term);
     return log === undefined ? [] : [{ ...state, log, commit, applied }];
@@ -92,7 +96,10 @@ function opened(state: PossibleState): PossibleState {
   return { ...state, log: state.log.open(state.commit.from, atLeast(state.commit.from)) };
 }
 
-/** §5.3: a leader appends entries of its term at the end of its log; a follower appends what its leader sent. */
+/**
+ * Handles an `Append` (§5.3). A leader may append only entries of its own term, at the end of its log. A follower may
+ * append only what its leader sent.
+ */
 export function append(context: PartialContext, node: PartialNode, event: PartialTraceEvent & Step<'Append'>): void {
   const { from, entries } = event;
   if (from !== undefined && node.durable?.lastIndex !== undefined && from <= node.durable.lastIndex)
@@ -129,8 +136,8 @@ export function append(context: PartialContext, node: PartialNode, event: Partia
   };
   const refused = (state: PossibleState) => typeof to(state) === 'string';
   if (!node.observed.has('roles') && node.states.every(refused)) {
-    // A candidate may have won without recording it. If the term is not recorded either, the node may have lost its
-    // leadership, or may lead a later term.
+    // No state allows the append, so try unrecorded role changes. A candidate may have won its election. If the event
+    // has no term, the node may also have lost its leadership, or may lead a later term.
     const changed = [node.states.map(electedUnseen), event.term === undefined ? node.states.map(changedUnseen) : []];
     const possible = changed.find((states) => !states.every(refused));
     if (possible !== undefined) node.become(possible);
@@ -146,14 +153,14 @@ export function append(context: PartialContext, node: PartialNode, event: Partia
   });
 }
 
-/** If roles are not recorded, a candidate may have won. */
+/** The state after an unrecorded election: a candidate becomes leader. Other states stay unchanged. */
 export function electedUnseen(state: PossibleState): PossibleState {
   return state.roles.includes('candidate') ? { ...state, roles: ['leader'] } : state;
 }
 
 /**
- * The state after an unrecorded role change: the node is in a later term, in any role. In its old term it would have
- * kept its role.
+ * The state after an unrecorded role change: the node is in a later term, in any role. The term must be later, because
+ * within its old term the node would have kept its role.
  */
 function changedUnseen(state: PossibleState): PossibleState {
   return { ...state, roles: ROLES, term: atLeast(state.term.from + 1), vote: undefined };
@@ -183,7 +190,7 @@ function refusedAppend(
   );
   if (points.length < waiting.length) return undefined;
   const matching = points.filter(({ index, term }) => reachingBack(log, index, term) !== undefined);
-  // A follower may drop conflicting entries even if the message does not match its log.
+  // Always allow an empty append: a follower may drop conflicting entries even if the message does not match its log.
   if (entries.length === 0 || matching.some(({ index }) => from > index)) return undefined;
   if (matching.length > 0) {
     return `to append the entries that it received, from index ${Math.min(...matching.map(({ index }) => index)) + 1} on`;
@@ -192,7 +199,10 @@ function refusedAppend(
   return `to reject the entries after index ${lacked.at(-1)}, which its log lacks`;
 }
 
-/** The log that ends with these entries, from index `from` on; undefined if that is impossible. */
+/**
+ * The log after its entries from index `from` on are replaced with `entries`. Undefined if terms would then decrease
+ * along it.
+ */
 function replaced(log: KnownLog, from: number, entries: Entries): KnownLog | undefined {
   return withEntries(log.open(from - 1, exactly(from - 1 + entries.length)), from - 1, entries);
 }
@@ -203,7 +213,10 @@ function keeps(log: KnownLog, from: number, entries: Entries): boolean {
   return entries.length > 0 && log.lastIndex.from > end && holds(log, from, entries);
 }
 
-/** A leader's log after it has appended entries of its term; undefined if they cannot follow. */
+/**
+ * A leader's log after appending `entries` at index `from`. Undefined if the log cannot end just before `from`, or an
+ * entry is not of the leader's term.
+ */
 function grown({ log, term: own }: PossibleState, from: number, entries: Entries): KnownLog | undefined {
   if (!includes(log.lastIndex, from - 1)) return undefined;
   if (entries.some(({ term }) => term !== undefined && !includes(own, term))) return undefined;
@@ -212,7 +225,7 @@ function grown({ log, term: own }: PossibleState, from: number, entries: Entries
   return withEntries(log.grownTo(from - 1 + entries.length), from - 1, added);
 }
 
-/** The node records the last index of its log. */
+/** Handles an event that records the last index of the node's log. */
 export function endsAt(context: PartialContext, node: PartialNode, event: PartialTraceEvent, index: number): void {
   const leading = node.states.every(leadsOnly);
   const before = Math.min(...node.states.map(({ log }) => log.lastIndex.from));
@@ -232,7 +245,7 @@ export function endsAt(context: PartialContext, node: PartialNode, event: Partia
   });
 }
 
-/** The node records the term of its last entry. */
+/** Handles an event that records the term of the node's last entry. */
 export function endsWith(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term: number): void {
   take(context, node, event, {
     rule: PARTIAL_RULES.accept,
@@ -248,7 +261,10 @@ export function endsWith(context: PartialContext, node: PartialNode, event: Part
   });
 }
 
-/** §5.3: the entries that a leader has gained since its election are of its own term. */
+/**
+ * Checks a leader's recorded last entry: if its log has grown since its election, that entry must be of its own term
+ * (§5.3).
+ */
 export function leaderEndsWith(
   context: PartialContext,
   node: PartialNode,
@@ -285,15 +301,18 @@ export function committed(
   const rose = states.every(rises);
   const leading = states.every(leadsOnly);
   const term = termOf(node);
-  // A new leader may record a commit index that it learnt as a follower.
+  // Whether a leader must have reached this commit index by counting acknowledgements. The first index that a new
+  // leader records is exempt, because it may have learnt that index as a follower.
   const byCounting = advanced || (term !== undefined && node.committedIn === term);
-  // The configuration may have changed between an advance and the first record of the new commit index.
+  // Count a majority only if the voters at the time of the advance are known. If the event merely reports the commit
+  // index, the configuration may have changed since the advance.
   const votersAreKnown = advanced || node.voters !== undefined;
   const counts = node.receives && observations.messagesTell('matchIndex') && votersAreKnown;
   const receives = node.receives && observations.messagesTell('AppendEntries');
   if (!node.mayHaveRestarted && states.some(({ commit }) => commit.from > 0)) {
     findings.checked(PARTIAL_RULES.commitMonotonic);
   }
+  // Whether the commit index may come from disk or from seeding, and so may not belong to the node's current term.
   // After a torn write, the state that a process recovers may be ahead of its term.
   const isRecovered =
     ((node.started || node.unseenRestarts > 0) && !node.hasCommitted && !advanced) || index <= node.observed.seededTo;
@@ -321,7 +340,8 @@ export function committed(
       if (state.roles.some((role) => role !== 'leader')) {
         // A restarted process may recover its commit index before it receives any message.
         const recovers = index <= state.commit.to && node.inbox === null;
-        // It may also have committed as leader since its last record, and then stepped down.
+        // Also allow an index that a follower has acknowledged to this node: it may have committed that index as leader
+        // since its last event, and then stepped down.
         const isFree = !receives || recovers || index <= node.allowedCommit;
         if (isFree || (!advanced && node.wasAcknowledged(index))) after.push(reaching(state, index));
         else instead.push(`a commit index of at most ${node.allowedCommit}, according to its leaders' messages`);
@@ -335,7 +355,8 @@ export function committed(
   compareCommitted(context, node, event, index, !isCounted);
   if (term === undefined) return;
   if (leading) node.committedIn = term;
-  // A step that records no term may have been taken in a later term.
+  // Attribute the commit to `term` only if the leader counted it or the event itself records that term. An event
+  // without a term may belong to a later one.
   if (isCounted || (allowed && !isRecovered && ownTerm(event) === term)) committedBy(context, node, event, index, term);
   if (isCounted) leaderCommitted(context, node, event, index, term);
 }
@@ -387,7 +408,10 @@ function committedBy(
   }
 }
 
-/** A leader commits an entry of its own term by counting copies. */
+/**
+ * Records that a leader committed an entry of its own term at `index`, and checks that no node committed an entry of
+ * another term there (StateMachineSafety).
+ */
 function leaderCommitted(
   context: PartialContext,
   node: PartialNode,
@@ -420,7 +444,8 @@ function compareCommitted(
   notes: boolean,
 ): void {
   const leader = context.cluster.committedTerm.get(index);
-  // A node that records neither its term nor its roles may be in a later term.
+  // Whether the node's known term bounds the terms of its entries. It does not if the node records neither its term nor
+  // its roles, because it may be in a later term.
   const isCurrent = ownTerm(event) !== undefined || node.observed.has('roles');
   const own = node.states.map((state) =>
     isCurrent ? node.termAt(state, index) : state.log.termAt(index, Number.POSITIVE_INFINITY),
@@ -446,7 +471,8 @@ export function applied(
   to: number,
   { from, knowsCommit = false }: { readonly from?: number; readonly knowsCommit?: boolean },
 ): void {
-  // If commits are not recorded, the commit index may have advanced since the node last recorded it.
+  // Compare with the commit index only if it is up to date. If commits are not recorded, it may have advanced since the
+  // node last recorded it.
   const strict = node.observed.has('commits') || knowsCommit;
   const known = node.states.some(
     ({ commit, applied: before }) => commit.to !== Number.POSITIVE_INFINITY || before.from > 0,
@@ -522,7 +548,7 @@ export function appliedEntries(
   });
 }
 
-/** LogMatching: all entries with the same index and term are equal (§5.3). */
+/** Records these entries, and checks LogMatching: all entries with the same index and term must be equal (§5.3). */
 export function noteEntries(
   context: PartialContext,
   node: PartialNode,

@@ -29,8 +29,8 @@ const FOLLOWER_COMMIT: Rule = {
 };
 
 /**
- * A rule, and what a trace must record for every violation of it to show. If the trace records less, the rule does not
- * count as checked.
+ * A rule, with what a trace must record for the check to find every violation of it. If the trace records less, the
+ * rule does not count as fully checked.
  */
 export interface PartialRule extends Rule {
   readonly needs: readonly Need[];
@@ -43,7 +43,10 @@ function of(rule: Rule, ...needs: readonly (keyof typeof NEEDS)[]): PartialRule 
 /** Used only for traces that the network recorded. In other traces, such a step breaks `ClientRequest`. */
 export const LEADER_APPEND_ONLY = of(specified('LeaderAppendOnly'), 'log');
 
-/** The rules of complete traces, and the properties of the cluster, as far as they can be checked on a partial trace. */
+/**
+ * The rules that are checked on a partial trace: the specification's steps and invariants, each with what the trace
+ * must record for it.
+ */
 export const PARTIAL_RULES = {
   updateTerm: of(specified('UpdateTerm'), 'starts', 'roles', 'allReceived'),
   termMonotonic: of(specified('TermMonotonic'), 'starts', 'terms'),

@@ -10,7 +10,10 @@ import { logAfter } from './starts.js';
 
 type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 
-/** Figure 13: a node installs a snapshot that it received and that is newer than its commit index. */
+/**
+ * Handles an `InstallSnapshot`: the node must have received the snapshot, and the snapshot must not end before its
+ * commit index (Figure 13).
+ */
 export function install(context: PartialContext, node: PartialNode, event: Step<'InstallSnapshot'>): void {
   const { index, term, log } = event;
   if (index === undefined) {
@@ -51,8 +54,8 @@ export function install(context: PartialContext, node: PartialNode, event: Step<
 }
 
 /**
- * A node that has applied up to `index`, further than its recorded steps explain, may have installed a snapshot. That
- * excuses the step only if the trace would not show an installation.
+ * Allows for an unrecorded snapshot installation, if the node has applied up to `index` and its recorded steps do not
+ * explain that. The step is then excused. Does nothing if the trace would have shown an installation.
  */
 export function mayInstall(context: PartialContext, node: PartialNode, event: PartialTraceEvent, index: number): void {
   const { observed, states } = node;
@@ -77,7 +80,10 @@ export function mayInstall(context: PartialContext, node: PartialNode, event: Pa
   );
 }
 
-/** §7: a snapshot covers only committed entries, and only those may be dropped from the log. */
+/**
+ * Handles a `TakeSnapshot` or `Compact`: a snapshot may cover only committed entries, and only those may be dropped
+ * from the log (§7).
+ */
 export function covers(context: PartialContext, node: PartialNode, event: Step<'TakeSnapshot' | 'Compact'>): void {
   const { index, term } = event;
   if (index === undefined) return;
@@ -85,7 +91,8 @@ export function covers(context: PartialContext, node: PartialNode, event: Step<'
   const isTaken = event.name === 'TakeSnapshot';
   if (!isTaken) {
     node.snapshotIndex = Math.max(node.snapshotIndex, index);
-    // A node may drop its log for a leader's snapshot before it records the installation, or without recording it.
+    // Skip the check if the compaction may be for a leader's snapshot. A node may drop its log before it records the
+    // installation, or without recording it.
     if (!observed.has('appends') || observed.installed.has(index) || observed.installed.has(undefined)) return;
   }
   take(context, node, event, {
@@ -102,7 +109,8 @@ export function covers(context: PartialContext, node: PartialNode, event: Step<'
       const own = log.termAt(index, Number.POSITIVE_INFINITY);
       if (term !== undefined && !includes(own, term))
         return `a snapshot that ends with its entry of term ${inWords(own)}`;
-      // A process may drop entries that an earlier process committed, before it learns its own commit index.
+      // Learn nothing about the commit index from a compaction: a process may drop entries that an earlier process
+      // committed, before it knows its own commit index.
       if (!isTaken) return state;
       const reached = { from: Math.max(commit.from, index), to: Math.max(commit.to, index) };
       return { ...state, log: log.reaching(index), commit: reached };

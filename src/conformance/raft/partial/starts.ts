@@ -9,10 +9,13 @@ import { PARTIAL_RULES } from './rules.js';
 
 type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 
-/** A process starts: it must find what was durable (Figure 2, "persistent state"). Volatile state starts from zero. */
+/**
+ * Handles a node's start. It must recover everything that was durable (Figure 2, "persistent state"). Its volatile
+ * state starts from zero.
+ */
 export function start(context: PartialContext, node: PartialNode, event: Step<'InitState'>): void {
   if ((event.joinedIndex ?? 0) > node.joinedIndex) {
-    // The node rejoins with an empty disk.
+    // A higher `joinedIndex` means that the node rejoins with an empty disk, so forget its earlier state.
     node.joinedIndex = event.joinedIndex ?? 0;
     node.states = [ANYTHING];
     node.durable = null;
@@ -26,7 +29,7 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
   node.termBeforeStart ??= Math.min(...node.states.map(({ term }) => term.from)) || undefined;
   const { term, votedFor, snapshotIndex, snapshotTerm, log } = event;
   const base = { index: snapshotIndex ?? 0, term: snapshotTerm };
-  // Without the snapshot's index, the first index of the log is unknown.
+  // Ignore the recorded log if the snapshot's index is missing, because the index of its first entry is then unknown.
   const entries = snapshotIndex === undefined ? undefined : log;
   const recovered = entries === undefined ? KnownLog.unknown : logAfter(context, node, event, base, entries);
   if (entries !== undefined) noteEntries(context, node, event, base.index + 1, entries);
@@ -69,7 +72,7 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
     to: (state) => (lost.length === 0 ? state : `to start with ${lost.join(' and ')}, which was durable`),
     claim: (state) => state,
   });
-  // The process read this from its disk.
+  // Whatever the process recovered is durable, because it was read from disk.
   node.durable = {
     term: term ?? durable.term,
     vote: votedFor === undefined ? keptVote : votedFor,
@@ -77,7 +80,10 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
   };
 }
 
-/** §5.3: the log that a node records after a snapshot. Terms must not decrease along it. */
+/**
+ * Builds the log from the entries that a node records after its snapshot. Reports a violation if their terms decrease
+ * (§5.3).
+ */
 export function logAfter(
   context: PartialContext,
   node: PartialNode,

@@ -18,8 +18,8 @@ export interface Cluster {
 }
 
 /**
- * Steps of the specification that a report lists only if an option of the system is on, or only if they occur in the
- * trace.
+ * Steps of the specification that a report lists only under a condition: either the named option of the system is on,
+ * or (`seen`) the step occurs in the trace.
  */
 const LISTED: Readonly<Record<string, When>> = {
   ...{ IgnoreVoteRequest: 'stickToLeader', StepDown: 'stickToLeader' },
@@ -34,8 +34,8 @@ const LISTED: Readonly<Record<string, When>> = {
 };
 
 /**
- * The smallest cluster for which coverage points are required. With two nodes, each needs the other, so most faults
- * just halt the cluster.
+ * The smallest cluster in which coverage points are expected to be reached. In a cluster of two, a majority needs both
+ * nodes, so most faults just halt it.
  */
 const SMALLEST = 3;
 

@@ -20,10 +20,10 @@ import { Terms } from './terms.js';
 
 /** The state that coverage tracks for each node. */
 interface Tracked {
-  /** Time of its latest step; undefined before its first start. */
+  /** Time of the node's latest step; undefined before its first start. */
   lastUs: Micros | undefined;
   leadership: Leadership | undefined;
-  /** The latest term in which it followed a leader. */
+  /** The latest term in which the node followed a leader. */
   followedIn: number;
 }
 
@@ -69,7 +69,8 @@ export class Coverage {
     const node = this.nodes[self] as Tracked;
     const isStart = rule === 'Restart' || rule === 'LoseDisk';
     if (after.state !== before.state || after.currentTerm !== before.currentTerm || isStart) {
-      // At a restart, the previous process may have led until its last step.
+      // Date a role change at a restart to the previous process's last step, the last time at which it certainly had
+      // its role.
       this.changesRole(rule, node, step, isStart ? (node.lastUs ?? timeUs) : timeUs);
     }
     this.count(rule, input, node, step, timeUs);
@@ -155,7 +156,8 @@ export class Coverage {
     const { after, unmet } = step;
     if (rule === 'SendSnapshot') {
       if (request.piece?.offset === 0) times.followerBehindSnapshot++;
-      // A follower that installs the snapshot learns that its entries are committed.
+      // Sending a snapshot also announces a commit index: a follower that installs it learns that its entries are
+      // committed.
       announce(node, request.lastIncludedIndex);
     } else if (rule === 'HandleInstallSnapshotResponse') this.acknowledged(node, step, request.from);
     else if (rule === 'RejectSnapshot' && request.term < after.currentTerm) times.snapshotRejected++;
@@ -224,7 +226,10 @@ export class Coverage {
       this.times.leaderUnsynced++;
   }
 
-  /** A leader has learned that a follower, or its own disk, has more of its log. */
+  /**
+   * Counts `formerOnMajority` if a majority now has an uncommitted entry of an earlier term. Called when a leader
+   * learns that a follower, or its own disk, has more of its log.
+   */
   private heldByLeader({ leadership }: Tracked, { self, after }: RaftStep): void {
     if (leadership === undefined || leadership.formerOnMajority || after.commitIndex >= leadership.firstOwn - 1) return;
     const agreed = agreedIndex(after, self);
@@ -251,7 +256,7 @@ export class Coverage {
     times.staleCandidate = terms.staleCandidates;
     times.twoLeaders = leaderships.overlapping;
     times.leaderChange = Math.max(0, this.leaders - 1);
-    // A node's first start is no restart.
+    // Subtract the nodes' first starts, which the specification also takes as `Restart`.
     const steps = ofSpecification.map((each) =>
       each.name === 'Restart' ? { ...each, times: each.times - this.starts } : each,
     );

@@ -10,9 +10,9 @@ export interface Leadership {
   toUs: Micros;
   /** First index of the leader's own term. */
   readonly firstOwn: number;
-  /** Highest index that it committed as leader; 0 if none. */
+  /** The highest index that the node committed as leader; 0 if none. */
   committed: number;
-  /** Highest commit index that it sent to any node. */
+  /** The highest commit index that the leader sent to any node. */
   announced: number;
   /** Whether a majority had an entry of an earlier term before the leader could commit it. */
   formerOnMajority: boolean;
@@ -26,7 +26,10 @@ const KEPT = 256;
 /** Maximum error when comparing two nodes' times, because containers' clocks are compared over the network. */
 const CLOCK_ERROR_US = 10_000;
 
-/** The latest leaderships of all nodes. Their traces may be read in any order. */
+/**
+ * Keeps the latest leaderships of all nodes, and counts those that overlap in time. The nodes' traces may be read in
+ * any order.
+ */
 export class Leaderships {
   private readonly kept: Leadership[] = [];
   private next = 0;
@@ -54,7 +57,7 @@ export class Leaderships {
   end(ended: Leadership, toUs: Micros): void {
     ended.toUs = toUs;
     for (const other of this.kept) {
-      // Leaderships that have not ended are compared when they end.
+      // Skip a leadership that has not ended yet. It is compared with this one when it ends.
       if (other.place === ended.place || other.term === ended.term || !Number.isFinite(other.toUs)) continue;
       const togetherUs = Math.min(ended.toUs, other.toUs) - Math.max(ended.fromUs, other.fromUs);
       const later = ended.term > other.term ? ended : other;

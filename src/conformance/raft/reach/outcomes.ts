@@ -293,7 +293,7 @@ const OF_CHANGES = {
 } as const satisfies Record<string, Outcome>;
 
 /**
- * Coverage points for each way in which a condition of the specification can be decided, with the reason. Some
- * conditions are only in the paper.
+ * Coverage points for the outcomes of Raft's decisions, with the reason for each: for example, "vote refused (older
+ * log)". Some of these decisions are only in the paper, not in the specification.
  */
 export const OUTCOMES = { ...OF_VOTES, ...OF_ENTRIES, ...OF_STORAGE, ...OF_CHANGES } as const;

@@ -5,7 +5,8 @@ import type { AppendEntriesRequest, RequestVoteRequest, RequestVoteResponse } fr
 import { endOf, type Server, snapshotIndexOf } from '../../../../spec/raft/server.js';
 import type { CoverageKey, Times } from './classes.js';
 
-// Counts the coverage points that a handled message reaches, where they are finer than the specification's guards.
+// The functions in this file count the coverage points that a handled message reaches. These are finer than the
+// specification's guards.
 
 export function countVoteResponse(times: Times, node: Server, { from, term, voteGranted }: RequestVoteResponse): void {
   if (!voteGranted) {

@@ -2,13 +2,13 @@ import { majority, type NodeId } from '../../../core/kernel/ids.js';
 
 interface TermFacts {
   readonly term: number;
-  /** The last entries of its candidates' logs. */
+  /** The last log entry of each candidate in this term. */
   readonly candidates: { readonly lastIndex: number; readonly lastTerm: number }[];
   /** Maps each voter to the candidate that it voted for. */
   readonly votes: Map<NodeId, NodeId>;
   /** Whether the term has a leader. */
   led: boolean;
-  /** Highest index that its leader committed; 0 if none. */
+  /** The highest index that the term's leader committed; 0 if none. */
   committed: number;
 }
 
@@ -16,8 +16,9 @@ interface TermFacts {
 const KEPT = 1024;
 
 /**
- * Facts about each term. They depend on the terms' numbers and not on times, so nodes' traces may be read in any order.
- * A term that is forgotten before all nodes have left it is not counted, so the counts may be too low, never too high.
+ * Collects facts about each term, to count split votes and stale candidates. The facts do not depend on times, so the
+ * nodes' traces may be read in any order. A term that is forgotten before all nodes have left it is not counted, so the
+ * counts may be too low, never too high.
  */
 export class Terms {
   splitVotes = 0;
@@ -25,7 +26,7 @@ export class Terms {
   private readonly facts = new Map<number, TermFacts>();
   private highest = 0;
   private readonly majority: number;
-  /** Latest term that each node entered, by place in the cluster. */
+  /** The latest term that each node entered, by its index in the cluster. */
   private readonly entered: number[];
   /** Terms up to this one are forgotten. */
   private forgottenTo = 0;
@@ -78,7 +79,10 @@ export class Terms {
     return facts;
   }
 
-  /** Forgets the `count` lowest terms. Only those below `left`, which all nodes have left, are counted for coverage. */
+  /**
+   * Forgets the `count` lowest terms, and first counts their coverage points. Only terms below `left` are counted,
+   * because all nodes have left those and their facts are complete.
+   */
   private forget(count: number, left: number): void {
     const lowest = [...this.facts.values()].sort((one, other) => one.term - other.term).slice(0, count);
     for (const facts of lowest) {
@@ -98,7 +102,7 @@ export class Terms {
       this.committedTerm = term;
       this.committedIndex = committed;
     }
-    // In the last term, votes may still have been in flight when the trace ended.
+    // Do not count the last term as a split vote: its votes may still have been in flight when the trace ended.
     if (!led && term < this.highest && this.isSplit(votes)) this.splitVotes++;
   }
 

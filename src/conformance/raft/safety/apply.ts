@@ -6,8 +6,8 @@ import { describeEntry } from './describe-entry.js';
 import type { RaftNode } from './node.js';
 
 /**
- * AppliedContiguous, AppliedMonotonic and StateMachineSafety: a node applies every entry once, without gaps, and all
- * nodes apply the same entries (§5.4.3).
+ * Checks an `Apply` against the rules AppliedContiguous, AppliedMonotonic and StateMachineSafety. A node must apply
+ * every entry once and without gaps, and all nodes must apply the same entries (§5.4.3).
  */
 export function apply(
   cluster: Cluster,

@@ -1,12 +1,12 @@
 /**
- * Up to this distance, indexes are scanned one by one. Beyond it, only the used ones are visited, because a log that
- * begins after a snapshot may skip billions.
+ * Ranges up to this length are scanned index by index. In longer ones, only the used indexes are visited, because a log
+ * that begins after a snapshot may skip billions.
  */
 const NEAR = 1 << 16;
-/** An array longer than this may be mostly holes, all of which `splice` would visit. */
+/** `splice` is avoided for arrays longer than this. They may be mostly holes, and `splice` would visit each hole. */
 const DENSE = 1 << 22;
 
-/** A value for each index of a log. The beginning can be forgotten. */
+/** A sparse map from log index to value. Its lowest indexes can be forgotten, to free memory. */
 export class ByIndex<Value> {
   private values: (Value | undefined)[] = [];
   /** The lowest index that is kept. */

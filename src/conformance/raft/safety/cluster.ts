@@ -12,13 +12,13 @@ import { type RaftRule, RULES } from './rules.js';
 /** How many compacted entries are kept, because a node that restarts from an old snapshot may still have them. */
 const KEPT_ENTRIES = 1 << 14;
 
-/** For how many terms votes are kept after all nodes have left those terms. */
+/** A term's votes are kept until every node is more than this many terms ahead of it. */
 const KEPT_TERMS = 64;
 
 export interface Leadership {
   readonly node: NodeId;
   readonly timeUs: Micros;
-  /** The end of its log when it was elected. */
+  /** The last entry of the leader's log when it was elected. */
   readonly log: Cell;
 }
 
@@ -38,14 +38,20 @@ export interface Election {
   readonly certain: Map<NodeId, { readonly candidate: NodeId; readonly timeUs: Micros }>;
 }
 
-/** The state of each node so far, and facts about the cluster's whole history, which stay true. */
+/**
+ * Everything that `raft-safety` knows: the current state of each node, and facts about the cluster's history, such as
+ * who led each term.
+ */
 export class Cluster {
   readonly configurations: Configurations;
   readonly tree: LogTree;
   /** The nodes, by their index in the cluster. */
   readonly members: readonly RaftNode[];
   readonly nodes: ReadonlyMap<NodeId, RaftNode>;
-  /** Leaders by term, over the whole history, because two leaders of one term rarely lead at the same moment. */
+  /**
+   * The leader of each term. Kept for the whole history, because two leaders of one term rarely lead at the same
+   * moment.
+   */
   readonly leaders = new Map<number, Leadership>();
   /** Committed entries by index. */
   readonly committed = new ByIndex<Commit>();
@@ -84,8 +90,10 @@ export class Cluster {
 
   /**
    * The index before which everything may be forgotten, because every node has compacted it into a snapshot. Undefined
-   * while that would free little memory. A node whose trace has not been read yet has compacted nothing, so nothing is
-   * forgotten if traces are read one after another.
+   * if forgetting would free too little memory to be worth it.
+   *
+   * A node whose trace has not been read yet has compacted nothing. So nothing is forgotten if traces are read one
+   * after another.
    */
   compactedIndex(): number | undefined {
     const { members, tree, keptEntries } = this;
@@ -97,8 +105,8 @@ export class Cluster {
   }
 
   /**
-   * Forgets the beginning of all logs, so that memory does not grow with the trace. No rule needs it any more: all nodes
-   * agreed on these entries when they committed them.
+   * Forgets the entries before `floor`, so that memory does not grow with the trace. No rule needs them any more: they
+   * were compared when the nodes committed them.
    */
   forget(floor: number): void {
     const { members, tree } = this;

@@ -32,9 +32,11 @@ export function advanceCommit(
 }
 
 /**
- * CommitRule (§5.4.2): a leader counts copies only of entries of its own term. CommitQuorum (§5.3): it commits an entry
- * once a majority has it on disk. The leader's trace is enough to check this: it has the acknowledgements that the leader
- * received in its term, and its own syncs. AckImpliesDurable checks that followers acknowledge only durable entries.
+ * Checks a leader's commit. The entry must be of the leader's own term (CommitRule, §5.4.2), and a majority must have
+ * it on disk (CommitQuorum, §5.3).
+ *
+ * The leader's trace is enough for this: it shows the acknowledgements that the leader received in its term, and its
+ * own syncs. That followers acknowledge only durable entries is checked separately, by AckImpliesDurable.
  */
 function leaderCommits(cluster: Cluster, node: RaftNode, cell: Cell, timeUs: Micros): void {
   if (cell.term !== node.term) {
@@ -78,13 +80,16 @@ function acknowledgements(cluster: Cluster, leader: RaftNode): string[] {
   );
 }
 
-/** StateMachineSafety: all nodes commit the same entry at an index. The first commit in the trace is the reference. */
+/**
+ * Checks StateMachineSafety: all nodes must commit the same entry at an index. The first commit of each index is
+ * recorded, and later ones are compared with it.
+ */
 function commit(cluster: Cluster, node: RaftNode, cell: Cell, timeUs: Micros): void {
   if (cell.index > cluster.highestCommit) cluster.highestCommit = cell.index;
   for (let link: Cell | null = cell; link !== null && link.index > 0; link = link.parent) {
     const known = cluster.committed.get(link.index);
     if (known !== undefined) {
-      // `compare` compares the whole logs up to this index, so the loop can end here.
+      // Stop at the first index that is already committed: `compare` checks the whole logs up to it.
       compare(cluster, node, link, known, timeUs);
       return;
     }
@@ -110,8 +115,9 @@ function compare(cluster: Cluster, node: RaftNode, cell: Cell, known: Commit, ti
 }
 
 /**
- * LeaderCompleteness (§5.4): what the leader of one term committed is in the logs of all later leaders. Checked at the
- * end, when all leaders and commits are known, and before the logs' beginnings are forgotten.
+ * Checks LeaderCompleteness (§5.4): an entry that the leader of one term committed must be in the logs of all later
+ * leaders. Called at the end of the trace, when all leaders and commits are known, and also before old entries are
+ * forgotten.
  */
 export function leaderCompleteness(cluster: Cluster): void {
   const terms = [...new Set([...cluster.leaders.keys(), ...cluster.committedByTerm.keys()])].sort((a, b) => a - b);

@@ -4,7 +4,10 @@ import type { Voters } from '../voters.js';
 import type { Cluster } from './cluster.js';
 import type { RaftNode } from './node.js';
 
-/** Number of violations that are kept while it is unknown whether the nodes record `UseConfiguration`. */
+/**
+ * Maximum number of violations that are held back until the first `UseConfiguration` step shows that the nodes record
+ * such steps.
+ */
 const KEPT = 16;
 
 interface Use {
@@ -15,8 +18,8 @@ interface Use {
 }
 
 /**
- * ConfigurationInUse: when a node handles a message, it uses the latest configuration in its log or snapshot (thesis
- * §4.1). This can be checked only if the trace has `UseConfiguration` steps, which say what a node uses.
+ * Checks ConfigurationInUse: when a node handles a message, it must use the latest configuration in its log or snapshot
+ * (thesis §4.1). This works only if the trace has `UseConfiguration` steps, which say what a node uses.
  */
 export class ConfigurationsInUse {
   /** Number of `UseConfiguration` steps. */

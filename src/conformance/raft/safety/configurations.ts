@@ -5,7 +5,10 @@ import type { Voters } from '../voters.js';
 import type { Cluster } from './cluster.js';
 import type { Cell } from './log-tree.js';
 
-/** The last entry of a snapshot that `node` recovered or installed. Checks the snapshot's configuration. */
+/**
+ * Returns the cell of the last entry of a snapshot that `node` recovered or installed, and checks the snapshot's
+ * configuration.
+ */
 export function snapshotEnd(
   cluster: Cluster,
   node: NodeId,

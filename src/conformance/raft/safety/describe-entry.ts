@@ -1,6 +1,6 @@
 import type { Cell } from './log-tree.js';
 
-/** "index 7 of term 2 (digest ab12)". */
+/** Describes an entry: "index 7 of term 2 (digest ab12)". */
 export function describeCell(cell: Cell): string {
   return describeEntry(cell.index, cell);
 }
@@ -13,7 +13,7 @@ export function describeEntry(
   return `index ${index} of term ${entry.term}${digest}`;
 }
 
-/** "entry 2", "entries 2 to 5". */
+/** Describes a range of indexes: "entry 2" or "entries 2 to 5". */
 export function describeRange(first: number, last: number): string {
   return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
 }

@@ -6,8 +6,8 @@ import { certainVote } from './elections.js';
 import { firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
-// A node may grant a vote and acknowledge entries only once they are durable (Figure 2: "updated on stable storage
-// before responding to RPCs").
+// Records a completed sync. A node may grant a vote or acknowledge entries only after the sync that covers them (Figure
+// 2: "updated on stable storage before responding to RPCs").
 
 export function durable(
   cluster: Cluster,
@@ -30,9 +30,11 @@ export interface Acknowledgement {
 }
 
 /**
- * Checks AckImpliesDurable. An acknowledgement that waited for the disk may be sent after the log has changed. It is
- * still valid in two cases. If the node has entered a later term, the entries were there when the earlier term ended.
- * If a snapshot has replaced them, they stayed on disk until the snapshot was written.
+ * Checks AckImpliesDurable: a node may acknowledge only durable entries.
+ *
+ * An acknowledgement can wait for the disk and be sent after the log has changed, so two cases are exempt. One is an
+ * acknowledgement of an earlier term: the entries were there when that term ended. The other is one of entries that a
+ * snapshot has replaced: they stayed on disk until the snapshot was written.
  */
 export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgement, timeUs: Micros): void {
   const { to, term, index } = ack;
@@ -55,8 +57,9 @@ export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgem
 }
 
 /**
- * AckMatchesLeader: an acknowledged log equals the leader's. Compared only while that leader still leads the message's
- * term. Its log only grows during that time, so the result does not depend on when its trace is read.
+ * Checks AckMatchesLeader: up to the acknowledged index, the follower's log must equal the leader's. The logs are
+ * compared only while that leader still leads the message's term. Its log only grows during that time, so the result
+ * does not depend on when its trace is read.
  */
 function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Acknowledgement, timeUs: Micros): void {
   const leader = cluster.nodes.get(to);
@@ -78,7 +81,7 @@ function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Ac
   );
 }
 
-/** VoteImpliesDurable: a node grants a vote only once term and vote are on disk. */
+/** Checks VoteImpliesDurable: a node may grant a vote only once the term and the vote are on disk. */
 export function grants(cluster: Cluster, node: RaftNode, to: NodeId, term: number, timeUs: Micros): void {
   const { durableTerm, durableVote } = node;
   if (durableTerm > term || (durableTerm === term && durableVote === to)) return;

@@ -5,7 +5,7 @@ import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';
 import type { Duty, RaftNode } from './node.js';
 
-/** A request for a vote or a pre-vote arrives: notes how the node must react. */
+/** Handles a received request for a vote or a pre-vote, and records how the node must react to it. */
 export function receiveVoteRequest(
   cluster: Cluster,
   node: RaftNode,
@@ -34,7 +34,7 @@ export function receiveVoteRequest(
   if (term < node.term || typeof lastLogIndex !== 'number' || typeof lastLogTerm !== 'number') return;
   const { last } = node;
   const hasJoined = last.index >= node.joinedIndex;
-  // A node must not ignore a candidate that its leader told to campaign.
+  // Whether the candidate campaigns because of a leadership transfer. A node must not ignore such a candidate.
   const isTold = message.transfer === true;
   const sticky =
     !isTold &&
@@ -56,7 +56,7 @@ function mayHearFromLeader({ mayIgnoreCandidates }: Cluster, { heardFromLeaderUs
   return mayIgnoreCandidates && (recovered || heardFromLeaderUs !== Number.NEGATIVE_INFINITY);
 }
 
-/** Records that the node has answered the pre-vote request of the peer at `place`. */
+/** Records that the node has answered the pre-vote request of the peer with index `place`. */
 export function answerPreVote({ members }: Cluster, node: RaftNode, place: number): void {
   if (members[place] !== undefined) node.unanswered[place] = false;
 }
@@ -67,10 +67,10 @@ export function checkDuty(cluster: Cluster, node: RaftNode, duty: Duty, event: T
   if (event.name === 'Durable') return;
   const acts = event.name === 'UpdateTerm' || event.name === 'BecomeFollower' || event.name === 'Append';
   const enters = acts && event.term >= duty.term;
-  // The node enters the term first and votes in a later step.
+  // Keep waiting for the vote: the node enters the term first, and votes in a later step.
   if (duty.kind === 'vote' && enters && event.name !== 'Append') return;
   node.duty = null;
-  // The process was killed before it could react.
+  // A restart cancels the duty: the process was killed before it could react.
   if (event.name === 'InitState') return;
   const { term, from, timeUs } = duty;
   switch (duty.kind) {

@@ -7,7 +7,8 @@ import { describeCell } from './describe-entry.js';
 import type { RaftNode } from './node.js';
 
 /**
- * VoteOnce: a node votes at most once in a term (§5.2). Votes that are not durable count too, until the node restarts.
+ * Records a vote and checks VoteOnce: a node may vote at most once in a term (§5.2). A vote that is not durable yet
+ * counts too, until the node restarts.
  */
 export function vote(cluster: Cluster, node: RaftNode, term: number, candidate: NodeId, timeUs: Micros): void {
   if (node.votedFor !== null && node.votedFor !== candidate) {
@@ -34,7 +35,10 @@ export function candidacy(cluster: Cluster, node: RaftNode, term: number, timeUs
   for (const [voter, vote] of election.voters) if (vote.candidate === node.id) upToDate(cluster, term, voter);
 }
 
-/** VoteImpliesUpToDate: a node votes only for a candidate whose log is at least as up-to-date as its own (§5.4.1). */
+/**
+ * Checks VoteImpliesUpToDate: a node may vote only for a candidate whose log is at least as up-to-date as its own
+ * (§5.4.1). Does nothing until both the vote and the candidacy have been read.
+ */
 function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
   const election = cluster.election(term);
   const vote = election.voters.get(voter);
@@ -60,8 +64,8 @@ function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
  * votes.
  */
 export function certainVote(cluster: Cluster, voter: NodeId, term: number, candidate: NodeId, timeUs: Micros): void {
-  // Skip a voter that has lost a disk. Traces may be read in any order, so its vote of this term may be one that was
-  // lost.
+  // Skip a voter that has ever lost its disk. Traces may be read in any order, so this vote may be one that was lost
+  // with the disk.
   if ((cluster.nodes.get(voter)?.latestJoinedIndex ?? 0) > 0) return;
   const { certain } = cluster.election(term);
   const known = certain.get(voter);
@@ -80,7 +84,10 @@ export function certainVote(cluster: Cluster, voter: NodeId, term: number, candi
   }
 }
 
-/** ElectionSafety: a term has at most one leader (§5.2). ElectionQuorum: a majority granted it their votes. */
+/**
+ * Checks a new leader. Its term must have no other leader (ElectionSafety, §5.2), and a majority must have granted it
+ * their votes (ElectionQuorum).
+ */
 export function becomeLeader(
   cluster: Cluster,
   node: RaftNode,
@@ -127,7 +134,10 @@ export function becomeLeader(
   node.leading = true;
 }
 
-/** QuorumDistinct: a vote counts once, even if the network duplicates its message (§5.2: votes from a majority). */
+/**
+ * Checks QuorumDistinct: a candidate must count each vote once, even if the network duplicates its message (§5.2: votes
+ * from a majority).
+ */
 function quorumDistinct(
   cluster: Cluster,
   node: RaftNode,
@@ -137,7 +147,8 @@ function quorumDistinct(
   timeUs: Micros,
 ): void {
   const named = new Set(voters).size < voters.length;
-  // The candidate votes for itself without a message.
+  // Detect a candidate that has a majority only if duplicate grants are counted. The `+ 1` is its own vote, which needs
+  // no message.
   const { majority } = node.voters;
   const counted = distinct < majority && node.grants + 1 >= majority;
   if (!named && !counted) return;
@@ -158,7 +169,10 @@ function grantedBy(cluster: Cluster, candidate: RaftNode, voter: NodeId): boolea
   return node !== undefined && candidate.granted[node.place] === true;
 }
 
-/** CandidateLog: a candidate reports where its own log ends, because voters compare it with theirs (§5.4.1). */
+/**
+ * Checks CandidateLog: a vote request must say where the candidate's log really ends, because voters compare that with
+ * their own logs (§5.4.1).
+ */
 export function candidateLog(
   cluster: Cluster,
   node: RaftNode,
@@ -168,7 +182,8 @@ export function candidateLog(
 ): void {
   const { preVote, lastLogIndex, lastLogTerm } = message;
   if (typeof lastLogIndex !== 'number' || typeof lastLogTerm !== 'number') return;
-  // A vote request may wait for the disk. It describes the log as of the candidacy, which may have changed since.
+  // Compare a vote request with the log as of the candidacy. The request may have waited for the disk, and the log may
+  // have changed meanwhile.
   const log = preVote === true ? node.last : cluster.logOfCandidate(node.id, term);
   if (log === undefined || (log.index === lastLogIndex && log.term === lastLogTerm)) return;
   cluster.report(

@@ -5,8 +5,9 @@ import type { Configurations, Voters } from '../voters.js';
 import { ByIndex } from './by-index.js';
 
 /**
- * One entry, standing for the whole log up to it. Logs with a common prefix share its cells, so two logs are equal up
- * to an index if they have the same cell there. Comparing whole logs thus takes one comparison.
+ * One log entry, linked to the entries before it, so that it also identifies the whole log up to its index. Logs with a
+ * common prefix share that prefix's cells. So two logs are equal up to an index if they have the same cell there, which
+ * takes a single comparison.
  */
 export interface Cell {
   readonly index: number;

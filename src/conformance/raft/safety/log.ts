@@ -94,7 +94,7 @@ function truncation(
       ],
     );
   }
-  // §5.3 allows truncation only on a conflict: "same index but different terms".
+  // Report a truncation without a conflict. §5.3 allows one only for "same index but different terms".
   if (entries[0] === undefined || entries[0].term === removed.term) {
     const replacement = entries[0] === undefined ? 'nothing' : `an entry of the same term ${entries[0].term}`;
     cluster.report(
@@ -119,13 +119,17 @@ export function extend(cluster: Cluster, node: RaftNode, entries: readonly Entry
   }
 }
 
-/** LogMatching: if two logs have an entry with the same index and term, they are identical up to it (§5.3). */
+/**
+ * Adds a new cell to the tree, and checks LogMatching: if two logs have an entry with the same index and term, they
+ * must be identical up to it (§5.3).
+ */
 function add(cluster: Cluster, node: RaftNode, last: Cell, entry: EntryRef, timeUs: Micros): Cell {
   const added = cluster.tree.add(last, entry, node.id, timeUs);
   for (let other = added.nextAtIndex; other !== null; other = other.nextAtIndex) {
     if (other.term !== added.term) continue;
     if (firstDifference(added, other) !== undefined) mismatch(cluster, added, other);
-    // The other cell is the end of a snapshot that was read before any log with its last entry.
+    // A cell without a digest is the end of a snapshot that was read before any log had that entry. Its configuration
+    // can be checked only now.
     else if (other.digest === undefined) sameVoters(cluster, other, added);
   }
   return added;

@@ -9,8 +9,8 @@ import { answerPreVote, receiveVoteRequest } from './duties.js';
 import { candidateLog } from './elections.js';
 import type { RaftNode } from './node.js';
 
-// `send` and `receive` switch on the type first. Within a case all messages have the same shape, so V8 reads their
-// fields fast.
+// Checks a message that a node sends. Like `receive`, it switches on the type first: within a case all messages have
+// the same shape, so V8 reads their fields fast.
 
 export function send(
   cluster: Cluster,
@@ -82,8 +82,8 @@ function receiveFromLeader(node: RaftNode, leader: RaftNode, term: number, timeU
 }
 
 /**
- * §5.1: a node must enter a later term that it sees in a message. Vote requests are an exception, because a node that
- * hears from a leader ignores them (thesis §4.2.3).
+ * Records that the node must enter the message's term if it is later than its own (§5.1). Not called for vote requests,
+ * which a node may ignore while it hears from a leader (thesis §4.2.3).
  */
 function learnTerm(node: RaftNode, { id: from }: RaftNode, term: number, timeUs: Micros): void {
   if (term > node.term) node.duty = { kind: 'enter-term', term, from, timeUs };

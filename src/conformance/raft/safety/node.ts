@@ -13,10 +13,10 @@ export interface Duty {
   readonly timeUs: Micros;
 }
 
-/** The state of one node, as far as its trace was read. */
+/** The state of one node, after the events of its trace that have been read so far. */
 export class RaftNode {
   started = false;
-  /** Whether its current process recovered state that an earlier process had left on disk. */
+  /** Whether the node's current process recovered state that an earlier process had left on disk. */
   recovered = false;
   term = 0;
   leading = false;
@@ -30,21 +30,24 @@ export class RaftNode {
   durable: Cell;
   /** After losing a disk, the node must not vote until it has the entry at this index. 0 if it has lost no disk. */
   joinedIndex = 0;
-  /** The latest {@link joinedIndex} of any start. Each loss of a disk raises it. */
+  /** The highest {@link joinedIndex} of any of the node's starts. Each loss of a disk raises it. */
   latestJoinedIndex = 0;
   /** Index up to which the current log is durable. `durable` is the entry there, unless a snapshot hides it. */
   durableIndex = 0;
   /** Term of the last received message if it was an AppendEntries; otherwise 0. */
   appendTerm = 0;
-  /** Highest index that it acknowledged to a leader, and the term in which it did. */
+  /** The highest index that the node acknowledged to a leader, and the term in which it did. */
   ackedIndex = 0;
   ackedTerm = 0;
-  /** Time at which its current process started. */
+  /** Time at which the node's current process started. */
   startedUs: Micros = Number.NaN;
   /** When the node last heard from a leader of its term, or may have done so before a restart. */
   heardFromLeaderUs: Micros = Number.NEGATIVE_INFINITY;
   duty: Duty | null = null;
-  /** The state machine's state after the last applied entry, and in the latest snapshot, which may be much older. */
+  /**
+   * The state machine's hash after the last applied entry, and its hash in the latest snapshot, which may be much
+   * older.
+   */
   readonly appliedState: LatestState;
   readonly snapshotState: LatestState;
   /** For each peer, by index in the cluster: whether this node has yet to answer its pre-vote request. */
@@ -55,10 +58,13 @@ export class RaftNode {
   grants = 0;
   /** For each follower, by index in the cluster: the highest log index that it acknowledged in this leadership. */
   readonly acknowledged: number[];
-  /** The last entry that a snapshot covers, and the entries after it. */
+  /** The node's log: `base` is the last entry that its snapshot covers, and `cells` are the entries after it. */
   private base: Cell;
   private cells: Cell[] = [];
-  /** Index of the base before the latest compaction. A crash may undo that compaction, because it may not be durable. */
+  /**
+   * The index of `base` before the latest compaction. That compaction may not be durable yet, so after a crash the log
+   * may begin here again.
+   */
   durableBaseIndex = 0;
 
   constructor(
@@ -90,8 +96,8 @@ export class RaftNode {
   }
 
   /**
-   * The node starts with an empty disk. It was not a member when it lost the old disk, so no other node relied on that
-   * disk.
+   * Forgets what the node had synced and acknowledged, because it starts with an empty disk. It was not a member when
+   * it lost the old disk, so no other node relied on that disk.
    */
   loseDisk(root: Cell): void {
     this.durable = root;

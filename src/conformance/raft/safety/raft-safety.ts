@@ -22,8 +22,8 @@ import { Timers } from './timers/timers.js';
 import type { Timeouts } from './timers/timing.js';
 
 /**
- * The highest rate of a node's clock (src/consensus/node/http-api.ts). At that rate, an election timeout passes this
- * many times faster.
+ * The highest rate at which a node's clock can be made to run (src/consensus/node/http-api.ts). At that rate, an
+ * election timeout passes this many times faster.
  */
 const FASTEST_CLOCK = 100;
 
@@ -34,11 +34,14 @@ export interface RaftSafetyContext {
   /** Shortest election timeout, if nodes that hear from a leader ignore candidates (thesis §4.2.3). */
   readonly stickToLeaderUs?: Micros | undefined;
   /**
-   * Whether the nodes' clocks run at the rate of the events' times, so that the check can require the full timeout;
-   * default: false.
+   * Whether the nodes' clocks run at the same rate as the events' timestamps. Only then can the check require a node to
+   * ignore candidates for the whole timeout. Default: false.
    */
   readonly steadyClocks?: boolean | undefined;
-  /** Whether leaders rely on that timeout for reads, so that a node must also wait for it after a restart; default: false. */
+  /**
+   * Whether leaders serve reads by lease. A node must then also ignore candidates for {@link stickToLeaderUs} after a
+   * restart. Default: false.
+   */
   readonly leases?: boolean | undefined;
   /** Whether events of different nodes come in the order in which they happened, as in the simulator; default: false. */
   readonly inOrder?: boolean | undefined;
@@ -53,16 +56,16 @@ export interface RaftSafetyContext {
 
 /**
  * Checks the trace of a whole cluster against Raft's five safety properties (Figure 3 of the paper), and against the
- * duties of each node that imply them.
+ * per-node rules that imply them.
  *
  * Each node's events must be in order. Events of different nodes may be interleaved in any way, because clocks differ
  * and containers deliver their traces late. So a rule uses either a single node's events, or facts that stay true:
  * which node led a term, and what was committed at an index. It compares two such facts as soon as both are known. Two
  * rules about reads need the real order, and are skipped without it.
  *
- * The trace of a killed node may lack its last events, so no rule concludes anything from a missing event, unless the
- * same process takes a later step. If a node may do something only once, such as vote in a term, it must not do it
- * twice without a restart in between.
+ * The trace of a killed node may lack its last events. So a missing event counts as a violation only if the same
+ * process takes a later step. A rule such as "vote once per term" is checked on a node's own events only between two
+ * restarts.
  */
 export function raftSafety(context: RaftSafetyContext, reader = new RaftReader(context.nodes)): Checker {
   return new RaftSafety(context, reader);

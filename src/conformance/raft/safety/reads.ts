@@ -7,7 +7,7 @@ type Served = TraceEvent & { readonly name: 'ServeRead' };
 
 /** The arrival of a read. */
 interface Arrival {
-  /** Highest index that any node had committed by then. */
+  /** The highest index that any node had committed when the read arrived. */
   readonly committed: number;
   readonly timeUs: Micros;
 }
@@ -20,7 +20,7 @@ interface Arrival {
 export class Reads {
   /** Reads that wait to be served, by node and number. */
   private readonly waiting = new Map<NodeId, Map<number, Arrival>>();
-  /** Leader of the latest term that has one. */
+  /** The most recently elected leader, that is, the one with the highest term. */
   private latest: { readonly node: NodeId; readonly term: number; readonly timeUs: Micros } | undefined;
   private checked = 0;
   private served = 0;
@@ -59,7 +59,7 @@ export class Reads {
     const waiting = this.waiting.get(event.node);
     for (const read of event.reads) {
       const arrival = waiting?.get(read);
-      // The read's arrival is unknown. `raft-steps` reports a read that was served without having been received.
+      // Skip a read whose arrival is unknown. `raft-steps` reports a read that was served without having been received.
       if (arrival === undefined) continue;
       waiting?.delete(read);
       this.readFreshness(cluster, event, arrival);
@@ -67,8 +67,8 @@ export class Reads {
   }
 
   /**
-   * LeaseDisjoint (thesis §6.4.1): while a lease lasts, no later leader is elected. If clocks drift by more than the
-   * configured bound, the rule may be violated, and clients may then really read stale values.
+   * Checks LeaseDisjoint (thesis §6.4.1): no later leader may be elected while a lease lasts. Clocks that drift by more
+   * than the configured bound can violate this rule, and clients may then really read stale values.
    */
   private leaseDisjoint(cluster: Cluster, { node, term, timeUs, index }: Served): void {
     const { latest } = this;
@@ -86,7 +86,7 @@ export class Reads {
     );
   }
 
-  /** ReadFreshness (§8): a read sees everything that any node had committed when the read arrived. */
+  /** Checks ReadFreshness (§8): a read must see everything that any node had committed when the read arrived. */
   private readFreshness(cluster: Cluster, { node, how, index, timeUs }: Served, arrival: Arrival): void {
     this.checked++;
     if (index >= arrival.committed) return;

@@ -3,7 +3,10 @@ import type { RecordedState, StateOrigin } from '../../state-hashes.js';
 import type { Cluster } from './cluster.js';
 import type { RaftNode } from './node.js';
 
-/** StateHash: nodes that applied the same log up to an index have the same state, whatever snapshots they restored. */
+/**
+ * Checks StateHash: nodes that have applied the log up to the same index must have the same state, even if some
+ * restored a snapshot on the way.
+ */
 export function stateAfterApply(cluster: Cluster, node: RaftNode, hash: number | undefined, timeUs: Micros): void {
   if (hash === undefined) {
     cluster.statesWithoutHash++;
@@ -16,8 +19,8 @@ export function stateAfterApply(cluster: Cluster, node: RaftNode, hash: number |
 }
 
 /**
- * SnapshotContent: a snapshot up to an index contains the state that results from applying all entries up to that
- * index. This is true of a snapshot that the node took, that a leader sent, or that a restart found on the disk.
+ * Checks SnapshotContent: a snapshot up to an index must contain the state that results from applying all entries up to
+ * that index. Called for a snapshot that the node takes, installs, or recovers from disk.
  */
 export function stateOfSnapshot(
   cluster: Cluster,
@@ -32,7 +35,8 @@ export function stateOfSnapshot(
     return;
   }
   const { appliedState: applied, snapshotState: snapshot } = node;
-  // Compare with the node's own record first: the state that it took the snapshot of, or the snapshot that was on disk.
+  // Prefer to compare with the node's own record at this index: its applied state if it takes the snapshot, and
+  // otherwise its previous snapshot. If it has none there, compare with other nodes.
   const before = origin === 'took' ? applied : snapshot;
   let other: RecordedState | undefined;
   if (before.index === index) {

@@ -8,7 +8,7 @@ import { extend } from './log.js';
 import { ancestorAt, firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
-/** TermMonotonic: a node's term never decreases (§5.1). */
+/** Moves the node to `term`, and checks TermMonotonic: a node's term must never decrease (§5.1). */
 export function enterTerm(cluster: Cluster, node: RaftNode, term: number, timeUs: Micros): void {
   if (term === node.term) return;
   if (term < node.term) {
@@ -23,16 +23,16 @@ export function enterTerm(cluster: Cluster, node: RaftNode, term: number, timeUs
 }
 
 /**
- * A process starts. It must find what was durable (Figure 2, "persistent state"): a term at least as high, the vote if
- * the term is the same, and the log, unless other entries replaced some.
+ * Checks a node's start. It must recover what was durable (Figure 2, "persistent state"): a term at least as high, the
+ * vote if the term is the same, and the log.
  *
- * The last events before the restart may be missing from the trace, and a truncation may be among them. But Raft removes
- * entries only if others replace them, so a log that is merely shorter has lost durable entries in any case.
+ * The recovered log may differ from the durable one, because the trace may lack a truncation just before the restart.
+ * But Raft removes entries only to replace them, so a log that is merely shorter has certainly lost durable entries.
  */
 export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & { readonly name: 'InitState' }): void {
   const { timeUs, term, votedFor } = event;
   const { joinedIndex = 0 } = event;
-  // Restarts with the same disk repeat the same `joinedIndex`, so only a higher one means a lost disk.
+  // Detect a lost disk by a higher `joinedIndex`. A restart with the same disk repeats the previous value.
   if (joinedIndex > node.latestJoinedIndex) {
     node.latestJoinedIndex = joinedIndex;
     node.loseDisk(cluster.tree.root);
@@ -70,7 +70,8 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
     const { last } = node;
     const remaining = ancestorAt(durable, last.index);
     const prefix = remaining !== undefined && firstDifference(remaining, last) === undefined;
-    // Entries that all nodes had committed and compacted cannot have been replaced by others.
+    // Report a loss unless other entries may have replaced the durable ones. That cannot have happened below `floor`,
+    // where all nodes had committed and compacted the entries.
     if (prefix || last.index < cluster.tree.floor) {
       cluster.report(
         'LogSurvivesRestart',
@@ -94,7 +95,7 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
   node.heardFromLeaderUs = Number.NEGATIVE_INFINITY;
   node.unanswered.fill(false);
   node.forgetPeers();
-  // The process read all this from its disk.
+  // Whatever the process recovered is durable, because it was read from disk.
   node.becomeDurable(node.last.index);
   node.durableTerm = term;
   node.durableVote = votedFor;

@@ -6,8 +6,8 @@ import { inWords, type MessageOf, type NetworkContext, report, type Sighting } f
 type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
 
 /**
- * LogMatching: all entries with the same index and term have the same command. Returns whether that holds for
- * `entries`.
+ * Checks LogMatching: all entries with the same index and term must have the same command. Returns whether that holds
+ * for `entries`.
  */
 export function sameCommands(sighting: Sighting, leader: LeaderLog, first: number, entries: Entries): boolean {
   const { context, node } = sighting;
@@ -39,7 +39,8 @@ export function sameCommands(sighting: Sighting, leader: LeaderLog, first: numbe
 }
 
 /**
- * LogMatching: up to an entry of an earlier term, a leader's log equals the log of the leader that created the entry.
+ * Checks LogMatching between leaders: up to an entry of an earlier term, a leader's log must equal the log of the
+ * leader that created that entry.
  */
 export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog): void {
   const { logs, findings } = sighting.context;
@@ -102,7 +103,7 @@ function lacks(
   later: LeaderLog,
   earlier: LeaderLog,
 ): { entry: string; evidence: string[] } | undefined {
-  // The earlier leader's commits still count, even if its log has become void.
+  // Test `isVoid` only for the later leader: the earlier leader's commits still count even if its log has become void.
   if (earlier.committed === undefined || later.isVoid || later.isIncomplete) return undefined;
   findings.checked(PARTIAL_RULES.leaderCompleteness);
   const { entry, line } = earlier.committed;

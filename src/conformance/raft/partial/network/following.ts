@@ -16,7 +16,7 @@ function offeredIn(node: WatchedNode, term: number): { end: number; commit: numb
   return offered;
 }
 
-/** From now on the node may have the message's entries. */
+/** Handles a delivered AppendEntries: records that the node may have its entries from now on. */
 export function getsEntries(sighting: Sighting, request: Request): void {
   const { context, node, event } = sighting;
   const { term, prevLogIndex, leaderCommit = 0 } = request;
@@ -40,15 +40,15 @@ export function getsEntries(sighting: Sighting, request: Request): void {
 }
 
 /**
- * A message of an unknown type may be a snapshot or carry entries in some other way, so the node may now have any
- * entry.
+ * Handles a delivered message of an unknown type. It may be a snapshot or carry entries in some other way, so the node
+ * may now have any entry up to its term.
  */
 export function getsAnything({ context, node, peer }: Sighting, term: number): void {
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
   if (context.logs.of(term)?.leader === peer) offeredIn(node, term).end = Number.POSITIVE_INFINITY;
 }
 
-/** Records an acknowledgement. It does not count if it arrives after the leader has shown a later term. */
+/** Records a delivered acknowledgement. It is ignored if the leader has already sent a message of a later term. */
 export function getsAcknowledgement({ context, node, peer }: Sighting, term: number, matchIndex?: number): void {
   const leader = context.logs.of(term);
   if (leader?.leader !== node.id || node.shown.term > term) return;
@@ -74,7 +74,10 @@ function previousOf({ prevLogIndex: index, prevLogTerm: term }: Request): Point 
   return index === undefined || !term ? undefined : { index, term };
 }
 
-/** §5.3: a follower acknowledges only entries that it has received, and only if its log has the entry before them. */
+/**
+ * Checks a sent acknowledgement (§5.3): the follower must have received the entries, and its log must have the entry
+ * before them.
+ */
 function accepts(
   sighting: Sighting,
   leader: LeaderLog,
@@ -87,7 +90,8 @@ function accepts(
   const rule = PARTIAL_RULES.accept;
   context.findings.checked(rule);
   const most = node.offered.get(term)?.end ?? 0;
-  // A follower may answer with its commit index.
+  // Allow any index that may have been committed in an earlier term, because a follower may answer with its commit
+  // index.
   if (index > most && index > committedBefore(context, term)) {
     report(sighting, {
       rule,
@@ -127,8 +131,8 @@ function acceptsWithout(sighting: Sighting, term: number, lacked: Point, hasAppe
 }
 
 /**
- * §5.3: entries that a follower has acknowledged stay in its log, so it must not reject the same leader's later
- * requests that follow on from them.
+ * Checks a sent rejection (§5.3). Entries that a follower has acknowledged stay in its log. So it must not reject a
+ * later request of the same leader whose previous entry is one of them.
  */
 function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Request): void {
   const { context, node } = sighting;
@@ -140,7 +144,8 @@ function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Reque
   const inTerm = ({ term: then, by }: (typeof holdings)[number]) => then === term && by === 'acknowledged';
   const held = holdings.find(inTerm);
   if (held === undefined || previous.index > held.entry.index) return;
-  // A follower may reject an old request because a snapshot has replaced the entry at its `prevLogIndex`.
+  // Allow the rejection if the previous entry may be committed and compacted: a follower may reject an old request
+  // because a snapshot has replaced the entry at its `prevLogIndex`.
   const { end, commit } = offeredIn(node, term);
   if (previous.index < Math.min(end, commit, node.holdings.find(inTerm)?.entry.index ?? end)) return;
   node.holdings = [];

@@ -19,8 +19,8 @@ export class LeaderLog {
    */
   isVoid = false;
   /**
-   * The end of the leader's log at its election, according to its vote request. Undefined if its entries contradict
-   * that.
+   * The last entry of the leader's log at its election, according to its vote request. Reset to undefined if the
+   * entries that it sends contradict that request.
    */
   elected: { readonly last: Point; readonly line: number } | undefined;
   /** The highest `leaderCommit` in its messages. */
@@ -29,11 +29,11 @@ export class LeaderLog {
   committed: { readonly entry: Point; readonly line: number } | undefined;
   /** The highest index that each follower may have acknowledged before the leader moved to a later term. */
   readonly acknowledged = new Map<NodeId, number>();
-  /** The other nodes that have led its term. */
+  /** Other nodes that have also acted as leader of this term. */
   readonly rivals = new Set<NodeId>();
-  /** Whether it was reported for a log that differs from another. */
+  /** Whether this leader was already reported for a log that conflicts with another leader's. */
   differs = false;
-  /** Whether it was reported for lacking a committed entry. */
+  /** Whether this leader was already reported for lacking a committed entry. */
   isIncomplete = false;
 
   constructor(
@@ -44,7 +44,9 @@ export class LeaderLog {
     readonly line: number,
   ) {}
 
-  /** The last entry up to `index` whose term is known. Entries of term 0 are placeholders. */
+  /**
+   * The last entry up to `index` whose term is known. Undefined if that entry has term 0, which marks a placeholder.
+   */
   knownUpTo(index: number): Point | undefined {
     const last = Math.min(index, this.log.lastIndex.from);
     const { from, to } = this.log.termAt(last, this.term);
@@ -52,7 +54,9 @@ export class LeaderLog {
     return entry?.term === 0 ? undefined : entry;
   }
 
-  /** The end of the leader's log at its election, once its entries have confirmed what its vote request said. */
+  /**
+   * The same as {@link elected}, but undefined until the entries that the leader sends have confirmed its vote request.
+   */
   get start(): LeaderLog['elected'] {
     const last = this.elected?.last;
     if (last === undefined) return undefined;
@@ -102,8 +106,8 @@ export class LeaderLogs {
   }
 
   /**
-   * The possible terms of a leader's entry. Up to an entry of an earlier term, its log equals the log of that term's
-   * leader (§5.3).
+   * The possible terms of the entry at `index` in a leader's log. Also uses what is known of earlier leaders: up to an
+   * entry of an earlier term, the log equals the log of that term's leader (§5.3).
    */
   termAt(leader: LeaderLog, index: number): Range {
     const own = leader.log.termAt(index, leader.term);
@@ -116,8 +120,8 @@ export class LeaderLogs {
   }
 
   /**
-   * The entries that the node must still have in `term`, because no leader since can have made it drop them. Latest
-   * first.
+   * The holdings from before `term` that the node must still have in `term`, because no leader in between can have
+   * overwritten them. Latest first.
    */
   kept(node: WatchedNode, term: number, holdings = node.holdings): Holding[] {
     const isKeptBy = (leader: LeaderLog, { entry }: Holding) => {

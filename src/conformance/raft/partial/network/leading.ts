@@ -26,7 +26,8 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
   const listed = message.entries ?? message.lastEntries ?? [];
   const first = (endOf(message) ?? Number.NaN) - listed.length + 1;
   const contradiction = impossible(context.observations, event);
-  // A deposed leader's echo is no evidence about the entries of the later leader that they came from.
+  // Stop here if the message is an echo (see {@link reportsEcho}). Its entries came from a later leader, and must not
+  // be used as evidence about that leader's log.
   if (contradiction && reportsEcho(sighting, leader, contradiction, () => true)) return;
   if (!sameCommands(sighting, leader, first, listed) || leader.isVoid) return;
   if (contradiction !== undefined) {
@@ -42,9 +43,10 @@ export function sendsEntries(sighting: Sighting, message: AppendEntries): void {
   const known = points.filter((point): point is Point => Number.isInteger(point.index) && point.term !== undefined);
   const { log: before } = leader;
   if (!showsEntries(sighting, leader, known)) return;
-  // The node may have created entries in a term in which it sent none.
+  // Record that the sender has these entries. It may have created some in an earlier term without ever sending them.
   for (const point of known) if (!node.mayHave(point)) node.gets(point.term, { from: 0, to: point.index });
-  // Entries after the leader's first entry of its own term reveal nothing new about earlier terms.
+  // Compare with earlier leaders only at the first message, or if the message reveals entries before the leader's first
+  // entry of its own term. Later entries say nothing new about earlier terms.
   const hadOwn = before.points.find((point) => point.term === term)?.index ?? Number.POSITIVE_INFINITY;
   if (event.line === leader.line || (leader.log !== before && known.some(({ index }) => index < hadOwn))) {
     agreesWithEarlierLeaders(sighting, leader);
@@ -81,7 +83,10 @@ function reportsEcho(
   return true;
 }
 
-/** Checks ElectionSafety. Returns the term's log, unless another node leads that term. */
+/**
+ * Records that the sender leads `term`, and checks ElectionSafety. Returns the leader's log, or undefined if another
+ * node led that term first.
+ */
 function leads(sighting: Sighting, term: number): LeaderLog | undefined {
   const { context, node, event } = sighting;
   const rule = PARTIAL_RULES.electionSafety;
@@ -157,15 +162,18 @@ function onMajority({ quorum }: NetworkContext, { acknowledged }: LeaderLog): nu
   return [Number.POSITIVE_INFINITY, ...acknowledged.values()].sort((one, other) => other - one)[quorum - 1] ?? 0;
 }
 
-/** The highest index that the leader may have committed by counting copies (§5.4.2). */
+/**
+ * The highest index that the leader may have committed by counting acknowledgements. That is allowed only for an entry
+ * of its own term (§5.4.2).
+ */
 function counted(context: NetworkContext, leader: LeaderLog): number {
   const index = onMajority(context, leader);
   return leader.isVoid || includes(leader.log.termAt(index, leader.term), leader.term) ? index : 0;
 }
 
 /**
- * The highest index that may have been committed before `term`. A leader may stop before it has sent its latest commit
- * index.
+ * The highest index that may have been committed before `term`. Also counts acknowledgements, because a leader may stop
+ * before it has sent its latest commit index.
  */
 export function committedBefore(context: NetworkContext, term: number): number {
   const most = (leader: LeaderLog) =>
@@ -176,8 +184,8 @@ export function committedBefore(context: NetworkContext, term: number): number {
 }
 
 /**
- * §5.3, §5.4.2: a leader's commit index was either committed in an earlier term, or has an entry of its own term that a
- * majority acknowledged.
+ * Checks the commit index that a leader sends (§5.3, §5.4.2). Either the index was committed in an earlier term, or its
+ * entry is of the leader's own term and a majority has acknowledged it.
  */
 function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
   const { context, node, event } = sighting;

@@ -54,7 +54,8 @@ export class NetworkTrace {
     if (event.name !== 'Send' && event.name !== 'Receive') return;
     const { message } = event;
     const peer = event.name === 'Send' ? event.to : event.from;
-    // Pre-votes bind nobody (thesis §9.6).
+    // Ignore messages to the node itself or to unknown nodes. Ignore pre-votes too, because they promise nothing
+    // (thesis §9.6).
     if (peer === node.id || !context.nodes.has(peer) || ('preVote' in message && message.preVote)) return;
     (event.name === 'Send' ? sent : delivered)({ context, node, peer, event }, message);
   }
@@ -84,7 +85,8 @@ function delivered(sighting: Sighting, message: PartialMessage): void {
       if (message.success !== false) getsAcknowledgement(sighting, term, message.matchIndex);
       break;
     default:
-      // The message may be a response in a form that the trace format does not know.
+      // Assume that an unknown message may be a vote, an acknowledgement or a snapshot, in a form that the trace format
+      // does not know.
       if (!sighting.context.types.has('RequestVoteResponse')) getsVote(sighting, term);
       getsAcknowledgement(sighting, term);
       getsAnything(sighting, term);

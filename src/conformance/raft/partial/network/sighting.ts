@@ -15,8 +15,8 @@ export interface NetworkContext extends PartialContext {
   /** Whether the nodes are supposed to keep their term, vote and log across a restart. */
   readonly isDurable: boolean;
   /**
-   * The smallest majority of any set of voters seen so far, because the network cannot tell which configuration a node
-   * uses.
+   * The smallest majority of any set of voters seen so far. The check uses the smallest, because the network cannot
+   * tell which configuration a node uses.
    */
   quorum: number;
   /** Entries up to this index are known to be committed, because a node started with a snapshot that covers them. */
@@ -37,7 +37,7 @@ export function report({ context, node, event }: Sighting, finding: Finding): vo
   context.findings.add(node.partial, event, { evidence: [], ...finding });
 }
 
-/** "index 7 of term 2" */
+/** Describes an entry: "index 7 of term 2". */
 export function inWords({ index, term }: Point): string {
   return `index ${index} of term ${term}`;
 }

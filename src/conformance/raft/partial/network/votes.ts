@@ -10,14 +10,20 @@ function lastOf({ lastLogIndex: index, lastLogTerm: term }: MessageOf<'RequestVo
   return index === undefined || term === undefined ? undefined : { index, term };
 }
 
-/** §5.4.1: an entry that the node must have in `term`, and that makes its log more up-to-date than one that ends at `last`. */
+/**
+ * Finds an entry that the node must still have in `term`, and that makes its log more up-to-date than a log that ends
+ * at `last` (§5.4.1).
+ */
 function newerThan({ context, node }: Sighting, term: number, last: Point): Holding | undefined {
   const isNewer = ({ entry }: Holding) =>
     entry.term === last.term ? entry.index > last.index : entry.term > last.term;
   return context.logs.kept(node, term).find(isNewer);
 }
 
-/** §5.2: a candidate has voted for itself, and its request describes its own log. */
+/**
+ * Checks a sent vote request (§5.2): the candidate must not have voted for another node in this term, and the request
+ * must describe its own log.
+ */
 export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote'>): void {
   const { context, node, event } = sighting;
   const { term } = request;
@@ -50,7 +56,8 @@ export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote
  * result only if the node also counts its own vote.
  */
 function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evidence: string): void {
-  // A server whose removal is not committed may campaign without its own vote (thesis §4.2.2).
+  // Report nothing if the node may not be a voter. A server whose removal is not committed may campaign without its own
+  // vote (thesis §4.2.2).
   if (sighting.node.mayBeNoVoter) return;
   report(sighting, {
     rule: PARTIAL_RULES.handleRequestVote,
@@ -65,7 +72,10 @@ export function getsRequest({ node, peer, event }: Sighting, request: MessageOf<
   if (request.term >= (node.asked.get(peer)?.term ?? 0)) node.asked.set(peer, request);
 }
 
-/** §5.2, §5.4.1: a node votes once in a term, for a candidate whose log is at least as up-to-date as its own. */
+/**
+ * Checks a sent vote (§5.2, §5.4.1): a node may vote only once per term, for a candidate whose log is at least as
+ * up-to-date as its own.
+ */
 export function answersCandidate(sighting: Sighting, answer: MessageOf<'RequestVoteResponse'>): void {
   const { context, node, peer, event } = sighting;
   const { term, granted } = answer;
@@ -73,7 +83,8 @@ export function answersCandidate(sighting: Sighting, answer: MessageOf<'RequestV
   node.shows(term, event.line, { promises: granted === true });
   if (granted !== true) return;
   isCurrent(sighting, receipt, term, `voted for ${peer}`);
-  // If the matching request is unknown, the vote may be for a later candidacy of the same node.
+  // Find the request that this vote answers. If the trace does not link the two, use the candidate's latest request,
+  // but only if it is of this term: the candidate may have campaigned again.
   const request = receipt?.message ?? node.asked.get(peer);
   if (request?.type !== 'RequestVote' || request.term !== term) return;
   if (node.votes.get(term)?.candidate === peer) return;
@@ -94,7 +105,7 @@ export function answersCandidate(sighting: Sighting, answer: MessageOf<'RequestV
   });
 }
 
-/** Notes a vote. Returns whether it is the node's only one in the term. */
+/** Records a vote and checks VoteOnce. Returns whether the node has voted for no other candidate in the term. */
 function votesOnce(sighting: Sighting, term: number, candidate: NodeId): boolean {
   const { context, node, event } = sighting;
   const rule = PARTIAL_RULES.voteOnce;
@@ -121,16 +132,20 @@ function votesOnce(sighting: Sighting, term: number, candidate: NodeId): boolean
   return false;
 }
 
-/** Records a delivered vote. It does not count if it arrives after the node has shown a later term. */
+/** Records a delivered vote. It is ignored if the candidate has already sent a message of a later term. */
 export function getsVote({ node, peer }: Sighting, term: number): void {
   if (node.shown.term > term) return;
   node.grants.set(term, (node.grants.get(term) ?? new Set<NodeId>()).add(peer));
 }
 
-/** §5.2: before its first message as leader, the votes of a majority must have reached the node. */
+/**
+ * Checks a new leader's election (§5.2): the votes of a majority must have been delivered to it before its first
+ * message as leader.
+ */
 export function wasElected(sighting: Sighting, term: number): void {
   const { context, node } = sighting;
-  // The nodes may hold their elections with messages that the trace format does not know.
+  // Skip the check if no RequestVote was seen: the nodes may hold their elections with messages that the trace format
+  // does not know.
   if (!context.types.has('RequestVote')) return;
   const rule = PARTIAL_RULES.becomeLeader;
   const voters = [...(node.grants.get(term) ?? [])];

@@ -5,11 +5,11 @@ import type { PartialNode } from '../node.js';
 import { hull, includes, type Range } from '../range.js';
 
 /**
- * Maximum number of delivered requests that are kept until they are answered. A response to an older request is checked
- * without it.
+ * Number of delivered requests that are kept, to be matched with their responses. A response to an older request is
+ * checked without its request.
  */
 const MOST_RECEIPTS = 4096;
-/** Number of terms for which the end of a node's log is kept. */
+/** Maximum number of {@link Holding}s kept per node. The oldest is dropped first. */
 const MOST_HOLDINGS = 4;
 /**
  * Maximum number of index ranges kept for the delivered entries of one term. Beyond that, the first two ranges are
@@ -28,11 +28,14 @@ export interface Holding {
   readonly term: number;
   readonly entry: Point;
   readonly line: number;
-  /** The message that shows it. Only an acknowledgement promises that the entry is durable. */
+  /** The kind of message that is the evidence. Only an acknowledgement also promises that the entry is durable. */
   readonly by: 'acknowledged' | 'sent as leader' | 'asked for votes with';
 }
 
-/** The first delivery of a request. The node handled the request after all the messages that it had sent by then. */
+/**
+ * The first delivery of a request, with what the node had shown by then. The node cannot have handled the request
+ * before building those earlier messages.
+ */
 export interface Receipt {
   readonly message: PartialMessage;
   readonly line: number;
@@ -43,7 +46,7 @@ export interface Receipt {
 /** What the network has seen of one node: what it has definitely done, and an upper bound on what it can know. */
 export class WatchedNode {
   readonly id: NodeId;
-  /** Number of its starts. */
+  /** Identifies the node's current process: the number of its starts so far. */
   process = 0;
   /**
    * Whether any configuration so far has excluded the node. The network cannot tell whether the node still uses that
@@ -55,9 +58,9 @@ export class WatchedNode {
   promised: ShownTerm = this.shown;
   /** Sorted by term, oldest first. The array is replaced, never mutated. */
   holdings: readonly Holding[] = [];
-  /** Its votes that count, by term. */
+  /** The votes that the node has cast, by term. */
   readonly votes = new Map<number, { readonly candidate: NodeId; readonly process: number; readonly line: number }>();
-  /** Its own requests for votes, by term. */
+  /** The vote requests that the node has sent, by term. */
   readonly candidacies = new Map<number, { readonly last: Point | undefined; readonly line: number }>();
   /** By term: the nodes whose votes may have reached this node before it moved to a later term. */
   readonly grants = new Map<number, Set<NodeId>>();
@@ -65,7 +68,7 @@ export class WatchedNode {
   readonly asked = new Map<NodeId, Extract<PartialMessage, { readonly type: 'RequestVote' }>>();
   /** By term: the highest log index and the highest commit index in the messages delivered from that term's leader. */
   readonly offered = new Map<number, { end: number; commit: number }>();
-  /** The node may have any entry up to this term, because it received a message with unknown content. */
+  /** The node may have any entry whose term is at most this, because it received a message with unknown content. */
   anyEntriesUpTo = 0;
   /** For each entry term: the index ranges at which the node may have received an entry of that term, in order. */
   private readonly got = new Map<number, readonly Range[]>();
@@ -76,8 +79,8 @@ export class WatchedNode {
   }
 
   /**
-   * Records a start. The new process knows at most what the previous one knew, and keeps its promises only if nodes are
-   * durable.
+   * Records a start. If `isDurable`, the new process must keep the term and entries that the node has promised in votes
+   * and acknowledgements. Otherwise it may have lost everything.
    */
   start(isDurable: boolean): void {
     this.process++;

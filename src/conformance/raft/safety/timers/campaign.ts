@@ -4,7 +4,10 @@ import type { RaftMessageView } from '../../message.js';
 import type { RaftNode } from '../node.js';
 import { NEVER, type Timing } from './timing.js';
 
-/** One round of votes or pre-votes. A candidate that wastes it costs the cluster another election timeout. */
+/**
+ * Checks one round of votes or pre-votes: the candidate must promptly ask all voters, and promptly act on a majority. A
+ * wasted round costs the cluster another election timeout.
+ */
 export class Campaign {
   /** The deadline by which the candidate must have asked all voters, or have acted on its majority. */
   dueUs: Micros = NEVER;

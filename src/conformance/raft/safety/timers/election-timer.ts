@@ -7,8 +7,8 @@ import { LONG_AGO, NEVER, type Timing } from './timing.js';
 type Cause = 'started' | 'heard from its leader' | 'granted its vote' | 'campaigned';
 
 /**
- * The election timer of one node. It expires after one to two election timeouts, and is restarted only by the events
- * that Figure 2 names.
+ * Checks the election timer of one node. The timer must expire after one to two election timeouts, and only the events
+ * that Figure 2 names may restart it.
  */
 export class ElectionTimer {
   /** The deadline by which the node must have campaigned. */
@@ -23,7 +23,7 @@ export class ElectionTimer {
   constructor(
     private readonly timing: Timing,
     private readonly node: RaftNode,
-    /** The samples of this node's timeouts, and of all nodes' timeouts. */
+    /** Where to record each timeout, to check its randomness: one collection for this node, and one for all nodes. */
     private readonly samples: readonly RandomTimeouts[],
   ) {}
 
@@ -34,7 +34,10 @@ export class ElectionTimer {
     this.isFresh = cause === 'campaigned';
   }
 
-  /** Called at a step for which Figure 2 does not say whether the timer restarts. */
+  /**
+   * Extends the deadline, but not the earliest allowed expiry. Called at a step for which Figure 2 does not say whether
+   * the timer restarts.
+   */
   mayRestart(timeUs: Micros): void {
     this.stop(timeUs);
     this.dueUs = timeUs + 2 * this.timing.electionUs;
@@ -91,8 +94,8 @@ export class ElectionTimer {
 }
 
 /**
- * A voter must campaign. So must a node whose removal is not committed yet, because the others may need its log (thesis
- * §4.2.2).
+ * Whether the node must campaign when its timeout expires. A voter must. So must a node whose removal is not committed
+ * yet, because the others may need its log (thesis §4.2.2).
  */
 function mustCampaign(node: RaftNode): boolean {
   const { id, voters, last, joinedIndex, commitIndex } = node;

@@ -9,10 +9,10 @@ import { type Lapse, LONG_AGO, NEVER, type Timing } from './timing.js';
 /** A member of the leader's configuration. */
 interface Follower {
   readonly id: NodeId;
-  /** When the leader last sent this follower a message, or became its leader. */
+  /** When the leader last sent this follower a message. Initially, when it became the follower's leader. */
   sentUs: Micros;
   dueUs: Micros;
-  /** When the follower last answered, or the leader became its leader. */
+  /** When the follower last answered. Initially, when the leader became its leader. */
   heardUs: Micros;
   /**
    * `sentAtUs` of the first message to this follower. An answer to an earlier message belongs to a previous leadership
@@ -21,7 +21,9 @@ interface Follower {
   firstStamp: number | undefined;
 }
 
-/** The timers of one leader in one term: heartbeats, stepping down without a majority, and transfers. */
+/**
+ * Checks the timers of one leader in one term: for heartbeats, for stepping down without a majority, and for transfers.
+ */
 export class Leadership {
   /** The earliest deadline: nothing is due before this time. */
   dueUs: Micros = LONG_AGO;
@@ -30,7 +32,10 @@ export class Leadership {
   private followers: (Follower | undefined)[] = [];
   private tickUs: Micros;
   private transferUs: Micros = NEVER;
-  /** Since when the leader could have appended the configuration that follows a joint one. */
+  /**
+   * The time since which the leader has been free to leave a joint configuration, by appending the new one. `NEVER` if
+   * it is not.
+   */
   private mayLeaveJointUs: Micros = NEVER;
   private isStayingReported = false;
 
@@ -43,11 +48,15 @@ export class Leadership {
     this.voters = node.voters;
     this.configuredUs = electedUs;
     this.tickUs = electedUs;
-    // "Upon election: send initial empty AppendEntries" (Figure 2): that must not wait for the first interval.
+    // Allow only half an interval for the first heartbeat, so that a leader cannot wait for its timer. Figure 2: "Upon
+    // election: send initial empty AppendEntries".
     this.followMembers(electedUs, Math.ceil(timing.heartbeatUs / 2));
   }
 
-  /** The leader has appended or committed entries, or has ended a transfer. */
+  /**
+   * Updates the followers and the deadline for leaving a joint configuration. Called when the leader has appended or
+   * committed entries, or has ended a transfer.
+   */
   logChanged(timeUs: Micros): void {
     const { node } = this;
     if (node.voters !== this.voters) {
@@ -72,8 +81,8 @@ export class Leadership {
   }
 
   /**
-   * A leader may skip the heartbeat after an interval in which it has sent something, so two intervals may pass between
-   * messages.
+   * Records a message to a follower. The next one is due within two heartbeat intervals, because a leader may skip the
+   * heartbeat after an interval in which it has sent something.
    */
   sends(place: number, message: RaftMessageView, timeUs: Micros): void {
     const follower = this.followers[place];
@@ -136,7 +145,10 @@ export class Leadership {
       this.transferTimeout(transferUs, timeUs, 'gave up');
   }
 
-  /** Called when the leader takes a step after {@link dueUs}, which proves that its process was alive until then. */
+  /**
+   * Reports missed deadlines and computes the next one. Called when the leader takes a step after {@link dueUs}, which
+   * proves that its process was alive until then.
+   */
   overdue(timeUs: Micros): void {
     this.dueUs = Math.min(
       this.heartbeatsDue(timeUs),
@@ -146,7 +158,8 @@ export class Leadership {
     );
   }
 
-  // Each of these four methods reports a deadline missed before `timeUs`, and returns its next deadline.
+  // Checks TimelyHeartbeat. Like the next three methods, it reports a deadline that was missed before `timeUs`, and
+  // returns its next deadline.
 
   private heartbeatsDue(timeUs: Micros): Micros {
     const { heartbeatUs } = this.timing;
@@ -172,7 +185,10 @@ export class Leadership {
     return nextUs;
   }
 
-  /** Allows one extra heartbeat interval, because a leader may check for its majority only at each heartbeat. */
+  /**
+   * Checks TimelyStepDown. The deadline includes one extra heartbeat interval, because a leader may check for its
+   * majority only at each heartbeat.
+   */
   private stepDownDue(timeUs: Micros): Micros {
     const { electionUs, heartbeatUs, sticksToLeader } = this.timing;
     if (!sticksToLeader || this.isStayingReported) return NEVER;

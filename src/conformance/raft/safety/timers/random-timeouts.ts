@@ -3,7 +3,10 @@ import type { NodeId } from '../../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import type { Timing } from './timing.js';
 
-/** Timeouts are reported as not random if random ones would lie this close together with a probability below this. */
+/**
+ * The significance level: timeouts are reported as not random if random ones would be this close together with a lower
+ * probability.
+ */
 const LEAST_CHANCE = 1e-12;
 
 /** Number of timeouts kept: enough to detect timeouts that use only 60 % of their range. */
@@ -16,8 +19,8 @@ interface Wait {
 }
 
 /**
- * RandomTimeouts: candidates' latest timeouts must be spread over their range (§5.2). Followers' timeouts do not count,
- * because only the shortest of them ever expires.
+ * Checks RandomTimeouts: the latest timeouts of candidates must be spread over their range (§5.2). Followers' timeouts
+ * are not sampled, because only the shortest of them ever expires, which would bias the sample.
  */
 export class RandomTimeouts {
   private waits: Wait[] = [];
@@ -25,8 +28,8 @@ export class RandomTimeouts {
   constructor(private readonly timing: Timing) {}
 
   /**
-   * Called when something else ended a candidate's wait. If its timeout could have expired by then, it was a long one,
-   * so the sample would be biased and is discarded.
+   * Called when a candidate's wait ends without its timeout expiring. If it had already waited the shortest timeout, a
+   * long timeout is missing from the sample. The sample is then biased, so it is discarded.
    */
   interrupted(afterUs: Micros): void {
     if (afterUs >= this.timing.electionUs) this.waits = [];

@@ -55,7 +55,7 @@ export class Timers {
 /** Passes the steps of one node to its timers. */
 class NodeTimers {
   readonly election: ElectionTimer;
-  /** Time of its latest step. */
+  /** Time of the node's latest step. */
   lastUs: Micros = LONG_AGO;
   private readonly voter: Voter;
   private campaign: Campaign | undefined;
@@ -71,7 +71,7 @@ class NodeTimers {
     this.voter = new Voter(timing, node);
   }
 
-  /** Called while the node still has the state before the step. */
+  /** Handles one step. Must be called before the step is applied to the node's state. */
   beforeStep(event: BuiltInStep, reader: RaftReader): void {
     const { name, timeUs } = reader;
     const isSpontaneous = timeUs > this.lastUs;
@@ -82,7 +82,7 @@ class NodeTimers {
     else this.takes(event, timeUs);
   }
 
-  /** The node has appended or committed entries. */
+  /** Called after the node has appended or committed entries. */
   logChanged(): void {
     this.leadership?.logChanged(this.lastUs);
   }
@@ -163,7 +163,8 @@ class NodeTimers {
       case 'RequestVoteResponse':
         if (message.granted !== true) break;
         if (message.preVote === true) this.voter.grantsPreVote(this.timing.ids[peer] ?? '', timeUs);
-        // The node may be granting the same vote again.
+        // Allow the election timer to restart here: the node may be granting the same vote again, which records no
+        // `Vote` event.
         else if (this.leadership === undefined) this.election.mayRestart(timeUs);
         break;
     }

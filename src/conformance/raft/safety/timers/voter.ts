@@ -18,7 +18,7 @@ interface Request {
  * timeout (thesis §4.2.3).
  */
 export class Voter {
-  /** The node must have granted {@link owed} before any later step. */
+  /** The time at which the node had to grant {@link owed}. Any step after this time shows that it failed to. */
   dueUs: Micros = NEVER;
   private heardUs: Micros = LONG_AGO;
   private mayHaveHeardUs: Micros = LONG_AGO;
@@ -67,7 +67,10 @@ export class Voter {
     this.dueUs = NEVER;
   }
 
-  /** LeaderStickiness, for pre-votes (thesis §9.6). */
+  /**
+   * Called when the node grants a pre-vote. Checks LeaderStickiness: it must not have heard from a leader within the
+   * election timeout (thesis §9.6).
+   */
   grantsPreVote(to: NodeId, timeUs: Micros): void {
     const { forbidden, timing } = this;
     const { id, leading } = this.node;
