@@ -50,7 +50,7 @@ export default defineSystem({
       return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
     },
     intolerable: () => [],
-    // A follower forwards a proposal only once, so a client may never get an answer.
+    // Use a short operation timeout: a follower forwards a proposal only once, so a client may never get an answer.
     runDefaults: { rate: 20, recoveryMs: 30_000, operationTimeoutMs: 2000 },
   },
   administration,

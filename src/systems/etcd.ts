@@ -105,7 +105,8 @@ export default defineSystem({
       if (election > MAX_ELECTION_MS) return { option: 'election', reason: 'etcd does not start with more than 50 s' };
       const unfit = electionTimeoutUnfit('election', election, run);
       if (unfit) return unfit;
-      // A write waits for its answer until the timeout, because it cannot be sent again.
+      // The recovery time must cover a client's timeout plus an election. A write cannot be resent, so it waits for a
+      // lost answer until it times out.
       const { operationTimeoutMs, recoveryMs } = run;
       if (operationTimeoutMs + 2 * election <= recoveryMs) return undefined;
       const waits = `clients may wait ${operationTimeoutMs}ms for a lost answer (--operation-timeout) and an election`;
@@ -121,7 +122,7 @@ export default defineSystem({
     returnsEmpty: true,
     upgrades: {
       options: ['release'],
-      // A cluster with only 3.5 members does not accept a 3.4 member.
+      // Offer an upgrade only from 3.4 to 3.5, because a cluster with only 3.5 members does not accept a 3.4 member.
       otherVersion: ({ release, image, bin }) =>
         release === OWN_RELEASE && (image ?? bin) === undefined ? { release: 'trixie' } : undefined,
       keepsMembers: 'without its last member of the old version, an etcd cluster does not accept that version again',

@@ -44,7 +44,7 @@ export default defineSystem({
     firstNode: ({ firstNode }) => (firstNode === 0 ? 0 : 1),
     stickyClients: true,
     mayFailUnder: weaknessesOf,
-    // Maelstrom nodes are often scripts whose elections take 2 to 4 s.
+    // The defaults are generous because Maelstrom nodes are often scripts whose elections take 2 to 4 s.
     runDefaults: { timeLimitMs: 30_000, recoveryMs: 30_000, rate: 50, operationTimeoutMs: 2000 },
   },
   observation: { guessesRoles: ({ status }) => !status },

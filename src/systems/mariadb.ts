@@ -8,8 +8,8 @@ const DATA = '/var/lib/mysql';
 const START = 'exec mariadbd $(galera_recovery)';
 const DEBIAN = { packages: ['mariadb-server', 'galera-4', 'rsync'], run: [`chown -R 10001:10001 ${DATA}`] };
 /**
- * The user's image may have no database yet. The settings are copied, because Assay's files in such an image are
- * world-writable and MariaDB ignores world-writable settings.
+ * The start script for a user's image. It creates the database if the image has none. It also copies the settings,
+ * because Assay's files in such an image are world-writable and MariaDB ignores world-writable settings.
  */
 const START_OF_IMAGE = `set -e
 install -m 644 /assay/data/settings $MYSQL_HOME/my.cnf
@@ -17,8 +17,8 @@ install -m 644 /assay/data/settings $MYSQL_HOME/my.cnf
 [ "$(id -u)" != 0 ] || chown -R mysql ${DATA}
 ${START} --user=mysql`;
 /**
- * Galera evicts a silent node after 2 s instead of the default 5 s. A node that starts without a majority waits for
- * one.
+ * Galera's options. It evicts a silent node after 2 s instead of the default 5 s, and a node that starts without a
+ * majority waits for one.
  */
 const PROVIDER = 'evs.keepalive_period=PT0.5S;evs.suspect_timeout=PT2S;pc.wait_prim_timeout=PT1H;gcache.size=16M';
 const SETTINGS = `[mysqld]

@@ -15,9 +15,10 @@ async function connectTo({ host, port }: Address) {
 }
 
 /**
- * NATS promises linearizable writes, but a deposed leader answers reads until it notices. So with `confirms`, a read
- * writes back the value that it found, on the condition that its revision is still the latest. This confirms that the
- * value was not stale. A compare-and-set that finds a different value does the same.
+ * Performs one operation. NATS promises linearizable writes, but a deposed leader answers reads until it notices that
+ * it is deposed. So with `confirms`, a read writes back the value that it found, on the condition that its revision is
+ * still the latest. This confirms that the value was not stale. A compare-and-set that finds a different value does the
+ * same.
  */
 async function execute(bucket: KV, { f, key = '', value = null }: Operation, confirms: boolean) {
   if (f === 'write') {
@@ -66,7 +67,7 @@ export default defineSystem({
       const storage = ['--jetstream', '--store_dir', '/assay/data', '--http_port', '8222'];
       const cluster = ['--name', id, '--cluster_name', 'assay', '--cluster', 'nats://0.0.0.0:6222'];
       const routes = nodes.map((node) => `nats://${node}:6222`).join(',');
-      // The elections of the Raft groups appear only in debug logs.
+      // Start with `--debug`, because the elections of the Raft groups appear only in debug logs.
       return { command: ['nats-server', '--debug', ...storage, ...cluster, '--routes', routes] };
     },
     clientPort: 8222,
@@ -96,7 +97,8 @@ export default defineSystem({
     const leader = statusSchema.parse(reply.body).account_details[0]?.stream_detail[0]?.cluster.leader;
     if (!leader) return { up: true };
     if (nodes.includes(leader)) return { up: true, leader, role: leader === node ? 'leader' : 'follower' };
-    // A user's adapter may give the servers other names than the nodes' ids.
+    // The leader's name is not a node id, because a user's adapter may name the servers differently. Ask the server for
+    // its own name.
     const own = await requests.request(node, { method: 'GET', path: '/varz', timeoutMs: 1000 });
     if (own.kind !== 'answered') return { up: false };
     return { up: true, role: Object(own.body).server_name === leader ? 'leader' : 'follower' };
@@ -109,8 +111,8 @@ export default defineSystem({
     async setUp({ nodes, address }) {
       const { delay } = await library();
       const { connection, stores } = await connectTo(address('n1', 'nats'));
-      // The servers refuse to create a bucket until they have found each other and elected a leader. A bucket has 5
-      // replicas at most.
+      // Retry, because the servers refuse to create a bucket until they have found each other and elected a leader. A
+      // bucket has at most 5 replicas.
       const create = () => stores.kv('assay', { replicas: Math.min(nodes.length, 5) }).then(() => true);
       while (!connection.isClosed() && !(await create().catch(() => delay(250)))) {}
       await connection.close();

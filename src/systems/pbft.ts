@@ -136,7 +136,8 @@ export default defineSystem({
   promises: {
     consistency: 'linearizable',
     steadiness({ authentication, faultyClients, viewChangeTimeoutMs }, nodes) {
-      // A request that the primary cannot authenticate makes the backups of a correct PBFT change the view.
+      // Promise nothing with faulty clients and MACs. A request that the primary cannot authenticate makes the backups
+      // of a correct PBFT change the view.
       if (faultyClients && authentication === 'macs') return undefined;
       const { quorum, faulty } = quorumsOf(nodes);
       // The primaries of up to f views in a row may be down. Each of these views doubles the timeout.
@@ -147,12 +148,15 @@ export default defineSystem({
         toleratedStallMs: viewChangeTimeoutMs / 2,
       };
     },
-    // A replica requests missing data once per status message, and needs dozens of those to fetch a state.
+    // Allow 100 status intervals: a replica requests missing data once per status message, and fetching a state takes
+    // dozens of requests.
     catchUpMs: ({ statusMs }) => 100 * statusMs,
     atRestMs({ authentication, faultyClients, lateDuplicates, viewChangeTimeoutMs, batchIntervalMs }) {
-      // A late duplicate may never be answered: replicas ignore it once they have executed a later request.
+      // Promise nothing with faulty clients or late duplicates. A late duplicate may never be answered, because
+      // replicas ignore it once they have executed a later request.
       if (lateDuplicates || (faultyClients && authentication === 'macs')) return undefined;
-      // A request waits for the next batch, and that takes up to 30 ms to commit.
+      // Promise nothing if the timeout is too short for a request to commit. A request waits for the next batch, which
+      // takes up to 30 ms to commit.
       return viewChangeTimeoutMs < 2 * (batchIntervalMs + 30) ? undefined : viewChangeTimeoutMs;
     },
   },
@@ -173,7 +177,7 @@ export default defineSystem({
       return electionTimeoutUnfit('viewChangeTimeoutMs', viewChangeTimeoutMs, run);
     },
     intolerable: () => [],
-    // More clients would evict each other's sessions before they are used.
+    // At most one client per session slot. More would evict each other's sessions before using them.
     mostClients: ({ maxSessions }) => maxSessions,
     takesAnyJson: true,
     // A batch takes up to 30 ms to commit.

@@ -111,11 +111,11 @@ export default defineSystem({
   }),
   promises: {
     consistency: 'linearizable',
-    // A roaming client may waste one operation after another on a paused node.
+    // Promise nothing with roaming clients, which may waste one operation after another on a paused node.
     steadiness: (chosen, nodes) => (chosen.roaming ? undefined : raftSteadiness(chosen, nodes)),
     catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
-    // A learner is promoted once a replication round completes within an election timeout, so that timeout must be well
-    // above a round trip.
+    // Promise nothing if the election timeout is not well above a round trip. A learner is promoted only once a
+    // replication round completes within that timeout.
     membershipChangeMs: ({ electionTimeoutMs }) => (electionTimeoutMs < 50 ? undefined : 10 * electionTimeoutMs),
     atRestMs: ({ electionTimeoutMs, heartbeatMs }) =>
       electionTimeoutMs < Math.max(50, 3 * heartbeatMs) ? undefined : 2 * electionTimeoutMs,
@@ -132,10 +132,11 @@ export default defineSystem({
     },
     intolerable({ reads, clockDriftBound }) {
       if (reads === 'follower') return 'any';
-      // The nemesis `clock` lets one clock run up to four times as fast as another.
+      // Leases are unsafe under `clock-rate` if the drift bound is below 4, because the nemesis lets one clock run up
+      // to four times as fast as another.
       return reads === 'lease' && clockDriftBound < 4 ? ['clock-rate'] : [];
     },
-    // More clients would evict each other's sessions before they are used.
+    // At most one client per session slot. More would evict each other's sessions before using them.
     mostClients: ({ maxSessions }) => maxSessions,
     takesAnyJson: true,
   },

@@ -8,14 +8,17 @@ const INSTALL = `mkdir -p /usr/share/man/man1 && apt-get update -q
 apt-get install -q -y --no-install-recommends openjdk-17-jre-headless libzookeeper-java`;
 const JARS = ['zookeeper', 'slf4j-simple', 'servlet-api'].map((name) => `/usr/share/java/${name}.jar`);
 const JAVA_FLAGS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
-/** Where `--bin` goes. */
+/** The folder in the image to which `--bin` is copied. */
 const RELEASE = '/opt/zookeeper';
 const SETTINGS = 'dataDir=/assay/data\nclientPort=2181\ntickTime=500\ninitLimit=10\nsyncLimit=4\n';
 /** The library's internal connection, which we need because no option stops it from reconnecting forever. */
 type Connection = { state: number; socket: { destroy(): void }; connect(): void; once: Client['once'] };
 const connectionOf = (client: Client) => (client as unknown as { connectionManager: Connection }).connectionManager;
 const CONNECTED = 2;
-/** ZooKeeper's errors for a key that does not exist, has another version, or exists already: it changed nothing. */
+/**
+ * ZooKeeper's error codes for a key that does not exist, has another version, or already exists. The request then
+ * changed nothing.
+ */
 const REFUSALS: readonly unknown[] = [-101, -103, -110];
 
 /** Calls the library. Returns undefined if ZooKeeper refused. */
@@ -38,9 +41,9 @@ async function execute(client: Client, { f, key, value = null }: Operation, loca
     return outcomes.ok();
   }
   for (;;) {
-    // A server answers a read from its own state, but only after the session's earlier transactions. So the client
-    // first commits a transaction that changes nothing: a majority must accept it. ZooKeeper's `sync` asks the leader
-    // alone, which may not know yet that it is deposed.
+    // Make the read linearizable by first committing a transaction that changes nothing, which a majority must accept.
+    // A server answers a read from its own state, but only after the session's earlier transactions. ZooKeeper's `sync`
+    // is not enough: it asks only the leader, which may not know yet that it is deposed.
     const isLocal = localReads && f === 'read';
     const barrier = isLocal ? undefined : call((done) => client.transaction().check('/').commit(done));
     const [found] = await Promise.all([call((done) => client.getData(`/${key}`, done)), barrier]);

@@ -21,8 +21,10 @@ export interface ConnectedClientOptions<Connection> {
   close?(connection: Connection): unknown;
   /**
    * The errors of `invoke` after which the operation definitely had no effect and never will, such as "not the leader".
-   * The next node is then tried. Default: none. If an operation sends a second request after one that had an effect,
-   * wrap the second in `attempt(…)`: its refusal does not undo the first.
+   * The next node is then tried. Default: none.
+   *
+   * If an operation sends a second request after a first one that had an effect, wrap the second in `attempt(…)`. A
+   * refusal of the second request does not undo the first.
    */
   readonly surelyNot?: SurelyNot<[operation: Operation]>;
 }
@@ -125,7 +127,7 @@ class Connections<Connection> {
 
   /** Does not wait until the connection is closed: a library may wait for a server that no longer answers. */
   private closeOne(connection: Connection): void {
-    // A broken connection may refuse to close.
+    // Ignore errors: closing a broken connection may throw.
     void attempt(async () => {
       await this.options.close?.(connection);
       return { type: 'ok' };

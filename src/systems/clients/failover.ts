@@ -18,9 +18,12 @@ export type NodeReply =
 
 /** Points in time, by the context's clock, at which to stop waiting for a node. */
 export interface Deadlines {
-  /** For connects and reads, which can be retried on the next node: this node's share of the operation's timeout. */
+  /**
+   * The deadline for connects and reads, which can be retried on the next node. It is this node's share of the
+   * operation's timeout.
+   */
   readonly repeatableUs: Micros;
-  /** For everything else. */
+  /** The deadline of the whole operation. Use it for requests that cannot be retried. */
   readonly operationUs: Micros;
 }
 
@@ -69,7 +72,8 @@ class Failover {
     private readonly ask: AskNode,
   ) {
     const { home, nodes, random, requests } = context;
-    // An adapter may have narrowed the nodes, for example to the primary.
+    // Stay with the home node only if it is among `nodes`, which an adapter may have narrowed, for example to the
+    // primary.
     const stays = home !== undefined && nodes.includes(home);
     // A client pinned to a node keeps its own list of silent nodes. It deliberately asks a node that is cut off, so its
     // timeouts say little about which nodes other clients should avoid.
@@ -86,7 +90,7 @@ class Failover {
     while (untried.length > 0) {
       const nowUs = clock.nowUs();
       if (nowUs >= operationUs) break;
-      // Wait for a silent node only if there is no other.
+      // Prefer a node that is not being avoided. Fall back to a silent one only if no node has answered this operation.
       const node = this.silent.firstOther(untried, nowUs) ?? (someAnswered ? undefined : untried[0]);
       if (node === undefined) break;
       const repeatableUs = nowUs + Math.floor((operationUs - nowUs) / untried.length);
@@ -111,7 +115,10 @@ class Failover {
   }
 }
 
-/** An adapter may return the outcome `info`, which means the same as the reply `unknown`. */
+/**
+ * Converts an answer with the outcome `info` into the reply `unknown`. An adapter may return either, and they mean the
+ * same.
+ */
 function withoutUnknownOutcome(reply: NodeReply): NodeReply {
   if (reply.kind !== 'answered' || reply.outcome.type !== 'info') return reply;
   return { kind: 'unknown', error: reply.outcome.error };

@@ -2,13 +2,13 @@ import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import type { Outcome, Value } from '../../core/history/events.js';
 
 /**
- * The outcomes that a client can return, by name. Checkers recognize `casMismatch`, `insufficient` and `noSuchAccount`:
- * these operations were carried out and say something about the state.
+ * Constructors for the outcomes that a client can return. `casMismatch`, `insufficient` and `noSuchAccount` are
+ * failures that checkers recognize: the operation was executed, so its refusal is evidence about the state.
  *
  * @example return result === null ? outcomes.casMismatch() : outcomes.ok();
  */
 export const outcomes = {
-  /** It happened. A read returns what it found, and null for a missing key. */
+  /** The operation took effect. A read passes the value that it found, or null for a missing key. */
   ok: (value?: Value): Outcome => (value === undefined ? { type: 'ok' } : { type: 'ok', value }),
   /** The compare-and-set found a different value than expected, so it changed nothing. */
   casMismatch: (): Outcome => ({ type: 'fail', error: CAS_MISMATCH }),
@@ -16,8 +16,8 @@ export const outcomes = {
   insufficient: (): Outcome => ({ type: 'fail', error: 'insufficient-funds' }),
   /** The transfer was refused because one of its accounts does not exist. */
   noSuchAccount: (): Outcome => ({ type: 'fail', error: 'no-such-account' }),
-  /** It surely did not happen and never will. */
+  /** The operation definitely did not take effect, and never will. */
   fail: (error: string): Outcome => ({ type: 'fail', error }),
-  /** Nobody knows whether it happened. */
+  /** The operation may or may not have taken effect. The history records it as `info`. */
   unknown: (error: string): Outcome => ({ type: 'info', error }),
 } as const;

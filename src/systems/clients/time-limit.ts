@@ -28,7 +28,7 @@ export function within<Result>(
       clock.clearTimer(limit);
       then();
     };
-    // The work may throw before it returns a promise.
+    // Call the work inside the promise chain, so that a synchronous throw becomes a rejection too.
     Promise.resolve()
       .then(work)
       .then(

@@ -11,7 +11,7 @@ import {
   z,
 } from 'assay/plugin';
 
-/** What a member needs to send an operation's requests. */
+/** What is needed to send an operation's requests to a member. */
 export interface MemberContext {
   readonly requests: Requests;
   readonly clock: Clock;
@@ -23,7 +23,7 @@ const keyValueSchema = z.object({
   mod_revision: z.string().default('0'),
 });
 const headerSchema = z.object({ revision: z.string() });
-// Proto3's JSON omits fields that are false, zero or empty.
+// The schemas have defaults because proto3's JSON omits fields that are false, zero or empty.
 export const rangeSchema = z.object({ kvs: z.array(keyValueSchema).default([]) });
 export const txnSchema = z.object({
   succeeded: z.boolean().default(false),
@@ -113,7 +113,8 @@ export class Member {
   }
 
   /**
-   * What the member did with the operation, if one of its requests ended with this error.
+   * Converts the error of one request into the reply for the whole operation. The reply is `unknown` if any request of
+   * the operation may have written.
    *
    * @throws the error itself if it is an `AssayError`, which points to a mistake in a plugin
    */
@@ -146,7 +147,7 @@ export class Member {
   }
 }
 
-/** A request without a result. The kinds are those of {@link NodeReply}. */
+/** A request that failed or got no answer. The kinds are those of {@link NodeReply}. */
 class RequestError extends Error {
   override readonly name = 'RequestError';
 
@@ -179,7 +180,7 @@ const SURELY_NOT = [
   'raft proposal dropped',
 ];
 
-/** Since etcd 3.6, only `message` has the text. */
+/** Reads the error text from `error` or from `message`. Since etcd 3.6, only `message` has it. */
 const errorSchema = z.union([
   z.object({ error: z.string() }).transform(({ error }) => error),
   z.object({ message: z.string() }).transform(({ message }) => message),

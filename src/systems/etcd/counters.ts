@@ -3,7 +3,7 @@ import { doneSchema } from './api.js';
 import type { Operations } from './operations.js';
 import { assignment, update } from './updates.js';
 
-/** Counters, and ids that no two clients share. */
+/** The operations on counters, and the generation of unique ids. */
 export function counters(): Operations {
   return {
     increment: (member, { key, value }) =>

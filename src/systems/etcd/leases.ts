@@ -2,7 +2,7 @@ import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeText, doneSchema, encodeText, encodeValue, type Member, prefixRange, rangeSchema } from './api.js';
 import type { EtcdContext, Operations } from './operations.js';
 
-// 64-bit numbers are strings in JSON. Fields that are zero are omitted.
+// In etcd's JSON, 64-bit numbers are strings and fields that are zero are omitted, hence the coercion and the default.
 const leaseSchema = z.object({ ID: z.string(), TTL: z.coerce.number().default(0) });
 const renewedSchema = z.object({ result: z.object({ TTL: z.coerce.number().default(0) }) });
 const registeredSchema = z.object({ instance: z.string(), ttlMs: z.number() });
@@ -20,7 +20,7 @@ export function instances({ options }: EtcdContext): Operations {
     },
     async renew(member, { value }) {
       const body = { ID: heldSchema.parse(value).lease };
-      // A renewal can be retried on any member, as etcd's own client does.
+      // Send the renewal as a read, so that it can be retried on any member. etcd's own client retries it too.
       const { result } = await member.read('/v3/lease/keepalive', body, renewedSchema);
       return outcomes.ok({ ttlMs: result.TTL * 1000 });
     },
@@ -51,7 +51,7 @@ export async function revokeLease(member: Member, value: Value | undefined) {
   try {
     await member.write('/v3/lease/revoke', { ID: heldSchema.parse(value).lease }, doneSchema);
   } catch (error) {
-    // The lease has already expired, and its keys are gone.
+    // Treat a missing lease as success: it has already expired, and its keys are gone.
     if (!(error instanceof Error && error.message.includes('requested lease not found'))) throw error;
   }
   return outcomes.ok();

@@ -3,7 +3,9 @@ import { decodeText, decodeValue, encodeText, type Member, prefixRange, rangeSch
 import { type Operations, valueIn } from './operations.js';
 import { assignment, unchangedSince, update } from './updates.js';
 
-/** What a ledger's own key holds. It differs from every value of a register, because those are JSON. */
+/**
+ * The value that marks a key as a ledger. No register can hold it, because register values are JSON and this is not.
+ */
 const MARK = encodeText('ledger');
 
 const amountSchema = z.int().min(0);
@@ -26,7 +28,7 @@ export function ledgers(): Operations {
         ],
         failure: [{ request_range: { key: encodeText(key) } }],
       });
-      // Opening a ledger that is already open changes nothing.
+      // Opening a ledger that is already open succeeds and changes nothing.
       const [held] = responses[0]?.response_range?.kvs ?? [];
       return succeeded || isLedger(held?.value) ? outcomes.ok() : outcomes.fail('not-a-ledger');
     },

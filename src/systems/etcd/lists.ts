@@ -13,7 +13,10 @@ export function lists(): Operations {
   return { append, add: append };
 }
 
-/** The list with one more element. Undefined if the value is no list. A missing key is an empty list. */
+/**
+ * Returns the list with the element appended. Undefined if the value is not a list. A missing key counts as an empty
+ * list.
+ */
 export function appended(list: Value, element: Value): readonly Value[] | undefined {
   if (list === null) return [element];
   return Array.isArray(list) ? [...(list as readonly Value[]), element] : undefined;

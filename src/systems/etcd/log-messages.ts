@@ -10,7 +10,10 @@ export interface LogEnd {
 export type LogMessage =
   /** A process is starting. The lines that it logs before `started` are not Raft steps. */
   | { readonly is: 'starting' }
-  /** The state from the disk. The last entry's term may be later than `term`, which etcd writes after the entries. */
+  /**
+   * The state that the process recovered from disk. The last entry's term may be later than `term`, because etcd writes
+   * `term` after the entries.
+   */
   | ({ readonly is: 'started'; readonly term: number; readonly commitIndex: number } & LogEnd)
   | { readonly is: 'role'; readonly role: string; readonly term: number }
   /** The node was asked for its vote. `vote` is the candidate for which it had already voted. */

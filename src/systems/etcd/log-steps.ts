@@ -44,7 +44,8 @@ export function readLogSteps(
   return {
     recorded: [
       ...(['starts', 'roles'] as const),
-      // Without the log of a member, its id is unknown, and so are its votes.
+      // Claim that all votes are recorded only if every member's log is there. Without a member's log, its id is
+      // unknown, and so are its votes.
       ...(nodes.every((node) => named.has(node)) ? (['votes'] as const) : []),
       ...(nodes.every((node) => wals.has(node)) ? (['appends'] as const) : []),
     ],
@@ -115,8 +116,8 @@ function stepsOf(
   sent: ReadonlySet<string>,
   wal: WalSteps | undefined,
 ): LogStep[] {
-  // A node that crashes before its sync may cast the same vote again after its restart. Only the last one is certainly
-  // durable.
+  // Find the last line on which each vote is cast, because only that one is certainly durable. A node that crashes
+  // before its sync may cast the same vote again after the restart.
   const lastCast = new Map<string, number>();
   for (const { number, message } of lines) {
     const vote = votesFor(node, message);
@@ -127,7 +128,7 @@ function stepsOf(
   for (const [place, { number: line, message }] of lines.entries()) {
     if (message.is === 'starting') isStarting = true;
     if (message.is === 'started') isStarting = false;
-    // A starting process logs "became follower" before it logs the state that it recovered.
+    // Skip lines until `started`: a starting process logs "became follower" before the state that it recovered.
     if (isStarting) continue;
     const at = { node, line };
     if (wal === undefined) {

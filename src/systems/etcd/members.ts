@@ -8,7 +8,7 @@ const memberSchema = z.object({
   /** Empty until the member has started for the first time. */
   name: z.string().default(''),
   peerURLs: z.array(z.string()).default([]),
-  /** Whether the member follows without a vote. */
+  /** Whether the member is a learner, which replicates the log but has no vote. */
   isLearner: z.boolean().default(false),
 });
 const listSchema = z.object({ members: z.array(memberSchema) });
@@ -20,7 +20,7 @@ export function peerUrl(node: NodeId): string {
   return `http://${node}:${PEER_PORT}`;
 }
 
-/** The members of the cluster, as one of them knows them. Empty if it does not answer. */
+/** The members of the cluster, according to `node`. Empty if `node` does not answer. */
 export async function listMembers(requests: Requests, node: NodeId): Promise<readonly EtcdMember[]> {
   return (await askForMembers(requests, node)) ?? [];
 }

@@ -2,10 +2,12 @@ import type { MembershipChange, MembershipReply, NodeId, Requests } from 'assay/
 import { errorOf } from './api.js';
 import { type EtcdMember, listMembers, peerUrl } from './members.js';
 
-/** Allows time for a commit, because etcd answers only after it has committed the change. */
+/** The request timeout. It allows time for a commit, because etcd answers only after it has committed the change. */
 const TIMEOUT_MS = 5000;
 
-/** The file from which a server without data learns its cluster. etcd ignores both settings once it has data. */
+/**
+ * The file that tells a server without data which cluster to join. etcd ignores the settings in it once it has data.
+ */
 export const CLUSTER_FILE = '/assay/data/cluster';
 
 /** The text of {@link CLUSTER_FILE}, which becomes part of etcd's environment. */

@@ -11,7 +11,7 @@ export function queues({ id }: EtcdContext): Operations {
   let enqueued = 0;
   return {
     async enqueue(member, { key, value = null }) {
-      // A key that no other operation uses, so that the write needs no condition.
+      // Use a key that no other operation uses, so that the write needs no condition.
       const { operation } = assignment(`${key}/${id}.${++enqueued}`, [value]);
       await member.txn({ compare: [], success: [operation] });
       return outcomes.ok();

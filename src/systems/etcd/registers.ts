@@ -37,7 +37,7 @@ export function registers({ options }: EtcdContext): Operations {
 }
 
 function comparison(key: string, expected: Value): unknown {
-  // A missing key has version 0.
+  // To expect null, compare the version instead of the value: a missing key has version 0.
   return expected === null
     ? { key: encodeText(key), target: 'VERSION', result: 'EQUAL', version: '0' }
     : { key: encodeText(key), target: 'VALUE', result: 'EQUAL', value: encodeValue(expected) };

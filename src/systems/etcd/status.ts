@@ -13,15 +13,16 @@ const statusSchema = z.object({
 });
 
 /**
- * Maps etcd's member ids, which are unique, to node ids. The map is kept because etcd reports its leader by member id,
- * and a learner does not list the members.
+ * Maps etcd's unique member ids to node ids. It is cached because etcd reports its leader by member id, and a learner
+ * refuses to list the members.
  */
 const memberNames = new WeakMap<Requests, Map<string, NodeId>>();
 
 export async function readStatus(requests: Requests, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus> {
   const members = await askForMembers(requests, node);
   if (members === undefined) return { up: false };
-  // A removed member keeps running for a second, and panics if asked for its status in that time (etcd-io/etcd 21966).
+  // Do not ask a removed member for its status. It keeps running for a second, and panics if asked in that time
+  // (etcd-io/etcd 21966).
   const names = members.map(({ name }) => name);
   if (names.some((name) => nodes.includes(name)) && !names.includes(node)) return { up: true };
   const reply = await requests.request(node, {
@@ -36,7 +37,8 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   const { header, leader, raftTerm, raftIndex, version } = parsed.data;
   const known = memberNames.get(requests) ?? new Map<string, NodeId>();
   memberNames.set(requests, known);
-  // A user's adapter may give the members other names than the nodes' ids.
+  // Learn this member's id from its own answer, because a user's adapter may give members names that differ from the
+  // node ids.
   known.set(header.member_id, node);
   for (const { ID, name } of members) if (nodes.includes(name)) known.set(ID, name);
   const leaderNode = known.get(leader);

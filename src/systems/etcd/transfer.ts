@@ -4,8 +4,8 @@ import { listMembers } from './members.js';
 import { readStatus } from './status.js';
 
 /**
- * Longer than a transfer takes with the default options. etcd abandons a transfer after an election timeout, but then
- * never answers.
+ * The request timeout, longer than a transfer takes with the default options. etcd abandons a transfer after an
+ * election timeout, but then never answers the request.
  */
 const TIMEOUT_MS = 3000;
 
@@ -28,7 +28,8 @@ export async function moveLeader(requests: Requests, leader: NodeId, target: Nod
     case 'refused':
       return { confirmed: false, detail: `${leader}: ${reply.error}` };
     case 'lost': {
-      // A leader that rejects the request does so at once. So a leader that is up but silent is waiting for the target.
+      // A leader that rejects the request does so at once. So if the leader is up but did not answer, it accepted the
+      // request and is waiting for the target.
       const { up } = await readStatus(requests, leader, [leader, target]);
       return up
         ? { confirmed: true, detail: `${leader} was asked, but ${target} did not take over` }

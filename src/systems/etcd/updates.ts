@@ -58,7 +58,7 @@ interface Held {
 function revisionsIn(keys: readonly string[], { responses }: TxnAnswer): Held[] {
   return keys.map((key, index) => {
     const found = responses[index]?.response_range;
-    // Without this, a malformed answer would read as missing keys.
+    // Throw on a malformed answer, which would otherwise look like missing keys.
     if (found === undefined) throw new Error(`the answer has no value for ${key}`);
     const [first] = found.kvs;
     return { key, value: first ? decodeValue(first.value) : null, revision: first?.mod_revision ?? '0' };

@@ -12,7 +12,7 @@ type Recovered = LogEnd & { readonly term: number; readonly commitIndex: number 
 export class WalSteps {
   /** The state on the disk before each record, and after the last one. */
   private readonly states: readonly Recovered[];
-  /** Index of the first record that is not placed yet. */
+  /** Index of the first record that has not yet been emitted as steps. */
   private next = 0;
   /** Index of the first record that the current process did not write. */
   private until: number;
@@ -52,7 +52,7 @@ export class WalSteps {
     return { before, lost: !this.endsAt(recovered) };
   }
 
-  /** The records before this message. `follows` are the next messages. */
+  /** Returns the steps of the records that were written before this message. `follows` holds the next few messages. */
   before(message: LogMessage, follows: readonly LogMessage[]): LogStep[] {
     const term = 'term' in message && message.is !== 'higher-term' ? message.term : undefined;
     const steps = term === undefined ? [] : this.upTo(this.endOfEarlierTerms(term));
@@ -63,7 +63,10 @@ export class WalSteps {
     return place === undefined ? steps : [...steps, ...this.upTo(place)];
   }
 
-  /** Whether the log on the disk ends here. At a crash, entries may be missing that were never written. */
+  /**
+   * Whether the log on disk, at the current position, ends with this entry. After a crash it may not, because some
+   * entries were never written.
+   */
   endsAt({ lastIndex, lastTerm }: LogEnd): boolean {
     const state = this.states[this.next];
     return state?.lastIndex === lastIndex && state.lastTerm === lastTerm;
@@ -74,9 +77,9 @@ export class WalSteps {
   }
 
   /**
-   * The first position whose state equals the recovered one. If the start recovered only part of the log, no position
-   * matches its log end. The last position with the same term and commit index is then returned, which shows what is
-   * missing.
+   * Finds the first position whose state equals the recovered one. If the process recovered only part of the log, no
+   * position matches its log end. The result is then the last position with the same term and commit index, which
+   * reveals the missing entries.
    */
   private placeOf(recovered: Recovered | undefined, from: number): number | undefined {
     if (recovered === undefined) return undefined;
@@ -90,7 +93,7 @@ export class WalSteps {
     return last;
   }
 
-  /** The place after the last hard state of an earlier term. */
+  /** The position after the last hard-state record of an earlier term. */
   private endOfEarlierTerms(term: number): number {
     let place = this.next;
     for (let index = this.next; index < this.until; index++) {

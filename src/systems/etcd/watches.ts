@@ -2,7 +2,7 @@ import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeText, decodeValue, doneSchema, encodeText, encodeValue, prefixRange } from './api.js';
 import type { Operations } from './operations.js';
 
-/** How long a watch collects events, in milliseconds. The last watches of a run take longer. */
+/** How long a watch collects events, in milliseconds. The final watches of a run collect for longer. */
 const COLLECT_MS = { usual: 100, last: 1000 };
 
 const publishSchema = z.record(z.string(), z.number().nullable());
@@ -39,7 +39,7 @@ export function topics(): Operations {
           : { request_put: { key, value: encodeValue(written) } };
       });
       const { header, responses } = await member.write('/v3/kv/txn', { success }, publishedSchema);
-      // Deleting a key that does not exist changes nothing, and causes no event.
+      // Leave out deletions of keys that did not exist: they change nothing and cause no event.
       const changed = asked.filter(
         ([, written], place) => written !== null || (responses[place]?.response_delete_range?.deleted ?? 0) > 0,
       );
@@ -51,8 +51,8 @@ export function topics(): Operations {
       const collectMs = until > 0 ? COLLECT_MS.last : COLLECT_MS.usual;
       const requests = progress ? [create, { progress_request: {} }] : [create];
       const received = await member.stream('/v3/watch', requests, messageSchema, collectMs);
-      // "All future events received in this stream are guaranteed to have a higher revision number" (rpc.proto), so the
-      // client need not wait for more.
+      // Stop at the first progress notification. After it, "all future events received in this stream are guaranteed to
+      // have a higher revision number" (rpc.proto), so the client need not wait for more.
       const notified = received.findIndex(
         ({ created, canceled, events }) => !created && !canceled && events.length === 0,
       );

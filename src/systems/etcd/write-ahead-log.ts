@@ -131,7 +131,7 @@ function crc32c(bytes: Uint8Array, before: number): number {
   return ~crc >>> 0;
 }
 
-/** Different commands have different digests, except with a negligible probability. */
+/** Hashes a command from its length and CRC. Collisions are negligibly rare. */
 function digestOf(command: Uint8Array): number {
   return (command.length % 2 ** 20) * 2 ** 32 + crc32c(command, 0);
 }

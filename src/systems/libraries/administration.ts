@@ -21,7 +21,8 @@ export const administration: Administration<unknown> = {
     const files = { '/assay/data/joined': answer.fields.id ?? '' };
     return { confirmed: true, detail: `${leader} ${DONE[change]} ${node}`, files };
   },
-  // A server that has lost its disk needs a new id, and a new id can be given only to a server with an empty disk.
+  // A removed server rejoins with an empty disk. A server that has lost its disk needs a new id, and only a server with
+  // an empty disk can be given one.
   returnsEmpty: true,
 };
 

@@ -6,7 +6,7 @@ export const OFFERS = ['read', 'write', 'cas', 'append'];
 /** Errors which guarantee that the request was not appended to any log. */
 const REFUSED = /^temporarily-unavailable|is not running$/;
 
-/** The wait after all nodes have refused. It doubles each time. */
+/** The backoff after all nodes have refused. It doubles with each round. */
 const FIRST_PAUSE_US = 100_000;
 
 /**

@@ -13,7 +13,7 @@ export function sourceOption(library: string) {
   return z.string().min(1).optional().describe(`a checkout of ${library} over which the node is built`);
 }
 
-/** The node in Go in this folder. It gets its options as JSON, and speaks Maelstrom's protocol. */
+/** Describes the Go node in the given subfolder. The node gets its options as JSON, and speaks Maelstrom's protocol. */
 export function libraryNode(folder: string, versions?: Omit<NonNullable<Program['checkout']>, 'folder'>): ProgramNode {
   const file = `${import.meta.dirname}/${folder}`;
   const speech = optionsSchema.parse({ status: true, durable: true });
@@ -47,7 +47,10 @@ class LibraryExchange extends MaelstromExchange {
   }
 }
 
-/** Derives the membership steps that the check of Raft's messages needs, but cannot see in those messages. */
+/**
+ * Derives the membership steps from the clients' traffic. The check of Raft's messages needs these steps, but Raft's
+ * messages do not show them.
+ */
 function membershipSteps(nodes: readonly NodeId[]): (message: Envelope) => PartialStep | undefined {
   const ids = new Map<NodeId, unknown>();
   const neverRemoved = new Set<unknown>(nodes);

@@ -42,7 +42,7 @@ export class Clients {
       },
     };
     const outcome = await perform(operation, conversation);
-    // The run never reuses a client after an unknown outcome.
+    // Drop the client's state after an `info` outcome, because the run never uses that client again.
     if (outcome.type === 'info') this.performers.delete(client);
     return { ...outcome, node };
   }

@@ -2,8 +2,8 @@ import type { NodeId, Operation, Outcome, Random, Workload, z } from 'assay/plug
 import type { Body } from './message.js';
 
 /**
- * The result of a request. An error carries its `code` if the node sent one, and is `fail` or `info` as the protocol
- * defines. A timeout is `info`. So is a malformed answer, which also makes the run invalid.
+ * The result of a request. An error is `fail` or `info` as the protocol defines, and carries its `code` if the node
+ * sent one. A timeout is `info`. A malformed answer is `info` too, and also makes the run invalid.
  */
 export type Answered<Fields> =
   | { readonly type: 'ok'; readonly fields: Fields }

@@ -99,8 +99,8 @@ export class MaelstromExchange implements Exchange {
       isClient: (name) => calls.isClient(name),
       withheld: () => router.withheld,
     });
-    // In the simulator, the guess also counts candidates' messages. Changing that would change the events of every
-    // stored seed.
+    // `skipsFirst` is set only in real time. In the simulator, the guess therefore also counts candidates' messages;
+    // changing that would change the events of every stored seed.
     this.guess =
       options.status || dialect?.workload.leaderless
         ? undefined

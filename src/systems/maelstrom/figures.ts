@@ -19,7 +19,10 @@ export class Figures implements Observer {
   private readonly clients = { sent: 0, delivered: 0 };
   private readonly servers = { sent: 0, delivered: 0 };
   private readonly outcomes = { ok: 0, fail: 0, info: 0 };
-  /** The last timeout. It may be excused if the test machine was stalled for half of that time. */
+  /**
+   * The time span of the last operation that timed out. The timeout may be excused if the test machine was stalled for
+   * half of that span.
+   */
   private lastTimeout: Anomaly['late'];
 
   constructor(private readonly context: Context) {}

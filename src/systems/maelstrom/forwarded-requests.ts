@@ -3,7 +3,10 @@ import { isObject } from './lines.js';
 import type { Body, Envelope, Message } from './message.js';
 import type { Observer } from './observer.js';
 
-/** A request may be wrapped twice: `{ type: 'forward', request: { src, body } }`. */
+/**
+ * How deep to look for a request inside a message. It may be wrapped twice: `{ type: 'forward', request: { src, body }
+ * }`.
+ */
 const WRAPPINGS = 2;
 
 /**
@@ -12,10 +15,13 @@ const WRAPPINGS = 2;
  */
 const MOST_FORMS = 500;
 
-/** After this time, a node has given up a request that nobody answered. */
+/** A request that is still unanswered after this time counts as abandoned by its node. */
 const OPEN_FOR_US = 10_000_000;
 
-/** Counts why nodes sent the messages of one form. A message that fits neither count, such as a retry, is ignored. */
+/**
+ * Counts how many messages of one form followed a client's request, and how many did not. A message that fits neither
+ * count, such as a retry, is ignored.
+ */
 interface Causes {
   /** Messages that were the first of this form after a client's request. */
   prompted: number;
@@ -33,14 +39,14 @@ interface Input {
   requests: number;
   /** By client: when it sent the request that is still open. The oldest is first. */
   readonly open: Map<string, Micros>;
-  /** The node that wrote its latest input. Undefined if a client did. */
+  /** The node from which this node last received a message. Undefined if the last message came from a client. */
   peer: NodeId | undefined;
 }
 
 /**
  * Recognises client requests that nodes forward, in any format. It relies on cause and effect: a forwarded request
- * follows a client's request and goes to one node. Heartbeats, votes and entries are also sent without a request, or go
- * to several nodes.
+ * follows a client's request and goes to one node. In contrast, heartbeats, votes and entries are also sent without a
+ * request, or go to several nodes.
  */
 export class ForwardedRequests implements Observer {
   private readonly inputs: ReadonlyMap<NodeId, Input>;
@@ -132,7 +138,10 @@ export class ForwardedRequests implements Observer {
   }
 }
 
-/** The names of the first fields, also those of inner objects: some nodes wrap all their messages in one type. */
+/**
+ * Lists the names of a body's first fields, including those of inner objects, because some nodes wrap all their
+ * messages in one type.
+ */
 function fieldsOf(body: Body, wrappings = 1): string {
   let names = '';
   for (const name of Object.keys(body).slice(0, 12)) {

@@ -4,7 +4,7 @@ import type { Body } from './message.js';
 import { neighboursIn, type Topology } from './topology.js';
 import { quoted } from './violations.js';
 
-/** Time that a node has for each message of its greeting. */
+/** How long a node may take to answer `init`, and again `topology`. */
 const PATIENCE_US = 10_000_000;
 
 interface Context {
@@ -15,7 +15,10 @@ interface Context {
 
 /** Sends a new process `init`, and `topology` if the workload is `broadcast`. */
 export class Greeting {
-  /** It may become true after {@link result} has given up, for example if a fault paused the process. */
+  /**
+   * Whether the node has answered the whole greeting. This may become true after {@link result} has timed out, for
+   * example if a fault paused the process.
+   */
   isDone = false;
   readonly result: Promise<ProbeResult>;
   private settle: (result: ProbeResult) => void = () => {};

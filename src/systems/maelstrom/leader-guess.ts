@@ -15,7 +15,10 @@ const WEIGHTS = { sent: 0.35, reached: 0.65, served: 0.3 } as const;
 /** How much higher another node must score to replace the guessed leader. */
 const MARGIN = 0.2;
 
-/** Most candidates are silent for longer than this after a lost election. A leader is not. */
+/**
+ * A gap longer than this counts as a silence. Most candidates are silent for longer after a lost election, whereas a
+ * leader never is.
+ */
 const SILENCE_US = 1_500_000;
 
 /** When a node last showed each sign of leadership. */

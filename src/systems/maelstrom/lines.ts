@@ -9,9 +9,12 @@ export type Line =
 
 const FIELDS: ReadonlySet<string> = new Set(['src', 'dest', 'body', 'id']);
 
-/** Lines are checked by hand, not with a schema, because there are ten thousand a second. */
+/**
+ * Parses a line of a node's output. It validates by hand, not with a schema, because there may be ten thousand lines a
+ * second.
+ */
 export function parseLine(line: string): Line {
-  // This also removes a byte order mark.
+  // `trim` also removes a byte order mark.
   const text = line.trim();
   if (text === '') return { is: 'blank' };
   let parsed: unknown;
@@ -39,7 +42,10 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The line with which a node's message is delivered: its own text, so that no number loses digits, with an `id`. */
+/**
+ * Adds an `id` to the text of a node's message. It splices the original text instead of serializing again, so that no
+ * number loses digits.
+ */
 export function withId(text: string, id: number): string {
   return `{"id":${id},${text.slice(1)}`;
 }
@@ -63,7 +69,7 @@ export function exactBody(text: string, body: Body, mark: string): Body {
   return JSON.parse(text.replace(STRING_OR_NUMBER, (token) => (isRounded(token) ? `"${mark}${token}"` : token))).body;
 }
 
-/** The line of a client's or a service's message. Strings with {@link NUMBER_MARK} become numbers again. */
+/** Serializes a client's or a service's message. Strings with {@link NUMBER_MARK} become numbers again. */
 export function lineOf({ id, src, dest, body }: Envelope): string {
   return JSON.stringify({ id, src, dest, body }).replace(MARKED_NUMBER, '$1');
 }

@@ -23,7 +23,10 @@ export class Router {
   withheld = 0;
   private readonly nodes: ReadonlySet<NodeId>;
   private readonly services: ReadonlyMap<string, Service>;
-  /** The inbox of each node that is up. Messages in flight to a process never reach its successor. */
+  /**
+   * The inbox of each node that is up. A restart creates a new inbox, so messages in flight to the old process never
+   * reach the new one.
+   */
   private readonly inboxes = new Map<NodeId, Inbox>();
   private readonly latencies: Random;
   private nextId = 0;
@@ -41,7 +44,7 @@ export class Router {
       this.write(message, lineOf(message));
     });
     this.forwarded = new ForwardedRequests(wires.nodes, (name) => this.calls.isClient(name));
-    // A node that starts first may write to the others at once.
+    // Create all inboxes now, because the first node to start may write to the others at once.
     for (const node of wires.nodes) this.started(node);
   }
 
@@ -57,7 +60,7 @@ export class Router {
     this.inboxes.delete(node);
   }
 
-  /** Why this message cannot be delivered, if it cannot: "is addressed to …". */
+  /** Why this message cannot be delivered, as the end of the sentence "wrote a line that …". Undefined if it can be. */
   problemOf({ src, dest, body }: Message): string | undefined {
     if (!this.knows(src)) return 'has a `src` that is no node, client or service';
     if (!this.knows(dest)) return 'has a `dest` that is no node, client or service';

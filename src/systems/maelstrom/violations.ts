@@ -11,11 +11,11 @@ export interface Violation {
   readonly kind: 'malformed-line' | 'malformed-answer';
   readonly timeUs: Micros;
   readonly node: NodeId;
-  /** What the node did, after its name: "wrote a line that is not JSON". */
+  /** What the node did, as a phrase that follows its name: "wrote a line that is not JSON". */
   readonly what: string;
   /** The offending line or body. */
   readonly text: string;
-  /** Further sentences: the request, the way out. */
+  /** Further sentences for the story, such as the request or advice on the fix. */
   readonly more?: readonly string[];
 }
 

@@ -3,7 +3,10 @@ import type { Answered } from './dialect.js';
 
 const NOT_SUPPORTED = 10;
 
-/** Longer than most elections, in case a node answers "not supported" while it has no leader. */
+/**
+ * How long the nodes may refuse requests before the run is ended. It is longer than most elections, in case a node
+ * answers "not supported" while it has no leader.
+ */
 const PATIENCE_US = 8_000_000;
 
 /** Notices a program that was written for another workload. */
@@ -23,7 +26,8 @@ export class WorkloadFit {
     this.firstUs ??= nowUs;
     if (answer.type !== 'ok' && answer.code === NOT_SUPPORTED) this.refused.add(type);
     else if (answer.type === 'ok' || answer.code !== undefined) this.understood.add(type);
-    // Understanding only `read` proves nothing, because most workloads have one.
+    // Keep going if the nodes have understood any request other than `read`. That one proves nothing, because most
+    // workloads have it.
     if (nowUs - this.firstUs < PATIENCE_US || this.understood.size > Number(this.understood.has('read'))) return;
     const refusal = this.refusal();
     if (refusal) this.wires.stop?.(new AssayError('bad-option', `the nodes ${refusal}`, this.wayOut()));

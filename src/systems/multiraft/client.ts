@@ -3,8 +3,8 @@ import { groupOf, type RangeMap, slotOf } from '../../consensus/multiraft/index.
 import { RaftClient, type RaftClientOptions } from '../raft/client.js';
 
 /**
- * A client that knows which group serves which keys, as far as the nodes have told it. It has a session for each key, because
- * the session moves with the key when its range moves to another group. So a retry finds the outcome of the first attempt.
+ * A client that learns from the nodes which group serves which keys. It has one session per key, so that a session
+ * moves with its key when the range moves to another group. A retry then still finds the outcome of the first attempt.
  */
 export class MultiRaftClient implements Client {
   private readonly sessions = new Map<string, RaftClient>();

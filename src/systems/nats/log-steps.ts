@@ -18,7 +18,7 @@ const RECEIVED_ANSWER = /^Received a voteResponse &\{.* peer:(\w+) granted:true\
 /** Log messages after which a candidate's term may have changed while it is still a candidate. */
 const CHANGES_TERM = /^(Received append entry in candidate state|Stepping down from|Term higher than ours)/;
 
-/** The group in which the servers place streams. Its quorum grows with the servers that have been found. */
+/** The Raft group that decides on which servers streams are placed. Its quorum grows as servers discover each other. */
 const META_GROUP = '_meta_';
 
 /**
@@ -36,7 +36,8 @@ export function readLogSteps(logs: ReadonlyMap<NodeId, readonly string[]>): LogS
   return [...groups].map(([group, log]) => {
     const nodes = [...log.keys()];
     const votes = votesIn(log, names);
-    // Without a voter's log, we cannot know which election its votes belong to.
+    // Claim complete votes only if the voters' logs are there, since only a voter's log shows which election its vote
+    // belongs to. The meta group is excluded, because its quorum changes.
     const isWhole = group !== META_GROUP && nodes.length > 1;
     return {
       group,
@@ -102,7 +103,7 @@ function votesIn(log: GroupLog, names: ReadonlyMap<string, NodeId>): ReadonlyMap
   return votes;
 }
 
-/** Whether the node granted the request at this place. Undefined if it did not log its answer. */
+/** Whether the node granted the vote request in `lines[place]`. Undefined if it did not log its answer. */
 function answerAfter(lines: readonly Line[], place: number): boolean | undefined {
   for (let next = place + 1; next < lines.length; next++) {
     const text = lines[next]?.text ?? '';
@@ -158,7 +159,10 @@ function stepsOf(node: NodeId, lines: readonly Line[], { nodes, names, votes }: 
   return steps;
 }
 
-/** The election for which a received vote counts: this one if the voter voted in it, otherwise the last one before it. */
+/**
+ * The term for which a received vote counts: `campaign` if the voter voted in that term, otherwise the last earlier
+ * term in which it did.
+ */
 function electionOf(terms: readonly number[] = [], campaign: number): number {
   if (terms.includes(campaign)) return campaign;
   return Math.max(...terms.filter((term) => term < campaign), 0) || campaign;

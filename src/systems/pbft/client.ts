@@ -51,9 +51,9 @@ interface Sent {
   readonly firstRequest: ClientExtra;
   readonly timestamp: number;
   readonly needed: number;
-  /** Replicas that get the request itself at first. The others are only asked for the reply. */
+  /** The replicas that initially get the request itself. The others are only asked for the reply. */
   readonly first: readonly NodeId[];
-  /** Whether the client gives up instead of asking again. */
+  /** Whether the client gives up instead of retrying. */
   readonly once: boolean;
   readonly deadlineUs: number;
 }
@@ -76,9 +76,9 @@ const LEAVES = 0.25;
 const generations = new WeakMap<Identities, number>();
 
 /**
- * A client of PBFT (§4.1). It sends its request to the replica that it takes for the primary, asks all others for the
- * reply, and accepts an outcome that f+1 replicas vouch for, because one of them is honest. Without an answer it sends
- * the request to all replicas, which relay it to the primary and watch for its execution.
+ * A client of PBFT (§4.1). It sends its request to the replica that it believes is the primary, and asks all others for
+ * the reply. It accepts an outcome that f+1 replicas vouch for, because one of them is honest. Without an answer it
+ * sends the request to all replicas, which relay it to the primary and watch for its execution.
  *
  * A read may instead be answered at once by a quorum that agrees (§5.1.3). If no quorum agrees, the read is ordered
  * like an update. With such reads, updates also wait for a quorum that has executed them.
@@ -87,7 +87,7 @@ export class PbftClient implements Client {
   private readonly identities: Identities;
   private sessions = 0;
   private session: Session;
-  /** A session of its own for unordered reads: they must leave no gaps in the timestamps of ordered requests. */
+  /** A separate session for unordered reads, so that they leave no gaps in the timestamps of ordered requests. */
   private unordered: Session | undefined;
   private view = 0;
 
@@ -137,14 +137,17 @@ export class PbftClient implements Client {
         ? this.repeat(session, operation, result.outcome, needed, deadlineUs)
         : result.outcome;
     }
-    // The outcome is unknown. A new session keeps it apart from later requests.
+    // The request may still be executed later. Start a new session, so that it cannot interfere with later requests.
     this.session = this.newSession();
     return isRead || !result.arrived
       ? { type: 'fail', error: result.arrived ? 'timeout' : 'no replica could be reached' }
       : { type: 'info', error: 'timeout' };
   }
 
-  /** Sometimes resends the answered request to all replicas. They may stay silent if they have executed a later one. */
+  /**
+   * Sometimes resends the answered request to all replicas. They may stay silent if they have since executed a later
+   * request.
+   */
   private repeat(
     session: Session,
     operation: Operation,
@@ -272,7 +275,7 @@ class Exchange {
     if (isRequest) this.holders.add(node);
     this.open++;
     const leftMs = Math.floor((deadlineUs - clock.nowUs()) / 1000);
-    // Limited, so that a silent replica does not collect abandoned exchanges.
+    // Cap the timeout of each exchange, so that abandoned exchanges do not pile up at a silent replica.
     const exchangeTimeoutMs = Math.max(1, Math.min(leftMs, Math.max(200, timeoutMs / 4)));
     requests
       .request(node, {

@@ -5,8 +5,8 @@ import { generationToldBy, replyText, type Voucher } from '../../consensus/pbft/
 export interface Vouched {
   readonly outcome: Outcome;
   /**
-   * A view that some honest replica has reached: the lowest view that these replicas name. Traitors may name any view,
-   * but not all of these replicas are traitors.
+   * A view that some honest replica has reached: the lowest view that the vouching replicas name. Traitors may name any
+   * view, but at least one of these replicas is honest.
    */
   readonly view: number;
 }
@@ -42,8 +42,8 @@ export class Vouchers {
       this.views.set(text, views);
     }
     views.set(node, voucher.view);
-    // A replica refuses an expired client name at once, with its own generation. The generations may differ between
-    // replicas, so a refusal does not count as heard, and the replica is asked again.
+    // Do not count a refusal (`info`) as heard, so that the replica is asked again. A replica refuses an expired client
+    // name at once and names its own generation, which may differ between replicas.
     if (outcome.type !== 'info') this.heard.add(node);
     return views.size < this.needed ? undefined : { outcome, view: Math.min(...views.values()) };
   }
@@ -60,7 +60,7 @@ export class Vouchers {
   }
 }
 
-// Parsed by hand: there are several for each operation, and a schema would cost more than the rest of the client.
+// Parses a reply by hand. Each operation has several replies, and a schema would cost more than the rest of the client.
 
 function vouchedAnswer(body: unknown): { readonly outcome: Outcome; readonly voucher: Voucher } | undefined {
   if (!isObject(body) || body.type !== 'vouched') return undefined;

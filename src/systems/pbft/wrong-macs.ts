@@ -2,8 +2,8 @@ import type { NodeId } from 'assay/plugin';
 import { type Authentication, quorumsOf } from '../../consensus/pbft/index.js';
 
 /**
- * The authenticator of a faulty client (Clement et al., NSDI '09): it is valid for the `receivers`, except the last f
- * replicas. A signature is left unchanged, because it is valid for all replicas or none.
+ * Builds the authenticator of a faulty client (Clement et al., NSDI '09). Its MACs are wrong for the last f replicas,
+ * except for those among `receivers`. A signature is left unchanged, because it is valid for all replicas or none.
  *
  * All clients choose the same replicas. If a batch had wrong MACs for more than f replicas, even a correct PBFT could
  * not order it.

@@ -41,12 +41,13 @@ export function defineSystem<Schema extends OptionsSchema>(definition: SystemDef
 }
 
 /**
- * Maps each `traceCheckers` generated here to the one that the adapter originally gave. So if an adapter spreads
- * another system and names its own specification, that specification replaces the inherited one.
+ * Maps each `traceCheckers` generated here to the one that the adapter originally gave. An adapter may spread another
+ * system and name its own specification. This map lets that specification replace the inherited one, instead of being
+ * added to it.
  */
 const GIVEN = new WeakMap<object, System['traceCheckers'] | undefined>();
 
-/** Turns the field `specification` into what Assay reads of a system: `traceCheckers`, `ownSteps` and `leastNodes`. */
+/** Expands the field `specification` into the fields that Assay reads: `traceCheckers`, `ownSteps` and `leastNodes`. */
 export function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): System<Schema> {
   const { specification, ...system } = flat as System<Schema> & Pick<SystemDefinition<Schema>, 'specification'>;
   if (Object((flat as Fields<Schema>).observation).specification !== undefined) {

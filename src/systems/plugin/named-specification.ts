@@ -70,7 +70,7 @@ export function specificationName(named: NamedSpecification): string {
   return isOwn(named) ? nameOf(named) : typeof named === 'string' ? named : named.name;
 }
 
-/** Undefined for a built-in specification. */
+/** How to describe the steps of a user's own specification. Undefined for a built-in one. */
 export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
   if (isQuint(named)) return quintSteps(named);
   if (!isOwn(named)) return undefined;
@@ -118,7 +118,10 @@ function parseBuiltIn(named: NamedSpecification, system: string): BuiltIn {
 /** The look-behind of Assay's reference ParallelRaft. */
 const LOOK_BEHIND = 256;
 
-/** Unless the adapter promises a complete trace, a survey of the trace decides what can be checked. */
+/**
+ * The checkers of a built-in specification. Unless the adapter promises a complete trace, a survey of the trace first
+ * decides what can be checked.
+ */
 function builtInCheckers(named: BuiltIn, context: Context): Checker[] {
   switch (named.name) {
     case 'raft': {

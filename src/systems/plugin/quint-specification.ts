@@ -51,7 +51,7 @@ export function titleOf(named: QuintFile): string {
   return String(Object(named).quint ?? named).replace(/^.*[\\/]/, '');
 }
 
-/** Keeps the trace, and has Quint judge it at the end. */
+/** Buffers the trace, and has Quint judge it at the end. */
 export function quintChecker(settings: QuintSettings, inOrder: boolean): Checker {
   /** Serialized at once, because a node may mutate a list after recording it. */
   const lines: string[] = [];

@@ -2,8 +2,10 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 
 /**
- * Words that a complete trace must contain: always or, with `given`, if it contains one of those words. A word is a
- * step (`Vote`), a sent or received message (`Send Commit`), a field of either (`Commit.view`), a flag
+ * Words that a complete trace must contain. With `given`, they are required only if the trace contains one of the words
+ * in `given`.
+ *
+ * A word is a step (`Vote`), a sent or received message (`Send Commit`), a field of either (`Commit.view`), a flag
  * (`RequestVote.preVote=true`), or a broken rule (`refused SendAgain`).
  */
 interface Expected {

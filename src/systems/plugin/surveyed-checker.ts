@@ -13,9 +13,12 @@ export interface Survey {
   note(event: TraceEvent, line: number): void;
   /** Called if the steps were read from the events of etcd-io/raft. */
   noteEtcd?(): void;
-  /** Called after the last event. The checkers for a complete trace, or what the trace lacks: "it has no event Execute". */
+  /**
+   * Called after the last event. Returns the checkers if the trace is complete. Otherwise returns what it lacks, such
+   * as "it has no event Execute".
+   */
   finish(): Checker[] | string;
-  /** Checks a trace that lacks something, as far as it goes. Absent if the protocol has no such check. */
+  /** Checks an incomplete trace as far as possible. Absent if the protocol has no such check. */
   checkPartial?(events: Iterable<NumberedEvent>): CheckResult;
 }
 
@@ -27,11 +30,13 @@ export const RUN_TRACE = 'trace.ndjson';
 export const EMPTY = 'The trace is empty, so no step was checked.';
 
 /**
- * Checks the trace of a user's implementation of a built-in protocol. The checkers for complete traces would mistake an
- * unrecorded step for one that was never taken. So this checker buffers the trace until the end, when it is clear what
- * the nodes record. A refused step counts as a violation only if every kind of step, message or field that could
- * explain it occurs somewhere in the trace. Steps that the protocol does not define are the user's own: they are
- * skipped, and named in the summary.
+ * Checks the trace of a user's implementation of a built-in protocol.
+ *
+ * The checkers for complete traces would mistake an unrecorded step for one that was never taken. So this checker
+ * buffers the trace until the end, when it is clear what the nodes record. A refused step counts as a violation only if
+ * every kind of step, message or field that could explain it occurs somewhere in the trace.
+ *
+ * Steps that the protocol does not define are the user's own: they are skipped, and named in the summary.
  */
 export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Checker {
   const name = `${protocol}-steps`;
@@ -112,7 +117,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   };
 }
 
-/** One result for all checkers. The worst comes first. */
+/** Runs all checkers, and merges their results into one. The worst verdict decides. */
 async function checkComplete(
   checker: string,
   checkers: readonly Checker[],

@@ -18,7 +18,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { RUN_TRACE, type Survey } from './surveyed-checker.js';
 
 /**
- * A trace of Raft that lacks steps or fields is checked as far as it goes.
+ * The survey for Raft. A trace that lacks steps or fields is checked as far as possible.
  *
  * @param recorded what the nodes record completely; default: every class of events that occurs
  */
@@ -103,9 +103,9 @@ function lackedBy(event: TraceEvent): string[] {
 }
 
 /**
- * The checkers for complete traces match each response to its request by the `round` that it echoes, and expect a node
- * to pace its messages as Assay's reference does. Figure 2 of the paper requires neither, so they could reject a
- * correct Raft that has no rounds.
+ * False for an AppendEntries message or response without `round`. The checkers for complete traces match each response
+ * to its request by the `round` that it echoes, and expect a node to pace its messages as Assay's reference does.
+ * Figure 2 of the paper requires neither, so they could reject a correct Raft that has no rounds.
  */
 function isAsInReference(event: TraceEvent): boolean {
   const { type = '', round } = Object(Object(event).message);
@@ -137,7 +137,8 @@ export function pbftSurvey(checkers: (authentication: 'signatures' | 'macs') => 
   return {
     note(event) {
       survey.note(event);
-      // Only signed messages can serve as proofs (thesis §3.2.4).
+      // Infer signatures from a ViewChange that carries proofs, because only signed messages can serve as proofs
+      // (thesis §3.2.4).
       const { type, prepared } = Object(Object(event).message);
       isSigned ||= type === 'ViewChange' && Array.isArray(prepared) && prepared.some((claim) => claim?.proof);
     },

@@ -28,13 +28,13 @@ export class TakenSteps implements StepTeller {
     private readonly mapping: AnyMapping,
     nodes: readonly NodeId[],
   ) {
-    // A node's steps depend on its own events alone, so neither their order nor the invariants matter here.
+    // Drop the invariants, and ignore the order across nodes: a node's steps depend only on its own events.
     const specification = { ...mapping.specification, invariants: [], stepInvariants: [] };
     this.engine = new Engine({
       ...{ nodes, mapping: { ...mapping, specification }, inOrder: true },
       onStep: (rule, input, step, timeUs) => {
-        // The engine continues after it refuses a step, but that node's later steps are not valid steps of the
-        // specification.
+        // Skip a node's steps after the engine has refused one. The engine continues, but those are no longer valid
+        // steps of the specification.
         if (!this.engine.refusals.nodes.has(step.self)) this.taken.push({ rule, input, step, timeUs });
       },
     });
@@ -81,14 +81,14 @@ export class TakenSteps implements StepTeller {
     return `${nodeName(step.self)} ${enumerated([`takes ${rule}${this.cause(rule, input)}`, ...sets, ...sends])}`;
   }
 
-  /** The message of a handler, or the parameters of an action. */
+  /** Describes what triggered a step: the message of a handler, or the parameters of an action. */
   private cause(name: string, input: unknown): string {
     const { rule, isHandler } = this.engine.rules.named(name);
     if (isHandler) {
       const message = input as Addressed;
       return ` for ${this.engine.refusals.message(message)} from ${nodeName(message.from)}`;
     }
-    // A mapping may pass the whole event.
+    // Leave out the fields that every event has, because a mapping may pass the whole event as parameters.
     const fields = Object.entries(Object(input)).filter(([field]) => !OF_EVERY_EVENT.includes(field));
     const parameters = Object.fromEntries(fields);
     const label = rule.label?.(parameters) ?? fieldsInWords(parameters, this.mapping.specification.nodeFields ?? []);

@@ -27,8 +27,8 @@ export interface RaftClientOptions extends Pick<RaftOptions, 'reads'>, Partial<P
 }
 
 /**
- * Result of one attempt. `unsent`: this attempt surely does not execute the operation. `unknown`: the operation may
- * have been executed, or still will be.
+ * The result of one attempt. `unsent`: this attempt definitely does not execute the operation. `unknown`: the operation
+ * may have been executed, or may still be.
  */
 type Attempt =
   | { readonly kind: 'done'; readonly outcome: Outcome }
@@ -172,8 +172,7 @@ export class RaftClient implements Client {
       if (home !== undefined) break;
       const leader = attempt.kind === 'unsent' ? this.otherNode(attempt.leader, node) : undefined;
       this.switchNode(node, leader);
-      // The first hint is followed at once, the next one after a pause: two nodes may each take the other for the
-      // leader.
+      // Follow the first hint at once, but wait before the next: two nodes may each name the other as leader.
       hinted = leader !== undefined && !hinted;
       if (!hinted) await this.pause(deadlineUs);
     }
@@ -201,8 +200,8 @@ export class RaftClient implements Client {
   }
 }
 
-// Answers are read and built by hand: for each operation, a schema or a spread would cost more than the simulated
-// cluster's own work.
+// Builds the answer field by field. Here and below, a spread or a schema per operation would cost more than the
+// simulated cluster's own work.
 
 function answerOf(outcome: Outcome, node: NodeId): Answer {
   if (outcome.type !== 'ok') return { type: outcome.type, error: outcome.error, node };

@@ -63,7 +63,7 @@ async function perform(redis: Redis, { f, key = '', value = null }: Operation, w
   if (f === 'read') return outcomes.ok(JSON.parse(String(result)));
   if (result === 'mismatch') return outcomes.casMismatch();
   if (wait === 0) return outcomes.ok();
-  // The update has already been executed, so an error from WAIT never means that it failed.
+  // Wrap WAIT in `attempt`, so that its errors give `info`: the update has already been executed.
   return attempt(async () => {
     const copies = await redis.wait(wait, 1000);
     return copies < wait ? outcomes.unknown(`only ${copies} replicas have it`) : outcomes.ok();

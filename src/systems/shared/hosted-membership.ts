@@ -1,7 +1,10 @@
 import type { MembershipChange, MembershipReply, NodeId, Requests } from 'assay/plugin';
 import { JOINED_FILE, joinedText } from '../../consensus/joined.js';
 
-/** A leader that cannot commit the change steps down within this time. Adding a new member may take longer. */
+/**
+ * The request timeout. A leader that cannot commit the change steps down within this time, but adding a new member may
+ * take longer.
+ */
 const TIMEOUT_MS = 5000;
 
 const DONE = { remove: 'removed', add: 'added', promote: 'gave a vote to' } as const;

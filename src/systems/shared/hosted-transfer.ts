@@ -1,6 +1,6 @@
 import type { NodeId, ProbeResult, Requests } from 'assay/plugin';
 
-/** Longer than a transfer takes: the leader gives up after an election timeout. */
+/** The request timeout. It is longer than any transfer, because the leader gives up after an election timeout. */
 const TIMEOUT_MS = 5000;
 
 /** Asks a hosted node to hand its leadership over. */
@@ -18,7 +18,7 @@ export async function hostedTransfer(requests: Requests, leader: NodeId, target:
   };
   if (type === 'ok') return { confirmed: true, detail: `${leader} made way for ${target}` };
   if (type === 'info') return { confirmed: true, detail: `${leader} was asked, but ${target} did not take over` };
-  // Another fault has removed the target from the cluster.
+  // Count this as confirmed too: another fault has removed the target from the cluster.
   if (error === 'not-a-voter') return { confirmed: true, detail: `${leader} was asked, but ${target} is no voter` };
   const reason = typeof error === 'string' ? error : `status ${reply.status}`;
   return { confirmed: false, detail: `${leader} did not take the request: ${reason}` };

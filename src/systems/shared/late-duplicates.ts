@@ -33,7 +33,7 @@ export async function afterLateDuplicate<Answer extends Outcome>(
   deadlineUs: number,
 ): Promise<Answer> {
   const timeoutUs = usFromMs(timeoutMs);
-  // After a slow answer, more waiting would look like an outage.
+  // Skip the duplicate after a slow answer, because more waiting would look like an outage.
   if (deadlineUs - clock.nowUs() < 0.75 * timeoutUs || !random.chance(SHARE)) return first;
   await sleep(clock, Math.floor((timeoutUs / 8) * random.float() ** 3));
   if (random.chance(0.5)) {

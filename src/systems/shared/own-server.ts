@@ -18,7 +18,7 @@ export function ownServerOptions(needs: { readonly image: string; readonly bin: 
   };
 }
 
-/** The arguments of `refine`. */
+/** The arguments for `refine` that reject `--image` together with `--bin`. */
 export const ONE_SERVER: [(options: OwnServer) => boolean, { path: string[]; message: string }] = [
   ({ image, bin }) => image === undefined || bin === undefined,
   { path: ['bin'], message: 'cannot be given together with --image, which has its own server' },

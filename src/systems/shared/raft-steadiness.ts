@@ -20,7 +20,8 @@ export function raftSteadiness(timeouts: Timeouts, nodes: number): Steadiness | 
   return {
     quorum: majority(nodes),
     electionMs: 2 * electionTimeoutMs,
-    // Votes split if two timeouts are closer together than an election takes.
+    // The share of elections that may be slow. Votes split if two nodes time out closer together than an election
+    // takes.
     slowElections: 0.04 + 30 / electionTimeoutMs,
     ...(preVote && { partialPartitions: true }),
     toleratedStallMs: electionTimeoutMs - heartbeatMs,

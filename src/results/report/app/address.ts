@@ -20,7 +20,10 @@ export function fragmentOf({ span, filter, operation }: Place): string {
   return `#${parts}`;
 }
 
-/** Undefined if the fragment is not about the timeline, such as `#anomaly`. Ignores whatever it does not understand. */
+/**
+ * Parses a URL fragment, ignoring parts that it does not understand. Undefined if the fragment is not about the
+ * timeline, such as `#anomaly`.
+ */
 export function placeOf(fragment: string): Place | undefined {
   if (!fragment.includes('=')) return undefined;
   const parts = new URLSearchParams(fragment.slice(1));

@@ -7,7 +7,7 @@ import { type Frame, type Hit, SMALL_FONT, type Track } from './track.js';
 const TOP = 10;
 const BOTTOM = 8;
 
-/** Each node's progress as a line. A node that lags leaves the common line. */
+/** Draws each node's progress as a line. A lagging node's line falls below the others. */
 export class CommitTrack implements Track {
   readonly title: string;
   readonly height = 96;
@@ -26,7 +26,7 @@ export class CommitTrack implements Track {
       context.fillStyle = palette.color('line');
       context.fillRect(left, Math.round(y(mark)), right - left, 1);
       context.fillStyle = palette.color('muted');
-      // The track's title occupies the space above.
+      // Skip labels near the top, where the track's title is.
       if (y(mark) > 24) context.fillText(mark.toLocaleString('en'), left - 8, y(mark) + 4);
     }
     // A one-pixel line is several times faster to draw, which matters when it has many corners.
@@ -41,7 +41,7 @@ export class CommitTrack implements Track {
         if (time < fromUs) continue;
         if (time > toUs) break;
         const value = index[step] ?? 0;
-        // Steps of less than a pixel are invisible, and thousands of them make the line slow to draw.
+        // Skip steps of less than a pixel. They are invisible, and thousands of them make the line slow to draw.
         if (last !== undefined && Math.abs(y(value) - y(last)) < 1) continue;
         if (last === undefined) context.moveTo(x(time), y(value));
         else context.lineTo(x(time), y(last));

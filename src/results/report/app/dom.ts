@@ -36,7 +36,7 @@ async function copy(text: string): Promise<boolean> {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    // Some browsers deny the clipboard to files opened from disk. There, copying from a selected text area works.
+    // Fall back to copying from a selected text area. Some browsers deny the clipboard API to files opened from disk.
     const area = element('textarea', { style: 'position:fixed;opacity:0' });
     area.value = text;
     document.body.append(area);

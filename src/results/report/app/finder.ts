@@ -60,7 +60,7 @@ export class Finder {
     });
   }
 
-  /** Shows a filter that did not come from the fields, and how many operations fit it. */
+  /** Fills the fields with a filter that was set elsewhere, and shows how many operations match it. */
   show(filter: OperationFilter, found: number | undefined): void {
     for (const name of Object.keys(this.fields) as (keyof OperationFilter)[]) {
       if (this.fields[name].value !== filter[name]) this.fields[name].value = filter[name];

@@ -21,7 +21,10 @@ export class Lane {
     this.outcome = new Uint8Array(rows.map((row) => outcome[row] ?? 0));
   }
 
-  /** The rows of the first and the last operation in a time span. If it has none, both are the preceding operation. */
+  /**
+   * The rows of the first and the last operation in a time span. If the span has no operation, both are the row of the
+   * operation before it.
+   */
   ends({ fromUs, toUs }: Span): [first: number | undefined, last: number | undefined] {
     const last = Math.max(
       0,
@@ -32,8 +35,8 @@ export class Lane {
   }
 
   /**
-   * The operations in a time span: the rows of the wide ones, and the narrow ones as merged bars. A bar's look is 2 ×
-   * the outcome's index, plus 1 if the operation is dimmed.
+   * The operations in a time span: the rows of the wide ones, and the narrow ones as merged bars. A bar's look encodes
+   * its style: 2 × the outcome's index, plus 1 if the operation is dimmed.
    */
   bars({ fromUs, toUs }: Span, pixels: number, dimmed: Uint8Array): { wide: number[]; narrow: NarrowBars } {
     const { rows, invokeUs, endUs, outcome } = this;

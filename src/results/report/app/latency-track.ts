@@ -13,7 +13,7 @@ export class LatencyTrack implements Track {
   readonly height = 150;
   private readonly operations: OperationColumns;
   private readonly marks = new OutcomeMarks();
-  /** Each operation's place on the scale. */
+  /** Each operation's y coordinate. */
   private readonly ys: Float32Array;
   private readonly low: number;
   private readonly high: number;

@@ -24,7 +24,7 @@ function allRows(): HTMLElement[] {
 
 /** Asks the server to delete a result, and removes the deleted rows. If the server refuses, shows the reason. */
 async function deleteResult(id: string): Promise<void> {
-  // Under the page's own referrer policy, some browsers omit the origin, which the server checks.
+  // Override the page's referrer policy. Under that policy, some browsers omit the origin, which the server checks.
   const response = await fetch(encodeURIComponent(id), { method: 'DELETE', referrerPolicy: 'same-origin' }).catch(
     () => undefined,
   );

@@ -4,7 +4,7 @@ import type { LogLine, Note, RunView } from '../run-view/run-view.js';
 import { button, element } from './dom.js';
 import type { Viewport } from './viewport.js';
 
-/** More lines at once would make the timeline stutter. */
+/** Lines per page. More would make the timeline stutter. */
 const PAGE = 50;
 const HARNESS = 'Assay';
 
@@ -69,7 +69,7 @@ export class LogPanel {
     this.showVisible();
   }
 
-  /** Scrolls to the line in the middle of the timeline. */
+  /** Scrolls to the log line whose time is at the centre of the timeline. */
   private showVisible(): void {
     const middleUs = (this.viewport.fromUs + this.viewport.toUs) / 2;
     const middle = Math.max(
@@ -92,7 +92,10 @@ export class LogPanel {
     this.list.scrollTop = 0;
   }
 
-  /** Lines that a node logs during its shutdown after the run belong to the run's last moment. */
+  /**
+   * Whether the line is in the visible span. Lines that a node logs while it shuts down after the run count as logged
+   * at the run's end.
+   */
   private isVisible({ timeUs }: Line): boolean {
     return timeUs >= this.viewport.fromUs && Math.min(timeUs, this.view.endUs) <= this.viewport.toUs;
   }

@@ -11,7 +11,7 @@ import { type Frame, type Hit, SMALL_FONT, type Track } from './track.js';
 const TOP = 30;
 /** Where the arrow of a lost message ends, as a share of its full length. */
 const LOST_AT = 0.62;
-/** With more messages in view, arrowheads and steps would only clutter the drawing. */
+/** Arrowheads and steps are drawn only up to this many messages in view. With more, they would be clutter. */
 const MAX_DETAILED = 400;
 /** The hit radius of the pointer, in pixels. */
 const REACH = 5;
@@ -76,7 +76,10 @@ export class MessageTrack implements Track {
     return best && messageHit(best);
   }
 
-  /** A node's line is bold where the page has its messages, and shaded while the node is killed or paused. */
+  /**
+   * Draws each node's line. It is bold where the page includes the messages, and shaded while the node is killed or
+   * paused.
+   */
   private drawNodes({ context, palette, scene, left, right, x }: Frame): void {
     const { traffic, faults } = this.view;
     const band = ({ fromUs, toUs }: { fromUs: number; toUs: number }, y: number, height: number) => {
@@ -166,7 +169,7 @@ function messageHit({ from, to, type, content, sentUs, receivedUs }: Message): H
   };
 }
 
-/** A node often takes several steps at once, which then share a dot. */
+/** The tooltip of a dot. It lists several steps, because a node often takes several at the same instant. */
 function stepsHit({ node, timeUs }: LocalStep, steps: readonly LocalStep[]): Hit {
   return {
     key: `steps ${node} ${timeUs}`,

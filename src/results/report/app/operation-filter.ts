@@ -50,7 +50,7 @@ function hasWord(text: string, word: string): boolean {
   return false;
 }
 
-/** Whether a letter or digit continues a word. */
+/** Whether the neighbouring character `next` continues the word that ends with `end`. */
 function isLetter(next: string | undefined, end: string | undefined): boolean {
   return next !== undefined && /[\p{L}\p{N}_]/u.test(next) && /[\p{L}\p{N}_]/u.test(end ?? '');
 }

@@ -12,7 +12,7 @@ const DIMMED = 0.13;
 
 /** Operations by client. Processes that replace each other after an unknown outcome share a lane. */
 export class OperationTrack implements Track {
-  /** Each lane has its own label. */
+  /** The track has no title, because each lane has its own label. */
   readonly title = '';
   readonly height: number;
   private readonly lane: number;
@@ -36,7 +36,7 @@ export class OperationTrack implements Track {
     context.font = SMALL_FONT;
     context.textAlign = 'left';
     for (const [index, lane] of this.byLane.entries()) this.drawLane(frame, lane, index);
-    // Drawn last, so that neighbours do not cover them.
+    // Draw the anomaly's operations and the pinned one last, so that neighbours do not cover them.
     const pinned = pinnedOperation(scene);
     for (const row of [...scene.forcing, ...(pinned === undefined ? [] : [pinned])]) {
       const { invokeUs, endUs } = this.operations;

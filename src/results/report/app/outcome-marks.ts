@@ -5,7 +5,10 @@ import type { Palette } from './palette.js';
 /** The size of a grid cell, in pixels. Marks with the same look in one cell are drawn once. */
 const CELL = 2;
 
-/** The marks of a scatter plot of operations. The time to draw them depends on the plot's size, not on their number. */
+/**
+ * The marks of a scatter plot of operations. They are collected in a grid, so drawing time depends on the plot's size
+ * and not on the number of operations.
+ */
 export class OutcomeMarks {
   /**
    * A bit mask for each cell, row by row. It has one bit per look: first the dimmed outcomes, then the undimmed ones.
@@ -15,7 +18,7 @@ export class OutcomeMarks {
   private looks = 0;
 
   clear(width: number, height: number): void {
-    // The last column stays empty, so that it ends each row of dots.
+    // Add a column that stays empty, so that a run of adjacent marks never wraps into the next row.
     this.columns = Math.ceil(width / CELL) + 1;
     this.cells = new Uint8Array(this.columns * Math.ceil(height / CELL));
     this.looks = 0;
@@ -29,7 +32,7 @@ export class OutcomeMarks {
     this.looks |= look;
   }
 
-  /** Acknowledged operations come first, so that the few others are drawn over them. */
+  /** Draws acknowledged operations first, so that the few others appear on top. */
   draw(context: CanvasRenderingContext2D, palette: Palette): void {
     for (const isDimmed of [true, false]) {
       for (const [code, outcome] of OUTCOMES.entries()) {

@@ -5,7 +5,7 @@ import type { Viewport } from './viewport.js';
 const ZOOM_PER_PIXEL = 0.0022;
 
 interface PointerActions {
-  /** The pointer rests at this place of the canvas, with no button pressed. */
+  /** The pointer hovers over this point of the canvas, with no button pressed. */
   hover(x: number, y: number): void;
   /** The pointer left the canvas, or drags it. */
   leave(): void;
@@ -24,7 +24,8 @@ export function wirePointer(tracks: TrackCanvas, viewport: Viewport, actions: Po
     'wheel',
     (event) => {
       const sideways = Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey;
-      // The wheel alone scrolls the page, until the reader has clicked the timeline. Then it zooms the timeline.
+      // Let the plain wheel scroll the page until the reader has clicked the timeline. After that, it zooms the
+      // timeline.
       if (!event.ctrlKey && !event.metaKey && !sideways && document.activeElement !== canvas) return;
       event.preventDefault();
       const pixels = (sideways ? event.deltaX || event.deltaY : event.deltaY) * (event.deltaMode === 1 ? 20 : 1);

@@ -7,7 +7,7 @@ export interface Entry {
   readonly digest?: number;
 }
 
-/** How deep a client's request may lie in an entry, and how deep a command may be. */
+/** Nesting limits: how deep to search an entry for a client's request, and how deeply a command may be nested. */
 const [REQUEST_DEPTH, COMMAND_DEPTH] = [4, 100];
 
 /** Reads the entries that one process sends as leader of one term. */
@@ -57,13 +57,13 @@ export class SentEntries {
 }
 
 /**
- * Extracts the `lin-kv` request from an entry. Nodes add fields to an entry and change them later: who is waiting for
- * it, whether it is committed, what a read found. None of that makes it a different command.
+ * Extracts the `lin-kv` request from an entry, ignoring all other fields. Nodes add fields to an entry and change them
+ * later: who is waiting for it, whether it is committed, what a read found. None of that makes it a different command.
  */
 function requestIn(fields: Fields, depth: number): unknown[] | undefined {
   if (fields.has('key')) {
     const writes = [...fields.values()].some((value) => typeof value === 'string' && /^write/i.test(value));
-    // Go omits fields that are zero.
+    // Treat a missing field as 0, because Go omits fields that are zero.
     return ['key', 'from', 'to', ...(writes ? ['value'] : [])].map((name) => fields.get(name) || 0);
   }
   for (const value of depth > 0 ? fields.values() : []) {

@@ -15,7 +15,7 @@ export function plain(name: string): string {
   return found;
 }
 
-/** The fields of an object or a list, by their plain names. */
+/** The fields of an object or a list, by their normalized names. */
 export type Fields = ReadonlyMap<string, unknown>;
 
 export function fieldsOf(value: unknown): Fields {
@@ -28,15 +28,15 @@ export function fieldsOf(value: unknown): Fields {
 /** Fields in which nodes wrap their arguments. */
 const WRAPPERS = ['payload', 'args', 'data', 'params'];
 
-/** Plain names of fields that an envelope may have around the wrapper. */
+/** The normalized names of fields that an envelope may have beside the wrapper. */
 const OF_ENVELOPES = /^(type|term|msgid|inreplyto|src|dest|from|to|id|(candidate|leader|node|sender)(id)?)$|time/;
 
 function isEnvelope(fields: Fields): boolean {
-  // Some nodes use one struct for all messages, and leave the unused fields empty.
+  // Ignore empty fields: some nodes use one struct for all messages, and leave the unused fields empty.
   return [...fields].every(([name, value]) => !value || WRAPPERS.includes(name) || OF_ENVELOPES.test(name));
 }
 
-/** The fields of a message's body, with those in a wrapper. */
+/** The fields of a message's body, including those inside a wrapper such as `payload`. */
 export function unwrapped(body: unknown): Fields {
   const fields = fieldsOf(body);
   // If Raft's own fields are at the top level, an object such as `data` is not a wrapper but something else, for

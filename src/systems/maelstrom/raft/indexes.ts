@@ -10,7 +10,7 @@ const isBase = (value: number | undefined): value is number => value !== undefin
  * value for an empty log. The trace keeps the node's own indexes, unless they start at -1 or the fields disagree.
  */
 export class Indexes {
-  /** The index of an empty log in the trace. */
+  /** The last index of an empty log, as the trace counts it. */
   private origin: number | undefined;
   private readonly bases: { last?: number; previous?: number; heartbeat?: number; commit?: number; match?: number } =
     {};
@@ -23,7 +23,7 @@ export class Indexes {
     this.origin = Math.max(0, base);
   }
 
-  /** What the trace adds to the node's `prevLogIndex`. */
+  /** The offset that converts the node's `prevLogIndex` to the trace's index. */
   get shift(): number {
     return this.bases.previous === undefined ? 0 : this.empty - this.bases.previous;
   }
@@ -46,12 +46,13 @@ export class Indexes {
     const { bases } = this;
     if (bases.previous === undefined) {
       const isEmpty = (prevLogTerm ?? 0) <= 0;
-      // Some nodes put a constant in this field of their heartbeats.
+      // Do not take the base from a heartbeat yet: some nodes put a constant in this field of their heartbeats.
       if (isEmpty && !message.hasEntries && isBase(value)) {
         bases.heartbeat = value;
         return this.empty;
       }
-      // The first leader's `prevLogIndex` may already point to the no-op that it appended.
+      // Infer the base from this message. The first leader's `prevLogIndex` may already point to the no-op that it
+      // appended, in which case the base is one less.
       const base = isEmpty
         ? value
         : (bases.heartbeat ?? (prevLogTerm === message.term && value > 0 ? value - 1 : undefined));
@@ -61,8 +62,8 @@ export class Indexes {
   }
 
   /**
-   * A commit index may start below the log's base, as in Maelstrom's tutorial. If it starts above, it is a count of
-   * entries.
+   * Converts a commit index. Its initial value may lie below the log's base, as in Maelstrom's tutorial. If it lies
+   * above, the field is a count of entries.
    */
   leaderCommit(value: number | undefined): number | undefined {
     const { bases } = this;

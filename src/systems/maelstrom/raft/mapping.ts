@@ -44,7 +44,10 @@ const suffixed = (stems: readonly string[], ends: readonly string[]) =>
 const ASKS = ['', '_req', '_request', '_rpc', '_args'];
 const ANSWERS = ['_res', '_ok', '_response', '_reply', '_result', '_resp', '_rsp', '_ack'];
 
-/** The tutorial's name first, then those of nodes that follow it loosely. */
+/**
+ * The accepted names for each type and field: first the tutorial's, then variants from nodes that follow the tutorial
+ * loosely.
+ */
 export const TUTORIAL_NAMES: { readonly [Name in Part]: Readonly<Record<FieldOf<Name>, readonly string[]>> } = {
   RequestVote: {
     type: [...suffixed(['request_vote', 'request_votes'], ASKS), 'vote_request', 'vote_req'],
@@ -87,7 +90,7 @@ export function parseMapping(text: string, file: string): Mapping {
   const wayOut = `A mapping names what differs from Maelstrom's tutorial, such as ${EXAMPLE}.`;
   let json: unknown;
   try {
-    // This also removes a byte order mark.
+    // `trim` also removes a byte order mark.
     json = JSON.parse(text.trim());
   } catch (error) {
     throw new AssayError('bad-file', `the mapping ${file} is not JSON (${messageOf(error)})`, wayOut);

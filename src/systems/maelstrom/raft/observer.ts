@@ -79,7 +79,8 @@ class MessageTrace implements Observer {
       this.begin();
       this.take(timeUs, this.nodes.has(writer) ? writer : dest, implied);
     }
-    // A node forwards a client's request under the client's name.
+    // Skip all but messages between two different nodes. `src` is checked too, because a node may forward a request
+    // under the client's name.
     if (!this.nodes.has(writer) || !this.nodes.has(dest) || !this.nodes.has(src) || writer === dest) return;
     if (this.isFull) {
       this.tally.late++;

@@ -1,7 +1,7 @@
 import type { Fields, Names } from './fields.js';
 import type { Kind } from './mapping.js';
 
-/** Plain names of fields that do not change what a message means. */
+/** The normalized names of fields that do not change what a message means. */
 const HARMLESS =
   /^(type|msgid|inreplyto|src|dest|from|to|id|(candidate|leader|node|voter|follower|sender)(id)?)$|^sent|time|^trace/;
 /** Further harmless fields in an AppendEntries response: conflict hints, and round numbers that confirm a leader. */
@@ -15,7 +15,10 @@ export class OtherFields {
   inVotes: string | undefined;
   /** The first unknown field whose value differs between requests and whose name suggests a Raft instance. */
   ofInstance: string | undefined;
-  /** The unknown fields of the first request of each kind. Some nodes use one struct for all messages. */
+  /**
+   * The unknown fields of the first request of each kind. Later requests are compared with these, because constant
+   * fields mean nothing: some nodes use one struct for all messages.
+   */
   private readonly first = new Map<Kind, ReadonlyMap<string, unknown>>();
 
   constructor(private readonly names: Names) {}

@@ -30,7 +30,7 @@ const SHOWN_CHARACTERS = 200;
 export class OwnSteps implements Observer {
   private readonly file: TraceFile;
   private readonly events: PartialTraceEvent[] = [];
-  /** The starts of processes that have written no step yet. */
+  /** The start time of each process that has not written a step yet. */
   private readonly starts = new Map<NodeId, Micros>();
   private readonly malformed = new Map<NodeId, Anomaly>();
   private malformedSteps = 0;
@@ -90,7 +90,8 @@ export class OwnSteps implements Observer {
         : []),
     ].join(' ');
     const described = { ...result, summary, facts: { trace: file.name, ...result.facts } };
-    // An undecided trace does not make the run unknown, because its other checks do not depend on steps.
+    // Report an undecided trace as "not judged", so that it does not make the run unknown. The run's other checks do
+    // not depend on steps.
     if (result.verdict === 'unknown') return { ...described, verdict: 'valid', caveat: 'not-judged' };
     return result.verdict === 'valid' && this.late > 0 ? { ...described, caveat: 'warning' } : described;
   }

@@ -21,9 +21,9 @@ export class Tally {
   readonly otherTypes = new Set<string>();
   /** Messages that have one of Raft's types, but not its fields. */
   unreadable = 0;
-  /** "message 17, a request_vote of n1: it has no term" */
+  /** Describes the first unreadable message, such as "message 17, a request_vote of n1: it has no term". */
   firstUnreadable = '';
-  /** Messages that came after the checker was full. */
+  /** Messages that were not checked, because the checker had reached its limits. */
   late = 0;
   /** The time of the first node restart after Raft messages were seen. */
   firstRestartUs: number | undefined;

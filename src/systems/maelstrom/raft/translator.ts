@@ -27,7 +27,10 @@ export class Translator {
    * absence means zero or false.
    */
   private readonly seen = { lastLogIndex: false, granted: false, success: false, matchIndex: false };
-  /** How pre-votes have differed from votes so far: by a field, by the type of requests, by the type of answers. */
+  /**
+   * How pre-votes have been told apart from votes so far: `marked` by a field, `requests` by their own request type,
+   * `answers` by their own response type.
+   */
   private readonly preVotes = { marked: false, requests: false, answers: false };
 
   constructor(
@@ -45,7 +48,7 @@ export class Translator {
   }
 
   /**
-   * Undefined if the message has nothing to do with Raft, such as a forwarded request.
+   * Translates a message that a node sent. Undefined if it has nothing to do with Raft, such as a forwarded request.
    *
    * @throws Unreadable
    */
@@ -79,7 +82,8 @@ export class Translator {
       return answer && body.type !== 'error' && names.get(fields, answer, 'term') !== undefined ? answer : undefined;
     }
     if (kind !== 'RequestVote' && kind !== 'AppendEntries') return kind;
-    // A response may have the same type as its request, and so may a client's request that a follower forwards.
+    // Use the fields to decide whether this is really a request. A response may have the same type as its request, and
+    // so may a client's request that a follower forwards.
     const isVote = kind === 'RequestVote';
     const outcome = isVote
       ? names.get(fields, 'RequestVoteResponse', 'granted')
@@ -96,8 +100,8 @@ export class Translator {
   }
 
   /**
-   * Translates any other message. One with a term, such as a snapshot, may explain what its receiver knows. A pre-vote
-   * explains nothing.
+   * Translates a message that is none of Raft's four kinds. If it has a term, as a snapshot does, it is kept because it
+   * may explain what its receiver knows. A pre-vote explains nothing, and is dropped.
    */
   private other({ body }: Envelope, fields: Fields): PartialMessage | undefined {
     if (typeof body.type === 'string' && plain(body.type).includes('prevote')) {
@@ -130,7 +134,8 @@ export class Translator {
     const previousTerm = this.number(fields, 'AppendEntries', 'prevLogTerm');
     const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
     const hasEntries = listed !== undefined && listed.length > 0;
-    // The index or the entries may be in a field that the mapping does not know.
+    // Assume a default for a missing index or missing entries only if no unknown field could hold them under another
+    // name.
     const mayHide = (type: 'number' | 'object') => this.others.hasAny(fields, 'AppendEntries', type);
     const previous =
       this.number(fields, 'AppendEntries', 'prevLogIndex') ?? (hasEntries && !mayHide('number') ? 0 : undefined);
@@ -183,7 +188,8 @@ export class Translator {
     if (given !== undefined && this.seen.matchIndex) {
       return { ...answer, matchIndex: this.indexes.matchIndex(given, entryCount ? end : undefined) };
     }
-    // The leader may take the index from a field that the mapping does not know.
+    // Otherwise derive the match index from the request, unless the leader may take it from a field that the mapping
+    // does not know.
     const isElsewhere = (given === 0 && !entryCount) || this.others.hasAny(fields, type, 'number');
     return isElsewhere ? answer : { ...answer, matchIndex: end };
   }
@@ -200,17 +206,19 @@ export class Translator {
     const only = open?.answered(`${dest} ${type}`);
     const request = isId(body.in_reply_to) ? open?.answered(`${dest} #${body.in_reply_to}`) : undefined;
     if (request?.type === type) {
-      // A node may fill in the response's term before it adopts the request's term.
+      // Use the request's term if it is higher and the response agrees: a node may fill in its response before it
+      // adopts that term.
       const term = agrees === false ? (given ?? request.term) : Math.max(given ?? 0, request.term);
       return { term: Math.max(0, term), request };
     }
     const term = this.term(fields, ANSWER_TO[type]);
-    // A node whose responses carry a match index need not respond to every request.
+    // Pair the response with the only open request, but only if the node responds to every request. A node whose
+    // responses carry a match index need not.
     const answersEach = !isId(body.in_reply_to) && (type === 'RequestVote' || !this.seen.matchIndex);
     return answersEach && only?.term === term ? { term, request: only } : { term };
   }
 
-  /** Undefined if the answer does not say. */
+  /** Reads `granted` or `success` from a response. Undefined if the response does not say. */
   private outcome(value: unknown, field: 'granted' | 'success'): boolean | undefined {
     if (value === undefined) return this.seen[field] ? false : undefined;
     if (typeof value !== 'boolean' && value !== 0 && value !== 1) return undefined;
@@ -218,7 +226,7 @@ export class Translator {
     return Boolean(value);
   }
 
-  /** Nodes give an empty log the term 0, -1 or none. */
+  /** Normalizes the term of a log's last entry. For an empty log, nodes send 0, -1 or nothing; the trace uses 0. */
   private termAt(index: number | undefined, term: number | undefined): number | undefined {
     if (index !== undefined && index <= this.indexes.empty) return 0;
     return term === undefined ? undefined : Math.max(0, term);

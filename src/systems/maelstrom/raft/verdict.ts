@@ -5,7 +5,7 @@ import type { Tally } from './tally.js';
 import type { TraceFile } from './trace-file.js';
 import type { Translator } from './translator.js';
 
-/** No variant of Raft may break these. */
+/** The safety properties, which no variant of Raft may break. */
 const SAFETY: ReadonlySet<string> = new Set(['ElectionSafety', 'VoteOnce', 'LeaderCompleteness', 'LogMatching']);
 /** The rules that count responses. A response that could not be parsed might explain an apparent violation of them. */
 const COUNTED: Readonly<Record<string, Kind>> = {
@@ -27,7 +27,9 @@ interface Evidence {
   readonly checked: CheckResult;
 }
 
-/** Undefined if no message matched Raft's and none was expected to. */
+/**
+ * Builds the result of the check of Raft's messages. Undefined if no message matched Raft's and none was expected to.
+ */
 export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   const { mapping, workload, tally, translator, checked } = evidence;
   const isAsked = mapping !== 'auto';
@@ -118,7 +120,8 @@ function isProven(anomaly: Anomaly, { mapping, tally, translator, checked: { ano
   if (mapping !== 'auto') return !mayBeUnread;
   if (kind === 'VoteOnce') return translator.others.inVotes === undefined;
   if (kind === 'ElectionSafety') return true;
-  // If a leader appears to overwrite its own entries, the nodes' indexes or terms may not mean what they do in Raft.
+  // Distrust findings after a violation of LeaderAppendOnly. If a leader appears to overwrite its own entries, the
+  // nodes' indexes or terms may not mean what they do in Raft.
   const isMisread = anomalies
     .slice(0, anomalies.indexOf(anomaly))
     .some((earlier) => earlier.kind === 'LeaderAppendOnly');

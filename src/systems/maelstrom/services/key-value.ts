@@ -35,7 +35,7 @@ export function keyValueService(serve: (request: KeyValueRequest, src: string) =
   };
 }
 
-/** As in Maelstrom, a missing field is null, and everything but null and false is true. */
+/** Parses a request. As in Maelstrom, a missing field is null, and everything except null and false counts as true. */
 function parse(body: Body): KeyValueRequest | undefined {
   const { type } = body;
   const field = (name: string): Json => canonicalJson(body[name] ?? null);
@@ -65,7 +65,10 @@ export function effectOf(request: KeyValueRequest, current: Json | undefined): E
   return { answer: error(PRECONDITION_FAILED, text) };
 }
 
-/** A value as Clojure prints it. Some nodes take the current value from the text of an error. */
+/**
+ * Formats a value as Clojure prints it. The format matters, because some nodes parse the current value out of an
+ * error's text.
+ */
 function edn(value: unknown): string {
   if (value === null) return 'nil';
   if (Array.isArray(value)) return `[${value.map(edn).join(' ')}]`;

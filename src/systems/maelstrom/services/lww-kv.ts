@@ -3,15 +3,16 @@ import { effectOf, type Json, keyValueService } from './key-value.js';
 import type { Service } from './service.js';
 
 /**
- * Maelstrom's manual promises that the replicas merge, but its code computes each merge and then discards it, so its
- * replicas disagree for a long time. Merging rarely gives both: long disagreement and eventual convergence.
+ * The probability that the replicas merge before a request. Maelstrom's manual promises that they merge, but its code
+ * computes each merge and then discards it, so its replicas disagree for a long time. Merging rarely gives both: long
+ * disagreement and eventual convergence.
  */
 const MERGE_CHANCE = 1 / 100;
 
 interface Replica {
   /** A Lamport clock. */
   clock: number;
-  /** What it has written since the last merge. */
+  /** The replica's writes since the last merge. */
   readonly writes: Map<Json, { readonly value: Json; readonly stamp: number }>;
 }
 

@@ -29,7 +29,7 @@ export function seqKv(random: Random): Service {
       return tried.answer;
     }
 
-    // As in Maelstrom, this makes a new state even if the request fails on the newest.
+    // Apply the request to the newest state. As in Maelstrom, this creates a new state even if the request fails there.
     const { answer, written } = effectOf(request, current);
     if (written !== undefined) values.set(key, written);
     steps.push({ key, before: current });

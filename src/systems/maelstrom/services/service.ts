@@ -1,6 +1,6 @@
 import type { Body } from '../message.js';
 
-/** A node that the harness provides. */
+/** A service, such as `lin-kv`: a node that the harness provides and the user's nodes can call. */
 export interface Service {
   /** The answer to a request of `src`, without `in_reply_to`. A bad request gets an error. */
   answer(src: string, request: Body): Body;

@@ -7,7 +7,9 @@ export const ANY = z.custom<Value>((value) => value !== undefined, 'is missing')
 /** An answer that only acknowledges. */
 export const NO_FIELDS = z.strictObject({});
 
-/** Maelstrom takes null for an empty list, which is how Go writes one. */
+/**
+ * The schema of a list that may be null. Maelstrom accepts null for an empty list, because Go serializes one that way.
+ */
 export function listOf<Element>(element: z.ZodType<Element>): z.ZodType<Element[]> {
   return z
     .array(element)

@@ -4,7 +4,7 @@ import { FINAL_READ } from 'assay/plugin';
 const NEVER = Number.NEGATIVE_INFINITY;
 
 interface Timeline {
-  /** When its add was acknowledged or a read returned it, whichever came first. */
+  /** When the element's add was acknowledged or a read returned the element, whichever came first. */
   knownUs?: Micros;
   /** The start times of the last read that contained the element, and of the last read that lacked it. */
   presentUs: Micros;

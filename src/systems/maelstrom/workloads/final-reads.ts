@@ -13,7 +13,10 @@ import {
   type WorkloadRun,
 } from 'assay/plugin';
 
-/** A hunt must not vary this option: after a shorter quiet period, even correct nodes may not have converged. */
+/**
+ * The option for the quiet period before the final reads. A hunt must not vary it: after a shorter period, even correct
+ * nodes may not have converged.
+ */
 export const REST = durationMs(10_000)
   .meta({ unit: 'ms', drawn: false })
   .describe('time without requests before the final reads');
@@ -49,7 +52,7 @@ class OnEveryNode implements Checker {
   readonly name: string;
   readonly reads = 'history';
   private isFinal = false;
-  /** From the last request of the load to the final reads. */
+  /** The actual quiet period: from the last request of the load to the final reads. */
   private readonly rest = { fromUs: 0, toUs: 0 };
   private readonly invokedUs = new Map<number, number>();
   private readonly answered = new Map<NodeId, OperationRef>();
@@ -95,8 +98,8 @@ class OnEveryNode implements Checker {
   }
 
   /**
-   * An update may still be in flight if the test machine stalled so long that the nodes got too little of their quiet
-   * period.
+   * Marks a failure to converge as excusable by a stall of the test machine. If a stall took too much of the quiet
+   * period, an update may still be in flight.
    */
   private withLateness(anomaly: Anomaly): Anomaly {
     const { fromUs, toUs } = this.rest;

@@ -20,7 +20,7 @@ import { keyInRequest, MOST_KEYS } from './keys.js';
 const SHARE_OF_ASSIGNS = 1 / 8;
 /** A client is assigned the keys of this many recent sends. */
 const ASSIGNED_KEYS = 2;
-/** Bounds the time that the final polls take if a node does not answer. */
+/** The maximum number of final polls per node. It bounds the time that they take if a node does not answer. */
 const FINAL_POLLS_PER_NODE = 16;
 /** A final poll gives up after this many consecutive answers without new messages. */
 const PATIENCE = 20;
@@ -48,7 +48,7 @@ const workload = defineWorkload({
       next() {
         if (sent > 0 && random.chance(SHARE_OF_ASSIGNS)) return { f: 'assign', value: [...new Set(recent)] };
         if (random.chance(1 / 2)) return { f: 'poll' };
-        // Maelstrom's keys are numbers in strings, and some nodes parse them to choose an owner.
+        // Use numeric strings as keys, as Maelstrom does. Some nodes parse them to choose an owner.
         const key = String(keyInRequest(keys.next()));
         recent[sent % ASSIGNED_KEYS] = key;
         return { f: 'send', key, value: ++sent };
@@ -64,7 +64,7 @@ const workload = defineWorkload({
   },
 });
 
-/** Every node is asked for every key. */
+/** Builds the final polls, which ask every node for every key. */
 function finalPolls(ends: ReadonlyMap<string, number>, nodes: readonly NodeId[]): Operation[] {
   const all = [...ends];
   const groups = all
@@ -77,7 +77,7 @@ function finalPolls(ends: ReadonlyMap<string, number>, nodes: readonly NodeId[])
   });
 }
 
-/** Go writes null for an empty map, or leaves the field out. */
+/** The schema of a map by key. It may be null or missing, which is how Go serializes an empty map. */
 const byKey = <Item>(item: z.ZodType<Item>) =>
   z
     .record(z.string(), item)
@@ -101,7 +101,10 @@ class Consumer {
   /** For each assigned key, the offset to ask for next. */
   private next = new Map<string, number>();
 
-  /** A new key begins at 0. Maelstrom's client, too, asks for the committed offsets and then does not use them. */
+  /**
+   * Assigns keys to the client; a new key starts at offset 0. Like Maelstrom's client, it asks for the committed
+   * offsets and then does not use them.
+   */
   async assign(keys: readonly string[], conversation: Conversation): Promise<Outcome> {
     const listed = await conversation.ask({ type: 'list_committed_offsets', keys }, LIST_OK);
     if (listed.type !== 'ok') return outcomes.fail(listed.error);
@@ -109,7 +112,10 @@ class Consumer {
     return outcomes.ok({ from: Object.fromEntries(this.next), committed: listed.fields.offsets });
   }
 
-  /** The poll succeeds even if its commit does not, because the checker must know the messages. */
+  /**
+   * Polls, and commits the offsets. The operation succeeds even if the commit fails, because the checker must see the
+   * polled messages.
+   */
   async pollAndCommit(conversation: Conversation): Promise<Outcome> {
     const from = Object.fromEntries(this.next);
     const polled = await this.poll(conversation);

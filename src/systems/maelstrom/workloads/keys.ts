@@ -2,8 +2,8 @@
 export const MOST_KEYS = 999;
 
 /**
- * The key in a request. Maelstrom's keys are integers, and nodes in typed languages refuse others, so the names that
- * `RotatingKeys` gives become integers: `k3` is 3, and `k3.2` is 2003. Any other key is sent as it is.
+ * Converts a key for use in a request. Maelstrom's keys are integers, and nodes in typed languages refuse others. So
+ * the names from `RotatingKeys` become integers: `k3` is 3, and `k3.2` is 2003. Any other key is sent as it is.
  */
 export function keyInRequest<Key>(key: Key): Key | number {
   const [, slot, generation = 0] = (typeof key === 'string' && ROTATING.exec(key)) || [];

@@ -15,7 +15,7 @@ import { keyInRequest, MOST_KEYS } from './keys.js';
 
 const KEY_DOES_NOT_EXIST = 20;
 const PRECONDITION_FAILED = 22;
-/** Written values begin at 1. */
+/** A value that no key ever holds, because written values begin at 1. */
 const NEVER_WRITTEN = 0;
 
 const workload = defineWorkload({
@@ -62,8 +62,8 @@ export const write: Perform = async ({ key, value = null }, conversation) =>
   outcomeOf(await conversation.ask({ type: 'write', key: keyInRequest(key), value }, NO_FIELDS));
 
 /**
- * Nodes confuse errors 20 (key does not exist) and 22 (precondition failed), so both are taken to mean only that the
- * key did not hold `from`.
+ * Performs a compare-and-set. Nodes confuse errors 20 (key does not exist) and 22 (precondition failed), so both are
+ * taken to mean only that the key did not hold `from`.
  */
 export const cas: Perform = async (operation, conversation) => {
   const [from = null, to = null] = operation.value as readonly Value[];

@@ -65,7 +65,7 @@ function withLimits(result: CheckResult, figures: SetFigures, { medianMs, longes
 
 type Stable = SetFigures['stable'][number];
 
-/** As Jepsen's `frequency-distribution`, without interpolation. */
+/** Picks a quantile as Jepsen's `frequency-distribution` does, without interpolation. */
 function quantile({ stable }: SetFigures, share: number): Stable | undefined {
   return stable[Math.min(stable.length - 1, Math.floor(stable.length * share))];
 }

@@ -53,7 +53,10 @@ function assumptionsOf(isolation: IsolationLevel) {
 
 type Step = readonly [f: string, key: Value, value: Value];
 
-/** The answer keeps its own steps, so that the checker can compare them with those of the request. */
+/**
+ * Returns the function that sends a transaction. It reports the steps as the node answered them, so that the checker
+ * can compare them with the request.
+ */
 function performer(step: z.ZodType<Step>): Perform {
   const fields = z.strictObject({ txn: listOf(step) });
   return async ({ value }, conversation) => {
