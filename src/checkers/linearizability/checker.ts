@@ -150,7 +150,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
       this.weaker = weakerModels(this.object.model, this.recorded, { timeoutMs });
       this.initialValue = this.explainingInitialValue(result, timeoutMs);
     }
-    // The weaker models are about the whole history, so only the first anomaly mentions them.
+    // Add the results for the weaker models only to the first anomaly, because they are about the whole history.
     const weakerModelLines = this.weaker ? describeWeakerModels(this.weaker) : [];
     const anomalies = result.partitions
       .flatMap((partition) => this.anomaly(partition))
@@ -225,7 +225,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const end: Ending = pair.completion?.kind ?? 'pending';
     const { input, output, call, return: returned } = this.object.interpret(pair);
     const node = end === 'ok' ? pair.completion?.node : undefined;
-    // Written field by field, because object spread makes the objects three times as large.
+    // Build the object field by field, because object spread would make it three times as large.
     const operation =
       returned === undefined
         ? { input, call, process, end }
@@ -265,7 +265,8 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const whole = this.describe(key, violation, forced, origins, minimal);
     const closing = this.linearizablePart(key, violation);
     const length = new Set([...forced, ...origins]).size;
-    // A streaming check has discarded the beginning of the history, so its order does not start with the initial state.
+    // Skip the replay of states after a streaming check. It has discarded the beginning of the history, so its order
+    // does not start from the initial state.
     const states = this.streaming
       ? undefined
       : objectStates(this.object.model, nameOf(key), violation, (operation) => this.textOf(operation));
@@ -330,7 +331,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const { model } = this.object;
     const { all } = violation;
     const options = { most: BRIEF_STORY, timeoutMs: BRIEF_MS };
-    // A streaming check has discarded the beginning of the history.
+    // Skip this after a streaming check: `knownBeginning` needs the start of the history, which was discarded.
     const known = this.streaming ? undefined : knownBeginning(model, all, options);
     if (known === undefined) {
       const left = story.length - 1 - BRIEF_STORY;
@@ -361,7 +362,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     return lines;
   }
 
-  /** "held 3", "was free" */
+  /** Describes a state with its verb, such as "held 3" or "was free". */
   private stateText(state: unknown, was: string, held: string): string {
     const { describeState } = this.object.model;
     const text = describeState ? describeState(state as State) : (JSON.stringify(state) ?? 'something');
@@ -398,8 +399,8 @@ function isBlindUpdate({ invoke, completion }: PairedOperation): boolean {
 }
 
 /**
- * Whether the object itself answered. A compare-and-set that failed without a reason counts: it probably found another
- * value.
+ * Whether the completion is an answer from the object, not a timeout or another error. A compare-and-set that failed
+ * without a reason counts too: it probably found another value.
  */
 function isAnswer({ invoke, completion }: PairedOperation): boolean {
   if (completion?.kind !== 'fail') return completion?.kind === 'ok';
@@ -422,7 +423,7 @@ function withMore(anomaly: Anomaly, steps: readonly string[]): Anomaly {
   return { ...anomaly, story: [...story, ...steps], ...(brief && { brief: [...brief, ...steps] }) };
 }
 
-/** If a history has only one object, its key may be empty. */
+/** The key's name in messages. If a history has only one object, its key may be empty. */
 function nameOf(key: string): string {
   return key === '' ? 'the object' : key;
 }

@@ -32,7 +32,7 @@ type PartitionDetails = Omit<LinearizabilityResult<unknown>['partitions'][number
     readonly sinceUs?: number;
     /** Operations that contradict each other: they cannot all have had their recorded results. */
     readonly operations: readonly OperationDetails[];
-    /** Updates that wrote the values which `operations` found, unless one of `operations` did. */
+    /** Updates outside `operations` that wrote the values which `operations` observed. */
     readonly origins: readonly OperationDetails[];
     /** The operation whose return made the history not linearizable. */
     readonly failedAt?: OperationDetails;
@@ -45,7 +45,7 @@ type PartitionDetails = Omit<LinearizabilityResult<unknown>['partitions'][number
 
 interface OperationDetails {
   readonly process: number;
-  /** "cas(1, 2) = true" */
+  /** The operation as text, such as "cas(1, 2) = true". */
   readonly text: string;
   readonly callUs: number;
   readonly returnUs?: number;

@@ -10,7 +10,10 @@ const WITH_INITIAL_VALUE: ReadonlySet<ObjectName> = new Set<ObjectName>(['cas-re
 const COMMON: readonly unknown[] = [0, '', false];
 
 export interface InitialValue {
-  /** Whether the value explains the whole history and is so common that the history may be correct. */
+  /**
+   * Whether the value makes the whole history linearizable and is one of {@link COMMON}. The system may then be
+   * correct.
+   */
   readonly common: boolean;
   /** A hint for the user, with the option to set. */
   readonly text: string;
@@ -45,7 +48,8 @@ export function explainingInitialValue(
   const shown = showValue(value);
   const common = COMMON.includes(value);
   const unwritten = foundBeforeUpdates(all);
-  // If clients also write the value, require two such reads: a single one may be a read from the future.
+  // The value is likely the initial one if all reads before a key's first update returned it. If clients also write the
+  // value, require two such reads: a single one may be a read from the future.
   const isLikely =
     common && unwritten.length >= (isWritten(all, value) ? 2 : 1) && unwritten.every((found) => found === value);
   const inRun = `Keys read as ${shown} before any client wrote them, but a new key must read as nothing. If ${shown} is meant, judge the run with \`assay check RUN --model ${model} --initial ${flagText(value)}\`.`;

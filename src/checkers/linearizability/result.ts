@@ -34,7 +34,7 @@ export interface KeyViolation<Recorded> {
   readonly minimal: boolean;
   /** Operations that contradict each other. */
   readonly forced: readonly Recorded[];
-  /** Updates that wrote the values which the forced operations found. */
+  /** Updates that wrote the values which the `forced` operations observed. */
   readonly origins: readonly Recorded[];
   readonly since?: number;
   readonly failedAt?: Recorded;

@@ -29,8 +29,8 @@ export class TimeOrder<Operation extends Timed> {
   }
 
   /**
-   * Reports everything before `time`. Operations added later must not have begun before it. Of events at the same time,
-   * calls come first.
+   * Reports all events before `time`. Operations that are added later must not have been called before `time`. At equal
+   * times, calls come before returns.
    */
   upTo(time: number): void {
     const { calls, returns } = this;

@@ -22,12 +22,12 @@ export interface SteadyServiceOptions extends Steadiness {
 }
 
 /**
- * The limits, mostly as multiples of the election time. Correct protocols stay far below them: in two hours of
- * undisturbed time, no leader was replaced after serving clients for half an election, and there were never more than
- * two leader changes in a row.
+ * The limits, mostly as multiples of the election time. Correct protocols stay far below them. Measured over two hours
+ * of undisturbed time, no leader was replaced once it had served clients for half an election time, and there were
+ * never more than two leader changes in a row.
  */
 const ELECTIONS = {
-  /** Time for which a leader must have served clients without a pause before its replacement counts as needless. */
+  /** Replacing a leader counts as needless once it has served clients continuously for this long. */
   served: 2,
   /** This many leader changes within one {@link CalmPeriod} are a violation. */
   inARow: 5,
@@ -44,15 +44,21 @@ const REAL = {
 } as const;
 
 /**
- * Time after which the harness surely knows of a new leader. It asks each node every 250 ms, which is long compared with the
- * shortest elections.
+ * Time after which the harness surely knows of a new leader. It polls each node every 250 ms, which is long compared
+ * with the shortest elections.
  */
 const KNOWN_AFTER_US = usFromMs(600);
 
-/** How long a client waits for a silent node before it tries the next one. It may run into every silent node twice. */
+/**
+ * How long a client waits for an unresponsive node before it tries the next one. It may hit every unresponsive node
+ * twice.
+ */
 const SILENT_NODE_MS = 200;
 
-/** A kind of operation for which clients wait: `read`, or in a sharded system also `read of k3`. */
+/**
+ * A kind of operation whose outages are measured separately, such as `read`. A sharded system also has one for each
+ * key, such as `read of k3`.
+ */
 type Service = string;
 
 /** How many operations of a kind are in progress, and when the last one ended. */
@@ -73,7 +79,9 @@ interface CalmPeriod {
   /** The start of the current stretch of uninterrupted service, and the time at which a client was last served. */
   servedFromUs: Micros;
   servedUs: Micros;
-  /** False as long as earlier faults may still delay the next election. */
+  /**
+   * Whether outages are measured yet. False while the backoff from earlier faults may still delay the next election.
+   */
   countsOutages: boolean;
   readonly changes: { readonly timeUs: Micros; readonly leader: NodeId }[];
   needlessChanges: number;
@@ -135,7 +143,7 @@ class SteadyServiceChecker implements ProgressRule {
   private judging = false;
   /** Whether the load has ended, and with it all faults. */
   private hasEnded = false;
-  /** When clients were served last, also while nothing was judged. */
+  /** When a client was last served, including outside calm periods. */
   private servedUs: Micros = 0;
   /** Provisional violations. One is withdrawn if it turns out that a fault had already begun. */
   private anomalies: Anomaly[] = [];
@@ -151,7 +159,8 @@ class SteadyServiceChecker implements ProgressRule {
     this.rule = { nodes, quorum };
     this.words = words;
     this.electionUs = usFromMs(electionMs);
-    // Capped, because clients with a short timeout would give up during stalls that the cluster itself tolerates.
+    // Cap the tolerated stall at half the operation timeout. Otherwise clients with a short timeout would give up
+    // during stalls that the cluster itself tolerates.
     const toleratedStallMs = Math.min(options.toleratedStallMs ?? 0, operationTimeoutMs / 2);
     this.toleratedStallUs = usFromMs(toleratedStallMs);
     this.machine = options.isReal ? new RealMachine(health, toleratedStallMs) : undefined;
@@ -181,7 +190,8 @@ class SteadyServiceChecker implements ProgressRule {
         this.judging = false;
         break;
       case 'fault':
-        // Histories of older versions do not record when a fault began. Everything before the fault is then discarded.
+        // End the period when the fault began. Histories of older versions do not record `beganUs`, so everything
+        // before the fault is discarded.
         this.endPeriod(event.beganUs ?? 0);
         if (this.health.hasUnhealedLinks) this.judging = false;
         this.forgetSince(event.beganUs ?? 0);
@@ -224,7 +234,8 @@ class SteadyServiceChecker implements ProgressRule {
     };
     const base = { checker: this.name, facts, anomalies };
     if (first && !this.hasEnded) {
-      // A fault is recorded only after its probe, so an interrupted run may lack the fault that caused this.
+      // Report `unknown` if the run was interrupted. A fault is recorded only after its probe, so the history may lack
+      // the fault that caused the violation.
       const summary =
         'The run was interrupted, so it is not known whether a fault had begun when clients were not served well.';
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
@@ -274,7 +285,10 @@ class SteadyServiceChecker implements ProgressRule {
     return ELECTIONS.served * this.electionUs + KNOWN_AFTER_US;
   }
 
-  /** A stall counts like a fault: it ends the period, and a new one begins after it. */
+  /**
+   * Handles stalls of a real machine. A stall counts like a fault: it ends the calm period, and a new period begins
+   * after it.
+   */
   private observeMachine(machine: RealMachine, event: RunEvent): void {
     const stalledUs = this.period && machine.stalledSince(this.period.quorum, event.timeUs);
     if (stalledUs !== undefined) {
@@ -284,7 +298,7 @@ class SteadyServiceChecker implements ProgressRule {
     }
     if (event.kind === 'invoke') this.invokedUs.set(event.process, event.timeUs);
     if (event.kind === 'fault') {
-      // A node that is being killed has not stalled.
+      // Forget the stalls seen since this fault began: a node that was being killed only looked stalled.
       this.stallsUs = this.stallsUs.filter((timeUs) => timeUs < (event.beganUs ?? 0));
       if (!event.probe.confirmed) this.judging = false;
     }
@@ -296,8 +310,11 @@ class SteadyServiceChecker implements ProgressRule {
 
   /**
    * Whether a failure is a deliberate refusal, such as a `cas` that found another value. A refusal counts as service.
-   * But clients of real servers also name a node when they timed out on it, or when it has no leader. A read is never
-   * refused, so only a failed read reveals those cases.
+   * It is recognized as a prompt `fail` that names a node.
+   *
+   * Clients of real servers also report such failures after a timeout, or when the node has no leader. Only reads
+   * reveal those cases, because a read is never refused. So on a real machine, a failed read does not count as a
+   * refusal.
    */
   private isRefusal({ kind, f, node, process, timeUs }: CompletionEvent): boolean {
     if (this.machine && f === 'read') return false;
@@ -309,8 +326,9 @@ class SteadyServiceChecker implements ProgressRule {
     const { period } = this;
     const invokedUs = this.invokedUs.get(process);
     if (!period || invokedUs === undefined) return;
-    // An operation that names no node counts only if it ended within twice its timeout. After that the harness abandons
-    // the client, which may have been holding a lock without contacting any node.
+    // Count the failure only if the request went to the quorum. If the completion names no node, assume so if it came
+    // within twice the timeout. After that the harness abandons the client, which may have been holding a lock without
+    // contacting any node.
     const askedQuorum =
       node === undefined ? timeUs - invokedUs < 2 * this.operationTimeoutUs : period.quorum.includes(node);
     if (askedQuorum) period.unservedUs.set(service, Math.max(invokedUs, period.unservedUs.get(service) ?? 0));
@@ -349,8 +367,8 @@ class SteadyServiceChecker implements ProgressRule {
   }
 
   /**
-   * Withdraws everything found since a fault began. Needed because a fault is recorded only once its probe has
-   * confirmed it, which may take long.
+   * Withdraws the violations and judged time since `beganUs`. This is needed because a fault is recorded only once its
+   * probe has confirmed it, which may be long after it began.
    */
   private forgetSince(beganUs: Micros): void {
     this.anomalies = this.anomalies.filter(({ toUs = 0 }) => toUs <= beganUs);
@@ -373,8 +391,8 @@ class SteadyServiceChecker implements ProgressRule {
   private observeInvocation(service: Service, timeUs: Micros): void {
     const { period } = this;
     const attempts = this.attemptsOf(service);
-    // While no client tried, it is unknown whether the cluster would have served. So the wait restarts after such a
-    // pause.
+    // Restart the measured wait if no client had a request in flight for longer than an election. It is unknown whether
+    // the cluster would have served in that time.
     const hasPaused = attempts.open === 0 && timeUs - attempts.endedUs > this.electionUs;
     attempts.open++;
     if (!period?.countsOutages) return;
@@ -399,8 +417,8 @@ class SteadyServiceChecker implements ProgressRule {
     const waitUs = untilUs - sinceUs;
     this.longestWaitUs = Math.max(this.longestWaitUs, waitUs);
     if (waitUs <= this.outageUs) return;
-    // With few clients, all may have spent that time on nodes that are cut off. So require that the quorum itself left
-    // a late request unserved.
+    // On a real machine, report the outage only if the quorum itself left a request unserved late in it. With few
+    // clients, all of them may have spent that time on nodes that are cut off.
     if (this.machine && (period.unservedUs.get(service) ?? 0) < sinceUs + this.outageUs / REAL.outage) return;
     this.anomalies.push({
       kind: 'outage',

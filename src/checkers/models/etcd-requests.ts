@@ -125,7 +125,7 @@ export function readResponse(
 ): EtcdResponse {
   const response = fields(value);
   for (const field of unsupportedFields(response, RESPONSE)) onUnused(field);
-  // A single member answers these requests without consensus, so the revision in its answer may be stale.
+  // Ignore the revision in these answers. A single member answers them without consensus, so it may be stale.
   if (request.f === 'compact' || request.f === 'defragment') return { revision: 0 };
   const persisted = response.Persisted === true;
   const revision = Math.max(0, number(persisted ? response.PersistedRevision : response.Revision));
@@ -133,7 +133,8 @@ export function readResponse(
   if (partial || request.f !== 'txn') return { revision };
   const { asOf, then, otherwise } = request;
   if (response.Range !== undefined && response.Range !== null) {
-    // With an unsupported field, even a stale result may be correct.
+    // Ignore the result and the revision of a range with an unsupported field. That field may make even a stale result
+    // correct.
     if (then[0]?.kind === 'range' && then[0].wants === 'unclear') return { revision: 0 };
     const result = resultOf(response.Range, then[0], onUnused);
     if (asOf > 0 && asOf !== revision) return { revision, past: result };
@@ -158,7 +159,10 @@ const RESPONSE = [...REQUEST, 'Revision', 'Persisted', 'PersistedRevision', 'Par
 const RESULT = ['KVs', 'Count', 'Deleted'];
 const FOUND = ['Key', 'Value', 'ModRevision', 'Version'];
 
-/** Names of the unsupported fields that have a non-zero value. Go also serializes unset fields, as zero values. */
+/**
+ * Names of the unsupported fields that have a non-zero value. Zero values are skipped, because Go also serializes unset
+ * fields.
+ */
 export function unsupportedFields(given: { readonly [key: string]: Value }, known: readonly string[]): string[] {
   return Object.keys(given).filter((name) => !known.includes(name) && isSet(given[name]));
 }

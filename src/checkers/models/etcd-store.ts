@@ -63,7 +63,8 @@ export function etcdStore(): EtcdStore {
       init: FRESH,
       step: (state, request, response) => stepOf(state, request, response, othersChanged()),
       hash: textOf,
-      // If operations are missing, a range can reveal unknown keys and so changes the state.
+      // If operations are missing from the history, nothing counts as read-only: a range can then reveal unknown keys,
+      // which changes the model's state.
       readOnly: (request) => !mayChange(request) && !othersChanged(),
       describe,
     },
@@ -96,7 +97,8 @@ function stepOf(
   const next = { ...state, keys: new Map(state.keys), leases: new Map(state.leases) };
   if (execute(next, request, response, anyLease)) return next;
   if (!othersChanged || response === undefined || response.revision <= state.revision) return undefined;
-  // A missing operation changed the store in between. The request itself may be the last change.
+  // Assume that operations missing from the history changed the store, and skip ahead with all keys unknown. Try two
+  // revisions, because the request itself may have made the last change.
   for (const revision of [response.revision, response.revision - 1]) {
     if (revision <= state.revision) continue;
     const skipped: EtcdState = { revision, keys: new Map(), closed: false, leases: new Map(state.leases) };
@@ -154,7 +156,7 @@ export function fails(state: EtcdState, { conditions }: EtcdTransaction): boolea
   for (const { key, revision, version } of conditions) {
     const held = lookUp(state, key);
     const actual = version === 0 ? (held?.revision ?? 0) : (held?.version ?? 0);
-    // The version of an existing key is unknown if it is 0.
+    // The outcome is unknown if the key is unknown, or if the condition needs a version that is unknown (stored as 0).
     if (held === undefined || (version !== 0 && held !== null && actual === 0)) failure = undefined;
     else if (actual !== (version === 0 ? revision : version)) return true;
   }
@@ -169,7 +171,7 @@ function transact(
 ): boolean {
   const answer = response?.txn;
   const failure = fails(state, request) ?? answer?.failure;
-  // Unknown which branch was executed, so every key is unknown now.
+  // It is unknown which branch was executed, so forget all keys.
   if (failure === undefined) {
     forget(state);
     return true;
@@ -185,7 +187,7 @@ function transact(
         if (result !== undefined && !finds(state, step, result)) return false;
         break;
       case 'put': {
-        // etcd refuses a put with a lease that does not exist.
+        // Skip the put if its lease does not exist: etcd refuses it.
         if (step.lease !== '' && !state.leases.has(step.lease) && !mayExist(step.lease)) break;
         const before = lookUp(state, step.key);
         const version = before === undefined || before?.version === 0 ? 0 : (before?.version ?? 0) + 1;

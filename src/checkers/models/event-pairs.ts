@@ -55,7 +55,10 @@ export function elementsIn(answer: Value, f: string, timeUs: number, object: str
   throw unreadable(timeUs, `a ${f} of a ${object} must answer a list`);
 }
 
-/** Whether the operation is a read after all updates have had time to spread: `final-read`, `last-read`, … */
+/**
+ * Whether `f` names a final read, such as `final-read` or `last-read`. It comes after all updates have had time to
+ * propagate.
+ */
 export function isFinalRead(f: string): boolean {
   return FINAL_READS.test(f);
 }

@@ -25,9 +25,9 @@ export interface InferredModel {
 }
 
 /**
- * For each model whose operations are also used with weaker guarantees, the list of possible guarantees. Jepsen and
- * Maelstrom test queues without an order, sets with stale reads, and counters of which only the final reads must be
- * right.
+ * Some operations fit several consistency guarantees. For each such model, this lists the possible guarantees and picks
+ * the one to assume. For example, Jepsen and Maelstrom test queues without an order, sets with stale reads, and
+ * counters of which only the final reads must be right.
  */
 export const UNSTATED: Partial<Readonly<Record<ModelName, UnstatedGuarantees<ModelName>>>> = {
   'fifo-queue': {

@@ -179,7 +179,10 @@ function balancesFrom(initial: Value | undefined): Balances | null {
   return balances;
 }
 
-/** Accepts what other tools write for an empty object: Knossos starts a mutex as `false`. */
+/**
+ * Checks that `initial` stands for an empty object, and returns the model. Other tools have several spellings for that:
+ * Knossos, for example, starts a mutex as `false`.
+ */
 function startingEmpty<T extends { readonly name: string }>(model: T, initial: Value | undefined): T {
   const empty =
     initial === undefined || initial === null || initial === false || initial === '' || isEmptyList(initial);

@@ -5,7 +5,7 @@ import { conclusion, interval } from './shared-sentences.js';
 /** One operation in the words of its model. */
 export interface DescribedOperation {
   readonly process: number;
-  /** "dequeue() = 3" */
+  /** The operation as text, such as "dequeue() = 3". */
   readonly text: string;
   readonly call: Micros;
   /** Absent if its outcome is unknown. */
@@ -20,9 +20,9 @@ export interface ObjectViolation {
   readonly operations: readonly DescribedOperation[];
 }
 
-/** The violation of an object of any model: which operations cannot all have had their recorded results. */
+/** Describes a violation for any model, by listing the operations that cannot all have had their recorded results. */
 export function describeObjectViolation({ key, minimal, operations }: ObjectViolation): Anomaly {
-  // The history became wrong when the last of these results arrived.
+  // Blame the operation that returned last: the history became illegal when its result arrived.
   const violating = operations.reduce((last, each) => ((each.return ?? 0) > (last.return ?? 0) ? each : last));
   const where = key === '' ? '' : ` on ${key}`;
   return {

@@ -2,8 +2,8 @@ import type { Scalar } from '../../linearizability-checker/index.js';
 import { type Recorded, valueAfter, writtenValue } from './recorded.js';
 
 /**
- * Separates replication lag from failover: a lagging replica's first stale read comes within this time of the write,
- * whereas a failover or a restart takes longer.
+ * The threshold between replication lag and a failover. A lagging replica's first stale read comes within this time of
+ * the write, whereas a failover or a restart takes longer.
  */
 const FAILOVER_US = 100_000;
 
@@ -35,7 +35,8 @@ export function lostWrite(
   );
   const later = all.filter((each) => each !== read && each.return !== undefined && each.call > read.call);
   const newest = new Set(missed.map(writtenValue));
-  // A value may be written again. Finding it after such a rewrite does not prove that the first write survived.
+  // The write is not lost if a later operation finds its value. Ignore a find if the value had been written again
+  // meanwhile, because it then does not prove that the first write survived.
   const foundAgain = later.filter((each) => newest.has(foundBy(each)));
   if (foundAgain.some((each) => (writerOf(foundBy(each) as Scalar, each.return as number)?.call ?? 0) < read.call)) {
     return undefined;
@@ -50,8 +51,8 @@ export function lostWrite(
   const last = all.reduce((latest, each) => (isAnsweredRead(each) && each.call > latest.call ? each : latest), read);
   const lastWriter = writerOf(valueAfter(last), last.return ?? last.call);
   const endsOlder = lastWriter ? (lastWriter.return ?? Infinity) < write.call : valueAfter(last) === initial;
-  // A single old read at the end may just be stale: if the write had been seen, or if another node answered the read
-  // soon after the write.
+  // If `read` is the last read, it may be merely stale. Assume so if some operation saw the write, or if another node
+  // answered the read soon after the write.
   const wasSeen =
     all.some((each) => each.call > write.call && foundBy(each) === writtenValue(write)) || newer !== write;
   const mayLag = read.node !== write.node && read.call - firstMissedUs < FAILOVER_US;

@@ -51,7 +51,10 @@ export function objectStates<State, Input, Output, Recorded extends ClientOperat
   return { object, before, steps, refused };
 }
 
-/** The state after an operation. The results of operations that were still running at the failure were not known yet. */
+/**
+ * The state after an operation. If the operation was still running at the failure (`endUs`), its result is ignored,
+ * because it was not known yet.
+ */
 function stepOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,

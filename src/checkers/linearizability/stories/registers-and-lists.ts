@@ -9,10 +9,12 @@ import { classify, clientOf, type ViolationContext } from './violation-kinds.js'
 /** Maximum number of updates that are added to a story to show where a value came from. */
 const MAX_ORIGINS = 8;
 
-/** The violation of a register or a list: what is wrong with which operation, and the operations that prove it. */
+/**
+ * Describes a violation of a register or a list: which operation is wrong and why, and the operations that prove it.
+ */
 export function describeViolation(context: ViolationContext): Anomaly {
   const { forced } = context;
-  // The history became wrong when the last of these results arrived.
+  // Blame the operation that returned last: the history became illegal when its result arrived.
   const violating = forced.reduce((last, each) => ((each.return ?? 0) > (last.return ?? 0) ? each : last));
   const { kind, observed, because } = classify(context, violating);
   const shown = [...new Set([...forced, ...origins(context)])].sort((left, right) => left.call - right.call);
@@ -38,7 +40,7 @@ function origins({ forced, all, refused }: ViolationContext): Recorded[] {
     if (input.f === 'cas') found.add(input.expected);
     if (input.f === 'read' && !Array.isArray(output)) found.add((output ?? null) as Scalar);
   }
-  // Only elements on which the lists differ: those that all of them contain explain nothing.
+  // For lists, take only the elements on which the reads differ. Elements that all reads contain explain nothing.
   for (const value of new Set(lists.flat())) {
     if (lists.length > 1 && !lists.every((list) => list.includes(value))) found.add(value);
   }

@@ -113,8 +113,8 @@ function whyNeverHeld(
     : '';
   if (writers.length === 0) {
     const failed = [...context.refused, ...context.all].find(writes);
-    // With few distinct values, some failed update usually has this value by coincidence. So a write to another key may
-    // be the better explanation.
+    // Report an aborted read, unless a write to another key explains the value better. With few distinct values, some
+    // failed update usually has the same value by coincidence.
     return failed && !(elsewhere && elsewhere.call > failed.call) && !(elsewhere && failed.call > endOf(operation))
       ? { kind: 'aborted-read', because: `, but the ${failed.input.f} of ${shown} by ${clientOf(failed)} had failed` }
       : { kind: 'impossible-read', because: `, but no client ${did} ${shown}${toKey}${instead}` };

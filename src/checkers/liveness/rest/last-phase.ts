@@ -22,14 +22,14 @@ import { UNCONDITIONAL, type Unserved } from './unserved.js';
 const VIRTUAL = {
   leastUs: usFromMs(300_000),
   /**
-   * In lengths of the run. With exponential backoff, a timeout may have grown as long as the run, and it may expire
-   * several times.
+   * A multiple of the run's length. With exponential backoff, a timeout may have grown as long as the run, and it may
+   * expire several times.
    */
   runs: 4,
   mostBacklogUs: usFromMs(6 * 3_600_000),
 } as const;
 
-/** In real time, the longest wait for a machine that keeps losing time. */
+/** The longest wait in real time, even if the machine stays overloaded. */
 const MOST_REAL_US = usFromMs(60_000);
 
 /** What the run has shown when its last phase begins. */
@@ -48,8 +48,8 @@ export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' |
    */
   readonly wasSlow: boolean;
   /**
-   * False for a user's workload, whose operations a correct cluster may always refuse, such as a write to a read-only
-   * key.
+   * Whether the workload is built in, so that it is known which operations must succeed. A correct cluster may always
+   * refuse an operation of a user's workload, such as a write to a read-only key.
    */
   readonly knowsOperations: boolean;
   /** Whether the history shows that the cluster recovered. */
@@ -102,8 +102,8 @@ export class LastPhase {
   private goals(): Goal[] {
     const { unserved, virtualTime, knowsOperations, hasRecovered, catchUp, electionUs } = this.run;
     const { settled, statuses, patience, mayStillRecover } = this;
-    // Repeat operations only in the simulator: a real server may rightly refuse a duplicate, such as a row whose key
-    // already exists.
+    // Repeat the unserved operations only in the simulator: a real server may rightly refuse a duplicate, such as a row
+    // whose key already exists.
     const repeats = virtualTime && (knowsOperations || !hasRecovered);
     const operations = repeats ? unserved.operations().filter(({ f }) => UNCONDITIONAL.has(f)) : [];
     return [
@@ -122,8 +122,8 @@ export class LastPhase {
     const { statuses, patience } = this;
     const rule = catchUp?.waited ? catchUp.rule : undefined;
     return [
-      // Check this before any new update is sent: an update would hide a node that catches up only when there is new
-      // traffic.
+      // Check the lagging nodes before any new update is sent. An update would hide a node that catches up only when
+      // there is new traffic.
       ...(rule?.leftBehind().length ? [caughtUpLate(rule, statuses, patience)] : []),
       ...unserved.operations().map((operation) => repeated(operation, patience)),
       ...(unserved.hadUpdates ? [anyUpdate(patience)] : []),
@@ -148,7 +148,8 @@ export class LastPhase {
       return nowUs >= Math.max(sinceUs, drainedUs) + Math.max(VIRTUAL.leastUs, VIRTUAL.runs * this.startUs);
     }
     const isPastLimit = !wasSlow || health.usableUs(unserved.recoveryUs, this.unservedUs) > 1.1 * usFromMs(recoveryMs);
-    // The client may run into its timeout at each follower before it finds the leader.
+    // After timeouts, allow one operation timeout for each node, plus one. The client may time out at every follower
+    // before it finds the leader.
     const askingUs = (this.hadTimeouts && !wasSlow ? nodes.length + 1 : 2) * usFromMs(operationTimeoutMs);
     return (isPastLimit && health.usableUs(sinceUs, nowUs) >= askingUs) || nowUs - sinceUs >= MOST_REAL_US + askingUs;
   };

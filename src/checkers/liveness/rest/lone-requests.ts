@@ -6,8 +6,8 @@ import type { Statuses } from './statuses.js';
 import { nameOf } from './unserved.js';
 
 /**
- * Number of consecutive tries that must fail. A single try may be spoiled by a late request from the load, or by an old
- * timer.
+ * Number of consecutive tries that must fail to make a violation. A single try may be spoiled by a late request from
+ * the load, or by an old timer.
  */
 export const TRIES = 3;
 
@@ -29,7 +29,7 @@ export interface LoneRequestsOptions {
   readonly promisesEachAnswer: boolean;
 }
 
-/** One attempt at an {@link Exam}. It begins when all nodes agree. */
+/** One attempt at an {@link Exam}. It begins when all nodes agree on the leader, the term and the commit index. */
 interface Try {
   readonly exam: Exam;
   readonly leader: NodeId | undefined;

@@ -4,8 +4,8 @@ import { leads } from '../leaderships.js';
 
 interface Signs {
   /**
-   * The node's connected component, where a node is linked to every node that it has named as its leader. All members
-   * share this set.
+   * The nodes connected with this one, where each node is linked to every node that it has named as its leader. All
+   * nodes of a group share the same `Set` object.
    */
   group: Set<NodeId>;
   hasServed: boolean;
@@ -17,7 +17,10 @@ interface Signs {
   commitIndex: number | undefined;
 }
 
-/** Collects, over a whole run, the signs that each node belongs to the cluster. Clients do not notice servers that never joined it. */
+/**
+ * Collects, over a whole run, the evidence that each node belongs to the cluster. Clients alone would not notice a
+ * server that never joined.
+ */
 export class Members {
   private readonly signs = new Map<NodeId, Signs>();
   /** Whether the adapter reports which node each node believes to be the leader. */
@@ -44,10 +47,11 @@ export class Members {
   hasJoined(node: NodeId, leader: NodeId): boolean {
     const [own, leaders] = [this.of(node), this.of(leader)];
     if (own.group.has(leader)) return true;
-    // The node's group is a separate cluster if one of its members has led. If none has, the status probably identifies
-    // leaders by something other than node names.
+    // The node is in a group without `leader`. That group is a separate cluster if one of its members has led. If none
+    // has, accept the node: its status probably identifies leaders by something other than node names.
     if (own.group.size > 1) return ![...own.group].some((other) => this.of(other).hasLed);
-    // The node has led but never followed, so it may be a single-node cluster of its own.
+    // A node that has led but never followed may be a single-node cluster of its own. Accept it only if the adapter
+    // never reports leaders' names, so that there is no way to tell.
     if (own.hasLed && !own.hasFollowed) return !this.namesLeaders;
     if (own.commitIndex !== undefined && (leaders.commitIndex ?? 0) > 0) return own.commitIndex > 0;
     if (own.hasLed || own.hasServed) return true;

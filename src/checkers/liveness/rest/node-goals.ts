@@ -32,8 +32,9 @@ export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: Pat
 }
 
 /**
- * The goal for a run that did not wait for its nodes: each must catch up now. A leader need not tell idle followers
- * about a commit, so a node counts as stuck only if it makes no progress while new updates succeed.
+ * The goal that every node catches up, for a run that did not wait for that after its final reads. A node counts as
+ * stuck only if it makes no progress while new updates succeed, because a leader need not tell idle followers about a
+ * commit.
  */
 export function caughtUp(catchUp: CatchUp, statuses: Statuses): Goal {
   let polls = 0;

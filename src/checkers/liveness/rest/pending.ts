@@ -11,18 +11,21 @@ export type Pending =
   | { readonly kind: 'update' }
   /** Ask the leader to add the node. */
   | { readonly kind: 'member'; readonly node: NodeId }
-  /** Poll the nodes, and wait. With `nudges`, send an update too: some nodes learn of a commit only with the next one. */
+  /**
+   * Poll the nodes' statuses, and wait `pauseUs`. With `nudges`, also send an update, because some nodes learn of a
+   * commit only with the next update.
+   */
   | { readonly kind: 'statuses'; readonly pauseUs: Micros; readonly nudges?: boolean };
 
 /** A goal that the cluster did not meet in time. */
 export interface Lack {
-  /** `stuck`, `never-succeeded`, `needless-election`, … */
+  /** The violated rule, such as `stuck`, `never-succeeded` or `needless-election`. */
   readonly rule: string;
   /** A phrase that describes the failure: "n2 did not catch up in another 5 min". */
   readonly said: string;
   /**
-   * `unknown` if a correct system whose adapter reports little would look the same; `warning` if a correct system may
-   * behave this way.
+   * The verdict. It is `unknown` if a correct system with a terse `status` would look the same, and `warning` if a
+   * correct system may behave this way.
    */
   readonly weight: 'invalid' | 'unknown' | 'warning';
 }

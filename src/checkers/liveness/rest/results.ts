@@ -15,12 +15,12 @@ export const RESTED_MS = 'restedMs';
 /** The checks whose violations mean that the cluster was slow, unless the last phase finds that it is stuck. */
 export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY, 'steady-service', 'catch-up'];
 
-/** The checks of a run that had no last phase, with the reason. */
+/** For a run without a last phase: appends an `at-rest` result that says why it was not judged. */
 export function withoutLastPhase(checks: readonly CheckResult[], reason: string): CheckResult[] {
   return [...checks, notJudged(reason, 0)];
 }
 
-/** The checks of a run, revised by what its last phase showed, and the check `at-rest`. */
+/** Revises the results of a run's checks by what its last phase showed, and appends the result of `at-rest`. */
 export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase | undefined): CheckResult[] {
   if (!phase?.end || phase.convergence.pending()) {
     const summary =
@@ -43,7 +43,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
   const revised = checks.map((check): CheckResult => {
     const { checker, facts } = check;
     if (checker !== owner) return check;
-    // If that check is already invalid, keep its own story, as `catch-up` provides.
+    // Leave a check alone if it is already invalid: it has its own story, as `catch-up` does.
     return check.verdict === 'invalid' ? check : { checker, verdict: 'invalid', summary, anomalies, facts };
   });
   return [...revised, notJudged(`${owner} failed first`, tookUs)];
@@ -71,7 +71,8 @@ function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): Chec
       `The cluster was slow, not stuck: without load, it had done what was missing ${formatDuration(tookUs)} after the run.`,
     );
   }
-  // In real time, waiting long enough to prove that the cluster is stuck would cost too much.
+  // In real time, only add the finding to the summary, without a `stuck` anomaly. Waiting long enough to prove that the
+  // cluster is stuck would take too long.
   if (!run.virtualTime) return adding(`Without load, ${failure.said}.`);
   const story = [`${showTime(startUs + tookUs)}: ${failure.said}.`];
   const stuck = {
@@ -139,7 +140,10 @@ function notJudged(reason: string, tookUs: Micros): CheckResult {
   };
 }
 
-/** The anomaly is dated at the end of the history, so that the story presents earlier failures as its cause. */
+/**
+ * Builds an anomaly of the last phase. It is dated at the end of the history, so that the report's story presents
+ * earlier failures as its cause.
+ */
 function anomalyOf(kind: string, title: string, story: readonly string[], { startUs }: LastPhase): Anomaly {
   const ended = `${showTime(startUs)}: all faults were healed, and the load had ended. liveness.ndjson has what followed.`;
   return { kind, title, story: [ended, ...story], operations: [], fromUs: startUs, toUs: startUs };

@@ -10,12 +10,12 @@ import { isWritingTransaction, type Kind, nameOf, UNCONDITIONAL } from './unserv
 export const STUCK = 'stuck';
 export const NEVER_SUCCEEDED = 'never-succeeded';
 
-/** Whether a cluster that has been asked for something since `sinceUs` has had enough time at `nowUs`. */
+/** Whether the cluster has had enough time by `nowUs` for a request that was first made at `sinceUs`. */
 export type Patience = (sinceUs: Micros, nowUs: Micros) => boolean;
 
 /**
- * An operation that must succeed counts as refused for good after this many refusals over this many election times. A
- * correct cluster refuses it only during an election, or at a follower.
+ * An operation that must succeed counts as permanently refused after `times` refusals that span at least `elections`
+ * election times. A correct cluster refuses it only during an election, or at a follower.
  */
 const REFUSED = { times: 60, elections: 3 } as const;
 
@@ -25,7 +25,7 @@ export const NOTABLE_TRIES = 20;
 interface KindLimits {
   readonly patience: Patience;
   readonly electionUs: Micros;
-  /** False for a user's workload, whose operations a correct cluster may always refuse. */
+  /** Whether the workload is built in. A correct cluster may always refuse an operation of a user's workload. */
   readonly knowsOperations: boolean;
 }
 
@@ -74,8 +74,8 @@ class ServiceGoal implements Goal {
 }
 
 /**
- * The goal that the cluster now serves an operation that it left unserved. If it may rightly refuse that operation, a
- * refusal counts as served.
+ * The goal that the cluster now serves an operation that failed or timed out during the run. If a correct cluster may
+ * refuse the operation, as with `cas`, a refusal counts as served.
  */
 export function repeated(operation: Operation, patience: Patience): Goal {
   const { f, key } = operation;
@@ -89,8 +89,8 @@ export function repeated(operation: Operation, patience: Patience): Goal {
 }
 
 /**
- * The goal that some new update succeeds. The refusal of a repeated update proves nothing, because a broken cluster
- * would refuse it too.
+ * The goal that some new update succeeds. Repeating old updates is not enough: their refusal counts as served, and a
+ * broken cluster would refuse them too.
  */
 export function anyUpdate(patience: Patience): Goal {
   return new ServiceGoal({

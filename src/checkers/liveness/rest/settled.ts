@@ -12,7 +12,10 @@ import type { Statuses } from './statuses.js';
 
 /** All limits are multiples of the election time. */
 const LIMITS = {
-  /** How long one leader must stay. A needless election would begin within one election time of the last request. */
+  /**
+   * How long one leader must stay. That is enough to see a needless election, which would begin within one election
+   * time of the last request.
+   */
   quiet: 1.25,
   /** Time until the nodes must agree. */
   patience: 10,
@@ -20,8 +23,8 @@ const LIMITS = {
 } as const;
 
 /**
- * Number of consecutive leaders that must be replaced, each after other nodes had followed it, before that is a
- * violation.
+ * The check fails once this many leaders in a row have been replaced. A leader counts only if other nodes had followed
+ * it.
  */
 const NEEDLESS = 5;
 
@@ -42,7 +45,7 @@ export interface SettledOptions {
 
 /** The goal that, without load and faults, every node answers and belongs to the cluster, and one leader stays. */
 export class Settled implements Goal {
-  /** The latest answer of each node. On a busy machine, a node may miss a poll. */
+  /** The latest status in which each node was up. It is kept because a node may miss a poll on a busy machine. */
   private readonly answers = new Map<NodeId, NodeStatus>();
   private polls: { readonly firstUs: Micros; readonly lastUs: Micros } | undefined;
   /** The latest leader that the other nodes followed, and since when. */

@@ -29,7 +29,7 @@ export interface Kind {
 /** Tracks the operations that the cluster did not serve during a run, so that the last phase can repeat them. */
 export class Unserved {
   private readonly invoked = new Map<ProcessId, InvokeEvent>();
-  /** The latest unserved operation for each `f` and key, unless a later one succeeded. A transaction has no key. */
+  /** For each `f` and key (see {@link nameOf}): the latest unserved operation, unless a later one succeeded. */
   private readonly latest = new Map<string, { readonly operation: Operation; readonly endUs: Micros }>();
   readonly kinds = new Map<string, Kind>();
   /** How long a correct cluster may need to drain the backlog of all operations so far. */
@@ -37,8 +37,8 @@ export class Unserved {
   /** When the faults were healed. */
   recoveryUs: Micros = Number.POSITIVE_INFINITY;
   /**
-   * Failures since {@link recoveryUs}: the nodes on which operations failed, whether every failure was a prompt
-   * refusal, and the time of the latest failed invocation.
+   * Failures since {@link recoveryUs}. `nodes`: where operations failed. `areRefusals`: whether every failure was a
+   * prompt refusal, not a timeout. `lastUs`: when the latest unserved operation was invoked.
    */
   readonly failures = { nodes: new Set<NodeId | undefined>(), areRefusals: true, lastUs: 0 };
 
@@ -46,7 +46,8 @@ export class Unserved {
   private readonly writes = { hasFailed: false, hasRecovered: false };
 
   /**
-   * The node that answers each process. Becomes undefined as soon as some process is answered by two different nodes.
+   * The node that answers each process, as long as every process sticks to one node. The whole map becomes undefined
+   * once a process is answered by a second node.
    */
   private nodeOf: Map<ProcessId, NodeId | undefined> | undefined = new Map();
 
@@ -124,7 +125,9 @@ export function isWritingTransaction(operation: Operation): boolean {
   return operation.f === 'txn' && !onlyReads(operation);
 }
 
-/** Operations of one kind on one key have the same name. Without a key, the value takes its place. */
+/**
+ * A name that identifies an operation by its `f` and key. For an operation without a key, the value is used instead.
+ */
 export function nameOf({ f, key, value }: Operation): string {
   return `${f} ${key ?? JSON.stringify(value)}`;
 }
