@@ -16,13 +16,13 @@ export interface RunLimits {
   readonly mostEvents?: number | undefined;
   /** Whether the run ends soon after a safety violation. */
   readonly endsAtViolation?: boolean | undefined;
-  /** Real time that the run has left. */
+  /** Returns how much real time the run has left. */
   readonly leftMs?: (() => number) | undefined;
-  /** The cut of an earlier run with the same events. This run ends at the same point. */
+  /** For a replay: where the original run was cut off. This run ends after the same number of events. */
   readonly repeats?: Cut | undefined;
 }
 
-/** The time that each checker still gets when the run has none left. */
+/** The time budget that each checker gets even if the run has no time left. */
 const LAST_CHECK_MS = 500;
 
 /** How often the clock is polled while a run waits. */
@@ -38,13 +38,13 @@ const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
 export class CutOff {
   /** Undefined unless the run was cut off. */
   cut: Cut | undefined;
-  /** Aborted by the cut, and by the user. */
+  /** Aborted when the run is cut off, and when the user interrupts it. */
   readonly signal: AbortSignal;
   private readonly stop = new AbortController();
   private events = 0;
   private latestUs: Micros = 0;
 
-  /** @param onCut called before anything else happens in the run */
+  /** @param onCut called at the cut, before anything else happens in the run */
   constructor(
     private readonly limits: RunLimits,
     private readonly usersSignal: AbortSignal,
@@ -62,7 +62,10 @@ export class CutOff {
     else if (this.events === mostEvents) this.end('events');
   }
 
-  /** Checks the deadline. A simulation calls this itself, because it blocks timers for long periods. */
+  /**
+   * Cuts the run off if its real time is up. A simulation calls this directly, because it blocks the polling timer for
+   * long periods.
+   */
   look(): void {
     if (this.isLate()) this.end('time');
   }
@@ -130,7 +133,9 @@ export class CutOff {
   }
 }
 
-/** The checks of a run that was cut off: the safety checks, and one that says what is missing. */
+/**
+ * The checks of a run that was cut off: its safety checks, plus a `cut-off` check that says why the others are missing.
+ */
 export function judgedForSafety(
   checks: readonly CheckResult[],
   checkers: readonly Checker[],

@@ -32,8 +32,8 @@ export interface RunEnvironment {
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
   readonly hashed?: boolean;
   /**
-   * Whether to delete the trace, by far the largest file, of a simulated run: a replay restores it. `true` means that of
-   * every valid run; a function decides for each run.
+   * Whether to delete the trace of a simulated run. It is by far the largest file, and a replay restores it. `true`
+   * deletes the trace of every valid run; a function decides for each run.
    */
   readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
   /**

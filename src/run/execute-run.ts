@@ -59,7 +59,7 @@ export async function executeRun(options: RunOptions, environment: RunEnvironmen
   return new Run(plan, environment, new Date()).execute();
 }
 
-/** Whether the caller relies on a replay for the trace of this run. */
+/** Whether this run's trace is to be deleted, because the caller can restore it by a replay. */
 export function dropsTrace(
   { dropReplayableTrace: drop }: Pick<RunEnvironment, 'dropReplayableTrace'>,
   record: RunRecord,
@@ -83,7 +83,7 @@ class Run {
   private readonly cues = new Cues();
   private readonly runCounts = new RunCounts();
   private readonly facts: Record<string, string>;
-  /** Judges the crashes after the run's last event. */
+  /** A second crash checker, for crashes that happen after the recorder is closed. */
   private readonly lateCrashes = crashes();
   /** The logs of nodes that have one. */
   private readonly logs = new Map<NodeId, ServerLog>();
@@ -98,7 +98,10 @@ class Run {
   private cluster: Cluster | undefined;
   private phases: RunPhases | undefined;
   private durationUs: Micros = 0;
-  /** Effects of a known bug, counted by the backend. If undefined, the nodes' statuses are counted instead. */
+  /**
+   * How often an injected bug took effect, as counted by the backend. If undefined, the counts come from the nodes'
+   * statuses.
+   */
   private bugEffects: RunRecord['counts']['bugEffects'];
   private error: RunRecord['error'];
 
@@ -159,7 +162,8 @@ class Run {
       onStored: (event, bytes) => this.writer?.observe(event, bytes),
       folder: this.folder,
       hashed: plan.traits.replayable && (environment.hashed === true || this.folder !== undefined),
-      // Buffering is safe if a replay can restore the end of the history. It cannot if a user's plugin hangs again.
+      // Buffer the history only if a replay can restore a lost end. With a user's plugin it may not: a plugin that hung
+      // the run would hang the replay too.
       buffered: plan.traits.replayable && (environment.dropReplayableTrace === true || !options.usersPlugins),
       hasOwnSteps: this.ownSteps !== undefined,
       checkers,
@@ -190,8 +194,9 @@ class Run {
     const removeCluster = () => this.keepingError(() => this.cluster?.[Symbol.asyncDispose]());
     if (!virtualTime) this.livenessLog.measure();
     await this.keepingError(() => this.cutOff.during(() => this.runCluster()));
-    // Real nodes deliver their logs when they are removed, so their last phase comes before the checks. Simulated nodes
-    // stand still meanwhile, so theirs comes afterwards, and only if the history is safe.
+    // With real nodes, the last phase (`rest`) comes before the checks: the checks need the nodes' logs, which arrive
+    // only when the cluster is removed. A simulated cluster can stand still during the checks, so its last phase comes
+    // after them, and only if the history is safe.
     if (!virtualTime) {
       await this.rest([]);
       this.livenessLog.stopMeasuring();
@@ -207,7 +212,8 @@ class Run {
     }
     checks = this.cutOff.judged(checks, this.checkers) ?? this.livenessLog.conclude(checks, this.error);
     checks = this.likelyCause.addTo(checks);
-    // Node reports a rejected promise only between tasks.
+    // Yield to the event loop, so that a plugin's unhandled rejections are seen before the verdict. Node reports them
+    // only between tasks.
     if (this.plan.options.usersPlugins) await setImmediate();
     checks = this.unserving.addTo(this.circumstances.addTo(checks), this.logs);
     Object.assign(this.facts, this.versions.facts(this.plan.system.name, this.folder ? this.logs.values() : []));
@@ -216,7 +222,8 @@ class Run {
   }
 
   private endAtViolation(): void {
-    // A cluster that does not come up has an error of its own.
+    // Cut the run off only while it is in progress. Before its first phase, a cluster that fails to start should end
+    // with its own error instead.
     const { phase = 'end' } = this.runCounts;
     if (phase !== 'end') this.cutOff.end('violation');
   }
@@ -403,7 +410,7 @@ class Run {
     });
   }
 
-  /** Runs a step and keeps its error for the record, which then cannot be valid. */
+  /** Runs a step. If it throws, the error goes into the run's record, and the run cannot be valid. */
   private async keepingError(step: () => void | Promise<void>): Promise<void> {
     try {
       await step();
@@ -412,7 +419,7 @@ class Run {
     }
   }
 
-  /** Keeps the first error only: later ones follow from it. */
+  /** Stores an error for the run's record. Only the first is kept, because later ones follow from it. */
   private keepError(thrown: unknown): void {
     const error = this.error ? thrown : this.plugins.blame(thrown);
     this.error ??= {

@@ -7,7 +7,9 @@ import { isUsers } from './catalogue/plugin-files.js';
 import { pluginStack } from './catalogue/plugin-stack.js';
 import type { RunPlan } from './plan/plan-run.js';
 
-/** Factory functions, whose results contain more of the plugin's functions, and the label for each result. */
+/**
+ * A plugin's factory functions, whose results are watched too. The value is how an error message refers to the result.
+ */
 const MAKERS: Readonly<Record<string, string>> = {
   client: "its client's ",
   create: '',
@@ -29,7 +31,7 @@ interface Throws {
  * exception's effect: some end the run, and others only make an operation's outcome unknown.
  */
 export class PluginWatch {
-  /** By their description: "system mine threw in status". */
+  /** The exceptions, keyed by a description such as "system mine threw in status". */
   private readonly thrown = new Map<string, Throws>();
 
   /** @param onStray receives errors that nobody could catch, such as a rejected promise that nobody awaits */
@@ -69,7 +71,8 @@ export class PluginWatch {
       if (!(error instanceof AssayError)) {
         return new AssayError('plugin', `${asError(cause).message} (${what})`, undefined, { cause });
       }
-      // The message already names the plugin. An error with the code `plugin` gets its stack from its cause.
+      // The message already names the plugin, so only the stack is added. An error with the code `plugin` needs not
+      // even that: its stack is later taken from its cause.
       if (error.code === 'plugin') return error;
       return new AssayError(error.code, [error.message, ...pluginStack(cause)].join('\n'), error.wayOut);
     }
@@ -90,7 +93,7 @@ export class PluginWatch {
   }
 
   private watch<T extends object>(object: T, plugin: string, part: string): T {
-    // A proxy cannot change what a frozen object returns.
+    // Proxy a child of a frozen object: a proxy may not return other values than its frozen target has.
     const target: T = Object.isFrozen(object) ? Object.create(object) : object;
     return new Proxy(target, {
       get: (_, name) => {

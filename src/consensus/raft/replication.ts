@@ -26,7 +26,7 @@ export class Replication {
     node.persistence.logChanged(index);
     node.trace({ name: 'Append', term: node.currentTerm, from: index, entries: node.log.slice(index, index) });
     if (entry.configuration !== undefined) node.membership.useConfiguration();
-    // The followers get the entry while the leader writes it to its own disk (thesis §10.2.1).
+    // Send the entry to the followers now, in parallel with the leader's own disk write (thesis §10.2.1).
     for (const progress of node.progress.values()) this.replicate(progress);
     node.commitment.advanceLeaderCommit();
   }
@@ -94,7 +94,8 @@ export class Replication {
   sendHeartbeat(progress: Progress): void {
     const { node } = this;
     if (progress.state === 'snapshot') {
-      // The leader does not know how much of the follower's log matches, but the empty prefix always does.
+      // Use `prevLogIndex` 0, which every log matches: the leader does not know how much of this follower's log matches
+      // its own.
       this.sendAsLeader(progress, {
         type: 'AppendEntries',
         term: node.currentTerm,
@@ -106,7 +107,8 @@ export class Replication {
         sentAtUs: node.nowUs,
       });
     } else {
-      // Sends a snapshot instead if the log was compacted beyond `nextIndex` while the follower did not answer.
+      // This call starts a snapshot transfer instead if the log was compacted beyond `nextIndex` while the follower was
+      // silent.
       this.sendAppendEntries(progress, progress.nextIndex - 1);
     }
   }
@@ -127,7 +129,8 @@ export class Replication {
         progress.sentSinceHeartbeat = false;
         continue;
       }
-      // Nothing was sent for a whole heartbeat interval, so the last message or its response may have been lost.
+      // Probe again, or send a heartbeat. Nothing was sent for a whole interval, so the last message or its response
+      // may have been lost.
       if (progress.state === 'probe') {
         progress.paused = false;
         this.replicate(progress);
@@ -138,7 +141,10 @@ export class Replication {
     }
   }
 
-  /** CheckQuorum: a leader without a majority steps down, so that its clients need not wait in vain (thesis §6.2). */
+  /**
+   * Whether a majority has responded within an election timeout (CheckQuorum, thesis §6.2). If not, the leader steps
+   * down, so that its clients need not wait in vain.
+   */
   private hearsFromMajority(): boolean {
     const { node } = this;
     return !node.isSilentSince(node.quorum.agreed(node.nowUs, lastContactUsOf));
@@ -151,7 +157,8 @@ export class Replication {
     if (message.success) {
       this.recordMatch(progress, message.matchIndex);
     } else if (message.prevLogIndex > progress.matchIndex) {
-      // §5.3: `nextIndex` goes back by a whole term at a time. In `probe`, responses to earlier messages are ignored.
+      // Move `nextIndex` back, by a whole term at a time (§5.3). In `probe`, only a rejection of the latest message
+      // counts.
       if (progress.state === 'replicate' || progress.nextIndex === message.prevLogIndex + 1) {
         const next = this.understandsHint(message)
           ? this.indexAfterConflict(message)
@@ -204,7 +211,7 @@ export class Replication {
     }
     if (advanced) node.commitment.advanceLeaderCommit();
     node.membership.changeConfiguration();
-    // Committing its own removal may have ended this node's leadership.
+    // Check the role again: the calls above may have committed this node's own removal, which ends its leadership.
     if (node.role !== 'leader') return;
     this.replicate(progress);
     node.leadershipTransfer.sendTimeoutNow(progress);

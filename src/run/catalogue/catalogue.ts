@@ -80,7 +80,8 @@ export async function loadCatalogue(
   return catalogueOf((kind) => {
     const own = builtInFiles(kind);
     if (folder === undefined) return [...own.values()];
-    // In a checkout of Assay, `folder` holds the sources of the plugins that are loaded from the build.
+    // If `folder` is a checkout of Assay, its files are the sources of the built-in plugins. Skip them: those are
+    // loaded from the build.
     const isSource = (file: string) => resolve(folder) === packageFolder() && own.has(stem(file));
     return [...own.values(), ...pluginFiles(resolve(folder, kind)).filter((file) => admits(file) && !isSource(file))];
   });
@@ -156,9 +157,10 @@ export function requireUnbroken(catalogue: Catalogue, kinds: readonly PluginKind
 }
 
 /**
- * For commands that use every workload and nemesis, and would silently test less if one were missing.
+ * Requires that no workload or nemesis failed to load. Commands that use all of them call this, because they would
+ * otherwise silently test less.
  *
- * @throws AssayError `plugin` if a file with one of them is broken
+ * @throws AssayError `plugin` if the file of a workload or nemesis is broken
  */
 export function requireAllWorkloadsAndNemeses(catalogue: Catalogue): void {
   requireUnbroken(catalogue, ['workloads', 'nemeses']);
@@ -202,7 +204,7 @@ export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): Plugin
   const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };
   for (const kind of PLUGIN_KINDS) {
     for (const name of names[kind]) {
-      // Such a workload is loaded with the system's file.
+      // A system's own workload needs no file of its own: it is loaded with the system's file.
       if (kind === 'workloads' && system?.ownWorkloads?.includes(findWorkload(system, name, catalogue))) continue;
       const plugin = catalogue[kind].get(name);
       const file = plugin && fileOf(plugin);
@@ -214,8 +216,9 @@ export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): Plugin
 }
 
 /**
- * The Docker backend, except that it refuses a user's hosted system. The node program looks up its protocol by the
- * system's name, so it would run the built-in protocol instead of a user's with the same name.
+ * The Docker backend, except that it refuses a hosted system that the user wrote. The node program in the container
+ * looks up protocols by the system's name and has only the built-in ones. It would silently run a built-in protocol of
+ * the same name.
  */
 const containers: Backend = {
   ...dockerBackend,
@@ -258,7 +261,7 @@ export function findWorkload({ ownWorkloads }: System, name: string, { workloads
   return find('workload', name, inPlaceOf(workloads, [...own, ...others]));
 }
 
-/** Whether the nodes of such a run are guests of the simulator. */
+/** Whether this system's nodes run as guests (other people's code inside the simulator) on this backend. */
 export function hasGuests(run: { readonly system: string; readonly backend: string }, catalogue: Catalogue): boolean {
   const system = catalogue.systems.get(run.system);
   return system !== undefined && areGuests(system, traitsOf(run.backend, catalogue));

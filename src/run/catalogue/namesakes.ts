@@ -14,13 +14,13 @@ import {
 } from './plugin-files.js';
 
 /**
- * A plugin name may refer to a built-in plugin or to a user's. So results record which of their plugins were the
- * user's, and commands that read or resume them get the same ones.
+ * Plugin names by kind. A name may refer to a built-in plugin or to a user's. So a stored result records which of its
+ * plugins were the user's, and commands that read or resume the result load the same ones.
  */
 
 type Names = Partial<Record<PluginKind, Iterable<string>>>;
 
-/** Filters the named plugins to the user's. */
+/** Those of the named plugins that the user wrote. */
 export function usersPluginsAmong(names: Names, catalogue: Catalogue): UsersPlugin[] {
   return PLUGIN_KINDS.flatMap((kind) =>
     [...new Set(names[kind])].flatMap((name) => {
@@ -30,7 +30,10 @@ export function usersPluginsAmong(names: Names, catalogue: Catalogue): UsersPlug
   );
 }
 
-/** The field of a search's record that says that its system is the user's. */
+/**
+ * The field `usersPlugins` for the record of a search. It lists the system if the user wrote it, and is absent
+ * otherwise.
+ */
 export function usersSystem(name: string, catalogue: Catalogue): { usersPlugins?: UsersPlugin[] } {
   const usersPlugins = usersPluginsAmong({ systems: [name] }, catalogue);
   return usersPlugins.length > 0 ? { usersPlugins } : {};
@@ -60,7 +63,7 @@ export async function withBuiltIns(
     });
     if (displaced.length === 0) continue;
     for (const [name, file] of displaced) plugins.set(name, await loadPlugin(file, kind));
-    // The order of the nemeses is part of a campaign's plan.
+    // Restore the built-in order too: a campaign's plan depends on the order of the nemeses.
     const order = [...builtInFiles(kind).keys(), ...plugins.keys()];
     const sorted = [...plugins].sort(([left], [right]) => order.indexOf(left) - order.indexOf(right));
     restored = { ...restored, [kind]: inPlaceOf(catalogue[kind], sorted) };
@@ -106,7 +109,7 @@ export function catalogueForJudging(record: RunRecord, all: Catalogue): Promise<
   return catalogueFor(record.id, used, all);
 }
 
-/** The plugins that Assay had before runs were checked for crashes. */
+/** The built-in plugins of Assay's first version, whose runs had no `crashes` check. See {@link storedOptions}. */
 const FIRST_PLUGINS: Readonly<Record<PluginKind, readonly string[]>> = {
   systems: ['etcd', 'pbft', 'raft'],
   workloads: ['append', 'register', 'transfer'],

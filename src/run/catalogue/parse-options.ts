@@ -34,12 +34,12 @@ export function parseOptions(owner: string, schema: OptionsSchema, given: Given)
   const issue = parsed.error.issues[0];
   const name = String(issue?.path[0] ?? '');
   const choices = issue?.code === 'invalid_value' ? issue.values.map(String) : [];
-  // A rule over several options can fail because of the default of an option that was not given.
+  // The failing option need not have been given: a rule over several options can reject its default.
   const problem =
     name in given ? `cannot be ${describeValue(schema, name, given[name])}` : 'cannot stay at its default';
   throw new AssayError(
     'bad-option',
-    // If there are choices, the way out names them.
+    // If the option has fixed choices, omit zod's message: the hint below lists them.
     `option "${name}" of ${owner} ${problem}${choices.length > 0 ? '' : `: ${issue?.message}`}`,
     choices.length > 0
       ? didYouMean(String(given[name]), choices)
@@ -67,7 +67,8 @@ function withTypedValues({ shape }: OptionsSchema, given: Given): Record<string,
     const field = shape[name];
     if (typeof text !== 'string' || field === undefined) return text;
     const { success, data } = field.safeParse(text);
-    // `z.coerce.boolean()` turns every non-empty string into true, even "false".
+    // Keep the text if the field accepts it, unless it read "false" as true: `z.coerce.boolean()` turns every non-empty
+    // string into true.
     if (success && !(data === true && text === 'false')) return text;
     const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
     const types = [json, ...(json.anyOf ?? [])].flatMap(({ type }) => type ?? []);
@@ -77,7 +78,10 @@ function withTypedValues({ shape }: OptionsSchema, given: Given): Record<string,
   });
 }
 
-/** Formats the value as given. For a plain number it adds the unit, which may be the mistake. */
+/**
+ * Formats the given value for an error message. For a duration without a unit it names the assumed unit, which may be
+ * the user's mistake.
+ */
 function describeValue({ shape }: OptionsSchema, name: string, value: unknown): string {
   const given = JSON.stringify(value);
   if (!isPlainNumber(value) || !isDuration(shape[name])) return given;

@@ -52,7 +52,7 @@ export function stem(file: string): string {
 /** Each plugin that was loaded, with its file. */
 const sources = new Map<object, string>();
 
-/** Undefined for a plugin that was created or copied programmatically. */
+/** The file from which the plugin was loaded. Undefined for a plugin that was created or copied programmatically. */
 export function fileOf(plugin: object): string | undefined {
   return sources.get(plugin);
 }
@@ -87,7 +87,7 @@ export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin
   let exported: unknown;
   try {
     exported = (await importModule(path, { isBuiltIn: isBuiltInFile(path) })).default;
-    // An adapter need not call `defineSystem`.
+    // Do the work of `defineSystem` here, so that an adapter may export a plain object.
     if (kind === 'systems' && Object(exported).node)
       exported = withSpecification(flatSystem(exported as SystemDefinition));
   } catch (error) {
@@ -95,7 +95,7 @@ export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin
     throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
   }
   const plugin = asPlugin(exported, path, kind);
-  // A user's file may re-export a built-in plugin.
+  // Keep the first file: a user's file may re-export a built-in plugin, which still counts as built in.
   if (!sources.has(plugin)) sources.set(plugin, path);
   return plugin;
 }

@@ -3,7 +3,10 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Fault } from '../../core/ports/faults.js';
 import type { ChangeStage } from '../../core/ports/membership.js';
 
-/** The stage at which the fault holds a membership change. Its nodes are still members at that stage. */
+/**
+ * The stage, such as joint consensus, at which the fault halts a membership change. The nodes being removed are still
+ * members then.
+ */
 export function stageOf(fault: Fault): ChangeStage | undefined {
   return fault.kind === 'remove-member' ? fault.staysAt : undefined;
 }

@@ -17,19 +17,25 @@ import { MessageOrders, orderOption } from './message-orders.js';
 export const CUES = ['ack', 'message', 'disk', 'rare'] as const;
 export type Cue = (typeof CUES)[number];
 
-/** How many consecutive messages of one type are cues. The second and third often complete what the first began. */
+/**
+ * How many consecutive messages of one type on a link count as cues. It is more than one because the second and third
+ * often complete what the first began.
+ */
 const FIRST_MESSAGES = 3;
 
 /** An order of messages counts as rare for this many occurrences in a run. */
 const RARE_TIMES = 3;
 
-/** Disk steps beyond this position in a burst are counted together. */
+/**
+ * A burst is the disk steps of a node between two of its messages. Steps beyond this position in a burst share one
+ * counter.
+ */
 const LONGEST_BURST = 16;
 
 /** The minimum weight of a disk step, however common it is, so that every wait ends. */
 const LEAST_WEIGHT = 0.02;
 
-/** What ended a wait. A client need not say which node answered. */
+/** The node that caused a cue. Undefined for an `ack` if the client does not report which node answered. */
 export interface Cued {
   readonly node: NodeId | undefined;
 }
@@ -41,7 +47,10 @@ interface Waiter {
   readonly wake: (cued: Cued) => void;
 }
 
-/** Lets nemeses wait for the moments of a run at which a node has just promised something. */
+/**
+ * Lets nemeses wait for a cue, such as a vote or an acknowledgement. Right after such a promise, a fault is most likely
+ * to expose a bug.
+ */
 export class Cues {
   private readonly waiters = new Set<Waiter>();
   /** By link: the type of the latest message, and how many of that type were sent in a row. */
@@ -69,8 +78,8 @@ export class Cues {
   }
 
   /**
-   * Signals a disk step, weighted by its rarity: one that is ten times as common as the median counts a tenth. So
-   * faults hit a vote as often as an append to the log.
+   * Signals a disk step as a cue, weighted by its rarity: a step that is ten times as common as the median counts as a
+   * tenth of a cue. So faults hit the rare write of a vote as often as the frequent append to the log.
    */
   stepped(node: NodeId, step: string, path: string): void {
     const place = Math.min(LONGEST_BURST, (this.bursts.get(node) ?? 0) + 1);
@@ -85,8 +94,8 @@ export class Cues {
   }
 
   /**
-   * Signals a rare order of messages. These are few, so none is skipped, and every waiting nemesis gets the same one,
-   * which makes their faults coincide.
+   * Signals a rare order of messages as a cue. Unlike other cues, these are few, so none is skipped. All waiting
+   * nemeses get the same one, which makes their faults coincide.
    */
   private ordered(order: string, node: NodeId): void {
     const times = (this.orderTimes.get(order) ?? 0) + 1;
@@ -112,7 +121,8 @@ export class Cues {
       });
       const wake = (cued: Cued): void => {
         clock.clearTimer(timer);
-        // One microsecond later, so that a schedule with this time also injects the fault after the event.
+        // Resolve one microsecond later. A schedule that records this time then also injects the fault after the event,
+        // not before it.
         clock.setTimer(1, () => resolve(cued));
       };
       const waiter: Waiter = { cue, order, skips, wake };
@@ -120,7 +130,10 @@ export class Cues {
     });
   }
 
-  /** Only the nemesis that has waited longest gets a cue, so that two of them hit different moments. */
+  /**
+   * Gives a cue to the nemesis that has waited longest for that kind. The others do not get it, so that they strike at
+   * different moments.
+   */
   private give(cue: Cue, node: NodeId | undefined, weight = 1): void {
     for (const waiter of this.waiters) {
       if (waiter.cue !== cue) continue;

@@ -13,7 +13,7 @@ import {
 } from '../../core/ports/faults.js';
 import { stageOf } from './change-stages.js';
 
-/** How often the undo of a held membership change checks whether other faults have released its nodes. */
+/** How often healing a held membership change polls whether other faults have released the nodes that it needs. */
 const RETRY_US = 10_000;
 
 export interface ActiveFault {
@@ -27,7 +27,7 @@ interface InjectorContext {
   readonly clock: Clock;
   readonly faults: Faults;
   readonly record: (event: FaultEvent) => void;
-  /** Hooks that are called for each pause. The nodes resume when `beforeResume` has resolved. */
+  /** Hooks around each `pause` fault. The nodes resume when `beforeResume` has resolved. */
   readonly pauses?: {
     beforePause(nodes: readonly NodeId[]): void;
     beforeResume(nodes: readonly NodeId[]): Promise<void> | undefined;
@@ -43,9 +43,12 @@ export class FaultInjector {
   private readonly lasting = new Set<number>();
   /** Nodes that a fault has taken out of the cluster. */
   private readonly away = new Set<NodeId>();
-  /** Nodes that never come back: a lasting fault has taken them, or the harness has given up adding them again. */
+  /** Nodes that never come back: a lasting fault has taken them out, or the harness has given up adding them back. */
   private readonly gone = new Set<NodeId>();
-  /** Nodes whose membership change is held at a stage. Any fault may hit them, except another membership change. */
+  /**
+   * Nodes whose membership change is halted at a stage (`staysAt`). Any fault may hit them, except another membership
+   * change.
+   */
   private readonly held = new Set<NodeId>();
   private lastId = 0;
   private calmUs: Micros = 0;
@@ -71,7 +74,8 @@ export class FaultInjector {
   }
 
   /**
-   * Waits while the caller's faults stay in force. Other faults that wait for the cluster do not time out meanwhile.
+   * Sleeps while the caller's faults stay in force. It also moves {@link calmFromUs} to the end of that time, so that
+   * other faults that wait for the cluster do not time out meanwhile.
    */
   hold(durationUs: Micros): Promise<void> {
     const { clock } = this.context;
@@ -79,7 +83,11 @@ export class FaultInjector {
     return sleep(clock, durationUs);
   }
 
-  /** @param kinds the faults that the caller may inject */
+  /**
+   * Whether the node is unavailable as a target, because another fault holds it.
+   *
+   * @param kinds the faults that the caller may inject
+   */
   isAway(node: NodeId, kinds: readonly FaultKind[]): boolean {
     return this.away.has(node) || (this.held.has(node) && kinds.includes('remove-member'));
   }
@@ -155,8 +163,9 @@ export class FaultInjector {
   }
 
   /**
-   * Counts a running probe of a link or a slow disk as a disturbance, because the fault takes effect long before its
-   * probe ends. Other probes do not count: they may themselves wait for calm.
+   * Returns `work`, an injection or healing with its probe. For a link fault or a slow disk, the cluster counts as
+   * disturbed until `work` ends, because the fault takes effect long before its probe is done. Other probes do not
+   * count: they may themselves be waiting for the disturbance to end.
    */
   private probing<Result>(fault: Fault, work: Promise<Result>): Promise<Result> {
     if ('links' in fault || fault.kind === 'disk-slow') {
@@ -172,7 +181,7 @@ function takenBy(fault: Fault): NodeId[] {
   return TAKES_AWAY[fault.kind] ? nodesOf(fault) : [];
 }
 
-/** "n1 n3", "n2→n1 n2→n3" or "12 links": short enough for the progress line. */
+/** Names the fault's targets briefly enough for the progress line: "n1 n3", "n2→n1 n2→n3" or "12 links". */
 function describeTargets(fault: Fault): string {
   if ('nodes' in fault) return fault.nodes.join(' ');
   if (fault.links.length > 3) return `${fault.links.length} links`;

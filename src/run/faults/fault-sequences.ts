@@ -36,22 +36,24 @@ const POLL_US = usFromMs(20);
  */
 const SETTLE_MS = 10_000;
 
-/** The longest time for which a fault waits for the run's evidence. */
+/** How long a fault with `until=evidence` waits at most for the run to have enough evidence. */
 const EVIDENCE_MS = 15_000;
 
 /** A step of a sequence whose faults have been injected. */
 interface Played {
   /** Whether the step's duration has passed. Healing may take much longer. */
   isReleased: boolean;
-  /** With `until=end`: set when its turn to be healed has come. */
+  /** For a step with `until=end`: set when it is this step's turn to be healed. */
   mayEnd: boolean;
   readonly waitsForEnd: boolean;
   healed: Promise<void>;
 }
 
 /**
- * Plays the nemeses that have the option `after`: one round each, in their order. `after=calm` and `after=rounds` begin a sequence, whose
- * steps aim at the same node. Steps wait for events, not for the clock, so a slow machine does not change which faults meet.
+ * Plays the nemeses that have the option `after` as steps of sequences: one round each, in the given order. A step with
+ * `after=calm` or `after=rounds` begins a new sequence. All steps of a sequence target the same node.
+ *
+ * Steps wait for events, not for the clock, so a slow machine does not change which faults overlap.
  */
 export class FaultSequences {
   /** For each answering node: when its latest successful update was invoked. */
@@ -81,8 +83,8 @@ export class FaultSequences {
     const turns = random.fork('victims').shuffle(nodes);
     for (const [number, sequence] of sequencesOf(steps).entries()) {
       if (sequence[0]?.after === 'rounds') await rounds;
-      // Skip the extra fault if there is enough evidence, or if a lasting fault is active: a second one could leave no
-      // quorum.
+      // A sequence with `until=evidence` only exists to add evidence. Skip it if there is enough, or if a lasting fault
+      // is in force: a second fault could leave no quorum.
       const isSpare = () => this.context.hasEvidence() || this.injector.inForce().length > 0;
       if (sequence[0]?.until === 'evidence' && isSpare()) continue;
       if (this.injector.hasLostNode) {
@@ -133,16 +135,16 @@ export class FaultSequences {
         await step.healed;
       }
     } finally {
-      // After an error or an interruption, no step may wait for ever.
+      // Release all steps, so that none waits forever after an error or an interruption.
       for (const step of played) step.mayEnd = true;
     }
   }
 
   /**
-   * Waits until the steps are healed. A correct node may be unable to restart under the faults with `until=end`, so
-   * those end early if the wait takes too long.
+   * Waits until all steps without `until=end` are healed. If that takes too long, the steps with `until=end` are healed
+   * early, because even a correct node may be unable to restart under their faults.
    *
-   * @param victim is then restarted once more, because a failed start may hang forever
+   * @param victim the node to restart once more in that case, because its failed start may hang forever
    */
   private async untilHealed(played: readonly Played[], victim: NodeId | undefined): Promise<void> {
     const { recoveryMs, startTimeoutMs = 0, note, signal } = this.context;
@@ -185,7 +187,10 @@ export class FaultSequences {
     return episode;
   }
 
-  /** Resolves when the step's faults are in force. They are healed in their own time. */
+  /**
+   * Starts a step, and resolves as soon as its faults are in force. They are healed later, as the step's `until` and
+   * duration say.
+   */
   private inject(
     step: PlannedNemesis,
     episode: Episode,
@@ -216,8 +221,8 @@ export class FaultSequences {
   }
 
   /**
-   * Waits for a successful update that was invoked after `fromUs`, at a node other than `without`. While that node
-   * still serves, clients may never ask another, so its updates also count once another node leads.
+   * Waits for a successful update that was invoked after `fromUs`, at a node other than `without`. An update at
+   * `without` counts too once another node leads, because clients may never leave a node that still serves them.
    */
   private untilServed(fromUs: Micros, without?: NodeId): Promise<boolean> {
     const isOther = (node: NodeId | undefined) =>
@@ -226,7 +231,7 @@ export class FaultSequences {
     return this.until(isServed, this.context.recoveryMs);
   }
 
-  /** False if the time ran out, or the run was interrupted. */
+  /** Polls until `holds` returns true. Returns false if the time ran out, or the run was interrupted. */
   private async until(holds: () => boolean, limitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const { clock, signal } = this.context;
     const fromUs = clock.nowUs();

@@ -22,7 +22,10 @@ export class MessageOrders {
   }
 }
 
-/** An order as a nemesis's option `order` takes it: `RequestVote/AppendEntriesResponse.success`. Undefined for any other text. */
+/**
+ * Converts "sent A, then B" to the form that a nemesis's option `order` takes, such as
+ * `RequestVote/AppendEntriesResponse.success`. Undefined for any other text.
+ */
 export function orderOption(text: string): string | undefined {
   const kinds = /^sent (.+), then (.+)$/.exec(text)?.slice(1);
   return kinds?.map((kind) => kind.replace(/[^\w-]+/g, '.')).join('/');

@@ -24,7 +24,7 @@ interface RoundsContext {
 /** Faults that a leader carries out. */
 const NEEDS_LEADER: ReadonlySet<FaultKind> = new Set(['transfer-leadership', 'remove-member']);
 
-/** Shortest pause between two rounds. Without it, rounds with a duration of 0 would stop the simulator's time. */
+/** Shortest gap between two rounds. Without it, rounds with a duration of 0 would keep virtual time from advancing. */
 const MIN_PAUSE_MS = 1;
 
 /** Time after which a nemesis that found no target tries again. */
@@ -33,10 +33,15 @@ const RETRY_MS = 250;
 /** How often a round whose faults move is polled for its next move. */
 const MOVES_MS = 20;
 
-/** How long the other nemeses hold back for a nemesis that has never found a target. */
+/**
+ * How long the other nemeses refrain from taking nodes down, so that a nemesis that has never found a target gets one.
+ */
 const COURTESY_MS = 30_000;
 
-/** A round lets a random number of cues pass, up to about as many as one election has, so that it may hit any of them. */
+/**
+ * Before a round, a nemesis skips a random number of cues, up to this many per node. That is about as many as one
+ * election produces, so the round may hit any point of an election.
+ */
 const SKIPPED_CUES_PER_NODE = 4;
 
 /** Number of rounds in a row that the backend cannot inject, after which the nemesis counts as having no target. */
@@ -136,8 +141,8 @@ export class NemesisRounds {
   }
 
   /**
-   * Whether a nemesis is starving. With many nemeses and few nodes, some would otherwise never inject a fault, and the
-   * run would have too little evidence.
+   * Whether some nemesis still waits for its first target, so that the others must hold back. With many nemeses and few
+   * nodes, some would otherwise never inject a fault, and the run would have too little evidence.
    */
   private isAnyStarving(): boolean {
     const sinceUs = this.context.clock.nowUs() - usFromMs(COURTESY_MS);
@@ -199,8 +204,8 @@ export class NemesisRounds {
   }
 
   /**
-   * Waits up to `holdUs` for a fault that needs a leader. Then it heals the round's other faults, because they may be
-   * why the cluster has no leader.
+   * Waits up to `holdUs` for the injection of a fault that needs a leader. If the injection has not finished by then,
+   * heals the round's other faults, because they may be why the cluster has no leader.
    */
   private async healWhileWaiting(injection: Promise<unknown>, others: ActiveFault[], holdUs: Micros): Promise<void> {
     if (others.length === 0) return;
@@ -210,7 +215,7 @@ export class NemesisRounds {
   }
 }
 
-/** The first round that the backend can inject, for a nemesis that plays only one. */
+/** Draws rounds until one has only faults that the backend can inject. For a nemesis that plays a single round. */
 export function drawEpisode(
   planned: PlannedNemesis,
   context: Omit<NemesisContext<Record<string, unknown>>, 'round'>,

@@ -27,7 +27,8 @@ export async function playFaults(faults: readonly ScheduledFault[], context: Sch
     faults.map(async ({ fromUs, untilUs, nemesis, fault: scheduled, leader }) => {
       await sleep(clock, leftUntil(fromUs));
       const fault = roles.cast(scheduled, leader, context.leader());
-      // Healing may take longer than when the schedule was recorded.
+      // Wait until earlier faults have released this fault's nodes: healing them may take longer than when the schedule
+      // was recorded.
       while (injector.isBlocked(fault) && !signal.aborted) await sleep(clock, RETRY_US);
       if (signal.aborted) return;
       if (untilUs === null) return await injector.injectLasting(nemesis, fault);

@@ -17,15 +17,18 @@ export function renamedFault(fault: Fault, rename: (node: NodeId) => readonly No
 }
 
 /**
- * Maps the nodes of a schedule to the nodes of this run. Real nodes elect a different leader each time, and a fault
- * that hit the leader must do so again. Two nodes swap roles only when necessary, so that later faults still hit the
- * node that was cut off earlier.
+ * Maps the nodes of a schedule to the nodes of this run. Real nodes elect a different leader in each run, and a fault
+ * that hit the leader must do so again. The mapping changes only when the leader requires it, so that a later fault
+ * still hits the node that was cut off earlier.
  */
 export class Roles {
   /** This run's node for each name in the schedule. If absent, it is the node of that name. */
   private readonly players = new Map<NodeId, NodeId>();
 
-  /** Adapts a fault to this run, in which `leader` leads where the schedule had `scheduled`. */
+  /**
+   * Renames the fault's nodes for this run. `scheduled` is the node that led at this point of the schedule, and
+   * `leader` the one that leads now.
+   */
   cast(fault: Fault, scheduled: NodeId | undefined, leader: NodeId | undefined): Fault {
     if (scheduled !== undefined && leader !== undefined) {
       const [formerPart = leader] = [...this.players].find(([, player]) => player === leader) ?? [];

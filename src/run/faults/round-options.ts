@@ -48,8 +48,8 @@ const LONGEST_MS = 15_000;
 
 /**
  * Draws how long a round lasts; about half of all rounds last less than a second. A short fault ends within an election
- * timeout, so that a node comes back while its peers still rely on what it promised. A long one shows whether the
- * others can do without it.
+ * timeout, so that a node comes back while its peers still rely on what it promised. A long fault shows whether the
+ * cluster keeps working without that node.
  */
 export function drawDurationMs(random: Random): number {
   return Math.round(SHORTEST_MS * (LONGEST_MS / SHORTEST_MS) ** random.float());

@@ -1,12 +1,15 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 
-/** Longer than the interval between status polls, so that each measurement is recorded with a status. */
+/**
+ * Time between two measurements. It is longer than the interval between status polls, so that each measurement is
+ * recorded with a status.
+ */
 const PAUSE_US = usFromMs(300);
 
 /**
- * Measures the fsync latency on the nodes' machine. The status would not show a stalled disk, because the server still
- * reports it in time.
+ * Measures the fsync latency on the nodes' machine. Status polls alone would not reveal a stalled disk, because a
+ * server still answers them in time.
  */
 export class SyncWatch {
   private tookUs: Micros | undefined;

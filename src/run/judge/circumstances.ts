@@ -20,7 +20,9 @@ interface Span {
   toUs: Micros;
 }
 
-/** The nodes that answered one process. Most stay with a node, so only the changes are kept. */
+/**
+ * Which nodes answered one client process over time. Most clients stay with one node, so only the changes are stored.
+ */
 interface Answers {
   lastUs: Micros;
   /** `node` answered the operations that began from `fromUs` on. */
@@ -36,7 +38,7 @@ export class Circumstances {
 
   observe(event: RunEvent): void {
     if (event.kind === 'ok') this.answered(event, event.node);
-    // A refusal or a timeout does not count as an answer, because it cannot be wrong.
+    // Record no node for a refusal or a timeout, because neither can be a wrong answer. A failed compare-and-set can.
     else if (event.kind === 'fail' || event.kind === 'info')
       this.answered(event, event.error === CAS_MISMATCH ? event.node : undefined);
     else if (event.kind === 'fault') this.observeFault(event);

@@ -6,7 +6,7 @@ import { performTrial, type TrialEnvironment } from '../trial.js';
 
 export const DETERMINISM = 'determinism';
 
-/** Later events are not compared. Runs that differ do so early. */
+/** Only this many events are compared. That suffices, because runs that differ do so early. */
 const MOST_EVENTS = 200_000;
 
 /** Characters shown before and after the first difference. */
@@ -51,8 +51,9 @@ function textOf(message: unknown): string {
 }
 
 /**
- * Performs the run once in memory, and returns an environment for a second run. That run is compared with the first and
- * gets the check `determinism`, unless either ended early.
+ * Performs the run once in memory, and returns an environment for a second run. The second run gets the check
+ * `determinism`, which compares it with the first. The check is left out if the first run failed or ran out of time, or
+ * the user interrupted.
  */
 export async function comparing<Environment extends TrialEnvironment>(
   options: RunOptions,
@@ -93,7 +94,7 @@ export function compare(
     return one.timeUs !== other?.timeUs || one.what !== other.what || one.content !== other.content;
   };
   const at = first.findIndex(differs);
-  // A run that ends early has an error of its own.
+  // The runs count as equal if one merely ends earlier: that run reports its own error.
   const [one, other] = [first[at], second[at]];
   if (!one || !other) return { ...check, verdict: 'valid', summary: 'The seed gave the same events twice.' };
   const from = one.what === other.what ? Math.max(0, firstDifference(one.content, other.content) - SHOWN.before) : 0;

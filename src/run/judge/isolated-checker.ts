@@ -7,7 +7,7 @@ import { count } from '../../core/kernel/count.js';
 import { AssayError, BrokenInvariant, messageOf } from '../../core/kernel/errors.js';
 import { checkResultSchema } from '../../results/store/run-record.js';
 
-/** Extra time that a checker gets after its budget. Then the run stops waiting for it. */
+/** Extra time that a checker gets after its budget, before the run stops waiting for it. */
 const GRACE_MS = 5000;
 /** Heap usage is checked every 4,096 events. */
 const HEAP_LOOK = 0xfff;
@@ -80,8 +80,8 @@ export class IsolatedChecker implements Checker {
       timer = setTimeout(() => resolve(undefined), budgetMs + GRACE_MS);
       abort = () => reject(new AssayError('harness', 'the check was interrupted'));
     });
-    // A signal that was aborted earlier does not end the check. An interrupted run is still judged, because a
-    // violation outranks the interruption.
+    // Only an abort from now on ends the check. A run that was interrupted earlier is still judged, because a violation
+    // outranks the interruption.
     signal?.addEventListener('abort', abort);
     try {
       return await Promise.race([this.checker.conclude(budgetMs), givenUp]);
@@ -92,7 +92,8 @@ export class IsolatedChecker implements Checker {
   }
 
   private failed(where: string, error: unknown): unknown {
-    // Not a violation: the adapter of a correct system may have decoded the answer wrongly.
+    // Report an unreadable operation as an error, not a violation: the system may be correct, and its adapter may have
+    // decoded the answer wrongly.
     if (error instanceof UnreadableOperation) return new AssayError(error.code, error.message, FIND_OPERATION);
     if (error instanceof AssayError || error instanceof BrokenInvariant) return error;
     const message = `the checker ${this.name} threw ${where}: ${messageOf(error)}`;

@@ -61,7 +61,8 @@ export function createWorkloadAndCheckers(
       dropped,
       expectLeaderChange: expectsLeaderChange(plan),
       words: wordsOf(system, systemOptions),
-      // A schedule may have very few operations. Its run shows only whether this schedule leads to a violation.
+      // Require only one successful operation from a schedule. It may have very few, and its run only has to show
+      // whether it leads to a violation.
       ...(options.schedule ? { minOk: 1 } : { ratePerSecond: demandedRate(plan) }),
     }),
   ];
@@ -72,7 +73,10 @@ export function createWorkloadAndCheckers(
   };
 }
 
-/** A step that waits for evidence is left out if the run has enough. */
+/**
+ * The nemeses that must inject a fault for the run to count. Steps with `until=evidence` need not: they are skipped if
+ * the run has enough evidence.
+ */
 function dueNemeses({ nemeses }: RunPlan): RunPlan['nemeses'] {
   return nemeses.filter(({ until }) => until !== 'evidence');
 }
@@ -82,8 +86,8 @@ export function expectsLeaderChange(plan: RunPlan): boolean {
 }
 
 /**
- * The highest rate that the evidence check expects from a run with sequences. Sequences wait for restarts and for the
- * cluster to serve, and some deliberately run faster than the cluster can handle.
+ * The highest rate of operations that the evidence check expects from a run with fault sequences. It is low because
+ * sequences spend time waiting for restarts and recovery, and some deliberately overload the cluster.
  */
 const RATE_OF_SEQUENCES = 20;
 

@@ -26,7 +26,10 @@ interface Repeated {
   readonly times: number;
 }
 
-/** Quotes the log of a node that serves nobody at the end of a run that is not valid. */
+/**
+ * Adds a likely cause to a run that is not valid: if a node serves no client at the end, quotes the most repeated line
+ * of its log.
+ */
 export class UnservingNodes {
   private readonly nodes = new Map<NodeId, Service>();
   private hasServed = false;
@@ -48,11 +51,12 @@ export class UnservingNodes {
   addTo(checks: CheckResult[], logs: ReadonlyMap<NodeId, ServerLog>): CheckResult[] {
     const open = checks.filter(({ verdict }) => verdict !== 'valid');
     const blamed = open.find(({ facts }) => !(LIKELY_CAUSE in facts));
-    // The streams check gives a better cause, and quotes the log itself.
+    // Add nothing if the streams check failed: it gives a better cause, and quotes the log itself.
     if (blamed === undefined || open.some(({ checker }) => checker === STREAMS)) return checks;
     const isUnserving = (node: NodeId) => !this.hasServed || (this.nodes.get(node)?.failures ?? 0) >= LEAST_FAILURES;
     const isOutage = !this.hasServed || [...this.nodes.keys()].every(isUnserving);
-    // Followers may refuse every client, so a single node counts only if a check names it.
+    // Unless the whole cluster is down, suspect a node only if a check names it: a healthy follower may refuse every
+    // client too.
     const isNamed = (node: NodeId) => open.some(({ summary }) => summary.split(/[^\w-]+/).includes(node));
     const suspects = [...logs].filter(([node]) => isUnserving(node) && (isOutage || isNamed(node)));
     const [worst] = suspects
@@ -71,11 +75,14 @@ export class UnservingNodes {
   }
 }
 
-/** The lines from this time on that are repeated, the most frequent first. Lines that differ only in numbers are the same. */
+/**
+ * The repeated lines from `fromUs` on, the most frequent first. Lines that differ only in numbers count as the same
+ * line.
+ */
 function repeatedLines({ lines }: ServerLog, fromUs: Micros): Repeated[] {
   const counts = new Map<string, Repeated>();
   for (const { text, timeUs = fromUs } of lines.slice(-MOST_LINES)) {
-    // Indented lines are the frames of a stack.
+    // Skip indented lines, which are stack frames, and lines without words.
     if (timeUs < fromUs || !/^\S.*\p{L}/u.test(text)) continue;
     const form = text.replace(/\b[\da-f]{6,}\b|\d+/gi, '0');
     counts.set(form, { text, times: (counts.get(form)?.times ?? 0) + 1 });

@@ -6,20 +6,24 @@ import type { RunPlan } from '../plan/plan-run.js';
 import { createWorkloadAndCheckers } from './run-checkers.js';
 
 /**
- * The number of events at which the run so far is first judged, and the factor by which that number grows. If the nodes
- * cost no more than the checkers, stopping early pays off only for a long run.
+ * The number of events at the first interim check, and the factor by which it grows for each further one. Simulated
+ * built-in nodes cost no more than the checkers, so for them interim checks pay off only in a long run.
  */
 const LOOKS = { ofCostlyNodes: 128, ofCheapNodes: 50_000, growth: 2 } as const;
 
-/** The time for each checker in one interim check. In real time, clients wait meanwhile. */
+/**
+ * Time budget of each checker in one interim check. It is short because, in a real-time run, the clients wait
+ * meanwhile.
+ */
 const LOOK_MS = 50;
 
 /** Beyond this many events, the run is no longer kept in memory for interim checks. */
 const MOST_HELD = 200_000;
 
 /**
- * Detects a safety violation while the run is in progress. Some checkers report one at once. For the others, fresh
- * instances judge the run so far whenever its length has doubled. The verdict still comes from the run's own checkers.
+ * Detects a safety violation while the run is in progress. Checkers with `hasViolation` are asked after each event. For
+ * the others there are interim checks: whenever the run's length has doubled, fresh instances judge all events so far.
+ * The verdict still comes from the run's own checkers.
  */
 export class ViolationWatch {
   private readonly prompt: readonly Checker[];
@@ -50,7 +54,7 @@ export class ViolationWatch {
     if (this.events < this.dueEvents || held === undefined) return;
     this.dueEvents = LOOKS.growth * this.events;
     if (held.length > MOST_HELD) this.held = undefined;
-    // The run's own checkers report a plugin that throws.
+    // Ignore errors here: if a plugin throws, the run's own checkers report it.
     else this.look(held).catch(() => {});
   }
 

@@ -9,14 +9,19 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { Recorder } from '../record/recorder.js';
 
-/** Longest time that a due operation waits for a free process; after it, the operation is dropped and counted. */
+/**
+ * Longest time that a due operation waits for a free client process. After that, the operation is dropped and counted.
+ */
 const MAX_WAIT_US = 1_000_000;
 
 /** Pauses before a final read is retried. */
 export const RETRY_PAUSES_US = {
-  /** Virtual time advances only while the run waits, so without a pause it would stand still. */
+  /** Without any pause, virtual time would stand still: it advances only while the run waits. */
   usual: 10_000,
-  /** For clients that stay with one node. A node that refuses at once would get hundreds of requests a second. */
+  /**
+   * For clients that stay with one node. It is longer, or a node that refuses at once would get hundreds of requests a
+   * second.
+   */
   sticky: 250_000,
 } as const;
 
@@ -26,10 +31,16 @@ export interface ClientLoadContext {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly concurrency: number;
-  /** If the run has further clients: the first process of these, and the number of all. */
+  /**
+   * Needed if the run has several loads: the first process id of this load, and the number of client processes in all
+   * loads.
+   */
   readonly processes?: { readonly first: ProcessId; readonly all: number };
   readonly operationTimeoutMs: number;
-  /** For clients that stay with one node: picks a free client at random. Default: the one that became free last. */
+  /**
+   * If set, a free client is picked at random, which suits clients that stay with one node. Default: the client that
+   * became free last.
+   */
   readonly choice?: Random | undefined;
   readonly newClient: (process: ProcessId) => Client;
   readonly onOutcome: (operation: Operation, answer: Answer, invokedUs: Micros) => void;
@@ -40,15 +51,15 @@ export interface Retries {
   readonly untilUs: Micros;
   readonly pauseUs: Micros;
   /**
-   * Whether each client asks only one node. Default: a client is assumed to if the same node repeatedly refuses it at
-   * once.
+   * Whether each client is sticky, that is, asks only one node. Default: a client counts as sticky if the same node
+   * repeatedly refuses it at once.
    */
   readonly isSticky?: boolean;
-  /** Whether such a client gives up on a read at the first failure. Default: it retries until `untilUs`. */
+  /** Whether a sticky client gives up on a read at the first failure. Default: it retries until `untilUs`. */
   readonly leavesNodeAtOnce?: boolean;
 }
 
-/** Runs one process after another, each with at most one operation outstanding. */
+/** A slot for one client. It runs one client process after another, each with at most one operation outstanding. */
 interface Worker {
   process: ProcessId;
   client: Client;
@@ -143,7 +154,7 @@ export class ClientLoad {
   /**
    * Performs the operations in parallel. Each is retried until its outcome is `ok` or the time is `untilUs`.
    *
-   * @returns the operations that failed at only one node, and that any other node may answer
+   * @returns the reads that failed but were tried at only one node, so that another node may still answer them
    */
   async performAll(operations: readonly Operation[], retries: Retries): Promise<Operation[]> {
     const { clock, operationTimeoutMs } = this.context;
@@ -172,8 +183,8 @@ export class ClientLoad {
   }
 
   /**
-   * Retries each operation with one client and node after another until it succeeds. After `untilUs`, each of them
-   * still gets one try.
+   * Retries each operation until it succeeds, moving on to the next client and node after each failure. Even after
+   * `untilUs`, each node still gets one try.
    */
   async performAnywhere(
     operations: readonly Operation[],
@@ -309,7 +320,10 @@ function completionEvent(process: ProcessId, operation: Operation, timeUs: Micro
   return event;
 }
 
-/** A client that ignores its timeout must not hang the run. */
+/**
+ * Invokes an operation, and answers `info` after twice its timeout: a client that ignores its timeout must not hang the
+ * run.
+ */
 export function askInTime(client: Client, operation: Operation, timeoutMs: number, clock: Clock): Promise<Answer> {
   const overdue = sleep(clock, 2 * usFromMs(timeoutMs));
   return Promise.race([

@@ -8,13 +8,13 @@ import { processesOf, type RunOptions } from '../../results/store/run-record.js'
 import { ClientLoad, type ClientLoadContext } from './client-load.js';
 
 /**
- * The node clients together add this share to the run's rate, but each team sends between one and ten requests a
- * second.
+ * The pinned clients together add this fraction of the run's rate. `GAP_US` limits each team to between one and ten
+ * requests a second.
  */
 const SHARE = 0.25;
 const GAP_US = { least: 100_000, most: 1_000_000 } as const;
 
-/** Time in which requests reach the socket of a paused node. */
+/** How long to wait for requests to reach the socket of a paused node. */
 const ARRIVAL_US = usFromMs(150);
 
 /** How many operations are drawn at most to find a read. */
@@ -31,7 +31,7 @@ interface NodeClientsContext extends Pick<ClientLoadContext, 'clock' | 'recorder
   readonly skip: (operation: Operation) => void;
 }
 
-/** Some of the clients of one node. */
+/** A group of clients that are pinned to one node: its readers, or its other clients. */
 interface Team {
   readonly node: NodeId;
   readonly prefersReads: boolean;
@@ -45,8 +45,10 @@ interface Team {
  * never see what it answers.
  *
  * - Half of a node's clients read, so that updates which wait for a majority do not block them all.
- * - While a request is stuck, the team's further requests are spread over the timeout, so that one client is always free.
- * - During a pause, the readers keep their connections. They all ask just before the node resumes, when its state is oldest.
+ * - While a request is stuck, the team spreads its further requests over the timeout, so that one client is always
+ *   free.
+ * - While the node is paused, its readers send nothing and keep their connections. They all send a read just before
+ *   the node resumes, when its state is most stale.
  */
 export class NodeClients {
   private readonly teams: Team[] = [];

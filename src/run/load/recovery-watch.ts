@@ -3,8 +3,8 @@ import type { Operation } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /**
- * Notices when a healed cluster serves again: when one read and one update have succeeded that clients invoked after
- * the last fault was healed. A workload that never reads (or never updates) does not wait for a read (or an update).
+ * Detects when a healed cluster serves again: one read and one update have succeeded, both invoked after the last fault
+ * was healed. If the workload never reads, an update suffices, and vice versa.
  */
 export class RecoveryWatch {
   private healedUs = Number.POSITIVE_INFINITY;

@@ -14,7 +14,7 @@ export class CoreMeter {
   /** @param windowMs over how much time the share is averaged */
   constructor(private readonly windowMs: number) {}
 
-  /** From 0 to 1. */
+  /** The fraction of CPU time that was busy during the window, from 0 to 1. */
   share(): number {
     const [first = read(), last = first] = [this.readings[0], this.readings.at(-1)];
     return last.allMs > first.allMs ? (last.busyMs - first.busyMs) / (last.allMs - first.allMs) : 0;

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { CoreMeter } from './core-meter.js';
 import { LagMeter } from './lag-meter.js';
 
-/** How often to poll for room. */
+/** How often a waiting run polls whether the machine has room for it. */
 export const HEADROOM_POLL_MS = 100;
 
 const MOST_PER_CORE = 16;
@@ -11,15 +11,17 @@ const MOST_PER_CORE = 16;
 /** Memory for a run's thread and five small nodes. */
 const BYTES_PER_RUN = 384 * 2 ** 20;
 
-/** With a higher lag, processes queue for the cores. */
+/** A higher timer lag means that processes are queuing for the cores. */
 const TOLERATED_LAG_MS = 4;
 
-/** Each core takes on one more run per this interval, because a run's load shows only after its nodes have started. */
+/**
+ * At most one more run per core starts in this interval, because a run's load shows only after its nodes have started.
+ */
 const START_MS = 1000;
 
 /**
- * How long to watch the load of servers after their start, and the highest expected CPU utilization of all servers
- * together.
+ * Limits for runs with real servers. `watchedMs`: how long to watch their load before the next run may start.
+ * `mostCoreShare`: the highest CPU utilization that all runs together may be expected to reach.
  */
 const SERVERS = { watchedMs: 2000, mostCoreShare: 0.9 } as const;
 
@@ -49,13 +51,16 @@ export interface Machine {
 /** Whether the machine can take another run beside `running` others, the latest of which started `sinceMs` ago. */
 export type Admission = (machine: Machine, running: number, sinceMs: number) => boolean;
 
-/** One run for each core, and more while the machine keeps up. */
+/** Admits one run per core, and more as long as the timer lag stays low. */
 export const OF_PROGRAMS: Admission = (machine, running, sinceMs) => {
   const keepsUp = machine.lagMs() < TOLERATED_LAG_MS;
   return running < machine.cores || (keepsUp && sinceMs >= START_MS / machine.cores);
 };
 
-/** One cluster may need all cores. A further one is expected to need as much as each of the others. */
+/**
+ * Admits runs with real servers. The first is always admitted, although it may need all cores. Another is admitted if
+ * the CPU has room for it, assuming that it needs as much as the average running one.
+ */
 export const OF_SERVERS: Admission = (machine, running, sinceMs) => {
   const [lagMs, share] = [machine.lagMs(), machine.coreShare()];
   const fits = share * (running + 1) < SERVERS.mostCoreShare * running;
@@ -97,8 +102,8 @@ export class Headroom {
   }
 
   /**
-   * Marks a run as starting, because its load shows only once its nodes are up. Its start time is the first call of the
-   * returned function.
+   * Marks a run as starting. Call the returned function when its nodes are up: only then does its load show, so that
+   * moment counts as its start.
    */
   noteStarting(): () => void {
     const run = Symbol();

@@ -6,13 +6,14 @@ import { CoreMeter } from './core-meter.js';
 const TICK_MS = 50;
 
 /**
- * Lost time is summed per window of `ms`. Less than `leastShare` of a window is normal timer lag on an idle machine.
+ * Lost time is summed per window of `ms`. A window is ignored if it lost less than `leastShare`, which is normal timer
+ * lag on an idle machine.
  */
 const SAMPLE = { ms: 250, leastShare: 0.05 } as const;
 
 /**
- * If the servers of several runs use this share of the CPU, each run is assumed to lose half of its time. Timers do not
- * show that loss.
+ * If the servers of several runs keep the CPU busy above `share`, averaged over `forMs`, each run is assumed to lose
+ * half of its time (`loses`). The loss must be assumed, because timers do not show it.
  */
 const CROWD = { share: 0.9, forMs: 2000, loses: 0.5 } as const;
 
@@ -28,7 +29,10 @@ export class LostTime {
   private worstMs = 0;
   private cluster: Pick<Cluster, 'clock' | 'lagUs'> | undefined;
 
-  /** @param isAmongServers whether the servers of other runs use the machine too. A run's own servers are no excuse. */
+  /**
+   * @param isAmongServers whether the servers of other runs use the machine too. Only then does a busy CPU count as
+   *   lost time: load from the run's own servers excuses nothing.
+   */
   constructor(
     private readonly record: (event: LagEvent) => void,
     isAmongServers = false,
@@ -42,7 +46,7 @@ export class LostTime {
     this.cluster = cluster;
   }
 
-  /** "it lost 2 s within 5 s", if the machine was ever overloaded. */
+  /** Describes the worst overload, such as "it lost 2 s within 5 s". Undefined if the machine was never overloaded. */
   get overload(): string | undefined {
     if (this.worstMs < OVERLOAD.lostMs) return undefined;
     return `it lost ${formatDuration(Math.round(usFromMs(this.worstMs)))} within ${OVERLOAD.withinMs / 1000} s`;

@@ -24,13 +24,13 @@ export interface PlannedNemesis {
   readonly intervalMs: number;
   /** Number of rounds, apart from one that lasts to the end. Undefined: as many as fit into the run. */
   readonly rounds?: number;
-  /** What each round waits for after its pause. */
+  /** The event that each round waits for once the interval has passed. */
   readonly cue?: Cue;
   /** With the cue `rare`: the only order of messages that counts. */
   readonly order?: string;
   /**
-   * For a step in a sequence: what its single round waits for, and what its faults wait for before their duration
-   * starts.
+   * For a step in a sequence. `after`: the event that starts its single round. `until`: the event from which the
+   * round's duration is counted.
    */
   readonly after?: Exclude<RoundOptions['after'], 'none'>;
   readonly until?: RoundOptions['until'];
@@ -40,7 +40,10 @@ export interface PlannedNemesis {
   readonly leftOut: readonly UnsupportedFault[];
   /** Options of the system that it changes when it restarts nodes. */
   readonly upgrade?: OptionValues;
-  /** Whether one node must keep its options, so that the others can return to theirs. */
+  /**
+   * Whether one node must keep the old options during an upgrade, so that the other nodes can later be downgraded
+   * again.
+   */
   readonly needsOldNode: boolean;
   /** Name and options as the user gave them, for the run's record. */
   readonly spec: RunOptions['nemeses'][number];
@@ -114,7 +117,7 @@ function stepOf(nemesis: Nemesis, options: RoundOptions): Pick<PlannedNemesis, '
   throw new AssayError('bad-option', message, `Leave out "${other}".`);
 }
 
-/** Created once for each nemesis, because zod compiles a schema when it first parses with it. */
+/** Caches each nemesis's schema, because zod compiles a schema when it first parses with it. */
 const schemas = new WeakMap<Nemesis, OptionsSchema>();
 
 function schemaOf(nemesis: Nemesis): OptionsSchema {

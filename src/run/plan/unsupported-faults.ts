@@ -7,7 +7,10 @@ import { FAULT_KINDS, type FaultKind } from '../../core/ports/faults.js';
 export interface UnsupportedFault {
   readonly kind: FaultKind;
   readonly reason: string;
-  /** True if the backend could inject it, but the nemesis has no use for it without its essential kind. */
+  /**
+   * True if the backend could inject this kind, but not the nemesis's `essential` kind, without which this one is
+   * useless.
+   */
   readonly isPointless?: true;
   /** True if the backend could inject it, but it is left out {@link byDefault}. */
   readonly isSpared?: true;
@@ -26,7 +29,8 @@ export function unsupportedFaults(
   abilities: Abilities,
 ): UnsupportedFault[] {
   const { essential } = nemesis;
-  // For nodes without threads, skipping this nemesis leaves nothing untested.
+  // Mark this as pointless, so that it is not reported as untested: nodes without threads have nothing for this nemesis
+  // to test.
   if (nemesis.needsThreads && !hasThreads(abilities)) return [{ kind: 'pause', reason: NO_THREADS, isPointless: true }];
   const isPointless = essential !== undefined && !abilities[essential].able;
   return nemesis.needs(options).flatMap((kind) => {
@@ -36,7 +40,10 @@ export function unsupportedFaults(
   });
 }
 
-/** The faults to inject unless the user names others. Excludes those under which correct nodes may fail. */
+/**
+ * Restricts `abilities` to the faults that are injected unless the user names others. It removes those under which
+ * correct nodes may fail.
+ */
 export function byDefault(abilities: Abilities, system: System, systemOptions: Record<string, unknown>): Abilities {
   const spared = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
     .filter(([kind, { treatment }]) => treatment === 'left-out' && abilities[kind as FaultKind].able)

@@ -5,7 +5,7 @@ import { eventBytes } from '../../core/history/codec.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { HISTORY_FILE, LineWriter, RunFolder, TRACE_FILE } from '../../results/store/results.js';
 
-/** Some 50 MB. Few runs of a hunt have more. */
+/** This many events take about 50 MB. Few runs of a hunt have more. */
 const MOST_IN_MEMORY = 200_000;
 
 /**

@@ -16,7 +16,10 @@ export interface Progress {
   readonly elapsedUs: Micros;
   /** Planned length of the load phase. */
   readonly totalUs: Micros;
-  /** For a run with sequences, whose load lasts as long as their steps do. */
+  /**
+   * For a run with fault sequences: how many of their steps have begun. The load of such a run lasts until all steps
+   * are done.
+   */
   readonly steps?: { readonly begun: number; readonly of: number };
   readonly ok: number;
   readonly fail: number;
@@ -31,7 +34,7 @@ export interface Progress {
 
 const INTERVAL_MS = 200;
 
-/** Reports the state of a run whenever it takes a step, and in between. */
+/** Reports the progress of a run whenever its phase or activity changes, and periodically in between. */
 export class ProgressReporter {
   private step: Pick<Progress, 'phase' | 'text'> = { phase: 'starting' };
   private phases: RunPhases | undefined;

@@ -15,7 +15,7 @@ interface RecorderOptions {
   /** Whether the nodes' steps are those of a user's specification. */
   readonly hasOwnSteps?: boolean;
   readonly checkers: readonly Checker[];
-  /** They receive each event of the history before the checkers do. */
+  /** Observers that receive each event of the history before the checkers do. */
   readonly observers: readonly Pick<Checker, 'observe'>[];
   /** Receives every event, also those of the trace. */
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
@@ -46,7 +46,10 @@ export class Recorder {
     this.traceCheckers = options.checkers.filter((checker) => checker.reads === 'trace');
   }
 
-  /** Drops events after {@link close}: a slow client or probe may still deliver some while the run is being judged. */
+  /**
+   * Records an event of the history. Events after {@link close} are dropped: a slow client or probe may still deliver
+   * some while the run is being judged.
+   */
   record(event: Exclude<RunEvent, TraceEvent>): void {
     if (this.isClosed) return;
     for (const observer of this.options.observers) observer.observe(event);
@@ -55,7 +58,7 @@ export class Recorder {
     this.write(event, this.history);
   }
 
-  /** A field, not a method, so that it can be passed as a callback. */
+  /** Records a trace event. It is a field, not a method, so that it can be passed as a callback. */
   readonly recordTrace = (event: TraceEvent): void => {
     if (this.isClosed) return;
     this.traceEvents++;
@@ -64,8 +67,8 @@ export class Recorder {
   };
 
   /**
-   * Finalizes the hash as if the run ended now. Older versions gave up their final reads at this point, and their
-   * stored hashes must still match.
+   * Ends the hash as if the run ended now; later events are not hashed. Older versions of Assay gave up their final
+   * reads and ended the run at this point, and their stored hashes must still match.
    */
   endHash(timeUs: Micros): void {
     this.unhashed?.add(eventBytes({ kind: 'phase', timeUs, phase: 'end' }));
@@ -95,8 +98,8 @@ export class Recorder {
   }
 
   /**
-   * Whether to leave the event out of the hash, so that hashes stored before such events existed still match. The
-   * events from which it is derived are hashed.
+   * Whether to leave the event out of the hash, because older versions of Assay did not record it and their stored
+   * hashes must still match. The events from which it is derived are still hashed.
    */
   private isNewerThanHashes(event: RunEvent): boolean {
     if (this.isHashEnded) return true;

@@ -5,8 +5,8 @@ import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { quote } from './replay-command.js';
 
 /**
- * The options that reproduce the events of a stored run. A run from before the check `membership` waited longer for a
- * stuck change, so its replay must too.
+ * The options that reproduce the events of a stored run. Before Assay had the check `membership`, runs waited longer
+ * for a stuck membership change. The replay of such a run must wait as long, so it gets `judgesChanges: false`.
  */
 export function optionsToRepeat({ options, checks, counts }: RunRecord): RunOptions {
   const mayHaveWaited = 'remove-member' in counts.faults && checks.some(({ facts }) => Number(facts.failedProbes) > 0);
@@ -15,8 +15,8 @@ export function optionsToRepeat({ options, checks, counts }: RunRecord): RunOpti
 }
 
 /**
- * Adapts a stored run's options to the current folder. A file that they name and that is missing here is looked up in
- * the folder from which the run was started.
+ * Adapts a stored run's options to the current folder. If an option names a file that is missing here, the file is
+ * looked up in the folder from which the run was started.
  */
 export function relocated<Options extends RunOptions>(
   options: Options,
@@ -27,7 +27,7 @@ export function relocated<Options extends RunOptions>(
     const there = resolve(workingFolder, path);
     return !existsSync(path) && existsSync(there) && statSync(there).isFile() ? there : undefined;
   };
-  // Among a program's arguments, a plain word such as `raft` need not be a path, so it stays.
+  // In a command line, relocate only words with a dot or a slash. A plain word such as `raft` need not be a path.
   const movedWord = (word: string): string => {
     const path = /[./]/.test(word) ? moved(word) : undefined;
     return path === undefined ? word : quote(path);

@@ -5,7 +5,10 @@ import type { RunEvent } from '../../core/history/events.js';
 const FIRST_LINES = 200;
 const MOST_VERSIONS = 5;
 const NUMBER = String.raw`v?(\d+\.\d+(?:\.\d+)*(?:[-+][\w.+~-]*\w)?)`;
-/** "etcd Version: 3.4.23", "Redis version=7.0.15", `"etcd-version":"3.5.16"`, with the word before it. */
+/**
+ * Matches a labelled version and the word before the label: "etcd Version: 3.4.23", "Redis version=7.0.15",
+ * `"etcd-version":"3.5.16"`.
+ */
 const LABELLED = new RegExp(String.raw`(?:([a-z][a-z\d]*)[ ._-]?)?version["']?[ :=]+["']?${NUMBER}`, 'gi');
 /** "starting PostgreSQL 15.3" */
 const STARTING = new RegExp(String.raw`\bstarting ([a-z][\w-]*) ${NUMBER}`, 'gi');
@@ -40,7 +43,7 @@ function versionsIn({ lines }: ServerLog, system: string): string[] {
 }
 
 function mentionsIn(text: string): { of: string; words: string; version: string }[] {
-  // The expressions take quadratic time on a long word.
+  // Search only the start of the line, because the patterns take quadratic time on a long word.
   const start = text.slice(0, 500);
   return [...start.matchAll(LABELLED), ...start.matchAll(STARTING)]
     .map(([all, of = '', version = '']) => ({ of: of.toLowerCase(), words: all.slice(0, -version.length), version }))

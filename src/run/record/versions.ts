@@ -5,7 +5,10 @@ import { packageFolder } from '../../backends/package-files.js';
 
 let facts: Readonly<Record<string, string>> | undefined;
 
-/** Versions of Assay, Node and the machine, for the report. Read once: short runs would take noticeably longer. */
+/**
+ * Versions of Assay, Node and the machine, for the report. They are cached, because reading them for each run would
+ * noticeably slow down short runs.
+ */
 export function harnessFacts(): Record<string, string> {
   facts ??= {
     assay: assayVersion(),

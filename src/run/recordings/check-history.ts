@@ -84,14 +84,17 @@ async function checkFound({ files, notes }: Found, options: CheckOptions): Promi
     return { ...checked, notes: [...notes, ...checked.notes] };
   } catch (error) {
     if (!(error instanceof UnreadableOperation)) throw error;
-    // The error knows the operation's time, but not its line. Reading the file a second time finds and names the line.
+    // Read the files again to get an error that names the line. The first error knows only the operation's time.
     const { timeUs, what, wayOut } = error;
     await checkInOrder(files, { ...options, refused: { timeUs, what, wayOut } });
     throw error;
   }
 }
 
-/** Reads the events in the order of the lines; if their times contradict it, again in the order of the times. */
+/**
+ * Checks the events in the order of the lines. If their timestamps contradict that order, checks them again, sorted by
+ * time.
+ */
 async function checkInOrder(files: readonly Source[], options: ReadOptions): Promise<CheckedHistory> {
   try {
     return await checkOperations(files, options, 'written');

@@ -11,7 +11,7 @@ import { notUsed } from '../../core/kernel/notes.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { isGuarantee, isTransactional, MODELS, type ModelName, modelNamed } from './history-models.js';
 
-/** An option that has no effect on the history is named in the result's notes. */
+/** Options for checking a history. If one has no effect on this history, the result's notes say so. */
 export interface CheckOptions {
   /** Model to judge the operations by. Default: the run's own checkers, or the model that the operations suggest. */
   readonly model?: ModelName;
@@ -24,7 +24,9 @@ export interface CheckOptions {
   /** How to interpret details that another tool's history does not state. */
   readonly dialect?: DialectOptions;
   readonly budgetMs: number;
-  /** Needed only for a run's folder. A function defers the loading of plugins, which takes long, until then. */
+  /**
+   * The plugins, needed only for a run's folder. Loading them is slow, so pass a function to load them only on demand.
+   */
   readonly catalogue: Catalogue | (() => Promise<Catalogue>);
 }
 

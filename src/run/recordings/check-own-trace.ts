@@ -10,7 +10,7 @@ import { membersOf } from './check-trace-files.js';
 import { type CheckedTrace, checkedTrace, requireFewNodes } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
 
-/** An event's position is its line number, plus this offset for each earlier file. */
+/** Packs a file and a line into one position: the file's index times this constant, plus the line number. */
 const LINES = 2 ** 40;
 
 const HEADER = z.object({

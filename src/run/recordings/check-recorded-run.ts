@@ -83,7 +83,10 @@ function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): 
   return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
 }
 
-/** A violation that an older release found by querying the cluster after the run. No file has those events. */
+/**
+ * The stored result of the same checker, if it found a violation after the history ended. Older releases queried the
+ * cluster after the run without storing those events, so such a violation cannot be found again.
+ */
 function violationAfterHistory({ checks, durationUs }: RunRecord, judged: CheckResult): CheckResult | undefined {
   if (judged.verdict === 'invalid') return undefined;
   const { checker } = judged;
@@ -102,8 +105,8 @@ function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]):
 }
 
 /**
- * Findings that the history cannot show: in the output of programs, in the determinism check or, in an older release,
- * in the last phase. The run's recorded verdict on them stands.
+ * The stored checks that are not valid and that the history cannot reproduce, so that their verdicts stand. They come
+ * from the output of programs, from the determinism check or, in an older release, from the last phase.
  */
 function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
   const isJudged = (name: string) => name === EVIDENCE || judged.some(({ checker }) => checker === name);
@@ -122,7 +125,8 @@ function checkersOfRun(
 ): { readonly checkers: readonly Checker[]; readonly liveness: Liveness; readonly usesIsolation: boolean } {
   const { options, checks, finished, error } = record;
   const workload = findWorkload(system, options.workload, catalogue);
-  // A workload with an option for the level does not ask what the system promises.
+  // If the workload has its own `isolation` option, override that: such a workload does not read the level that the
+  // system promises.
   const level = isolation && workload.options.shape.isolation?.safeParse(isolation).success ? { isolation } : undefined;
   let usesIsolation = level !== undefined;
   const run = workload.create({
@@ -137,11 +141,12 @@ function checkersOfRun(
       return isolation ? knownLevel(isolation) : isolationOf(system, systemOptions);
     },
   });
-  // A run of an older release keeps the verdict of the checkers that it had. Old runs did not record crashes, so their
+  // Use only the checkers that the run had. For example, runs of older releases did not record crashes, so their
   // histories cannot show that there were none.
   const wasUsed = ({ name }: Checker) => checks.some(({ checker }) => checker === name);
   const { liveness, checkers: ofNodes } = livenessOf({ system, systemOptions, workload, options, traits }, true);
-  // An interrupted run had no recovery phase in which the cluster could have served again.
+  // Judge availability only if the run finished: an interrupted run had no recovery phase in which the cluster could
+  // have served again.
   const applies = (checker: Checker) => (checker.name === AVAILABILITY ? finished && !error : wasUsed(checker));
   const checkers = [...run.checkers(), ...traceCheckers, ...[crashes(), ...ofNodes].filter(applies)];
   return { checkers, liveness, usesIsolation };

@@ -122,7 +122,7 @@ async function checkCompleteTrace(
 }
 
 /**
- * The nodes that the trace mentions. If they are fewer than `size`, others are added.
+ * The cluster's members: the nodes that the trace mentions, filled up to `size` with default names such as n4.
  *
  * @throws AssayError `bad-argument` if the trace mentions more than `size`
  */

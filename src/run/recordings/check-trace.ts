@@ -59,7 +59,10 @@ export async function checkTrace(targets: readonly string[], options: TraceOptio
   return checkTraceOfSystem(file, options.system, options);
 }
 
-/** The run's record decides, so options that contradict it are only noted. */
+/**
+ * Checks the trace of a stored run. The run's record decides the system and the nodes; options that contradict it only
+ * get a note.
+ */
 async function checkTraceOfRun(file: string, options: TraceOptions): Promise<CheckedTrace> {
   const { system, nodes, traceCheckers, needsFaults } = await openStoredRun(dirname(file), options.catalogue);
   const { spec, system: name = system.name, nodes: size = nodes.length } = options;
@@ -100,7 +103,7 @@ function noTrace(system: string, wayOut: string): AssayError {
   return new AssayError('bad-argument', `${system} records no trace`, wayOut);
 }
 
-/** Several targets must be the files of one trace. */
+/** Rejects folders and `--system` when there are several targets, which must be the files of one trace. */
 function requireFiles(targets: readonly string[], { system }: TraceOptions): void {
   const folder = targets.find(isFolder);
   if (folder !== undefined) {

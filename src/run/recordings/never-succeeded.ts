@@ -8,7 +8,9 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { Source } from '../../results/store/sources/source.js';
 import { beginningOf } from './beginning.js';
 
-/** A `crash` never succeeds by design, and the models judge the final reads and polls. */
+/**
+ * Operations that need not succeed: a `crash` never does by design, and final reads and polls are judged by the models.
+ */
 const EXEMPT = /^(crash$|debug-|final-)/;
 
 interface Kind {
@@ -18,7 +20,10 @@ interface Kind {
   readonly fromUs: Micros;
 }
 
-/** Finds the kinds of operations that never succeeded in another tool's history. A node that refuses all writes passes every model. */
+/**
+ * Finds the kinds of operations that never succeeded in another tool's history. The models cannot detect this: a node
+ * that refuses all writes passes every one of them.
+ */
 export class NeverSucceeded {
   private readonly kinds = new Map<string, Kind>();
 
@@ -31,10 +36,10 @@ export class NeverSucceeded {
   }
 
   /**
-   * Maelstrom fails a run in which a kind of operation never succeeded. So a Maelstrom folder is invalid, or unknown if
-   * there were so few tries that it may be bad luck. Any other history gets a note.
+   * Reports the kinds of operations that never succeeded. Maelstrom fails such a run, so a Maelstrom folder is
+   * `invalid`, or `unknown` if there were so few tries that it may be bad luck. Any other history gets only a note.
    *
-   * @param file undefined if only a model was asked for
+   * @param file undefined if the user named a model, and so wants only that model's verdict
    */
   async conclude(file: Source | undefined): Promise<{ readonly check?: CheckResult; readonly notes: string[] }> {
     const failed = [...this.kinds]
@@ -60,7 +65,10 @@ export class NeverSucceeded {
   }
 }
 
-/** Maelstrom's log names its objects, and its results count the messages of its network. */
+/**
+ * Whether Maelstrom recorded the history: its log mentions Maelstrom's objects, or its results have network message
+ * counts.
+ */
 async function isOfMaelstrom({ log, results }: Source): Promise<boolean> {
   if (log && (await beginningOf(log)).includes('#object[maelstrom.')) return true;
   return results !== undefined && /^ :net\s+\{[\s\S]*:msg-count /m.test(await beginningOf(results));

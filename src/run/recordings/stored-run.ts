@@ -32,7 +32,8 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const nodes = runNodes(options);
   const traits = traitsOf(options.backend, catalogue);
-  // Only the history says which faults have disturbed the nodes' timers.
+  // Claim virtual time only if the history exists. The checkers then judge the nodes' timers, and need the history to
+  // know which faults disturbed them.
   const virtualTime = record.virtualTime === true && existsSync(recordedFile(join(folder, HISTORY_FILE)));
   const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
   const traceCheckers = system.traceCheckers(context);

@@ -88,7 +88,7 @@ export class TraceFiles {
     const kept: (readonly Line[])[] = [];
     let size = 0;
     for await (const lines of readLineBatches(file)) {
-      // Each line takes room, even an empty one.
+      // Count at least 100 characters per line, because even an empty line takes memory.
       for (const { text } of lines) size += Math.max(text.length, 100);
       if (size > TRACE_LIMITS.piped) {
         const most = grouped(TRACE_LIMITS.piped / 1024 / 1024);

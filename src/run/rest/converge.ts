@@ -10,10 +10,16 @@ import { usFromMs } from '../../core/kernel/units.js';
 import { closeClient } from '../load/client-load.js';
 import type { ObservedCluster } from './observed-cluster.js';
 
-/** In virtual time, each new client waits twice as long for an answer as the one before, within these bounds. */
+/**
+ * Client timeouts in virtual time: each time a client gives up, the next one waits twice as long, from `first` up to
+ * `last`.
+ */
 const TIMEOUT_MS = { first: 5000, last: 80_000 } as const;
 
-/** A client may learn from a failure which node to ask, so it gets several tries. */
+/**
+ * How many failures a client gets before it is replaced. It gets several, because a failure may tell it which node to
+ * ask.
+ */
 const TRIES_OF_A_CLIENT = 20;
 
 const PAUSE_US = { afterSuccess: usFromMs(10), betweenChanges: usFromMs(1000) } as const;

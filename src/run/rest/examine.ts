@@ -12,7 +12,8 @@ import { closeClient } from '../load/client-load.js';
 import type { ObservedCluster } from './observed-cluster.js';
 
 /**
- * While waiting for the nodes to agree: the number of status polls per election time, and the total before giving up.
+ * Polling while the nodes do not agree yet: `inElection` polls within the time of one election, and `most` polls before
+ * giving up.
  */
 const POLLS = { inElection: 8, most: 80 } as const;
 
@@ -47,7 +48,8 @@ class Examination {
     const { system, observed } = this.context;
     const hasMany = observed.cluster.nodes.length > 1;
     const transfers = hasMany && system.transferLeadership !== undefined;
-    // The reads come before any update, which could overwrite a difference.
+    // `states` comes first among the exams that send requests: any update could overwrite a difference between the
+    // nodes' states.
     const exams: [Exam, boolean, (rest: Agreement) => Promise<void>][] = [
       ['leader', true, async () => {}],
       ['states', transfers, (rest) => this.readEverywhere(rest)],
@@ -80,7 +82,10 @@ class Examination {
     return undefined;
   }
 
-  /** Wraps the requests to record those that are lost, unless a later try has begun. */
+  /**
+   * Wraps the cluster's `requests`, so that a request without a reply is recorded as `lost`, unless a later try has
+   * begun.
+   */
   private requestsFor(what: () => string): Requests {
     const { observed } = this.context;
     const { clock, requests } = observed.cluster;
@@ -104,7 +109,10 @@ class Examination {
     await observed.poll([leader]);
   }
 
-  /** A request that the node must refuse needs an answer too. */
+  /**
+   * Requests leadership transfers, also ones that the node must refuse, such as at a follower: those need an answer
+   * too.
+   */
   private async transfers({ leader, followers: [follower = leader] }: Agreement): Promise<void> {
     const { observed } = this.context;
     await this.askToTransfer(follower, leader);
@@ -116,7 +124,7 @@ class Examination {
     ]);
   }
 
-  /** Whether the target came to lead within an election's time. */
+  /** Transfers the leadership. Returns whether the target became leader within the time of one election. */
   private async transfer(leader: NodeId, target: NodeId): Promise<boolean> {
     const { observed, electionMs } = this.context;
     const { clock } = observed.cluster;
@@ -130,7 +138,10 @@ class Examination {
     return false;
   }
 
-  /** Clients see only the leader's state. So each node leads in turn. */
+  /**
+   * Reads the same keys at every node, to compare their states. Clients see only the leader's state, so each node is
+   * made leader in turn.
+   */
   private async readEverywhere({ leader, followers }: Agreement): Promise<void> {
     const reads = this.context.reads.filter(onlyReads).slice(-MOST_KEYS);
     if (reads.length === 0) return;
@@ -141,7 +152,7 @@ class Examination {
     }
   }
 
-  /** Has a new leader, which has had no client request yet, remove a node and add it again. */
+  /** Asks a new leader, which has had no client request yet, to remove a node and add it again. */
   private async changes({ leader: node, followers: [follower = node] }: Agreement): Promise<void> {
     const { system, observed } = this.context;
     await this.askToChange(follower, { change: 'add', node });

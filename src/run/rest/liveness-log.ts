@@ -33,7 +33,7 @@ export class LivenessLog {
     this.lostTime?.follow(cluster);
   }
 
-  /** Call it before the checkers keep this thread busy. */
+  /** Stops measuring lost time. Call it before the checkers run, or their work on this thread would count as lag. */
   stopMeasuring(): void {
     this.lostTime?.stop();
   }
@@ -44,8 +44,8 @@ export class LivenessLog {
   }
 
   /**
-   * The run's checks, updated with the results of the last phase and with any overload of the machine that excuses
-   * them.
+   * Updates the run's checks with the results of the last phase. If the machine was overloaded, nodes that started late
+   * are excused.
    */
   conclude(judged: readonly CheckResult[], error: RunRecord['error']): CheckResult[] {
     const checks = withRealTimersBlamed(this.liveness.conclude(judged));

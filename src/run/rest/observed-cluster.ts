@@ -16,7 +16,7 @@ interface Asking {
   readonly keepsValue?: boolean;
 }
 
-/** The cluster in its last phase. All that it answers is recorded. */
+/** The cluster in the run's last phase. Every status and answer that it gives is recorded. */
 export class ObservedCluster {
   constructor(
     readonly cluster: Cluster,
