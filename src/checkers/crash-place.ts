@@ -7,16 +7,19 @@ import { kindOfLine } from '../core/history/signs.js';
  */
 const FRAMES: readonly { readonly line: RegExp; readonly isReversed?: boolean }[] = [
   { line: /^ {2}File ".*", line \d+, in (\S+)$/, isReversed: true },
-  // Rust; `assert` of glibc and of musl.
+  // Rust's panic, then a failed `assert` in glibc and in musl.
   { line: /^thread '.* panicked at (?:'.*', )?(?:.*\/)?([^/:]+):\d+:\d+:?$/ },
   { line: /^\S.*:\d+: (?:.* )??([\w:]+)(?:\(.*)?: Assertion / },
   { line: /^Assertion failed: .+ \(.+: (\w+): \d+\)$/ },
-  // Go; JavaScript and Java.
+  // A Go frame, then a JavaScript or Java frame.
   { line: /^(?:[\w.~%-]+\/)*([\w%-]+\.\S+?)\([^()]*\)$/ },
   { line: /^\s+at (?:async |new )?([\w$.<>]+) ?\(/ },
 ];
 
-/** Functions such as `panic` and `abort`, which only end the process for their caller and so do not locate the bug. */
+/**
+ * Functions such as `panic` and `abort`. They are skipped, because they only end the process for their caller and do
+ * not locate the bug.
+ */
 const MESSENGERS = /^runtime\.|^zap(core)?\.|(^|\.)([Pp]anic|[Ff]atal|[Mm]ust|assert|abort)(f|ln|w)?$/;
 
 /**
@@ -24,7 +27,8 @@ const MESSENGERS = /^runtime\.|^zap(core)?\.|(^|\.)([Pp]anic|[Ff]atal|[Mm]ust|as
  * stack trace, or else the crash's reason with the numbers removed. Used to tell apart crashes with different causes.
  */
 export function placeOfCrash({ log, reason }: Pick<CrashEvent, 'log' | 'reason'>): string | undefined {
-  // Without a reason, the log is only the node's last lines, which may have nothing to do with the crash.
+  // Give up if the crash has no reason. The log is then only the node's last lines, which may have nothing to do with
+  // the crash.
   if (reason === undefined) return undefined;
   for (const { line, isReversed } of FRAMES) {
     const names = log.flatMap((text) => line.exec(text)?.[1] ?? []);

@@ -13,8 +13,8 @@ export const CRASHES = 'crashes';
 const MAX_LISTED = 20;
 
 /**
- * Faults within this time of a crash may have caused it, in microseconds. A fault is recorded only when its probe has
- * confirmed it, which can be after the crash. Servers also crash more often shortly after a restart.
+ * Faults within this many microseconds of a crash, before or after it, may have caused it. A fault is recorded only
+ * when its probe has confirmed it, which can be after the crash. Servers also crash more often shortly after a restart.
  */
 const NEAR_US = 2_000_000;
 
@@ -43,7 +43,10 @@ export function crashes(): Checker {
   return new CrashChecker();
 }
 
-/** Puts crashes and strained streams first, because they may be the cause of the other violations. */
+/**
+ * Moves the results of the `crashes` and `streams` checks to the front unless they are valid, because they may be the
+ * cause of the other violations.
+ */
 export function causesFirst(checks: readonly CheckResult[]): CheckResult[] {
   const isCause = ({ checker, verdict }: CheckResult) =>
     (checker === CRASHES || checker === STREAMS) && verdict !== 'valid';
@@ -59,7 +62,7 @@ class CrashChecker implements Checker {
   /** Nodes ended by something else, such as a lack of memory. */
   private readonly foreign: CrashEvent[] = [];
   private readonly faults = new Map<number, FaultSpan>();
-  /** Nodes that were traitors at any time of the run. Their crashes are no violations. */
+  /** Nodes that were Byzantine at any time of the run. Their crashes are not violations. */
   private readonly traitors = new Set<NodeId>();
   private ofTraitors = 0;
   /** Whether a node has answered anything. */

@@ -10,8 +10,8 @@ import { type Drop, RestartingCounter } from './restarting-counter.js';
 import { SlowWrites } from './slow-writes.js';
 
 /**
- * A node may report a term that is not on its disk yet, and lose it in a crash. A term that it reported for this long,
- * in microseconds, must be on its disk, unless a fault delayed its writes.
+ * A term that a node has reported for this many microseconds must be on its disk, unless a fault delayed its writes. A
+ * more recent term may not be on disk yet, and may be lost in a crash.
  */
 const DURABLE_AFTER_US = 1_000_000;
 
@@ -53,14 +53,18 @@ interface Fall {
   /** Whether a restart of the process would excuse this fall. */
   readonly mayRestart: boolean;
   /**
-   * The period in which the node reported the higher term, if that is the only evidence that the term was on its disk.
+   * The period in which the node reported the higher term. Set only if the length of this period is the only evidence
+   * that the term was on disk.
    */
   readonly reported?: { readonly fromUs: Micros; readonly toUs: Micros };
   /** Whether the process is known to have restarted. */
   restarted?: boolean;
   /** Details of a commit index's fall, used to decide whether it is really a counter that restarts with each term. */
   readonly drop?: Drop | undefined;
-  /** Whether the node reported 0 and no leader. An adapter may report that in place of a number that it does not know. */
+  /**
+   * Whether the node reported 0 and no leader. An adapter may report 0 as a placeholder when it does not know the
+   * value.
+   */
   readonly isBlank: boolean;
 }
 
@@ -85,8 +89,8 @@ interface Reports {
   /** Faults in force that removed the node from the cluster. */
   readonly removed: Set<number>;
   /**
-   * The latest fall of each kind. It is provisional, because the event of a fault that restarted the process is
-   * recorded later and may explain it.
+   * The latest fall of each kind. It is provisional: a fault that restarted the process may explain it, and that
+   * fault's event is recorded later.
    */
   readonly doubtful: Map<Fall['kind'], Fall>;
 }
@@ -99,7 +103,7 @@ interface Reports {
  * - a term has one leader;
  * - the commit index of a process never falls. After a restart it may start again from a lower index.
  *
- * A node that is removed from the cluster may return as a new one, which has neither its term nor its commit index.
+ * A node that is removed from the cluster may return empty, without its old term and commit index.
  *
  * Two adapter quirks are warnings, not violations: a `commitIndex` that restarts with each term on all nodes, and 0 in
  * place of a term or commit index while a node has no leader.
@@ -196,7 +200,8 @@ class StatusChecker implements Checker {
   /** The falls that only show that the adapter's `commitIndex` is a counter that restarts with each term. */
   private counterRestarts(falls: readonly Fall[]): Set<Fall> {
     if (!this.counter.explains(falls.flatMap(({ drop }) => drop ?? []))) return new Set();
-    // Without terms, an election between two reports may go unseen.
+    // Excuse the drops that came with a new term. If the system reports no terms, excuse all drops, because an election
+    // between two reports may go unseen.
     return new Set(falls.filter(({ drop }) => drop && (drop.withTerm || !this.hasTerms)));
   }
 
@@ -205,7 +210,8 @@ class StatusChecker implements Checker {
     const warnings: string[] = [];
     // The entry for the largest number of simultaneous leaders.
     const most = this.together.get(this.together.size + 1);
-    // Without terms, there is no way to tell which of several leaders is the deposed one.
+    // Warn about simultaneous leaders if the reports have no terms: there is then no way to tell which leader is the
+    // deposed one.
     if (most && this.checksTerms && this.terms.size < 2) {
       const all = `${enumerated(most.nodes)} ${most.nodes.length === 2 ? 'both' : 'all'}`;
       warnings.push(
@@ -327,7 +333,8 @@ class StatusChecker implements Checker {
   }
 
   /**
-   * Drops a 0 that only means "unknown". But a restarted node that reports a role may really be at 0, so its 0 is kept.
+   * Returns the term and commit index, treating a 0 that only means "unknown" as absent. A restarted node that reports
+   * a role may really be at 0, so its 0 is kept.
    */
   private withoutBlanks(reports: Reports, status: NodeStatus): Record<'term' | 'commitIndex', number | undefined> {
     const mayBeBlank = lacksLeader(reports, status) && (!reports.restarted || status.role === undefined);
@@ -385,7 +392,8 @@ class StatusChecker implements Checker {
         reports.lower = { value, restarted };
         return;
       }
-      // A leader has counted its own vote in this term, so the term was on its disk.
+      // The term was on disk if the node led in it, because a leader has counted its own vote. It was also on disk if
+      // the node reported it for long enough.
       const wasDurable = term.led || term.toUs - term.fromUs >= DURABLE_AFTER_US;
       if (!restarted || wasDurable) {
         const name = this.words.term;
@@ -447,8 +455,8 @@ class StatusChecker implements Checker {
   }
 
   /**
-   * Keeps a fall as provisional until the next one of its kind, which makes it final: one restart explains at most one
-   * fall of each kind.
+   * Stores a fall as provisional, because a restart may still explain it. The previous fall of the same kind becomes
+   * final: one restart explains at most one fall of each kind.
    */
   private doubt({ doubtful }: Reports, fall: Fall): void {
     const earlier = doubtful.get(fall.kind);
@@ -457,8 +465,8 @@ class StatusChecker implements Checker {
   }
 
   /**
-   * Whether delayed writes may explain that a restart lost the reported term. Known only at the end, because a slow
-   * disk's event is recorded only after its probe, which is slow too.
+   * Whether delayed writes may explain why a restart lost the reported term. This is decided only at the end of the
+   * run, because a `disk-slow` fault is recorded only after its probe, which is slow too.
    */
   private wasStillWriting({ node, reported, restarted }: Fall): boolean {
     if (!restarted || !reported) return false;

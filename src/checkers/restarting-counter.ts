@@ -3,12 +3,12 @@ import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 
 /**
- * After this many increases, a node counts as settled in its term, and a later drop is no longer attributed to the term
- * change.
+ * After this many increases of its counter, a node counts as settled in its term. A later drop is then no longer
+ * attributed to the term change.
  */
 const SETTLED_RISES = 8;
 
-/** The first this many increases in a new term may still be the last entries of the old term. */
+/** Up to this many increases at the start of a new term may still come from the last entries of the old term. */
 const OLD_RISES = 2;
 
 /** The factor by which a counter may grow faster than its average right after an election. */
@@ -41,7 +41,7 @@ interface Counter {
   value: number;
   term: number;
   seen: Moment;
-  /** When the counter last changed, and what {@link changed} was before the latest report. */
+  /** `changed` is when the counter last changed. `changedBefore` is what `changed` was before the latest report. */
   changed: Moment;
   changedBefore: Moment;
   /** The earliest possible start of the node's term. A node may report a term's first entries before it reports the term. */
@@ -49,10 +49,11 @@ interface Counter {
   /** Number of increases since the last new term or drop. */
   rises: number;
   /**
-   * Number of term changes for which a drop may still come. A lagging node goes through each term that it has missed.
+   * Number of term changes for which a drop may still come. It can exceed 1, because a lagging node goes through each
+   * term that it has missed.
    */
   owed: number;
-  /** Whether the process has restarted and has entered no new term since. */
+  /** Whether the process has restarted and has entered no new term since, so that it may be replaying its log. */
   replays: boolean;
   /** The latest drop. Cleared once the counter has increased twice. */
   fresh: Drop | undefined;
@@ -61,7 +62,10 @@ interface Counter {
    * that value.
    */
   ceiling: number | undefined;
-  /** Whether the node has entered a new term, and its counter is too high to have restarted from zero since. */
+  /**
+   * Whether the counter seems to have kept its value in a new term: it is too high to have been counted from zero since
+   * the term began.
+   */
   kept: boolean;
   /**
    * Whether the counter was {@link kept} and has also passed the {@link ceiling}. That is evidence against a restarting
@@ -74,9 +78,9 @@ interface Counter {
  * Distinguishes a real commit index from a counter that restarts with each term. An adapter may report such a counter
  * by mistake, for example the lower half of a ZooKeeper zxid.
  *
- * Not every restart is visible as a drop: a node may be down during the election, or its counter may pass its old value
- * between two reports. So the only evidence against a restarting counter is a counter that provably kept counting in a
- * new term.
+ * A missing drop proves nothing: a node may be down during the election, or its counter may pass its old value between
+ * two reports. The only evidence for a real commit index is therefore a counter that provably kept counting in a new
+ * term.
  */
 export class RestartingCounter {
   private readonly counters = new Map<NodeId, Counter>();
@@ -156,7 +160,8 @@ export class RestartingCounter {
     counter.began = counter.changedBefore;
     counter.rises = 0;
     counter.ceiling = Math.max(...[...this.counters.values()].map(({ value }) => value));
-    // A drop just before the term change may already have been this term's restart.
+    // Do not set `kept` after a recent drop: a drop just before the term change may already have been this term's
+    // restart.
     counter.kept = counter.fresh === undefined && counter.value > this.countable(counter.began, now);
   }
 

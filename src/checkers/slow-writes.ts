@@ -16,7 +16,8 @@ export class SlowWrites {
     if (fault.kind !== 'disk-slow' && fault.kind !== 'pause') return;
     const delay = this.delays.get(id) ?? { nodes: fault.nodes, fromUs: beganUs, untilUs: Number.POSITIVE_INFINITY };
     this.delays.set(id, delay);
-    // A sync that began before the heal still takes the full delay.
+    // Extend a `disk-slow` period past its heal, because an fsync that began before the heal still takes the full
+    // delay.
     if (phase === 'heal') delay.untilUs = timeUs + (fault.kind === 'disk-slow' ? usFromMs(fault.byMs) : 0);
   }
 

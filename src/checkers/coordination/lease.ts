@@ -1,10 +1,11 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 
-/** How much faster a node's clock may run than the harness's: 1 in 1000, many times what quartz clocks drift. */
+/** How much faster a node's clock may run than the harness's: 0.1 %, which is far more than quartz clocks drift. */
 const CLOCK_DRIFT = 0.001;
 
 /**
- * The longest time, beyond twice the time to live, that a server in a calm cluster may take to delete the keys of a lease.
+ * The longest time, beyond twice the time to live, that a server in an undisturbed cluster may take to delete the keys
+ * of a lease.
  *
  * It is derived from etcd, whose leader looks for ended leases twice a second. A time to live in etcd is at least 1.5
  * election timeouts. Two things delay the end of a lease after a disturbance:
@@ -12,7 +13,7 @@ const CLOCK_DRIFT = 0.001;
  * - A new leader starts the full time to live of each lease again, and adds one election timeout.
  * - A leader that failed to delete the keys tries again after 5 s and two election timeouts.
  *
- * Either way, the keys are gone after twice the time to live and 5.5 s. The rest is for a busy machine.
+ * Either way, the keys are gone after twice the time to live and 5.5 s. The remaining 2.5 s allow for a busy machine.
  */
 const LEASE_END_GRACE_MS = 8000;
 

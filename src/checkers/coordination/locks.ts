@@ -22,8 +22,8 @@ const renewedSchema = z.object({ ttlMs: z.number() });
  * - While the lease of a lock's holder lives, no other client acquires the lock.
  * - Each acquisition has a larger token than all earlier ones. A resource that refuses smaller tokens is safe from clients
  *   whose lease has ended ("fencing").
- * - No client relies on a lock (`hold`) that another client has acquired. No server can promise this: a client that stands
- *   still does not notice the end of its lease. So only a workload that wants to show it has `hold`.
+ * - No client relies on a lock (`hold`) that another client has acquired. No server can promise this, because a stalled
+ *   client does not notice that its lease has ended. So only workloads that demonstrate this hazard use `hold`.
  *
  * The operations, whose `key` is the lock:
  *
@@ -64,7 +64,10 @@ class LeasedLocksChecker implements Checker {
   readonly reads = 'history';
   private readonly pairing = new Pairing();
   private readonly locks = new Map<string, Lock>();
-  /** For each acquisition in flight: the one with the largest token among those that had completed when it began. */
+  /**
+   * For each acquire in flight: the acquisition with the largest token that had completed when the acquire was invoked.
+   * The new token must be larger.
+   */
   private readonly before = new Map<InvokeEvent, Holding>();
   private readonly anomalies: Anomaly[] = [];
   private readonly counts = { acquired: 0, refused: 0, renewals: 0, violations: 0 };
@@ -80,7 +83,7 @@ class LeasedLocksChecker implements Checker {
     const { counts, anomalies } = this;
     const { acquired, refused, violations } = counts;
     const isTested = acquired > 1;
-    // Holders of different locks cannot be compared.
+    // Something was checked only if the same lock was acquired twice: holders of different locks cannot be compared.
     const isCompared = [...this.locks.values()].some(({ holdings }) => holdings.length > 1);
     const held = [...this.locks.values()].filter(({ holdings }) => holdings.length > 0).length;
     const [worst] = anomalies;

@@ -131,7 +131,8 @@ class RegistrationsChecker implements Checker {
 
   private renewed(instance: Instance, pair: Required<PairedOperation>, ttlMs: number): void {
     const { f, timeUs } = pair.invoke;
-    // An ended lease is no violation by itself: only discoveries show whether it ended too early.
+    // A time to live of 0 means that the lease had ended. That is no violation by itself: only discoveries show whether
+    // it ended too early.
     if (ttlMs <= 0) return;
     instance.ttlMs = ttlMs;
     if (f === 'register') {

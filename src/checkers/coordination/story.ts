@@ -3,7 +3,7 @@ import type { OperationEvent, RunEvent } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { showTime } from '../../core/kernel/units.js';
 
-/** A completed operation, with what it did: "registered i7". */
+/** A completed operation, with a phrase that says what it did, such as "registered i7". */
 export interface Step extends Required<PairedOperation> {
   readonly text: string;
 }

@@ -172,7 +172,7 @@ class WatchedEventsChecker implements Checker {
     if (this.phase === 'final') topic.reached = Math.max(topic.reached, next);
   }
 
-  /** A watch may report a revision as compacted only if a client requested that compaction. */
+  /** Checks a watch's claim that a revision was compacted. It is valid only if a client requested that compaction. */
   private requireCompaction(compacted: number, from: number, step: Step): void {
     this.counts.compacted++;
     if (from < compacted && this.compactions.has(compacted)) return;
@@ -201,7 +201,10 @@ class WatchedEventsChecker implements Checker {
     return undefined;
   }
 
-  /** Looks for events that a watch skipped: it delivered later ones, or said that there were none. */
+  /**
+   * Looks for events that a watch skipped. An event was skipped if the watch delivered a later one, or if its `next`
+   * revision is past the event.
+   */
   private findGaps(topic: Topic): void {
     const changes = [...topic.changes].sort(([left], [right]) => left - right);
     const firstFrom = (from: number) => firstAt(changes, ([revision]) => revision >= from);

@@ -2,8 +2,8 @@ import type { StatusEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 
 /**
- * Counts how often an enabled mutant (a known bug) took effect. Nodes report the count in their status and restart at 0
- * with each process, so effects between the last status and a crash are missed.
+ * Counts how often an enabled mutant (a known bug) took effect. Nodes report the count in their status, and it starts
+ * at 0 in each new process. So effects between the last status and a crash are missed.
  */
 export class BugEffects {
   private readonly byNode = new Map<NodeId, { before: number; latest: number }>();
@@ -11,7 +11,7 @@ export class BugEffects {
   observe({ node, status: { bugEffects: latest } }: StatusEvent): void {
     if (latest === undefined) return;
     const known = this.byNode.get(node) ?? { before: 0, latest: 0 };
-    // A smaller count means that the node has restarted.
+    // A smaller count means that the node has restarted, so add the old process's count to `before`.
     const before = latest < known.latest ? known.before + known.latest : known.before;
     this.byNode.set(node, { before, latest });
   }

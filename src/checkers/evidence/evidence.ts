@@ -10,8 +10,8 @@ import { UnderFaults } from './under-faults.js';
 export const EVIDENCE = 'evidence';
 
 /**
- * A pseudo nemesis name. It marks a kill by the harness itself: a node did not come back while other faults were in
- * force, so the harness restarts it without them.
+ * The nemesis name for a restart by the harness itself. If a node does not come back while other faults are in force,
+ * the harness kills it and starts it again without them.
  */
 export const SECOND_START = 'second start';
 
@@ -39,7 +39,7 @@ export interface EvidenceOptions {
   readonly expectLeaderChange: boolean;
   /** The system's terms for a leader and a leader change. Default: Raft's. */
   readonly words?: NodeWords | undefined;
-  /** Operations per second that the clients should invoke. A twentieth of them must be acknowledged. */
+  /** Operations per second that the clients should invoke. At least 5 % of the resulting total must be acknowledged. */
   readonly ratePerSecond?: number;
   /** Operations that were due but never invoked, because every client was busy. Default: none. */
   readonly dropped?: () => number;
@@ -66,7 +66,8 @@ export function hasMetFaults({ okDuringFaults, leaders }: RunCounts, expectLeade
 }
 
 /**
- * Node faults whose probes measure time. If such a probe fails, the machine was busy; it says nothing about the node.
+ * Node faults whose probes measure time. A failed probe then only shows that the machine was busy, not that the node is
+ * down.
  */
 const MEASURED_IN_TIME: readonly FaultKind[] = ['clock-jump', 'clock-rate', 'disk-slow'];
 
@@ -180,7 +181,8 @@ class EvidenceChecker implements Checker {
         `only ${count(okDuringFaults, 'operation')} succeeded while a fault was in force, at least ${minOkDuringFaults} are needed`,
       );
     }
-    // If no fault was injected, a missing leader change is not a further reason for doubt.
+    // Doubt the run if an expected leader change is missing. Skip this if no fault was injected: that is already
+    // reported above.
     const hadNoFault = nemeses.length > 0 && idle.length === nemeses.length;
     if (expectLeaderChange && leaders.changes === 0 && !(hadNoFault && leaders.known)) {
       doubts.push(
@@ -231,7 +233,7 @@ class EvidenceChecker implements Checker {
     const facts: Record<string, number | string> = {
       ok,
       okDuringFaults,
-      // "leader change" becomes leaderChanges.
+      // Build the fact's name from the system's term: "leader change" becomes `leaderChanges`.
       [`${this.words.change.replace(/^guessed /, '').replace(/ (.)/g, (_, first: string) => first.toUpperCase())}s`]:
         leaders.changes,
       failedProbes: this.unconfirmed.length,

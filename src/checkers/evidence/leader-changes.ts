@@ -23,8 +23,9 @@ export class LeaderChanges {
     const leader = leads ? node : status.leader;
     if (leader === undefined) return;
     const term = status.term ?? this.term;
-    // Ignores a deposed leader that still believes it leads. Without terms, only the leader's own report counts, and only
-    // once for as long as it leads: several nodes may lead at the same time.
+    // Decide whether this is a new leader. With terms, only a higher term counts, which ignores a deposed leader that
+    // still believes it leads. Without terms, only a node's own report counts, and only when it begins to lead, because
+    // several nodes may claim to lead at the same time.
     const isNew = status.term === undefined ? leads && !wasLeading && leader !== this.leader : term > this.term;
     if (!isNew) return;
     if (this.leader !== undefined && phase !== 'setup') this.changes++;

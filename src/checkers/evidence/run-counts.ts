@@ -18,7 +18,10 @@ export class RunCounts {
   readonly traitors = new Traitors();
   /** Faults in force that a probe has confirmed, by id. */
   private readonly inForce = new Map<number, FaultKind>();
-  /** The counts of each kind of fault in {@link inForce}. A list, because it is read for every operation. */
+  /**
+   * The entries of {@link faults} for the kinds that are in force. They are cached in a list, because every
+   * acknowledged operation updates them.
+   */
   private credited: { ok: number }[] = [];
   phase: Phase | undefined;
 

@@ -7,8 +7,9 @@ import type { Micros } from '../../core/kernel/units.js';
 const LEAST_US = 3_000_000;
 
 /**
- * Tracks whether any operation succeeded between the injection of a fault and the start of its heal. The heal event
- * itself is too late a bound: it is recorded only after its probe, and by then the cluster may be serving again.
+ * Tracks whether any operation succeeded between the injection of a fault and the start of its heal. It uses the heal's
+ * `beganUs`, not its event time: the event is recorded only after its probe, and by then the cluster may be serving
+ * again.
  */
 export class UnderFaults {
   /** For each confirmed fault in force: when it began, and when the first operation succeeded under it. */

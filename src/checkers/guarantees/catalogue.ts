@@ -18,7 +18,7 @@ export interface GuaranteeKind {
   readonly sums?: boolean;
   /** For a collection, the name of the operation that adds an element. A collection can have initial elements. */
   readonly adds?: string;
-  /** Whether only the end of a history shows what was lost. */
+  /** Whether the check needs the end of the history, because only the final reads show what was lost. */
   readonly needsEnd?: boolean;
   readonly check: CheckGuarantee;
 }

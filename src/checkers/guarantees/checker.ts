@@ -14,13 +14,14 @@ export interface GuaranteeOptions {
   /** Initial value of the objects: a sum, balances, or a list of elements. Default: empty, or 0. */
   readonly initial?: Value;
   /**
-   * Whether the guarantee was guessed, not stated. Behaviour that another guarantee for the same operations allows is
-   * then not a violation. Default: false.
+   * Whether the guarantee was inferred from the history, not stated by the user. Behaviour that another guarantee for
+   * the same operations allows is then not a violation. Default: false.
    */
   readonly assumed?: boolean;
   /**
-   * Only for `monotonic`: whether numbers may not shrink from one read of a client to its next (`session`), from any read
-   * to any later one (`real-time`), or whether the reads only have to fit one order (`any`). Default: `session`.
+   * Only for `monotonic`: between which reads a number must not shrink. `session`: from one read of a client to its
+   * next. `real-time`: from any read to any later one. `any`: the reads only have to fit some order. Default:
+   * `session`.
    */
   readonly order?: ReadOrder;
   /**

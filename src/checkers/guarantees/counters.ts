@@ -101,8 +101,8 @@ export function initialSum({ initial = 0 }: GuaranteeContext): number {
 }
 
 /**
- * Returns a function that gives the smallest and the largest value that a read can return. `all` has the bounds if any
- * addition may be missing, even a completed one.
+ * Returns a function that gives the smallest and the largest value that a read can return. Its field `all` has wider
+ * bounds, which allow any addition to be missing, even a completed one.
  */
 function windowsOf(additions: readonly Addition[]) {
   const called = [...additions].sort((left, right) => left.operation.call - right.operation.call);
@@ -112,7 +112,8 @@ function windowsOf(additions: readonly Addition[]) {
   const returnedUp = sums(returned.map(({ amount }) => Math.max(0, amount)));
   const returnedDown = sums(returned.map(({ amount }) => Math.min(0, amount)));
   return (read: Operation) => {
-    // An addition that ends exactly when the read begins is concurrent with it.
+    // Find the additions that had begun when the read ended, and those that had ended before it began. An addition that
+    // ends exactly when the read begins counts as concurrent.
     const begun = firstAt(called, ({ operation }) => operation.call > returnOf(read));
     const done = firstAt(returned, ({ operation }) => returnOf(operation) >= read.call);
     const all = { least: calledDown[begun] as number, most: calledUp[begun] as number };

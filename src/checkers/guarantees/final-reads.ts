@@ -39,7 +39,7 @@ function judgeSet(operations: readonly Operation[], context: GuaranteeContext): 
   const reads = finalReads(operations);
   if (reads.length === 0) return noFinalRead();
   const updates = operations.filter(({ f }) => f !== 'read');
-  // No single final read may lack an acknowledged element.
+  // Check each final read separately: every one of them must contain all acknowledged elements.
   for (const read of reads) {
     const found = checkSetFull([...updates.filter(({ call }) => call <= returnOf(read)), read], context);
     if (found.verdict === 'invalid') return found;

@@ -14,9 +14,10 @@ import {
 
 /**
  * Checks numbers that only grow: no client sees a number shrink, and all reads agree on which of two numbers grew first
- * (jepsen.tests.monotonic-cycle). A read returns one number or a map of numbers. The values of each number order the
- * reads. So does each client's session or, depending on `order`, real time. The check looks for a cycle in these
- * orders.
+ * (jepsen.tests.monotonic-cycle). A read returns one number or a map of numbers.
+ *
+ * A read of a smaller value must come before a read of a larger one. Depending on `order`, reads are also ordered by
+ * each client's session or by real time. A cycle in these orders is a violation.
  */
 export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }) => {
   const reads = operations.filter(({ f, end, answer }) => f === 'read' && end === 'ok' && answer !== null);
@@ -120,7 +121,8 @@ function findCycle(successors: readonly (readonly number[])[], reads: number): n
       if (waitsFor[next] === 0) ready.push(next);
     }
   }
-  // The remaining nodes are on a cycle or after one.
+  // Search for a cycle from each read that the topological sort could not remove. Such a read is on a cycle or after
+  // one.
   for (let start = 0; start < reads; start++) {
     if ((waitsFor[start] as number) === 0) continue;
     const cycle = shortestCycle(successors, start);

@@ -16,7 +16,7 @@ export interface Operation {
   /** Absent if the outcome is unknown. */
   readonly return?: Micros;
   readonly end: 'ok' | 'fail' | 'unknown';
-  /** Whether it is a read after all updates have had time to spread. */
+  /** Whether it is a final read, which comes after all updates have had time to propagate. */
   readonly final: boolean;
 }
 
@@ -31,7 +31,10 @@ export interface GuaranteeContext {
   readonly key: string;
   /** The object's initial value, if it is known. */
   readonly initial?: Value;
-  /** Whether the guarantee was guessed, not stated. Behaviour that another guarantee allows is then not a violation. */
+  /**
+   * Whether the guarantee was inferred from the history, not stated by the user. Behaviour that another guarantee
+   * allows is then not a violation.
+   */
   readonly assumed: boolean;
   /** Only for `monotonic`. Default: `session`. */
   readonly order?: ReadOrder;
@@ -61,7 +64,10 @@ export function tooFew(reason: string): KeyResult {
   return { verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${reason}.`, anomalies: [] };
 }
 
-/** The result for an object about which there is nothing to judge. It does not make a whole history unknown. */
+/**
+ * The result for an object with nothing to judge. Although its verdict is `unknown`, it is ignored as long as another
+ * key has something to judge.
+ */
 export function idle(summary: string): KeyResult {
   return { verdict: 'unknown', summary, anomalies: [], idle: true };
 }

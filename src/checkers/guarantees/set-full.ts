@@ -46,7 +46,7 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
   }
   const known = [...elements.values()].filter(({ add, seen }) => seen !== undefined || add.end === 'ok');
   const marked = reads.filter(({ final }) => final);
-  // Jepsen's history.txt marks no read as final. Jepsen itself judges only the last one.
+  // If no read is marked as final, as in Jepsen's history.txt, use the last read. Jepsen itself judges only that one.
   const finalReads = !everyFinalRead ? [] : marked.length > 0 ? marked : reads.slice(-1);
   const loss = finalReads.length > 0 ? lossInFinalReads(known, finalReads) : lossInLastRead(known, reads.at(-1));
   if (loss) {
@@ -76,13 +76,13 @@ interface Loss {
   readonly sighting: Operation | undefined;
 }
 
-/** An element is lost if its last sighting ended before the last read began. */
+/** Finds the elements that the last read lost: those that were last seen or acknowledged before that read began. */
 function lossInLastRead(known: readonly Element[], read: Operation | undefined): Loss | undefined {
   const lost = read ? known.filter(({ add, seen }) => returnOf(seen ?? add) < read.call) : [];
   return read && lost[0] && { read, lost, sighting: lost[0].seen };
 }
 
-/** An element is lost if it was known before the final reads began, and one of them lacks it. */
+/** Finds the elements that a final read lacks, although they were acknowledged or read before the final reads began. */
 function lossInFinalReads(known: readonly Element[], reads: readonly Operation[]): Loss | undefined {
   const isEarlier = (operation?: Operation) =>
     operation?.end === 'ok' && returnOf(operation) <= (reads[0] as Operation).call;

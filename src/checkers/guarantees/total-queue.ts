@@ -16,7 +16,9 @@ import {
 /** The operations that enqueued or removed one value. */
 interface ValueOperations {
   readonly value: Value;
-  /** Including failed ones, because a client that retried may have succeeded with the first attempt. */
+  /**
+   * All enqueues of the value, including failed ones: a client that retried may have succeeded with the first attempt.
+   */
   readonly enqueues: Operation[];
   readonly removals: Operation[];
 }

@@ -52,7 +52,7 @@ export class UnstatedGuarantee<Name extends string> implements Checker {
 
   async conclude(budgetMs: number): Promise<CheckResult> {
     const results = new Map<Name, CheckResult>();
-    // Weakest first, because those checks are fast.
+    // Check the weakest guarantee first, because the weaker checks are fast.
     const candidates = this.candidates.filter(({ checker }) => checker.applies !== false);
     for (const { name, checker } of [...candidates].reverse()) {
       const result = await checker.conclude(budgetMs);

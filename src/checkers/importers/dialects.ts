@@ -2,7 +2,10 @@ import type { Value } from '../../core/history/events.js';
 import { isTransaction } from './micro-operations.js';
 import type { HistoryRecord } from './record-reader.js';
 
-/** The `error` of a compare-and-set that found another value. It says something about the register, like a read. */
+/**
+ * The `error` of a compare-and-set that found another value. Like a read, such a failure is an observation of the
+ * register.
+ */
 export const CAS_MISMATCH = 'cas-mismatch';
 
 /** The `error` of a read whose answer carries no information. */
@@ -11,12 +14,12 @@ export const NIL_READ = 'nil-read';
 /** The `error` of an operation that failed without a reason. */
 export const UNEXPLAINED = 'failed';
 
-/** The `f` of a read after all updates had time to arrive. It finds the final state. */
+/** The `f` of a final read, which comes after all updates have had time to propagate. */
 export const FINAL_READ = 'final-read';
 
 /**
- * Tools write the same record and mean different things. Each choice has a default, with its reason below, and a flag of
- * `assay check` that overrides it.
+ * How to interpret records that mean different things in different tools. Each field has a default, explained below,
+ * and a flag of `assay check` that overrides it.
  */
 export interface Dialect {
   /**
@@ -30,7 +33,7 @@ export interface Dialect {
   readonly independent: boolean;
 }
 
-/** The user's choices. The format and the first records decide the others. */
+/** The fields of the dialect that the user set. The others are inferred from the format and the first records. */
 export type DialectOptions = Partial<Dialect>;
 
 type Meaning = Omit<Dialect, 'independent'>;
@@ -75,7 +78,10 @@ function looksIndependent(head: readonly HistoryRecord[], hasKeys: boolean): boo
   return evidence;
 }
 
-/** `[key expected new]`, as some clients write a compare-and-set of one of several objects. */
+/**
+ * Whether this is a compare-and-set of the form `[key expected new]`, as some clients write it when there are several
+ * objects.
+ */
 export function isKeyedCas(f: string | undefined, value: Value): value is readonly [Value, Value, Value] {
   return f === 'cas' && Array.isArray(value) && value.length === 3;
 }
@@ -87,8 +93,8 @@ export function isPair(value: Value): value is readonly [Value, Value] {
 /**
  * The `error` of a failed operation.
  *
- * If a log line has a reason after the value, the compare-and-set failed for that reason. The lines of 2014 repeat the
- * value of the compare-and-set instead.
+ * A failed compare-and-set counts as a mismatch only if its record gives no other reason. Log lines of 2014 just repeat
+ * the value of the compare-and-set. If a line has a reason after the value, that reason is used.
  */
 export function failureOf(dialect: Dialect, invoke: HistoryRecord, fail: HistoryRecord): string {
   if (invoke.f === 'cas' && dialect.failedCas === 'mismatch') {

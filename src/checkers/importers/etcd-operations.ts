@@ -62,7 +62,7 @@ export class EtcdOperations implements Importer {
 
   private add(form: Form): void {
     const record = fields(readValue(this.file, form, 'json'));
-    // In the oldest format of watch.json, responses are recorded without their request.
+    // A record with `Events` is a watch too: the oldest format of watch.json records responses without their request.
     const isWatch = 'Responses' in record || 'Request' in record || 'Events' in record;
     const operation = isWatch ? watchOf(record, `${shortName(this.file)}:${form.line}`) : operationOf(record);
     if (typeof operation === 'string') throw malformedAt(this.file, form, `${operation}: ${excerpt(form.text)}`, FORMS);
@@ -120,7 +120,7 @@ function watchOf(record: Fields, file: string): EtcdOperation | string {
   return { f: 'watch', input, output: responses, callUs, returnUs: Math.max(callUs, lastUs) };
 }
 
-/** "client-3/watch.json" */
+/** The file's name with its parent folder, such as "client-3/watch.json". */
 function shortName(file: string): string {
   return file.split(/[\\/]/).slice(-2).join('/');
 }

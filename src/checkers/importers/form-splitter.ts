@@ -134,7 +134,7 @@ export class FormSplitter {
       }
     }
     this.before = text.length - lineStart;
-    // Brackets without any record between them, as in `[] [] []`, are filler too.
+    // Count a chunk without any record as filler, even if it has brackets, as in `[] [] []`.
     const recorded = forms.length > 0 || this.beginsAt !== undefined ? text.length - blanks : 0;
     this.filler.keep(recorded);
     this.filler.skip(Math.max(text.length - recorded, SHORTEST_LINE * linesBetween));

@@ -55,7 +55,7 @@ export function detectFormat(head: string, file: string): HistoryFormat {
     if (/^([[(]\s*)?(#[\w.:/-]*\s*[{([]|;|#_)/.test(start) || !start.startsWith('#')) return 'jepsen-edn';
   }
   if (isJepsenLog(head)) return 'jepsen-log';
-  // If the first line is cut off or damaged, the other lines still show the format.
+  // The first line may be cut off or damaged, so look at the other lines too.
   if (/^[ \t]*\{"kind"\s*:/m.test(head)) return 'assay';
   if (/^[ \t]*\{\s*:/m.test(head)) return 'jepsen-edn';
   throw new AssayError(
@@ -68,7 +68,7 @@ export function detectFormat(head: string, file: string): HistoryFormat {
 }
 
 function jsonFormat(start: string): HistoryFormat {
-  // The keys of the first object decide. Only Assay's events have a kind.
+  // Decide by the keys of the first object. Only Assay's events have a `kind`.
   const first = start.slice(0, 2000);
   if (/"(ClientI[dD]|Input|Call|Responses|Events)"\s*:/.test(first)) return 'etcd-robustness';
   return /^\{[^}]*"kind"\s*:/.test(first) ? 'assay' : 'elle-json';

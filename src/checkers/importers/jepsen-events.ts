@@ -23,15 +23,17 @@ import type { HistoryRecord } from './record-reader.js';
 /** Number of leading records from which the dialect is detected. */
 const HEAD = 2000;
 /**
- * The size, in characters, that each record counts as in {@link Filler}, which limits the records of non-clients such
- * as the nemesis.
+ * The size in characters that each record is charged in {@link Filler}. The filler check limits how many records of
+ * non-clients, such as the nemesis, a file may have.
  */
 const RECORD_SIZE = 512;
 /** First number for processes that continue after an operation with an unknown outcome. */
 const SUCCESSORS = 1_000_000_000;
-/** Added to a client's number to get the process for the dequeues inside its drain. */
+/** The dequeues inside a drain get their own process number: the client's number plus this offset. */
 const DRAINERS = 2 * SUCCESSORS;
-/** Added to the clients' numbers for each further file, if two files use the same numbers. */
+/**
+ * If two files use the same client numbers, the numbers in the n-th file (from 0) are shifted by n times this offset.
+ */
 const PER_FILE = 10_000_000;
 
 /** About eleven days. Up to this time, a double can still distinguish times that differ by a nanosecond. */
@@ -62,7 +64,7 @@ export class JepsenEvents {
   private dialect: Dialect | undefined;
   private readonly open = new Map<number, OpenOperation>();
   private readonly successors = new Map<number, number>();
-  /** The first type seen for each key's text, because 1 and "1" are different keys. */
+  /** The JavaScript type that was first seen for each key's text. It keeps the keys 1 and "1" apart. */
   private readonly keys = new Map<string, string>();
   private originNs: number | undefined;
   private latestNs = Number.NEGATIVE_INFINITY;
@@ -142,7 +144,7 @@ export class JepsenEvents {
 
   /** @throws AssayError `bad-file` if the completion names another key than its invocation */
   private checkKey({ record: invoke, event }: OpenOperation, { key, type, value, place }: HistoryRecord): void {
-    // Go writes an empty text for a field that was not set.
+    // Treat an empty key as absent: Go writes an empty string for a field that was not set.
     let other = key === '' ? undefined : key;
     if (event.key === undefined) {
       if (key !== undefined) this.lateKeys++;
@@ -157,8 +159,8 @@ export class JepsenEvents {
         return;
       }
       const asked = JSON.stringify(event.value);
-      // The first item of a pair counts as a key only if the second repeats the request, or if all earlier answers of
-      // this function began with their key.
+      // The answer is a pair whose first item is not the invoked key. Treat that item as a wrong key only if the second
+      // item repeats the request, or if all earlier answers to this `f` began with their key.
       const repeats = isPair(value) && JSON.stringify(value[1]) === asked;
       if (first !== undefined && JSON.stringify(value) !== asked && (repeats || haveKeys.get(event.f))) {
         other = first;
@@ -248,7 +250,7 @@ export class JepsenEvents {
       return event;
     }
     if (open === undefined) {
-      // Workers also log `:info` about themselves, outside of any operation.
+      // Skip an `:info` without an invocation: workers also log `:info` about themselves.
       if (record.type === 'info') {
         this.bystanders++;
         return undefined;
@@ -277,7 +279,8 @@ export class JepsenEvents {
     if (refused?.timeUs === timeUs) throw malformedAt(this.file, record.place, refused.what, refused.wayOut);
     const { key, value: found } = this.keyed(record);
     const process = this.successors.get(record.process as number) ?? (record.process as number);
-    // Jepsen's long-fork test calls its transactions :read and :write.
+    // Recognize a transaction by its value, not its `:f`: Jepsen's long-fork test calls its transactions :read and
+    // :write.
     const f = isTransaction(found) ? 'txn' : functionOf(record, () => this.nameless(record));
     const value = plainMicroOperations(found, key);
     const kind = 'invoke';
@@ -328,7 +331,7 @@ export class JepsenEvents {
     return { key: this.keyText(value[0]), value: value[1] };
   }
 
-  /** The returned value. Some tools repeat the key in it, others do not. */
+  /** The returned value, without the key that some tools repeat in it. */
   private answer(record: HistoryRecord, key: string | undefined): Value {
     const { value } = record;
     if (record.key !== undefined || !this.dialect?.independent || key === undefined) return value;

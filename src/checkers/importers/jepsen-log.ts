@@ -40,8 +40,8 @@ export function isJepsenLog(head: string): boolean {
   const lines = head.split('\n');
   if (lines.some((line) => LOG_OPERATION.test(line))) return true;
   const logged = lines.filter((line) => LOGGER.test(line));
-  // Jepsen prints the test's definition over many lines. Its generator contains operation maps that were never invoked,
-  // so those lines are ignored.
+  // If the log has "Running test", look for records only in the logger's lines. Jepsen then prints the test's
+  // definition over many other lines, and its generator contains operation maps that were never invoked.
   const mayBeRecords = logged.some((line) => line.includes('Running test')) ? logged : lines;
   return logged.length > 0 && !mayBeRecords.some((line) => RECORD.test(line));
 }
@@ -116,7 +116,7 @@ export class JepsenLog implements Importer {
 
   private record(line: string): HistoryRecord | undefined {
     this.line++;
-    // Most lines of a long log hold no operation, and this is the fastest way to see that.
+    // Skip irrelevant lines with a cheap test first, because most lines of a long log hold no operation.
     if (!MAY_MATTER.test(line)) {
       if (line.trim() !== '') this.others++;
       return undefined;
@@ -154,7 +154,7 @@ export class JepsenLog implements Importer {
   private columns(rest: string, valued: boolean, place: Place): { readonly value: Value; readonly error?: Value } {
     const text = rest.trim();
     if (text === '' || text === 'nil') return { value: null };
-    // An error in words: `connection refused`.
+    // Keep an error in plain words, such as `connection refused`, as a string.
     if (/^[a-z]+ (?!\s*[:[{("\d-])/i.test(text)) return { value: text };
     try {
       const { value, end } = readFirstForm(text);

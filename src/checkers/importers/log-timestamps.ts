@@ -21,7 +21,8 @@ export class Stamps {
     if (!undated) return undefined;
     const [, hour, minute, second, fraction] = undated;
     const timeMs = clock(hour, minute, second);
-    // The time of day wraps at midnight. A line that was logged late may then belong to the previous day again.
+    // A jump back by more than 12 hours means that midnight has passed. A jump forward by as much is a late line from
+    // the previous day.
     if (timeMs < this.lastMs - DAY_MS / 2) this.days++;
     else if (timeMs > this.lastMs + DAY_MS / 2 && this.days > 0) this.days--;
     this.lastMs = timeMs;

@@ -126,7 +126,7 @@ function read(
         at = endOfAtom(text, at + 1);
       }
     } else if (char === '^' && syntax === 'edn') {
-      // Metadata of the next form.
+      // Discard the metadata that `^` attaches to the next form.
       open('discard', '');
       at++;
     } else if (char === '\\' && syntax === 'edn') {
@@ -160,7 +160,7 @@ function endOfAtom(text: string, from: number): number {
   let at = from;
   while (at < text.length) {
     const code = text.charCodeAt(at);
-    // Spaces, comma, quote, semicolon, brackets.
+    // An atom ends at whitespace, a comma, a quote, a semicolon or a bracket.
     if (code <= 0x20 || code === 0x2c || code === 0x22 || code === 0x3b) break;
     if (code === 0x28 || code === 0x29 || code === 0x5b || code === 0x5d || code === 0x7b || code === 0x7d) break;
     at++;
@@ -254,7 +254,7 @@ function toObject({ items, offset }: Frame, syntax: Syntax): { [key: string]: Va
     const key = items[index] as Value;
     const value = items[index + 1] as Value;
     const name = typeof key !== 'string' ? JSON.stringify(key) : syntax === 'edn' ? key.replace(/^:/, '') : key;
-    // An assignment would set the prototype.
+    // Define `__proto__` as an own property, because an assignment would set the prototype.
     if (name === '__proto__') Object.defineProperty(object, name, { value, enumerable: true });
     else object[name] = value;
   }

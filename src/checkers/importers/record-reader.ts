@@ -15,7 +15,7 @@ export interface HistoryRecord {
   readonly value: Value;
   readonly error?: Value;
   readonly timeNs?: number;
-  /** Marked `:final?`, as Maelstrom marks reads after all updates had time to arrive. */
+  /** Marked `:final?`, as Maelstrom marks final reads, which come after all updates have had time to propagate. */
   readonly final?: boolean;
   /** Marked `:seek-to-beginning?`, as Jepsen marks an `assign` after which the client polls from the start. */
   readonly rewinds?: boolean;
@@ -118,7 +118,7 @@ export class RecordReader {
 
   private processOf(client: Value): number | undefined {
     const number = processOf(client);
-    // Keywords such as `:nemesis` name processes that are not clients.
+    // Assign a number to a client that has a name. Keywords such as `:nemesis` get none, because they are not clients.
     if (number !== undefined || typeof client !== 'string' || /^:|^nemesis/.test(client)) return number;
     const known = this.names.get(client) ?? this.names.size;
     this.names.set(client, known);

@@ -152,7 +152,7 @@ export class RecordScanner {
       const number = this.whole();
       return typeof number === 'number' && number > 0 ? -number : OTHER;
     }
-    // nil
+    // The only other value that the scanner accepts is `nil`.
     const { bytes, at } = this;
     if (code !== 0x6e || bytes[at + 1] !== 0x69 || bytes[at + 2] !== 0x6c) return OTHER;
     this.at += 3;

@@ -67,14 +67,17 @@ export class Log {
   /** By canonical JSON. */
   readonly messages = new Map<string, Message>();
   /**
-   * For each pair of offsets that were polled consecutively but are not adjacent: the first poll that did so. Whether
-   * it skipped a message is only known at the end.
+   * Jumps: pairs of offsets that a client polled one after the other but that are not adjacent, each with the first
+   * poll that did so. Whether a jump skipped a message is only known at the end.
    */
   readonly jumps = new Map<string, Succession<Poll>>();
   readonly backwardSends: Succession<Send>[] = [];
   readonly listings: Listing[] = [];
   highestPolled = Number.NEGATIVE_INFINITY;
-  /** The latest final poll. Cleared when a later poll reaches a higher offset. */
+  /**
+   * The latest final poll, if no later poll has reached a higher offset. An acknowledged message that is still missing
+   * then counts as `unseen`.
+   */
   stalledPoll: Poll | undefined;
 
   constructor(readonly key: string) {}

@@ -117,8 +117,8 @@ export class Observations {
     client.subscribes = invoke.f === 'subscribe';
     if (this.lastCrashUs > this.lastSendUs) this.finalClients.add(client);
     const assigned = new Set(client.assigned);
-    // Assay's histories record the offset at which a client resumes. Jepsen's clients keep their position in a key that
-    // stays assigned.
+    // Forget the client's position in keys where it does not resume. Assay's histories record the resume offsets in
+    // `from`. Jepsen's clients keep their position in any key that stays assigned.
     const from = fieldOf(completion.value, 'from') === undefined ? undefined : offsetsIn(completion.value, 'from');
     for (const key of client.polls.keys()) if (!(from ? from.get(key) : assigned.has(key))) client.polls.delete(key);
     for (const key of client.sends.keys()) if (!assigned.has(key)) client.sends.delete(key);
@@ -151,7 +151,8 @@ export class Observations {
       this.commit(operation, polled);
     }
     if (returned !== undefined) return;
-    // Assay's client keeps its position after a failed poll. Jepsen's client may have advanced.
+    // The poll did not succeed, so forget the client's position: it may have advanced. The exception is Assay's client
+    // after a `fail`, which keeps its position.
     if (completion?.kind !== 'fail' || isSteps(invoke.value)) client.polls.clear();
     if (completion?.kind !== 'fail') this.unknownCommitsFromUs = Math.min(this.unknownCommitsFromUs, invoke.timeUs);
   }

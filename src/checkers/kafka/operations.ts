@@ -41,8 +41,8 @@ const isFields = (value: Value | undefined): value is Fields =>
   typeof value === 'object' && value !== null && !isList(value);
 
 /**
- * Normalizes a key. Jepsen's keys are strings, numbers or keywords, but as keys of a map they are all parsed to strings
- * without a colon.
+ * Normalizes a key to a string without a leading colon. Jepsen's keys may be strings, numbers or keywords, and this is
+ * how they are parsed when they are keys of a map.
  */
 const nameOf = (key: Value = null): string => (typeof key === 'string' ? key.replace(/^:/, '') : JSON.stringify(key));
 
@@ -111,7 +111,10 @@ const isPair = (value: Value): value is Pair => isList(value) && value.length ==
 /** The keys of an `assign` or a `subscribe`. */
 export const keysIn = (value: Value | undefined): string[] => (isList(value) ? value.map((key) => nameOf(key)) : []);
 
-/** A field of one of Assay's operations or results. Jepsen's have none. */
+/**
+ * Reads a field of one of Assay's operations or results. Returns undefined for Jepsen's, which are lists without
+ * fields.
+ */
 export const fieldOf = (value: Value | undefined, name: string): Value | undefined =>
   isFields(value) ? value[name] : undefined;
 

@@ -41,7 +41,8 @@ export function* violationsIn(log: Log, observations: Observations): Found {
   yield* wrongMessages(log);
   yield* disorder(log, slots);
   yield* committedTooFar(log, slots, observations.unknownCommitsFromUs);
-  // Messages that seem to be missing may be in an answer that could not be parsed or was not recorded.
+  // Look for missing messages only if every answer was recorded and parsed. Otherwise a message that seems missing may
+  // be in one of the other answers.
   if (observations.oddAnswers.length + observations.unrecordedPolls === 0) yield* missingMessages(log, observations);
 }
 
@@ -93,9 +94,9 @@ function* disorder({ key, jumps, backwardSends }: Log, slots: readonly Slot[]): 
 }
 
 /**
- * A committed offset that is too low is allowed: a consumer then only gets messages again. It is a violation if a
- * consumer that starts there would miss a message. Clients commit only what they have polled, so a commit must not
- * cover an offset that no poll has reached.
+ * Finds committed offsets that are too high, so that a consumer which starts there would miss a message. Clients commit
+ * only what they have polled, so a commit must not cover an offset that no poll has reached. A committed offset that is
+ * too low is allowed: a consumer then only gets messages again.
  */
 function* committedTooFar({ key, listings }: Log, slots: readonly Slot[], unknownFromUs: Micros): Found {
   const reachedUs = slots.map(({ polledFromUs }) => polledFromUs);

@@ -51,7 +51,7 @@ export class BalanceBounds {
   opening: Balances = {};
   private known: 'nothing' | 'opening' | 'dispute' = 'nothing';
 
-  /** Whether the opening balances are known: all `open` operations had the same ones. */
+  /** Whether the opening balances are known: there was an `open`, and all `open` operations had the same balances. */
   get isKnown(): boolean {
     return this.known === 'opening';
   }

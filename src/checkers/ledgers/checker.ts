@@ -66,7 +66,9 @@ class LedgersChecker implements Checker {
     if (transfer) bounds.begin(transfer);
   }
 
-  /** A client may invoke a transfer before `open` is acknowledged. */
+  /**
+   * The ledger's bounds, created on first use, because a client may invoke a transfer before `open` is acknowledged.
+   */
   private boundsOf(key: string): BalanceBounds {
     const known = this.ledgers.get(key);
     if (known) return known;

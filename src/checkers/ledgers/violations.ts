@@ -78,7 +78,7 @@ function overdraft(result: ReturnedBalances): Violation | undefined {
   };
 }
 
-/** Checks a read, which returns all accounts. */
+/** Checks that a read returned exactly the accounts that were opened, and that their total is unchanged. */
 function wrongTotal(
   ledger: BalanceBounds,
   read: ReturnedBalances,
@@ -122,7 +122,8 @@ function wrongTotal(
 function explainsHalf(ledger: BalanceBounds, read: ReturnedBalances, { from, to, amount }: Transfer): boolean {
   const missing = totalOf(ledger.opening) - totalOf(read.balances);
   if (Math.abs(missing) !== amount) return false;
-  // If money is missing, only the withdrawal is visible. If there is too much, only the deposit is.
+  // Compute the corrections that complete the transfer (`both`) or undo it (`neither`). If money is missing, only the
+  // withdrawal is visible. If there is too much, only the deposit is.
   const both = missing > 0 ? { [to]: amount } : { [from]: -amount };
   const neither = missing > 0 ? { [from]: amount } : { [to]: -amount };
   return [both, neither].some((correction) => isPossible(ledger, read, correction));
@@ -159,8 +160,8 @@ function turnover({ sure, possible }: Bounds, isTooLow: boolean): string {
 }
 
 /**
- * Transfers that may explain a wrong result. Those that ended before the last correct read began are excluded. The result
- * of a transfer shows only two accounts, so only the transfer itself is considered.
+ * The transfers that may explain a wrong result. For a read, these are all but those that ended before the last correct
+ * read began. For the result of a transfer, which shows only two accounts, it is only that transfer.
  */
 function suspects(
   ledger: BalanceBounds,
@@ -212,7 +213,7 @@ function boundsOf(ledger: BalanceBounds, { certain, transfer }: ReturnedBalances
   return ledger.bounds(name, certain, transfer);
 }
 
-/** "process 2 read alice = 39 in k1 at 12.310 s" */
+/** Describes a result, such as "process 2 read alice = 39 in k1 at 12.310 s". */
 function returned({ process, key, transfer, return: at }: ReturnedBalances, what: string): string {
   if (transfer === undefined) return `process ${process} read ${what} in ${nameOf(key)} at ${showTime(at)}`;
   const { amount, from, to } = transfer;
@@ -233,7 +234,7 @@ function transferSentence({ process, from, to, amount, call, return: at }: Trans
   return `${showTime(call)} to ${showTime(at)}: ${what}, acknowledged.`;
 }
 
-/** "a1 = 100, a2 = 80" */
+/** Formats balances, such as "a1 = 100, a2 = 80". */
 function showBalances(balances: Balances): string {
   return Object.entries(balances)
     .map(([name, balance]) => `${name} = ${balance}`)

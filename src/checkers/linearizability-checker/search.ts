@@ -16,8 +16,8 @@ export type SearchOutcome =
  *
  * - An operation that is possible now and changes nothing is linearized at once, without branching. Any linearization
  *   in which it comes later is still one if it is moved here.
- * - Among pending operations of one class (same input, same output), only the one that returned first is tried. Two
- *   operations of a class can trade places, and the urgent one goes first.
+ * - Among pending operations of one class (same input, same output), only the one that returned first is tried. This is
+ *   safe because two operations of a class are interchangeable, and the other one can wait longer.
  * - Operations that never returned come last, and only if they change the state. The search ends when no others are
  *   left.
  * - Uses are counted only if necessary (counterexample-guided). In a finite model, operations that never returned are

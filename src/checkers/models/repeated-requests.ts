@@ -11,7 +11,7 @@ const WRITES = ['write', 'put', 'cas', 'transfer'];
 /** Updates whose answers may also be a sum, a length or the new content. */
 const ADDITIONS = ['add', 'broadcast', 'append', 'enqueue', 'push', 'remove'];
 /**
- * If a function has at least this many answers and all are equal, they are mere acknowledgements, like the 1 of "1 row
+ * If an `f` has at least this many answers and all are equal, they are mere acknowledgements, like the 1 of "1 row
  * changed".
  */
 const ALWAYS_THE_SAME = 3;
@@ -21,7 +21,7 @@ interface Answers {
   differing: number;
   /** The first two different answers. */
   readonly distinct: Set<string>;
-  /** Requests without a value whose outcome is unknown. */
+  /** Number of requests that omitted their value and have an unknown outcome. */
   unknownValues: number;
   /** Whether any answer supplied a value that its request had omitted. */
   givesValues: boolean;
@@ -30,9 +30,10 @@ interface Answers {
 
 /**
  * Compares the answers of updates with their requests. The models take an update's value from its request. In Jepsen's
- * histories the answer echoes the request, so an answer with another value casts doubt on what was written. But if most
- * answers of a function differ from their requests, or all answers are equal, they mean something else, such as a
- * revision, the previous value or a row count.
+ * histories the answer echoes the request, so an answer with another value casts doubt on what was written.
+ *
+ * The answers to an `f` are ignored if most of them differ from their requests, or if all are equal. They then mean
+ * something else, such as a revision, the previous value or a row count.
  */
 export class RepeatedRequests {
   private readonly latest = new Map<ProcessId, InvokeEvent>();
@@ -73,8 +74,9 @@ export class RepeatedRequests {
   }
 
   /**
-   * Turns `invalid` into `unknown` if the violation may come from guessing the values of requests that omitted theirs.
-   * The guess is unsafe if such a request never got an answer, or if the answers of its function mean something else.
+   * Turns `invalid` into `unknown` if the violation may rest on a guess. If a request omits its value, the checker
+   * takes the value from the answer. That guess is unsafe if such a request never got an answer, or if other answers to
+   * the same `f` differ from their requests.
    */
   qualified(result: CheckResult): CheckResult {
     const [f] =
@@ -87,8 +89,8 @@ export class RepeatedRequests {
   }
 
   /**
-   * Returns an `unknown` result if a few answers contradict their requests, and notes on the functions whose answers
-   * mean something else.
+   * Returns an `unknown` result if a few answers contradict their requests. Also returns a note for each `f` whose
+   * answers were ignored.
    */
   conclude(): { readonly check?: CheckResult; readonly notes: readonly string[] } {
     const notes: string[] = [];

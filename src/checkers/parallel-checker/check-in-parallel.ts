@@ -191,7 +191,7 @@ function violationIn<State, Input, Output>(
   let state = model.init;
   for (const op of order ?? []) {
     const { input, output } = operations[op] as Operation<Input, Output>;
-    // The results of operations that were still running were not known yet.
+    // Ignore the result of an operation that was still in flight at the failure: it was not known yet.
     state = model.step(state, input, returned.has(op) ? output : undefined) as State;
   }
   return {
@@ -205,7 +205,7 @@ function violationIn<State, Input, Output>(
   };
 }
 
-/** One violation decides the whole history, so the other partitions were left undecided. */
+/** Marks an undecided partition as `settled`: a violation in another partition has already decided the history. */
 function markSettled(partition: PartitionResult): PartitionResult {
   if (partition.undecided === undefined) return partition;
   return { ...partition, undecided: { ...partition.undecided, reason: 'settled' } };

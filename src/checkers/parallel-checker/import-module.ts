@@ -6,7 +6,7 @@ export async function importModule(module: string): Promise<Readonly<Record<stri
   const specifier = isAbsolute(module) ? pathToFileURL(module).href : module;
   if (!/\.m?ts$/.test(specifier)) return import(specifier);
   if (import.meta.url.endsWith('.ts')) {
-    // Assay runs from its sources, in a checkout.
+    // Assay itself runs from its sources, in a checkout, so load the module with tsx.
     const { tsImport } = await import('tsx/esm/api');
     return tsImport(specifier, import.meta.url);
   }

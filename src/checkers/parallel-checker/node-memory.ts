@@ -42,7 +42,8 @@ function oldSpaceMebibytes(): number {
 }
 
 /**
- * Includes the young generation: one collection may promote 16 MB to the old space, which is a quarter of a small heap.
+ * The used heap, including the young generation. That matters because one collection may promote 16 MB to the old
+ * space, which is a quarter of a small heap.
  */
 function usedBytes(): number {
   return getHeapStatistics().used_heap_size;

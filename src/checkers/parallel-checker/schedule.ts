@@ -34,9 +34,10 @@ export interface PoolThread {
 /** As in `check`, each round of a partition has this many times the budget of the previous one. */
 const GROWTH = 4;
 /**
- * Priorities of a job that is not yet claimed (see {@link isClaimed}), as a fictitious number of rounds; the job with
- * the fewest goes first. The first value applies if this thread did the job's first round, the second if it would have
- * to start the job over. So a thread prefers the jobs that it has claimed, until their rounds get long.
+ * {@link leastTriedJob} picks the job with the fewest rounds. A job that is not yet claimed (see {@link isClaimed})
+ * counts as having one of these fictitious numbers of rounds. `NEW_JOB_ROUNDS` applies if this thread did its first
+ * round, `RESTARTED_JOB_ROUNDS` if the thread would have to start it over. So a thread prefers the jobs that it has
+ * claimed until it has done four rounds of each.
  */
 const NEW_JOB_ROUNDS = 3.5;
 const RESTARTED_JOB_ROUNDS = 3.6;

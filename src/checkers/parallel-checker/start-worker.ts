@@ -4,6 +4,6 @@ import { Worker, type WorkerOptions } from 'node:worker_threads';
 export function startWorker(options: WorkerOptions): Worker {
   const fromSource = import.meta.url.endsWith('.ts');
   const program = new URL(fromSource ? './worker-from-source.mjs' : './worker.js', import.meta.url);
-  // Flags of this process, such as a test runner's loader, must not apply to the worker.
+  // Clear `execArgv`, so that flags of this process, such as a test runner's loader, do not apply to the worker.
   return new Worker(program, { ...options, execArgv: [] });
 }

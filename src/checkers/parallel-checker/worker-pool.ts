@@ -145,11 +145,14 @@ export class WorkerPool {
   }
 
   /**
-   * Chooses a thread's next job. Every job gets a short first round early, on any free thread, so that an easy
-   * violation is found soon. The thread that does a second round then keeps the job. A thread begins a new job only
-   * after a few rounds of its own jobs, so fast threads take more jobs, and little work is done twice. An otherwise
-   * idle thread resumes a job that another thread has taken over from it, or steals a job that another thread has
-   * paused.
+   * Chooses a thread's next job.
+   *
+   * Every job gets a short first round early, on any free thread, so that an easy violation is found soon. The thread
+   * that does a second round then keeps the job. A thread begins a new job only after a few rounds of its own jobs, so
+   * fast threads take more jobs, and little work is done twice.
+   *
+   * A thread with nothing else to do resumes a job that another thread has taken over from it. Failing that, it steals
+   * a job that another thread has paused.
    */
   private chooseJob(thread: PoolThread): Job | undefined {
     const running = new Set([...this.threads].map(({ job }) => job));

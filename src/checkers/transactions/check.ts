@@ -20,9 +20,9 @@ export interface CheckTransactionsOptions extends AnalysisOptions {
  * (Kingsbury & Alvaro, VLDB 2020), in time and memory linear in the history. Each value may be written to its key only
  * once.
  *
- * Elle does not know the order of all writes. For the others, a search looks for an order that explains all reads. If it
- * completes, a level without an anomaly is proved to hold. With many thousands of such writes the search is skipped, and
- * `untried` names the levels that are not proved.
+ * Elle's algorithm leaves the order of some writes unknown. An additional search looks for an order of these writes
+ * that explains all reads. If the search completes, a level without an anomaly is proved to hold. With many thousands
+ * of such writes the search is skipped, and `untried` names the levels that are not proved.
  *
  * @throws AssayError `bad-file` if the model has no such micro-operation
  *

@@ -47,11 +47,11 @@ const CONFIGURATIONS = 1024;
  *   in that state.
  * - The returning operation sets a state and has not been used for a change: either use it now, or not at all.
  *
- * Among operations of one kind that can make a change, the one that returns first is used, because two of a kind can
- * trade places. Those that never returned come last, because they can always take effect later. A flip must change the
- * state, but a set may take effect without a change, so the first of each is tried. A configuration consists of the
- * state, the time of the last change, and the operations used so far. There is nearly always only one, and without
- * {@link SETS} never more than one.
+ * Among operations of one kind that can make a change, the one that returns first is used, because operations of one
+ * kind are interchangeable. Those that never returned come last, because they can always take effect later. A flip must
+ * change the state, but a set may take effect without a change, so the first of each is tried. A configuration consists
+ * of the state, the time of the last change, and the operations used so far. There is nearly always only one, and
+ * without {@link SETS} never more than one.
  */
 export function decideTwoState(history: TwoStateHistory): TwoStateDecision | undefined {
   const { kinds, objects, objectCount } = history;

@@ -20,7 +20,7 @@ export interface Chain {
 /**
  * Translates the history of an object that grows by appends to that of a register. Every version is a unique value. An
  * append that a read contains becomes a compare-and-set from the previous version to its own, and an append that no
- * read contains becomes a write that is never read. So each append is next to those between which it was read, and the
+ * read contains becomes a write that is never read. This fixes the order of the appends that were read, and the
  * algorithm for registers decides the rest.
  *
  * @see uniqueWritesMonitor

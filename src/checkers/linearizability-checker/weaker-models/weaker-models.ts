@@ -15,8 +15,8 @@ export interface WeakerModelsOptions {
 }
 
 /**
- * Tells which consistency models weaker than linearizability a history satisfies. Its operations need their `process`.
- * See {@link WeakerModel} for the definitions.
+ * Determines which consistency models weaker than linearizability a history satisfies. Its operations need their
+ * `process`. See {@link WeakerModel} for the definitions.
  *
  * The results have a fixed order: sequential consistency over all keys and of each key, read your writes, monotonic
  * reads, monotonic writes, writes follow reads. They never contradict each other: if sequential consistency holds,

@@ -21,9 +21,8 @@ interface Overwrite {
 /**
  * Finds committed transactions that overwrite each other's register values (G0). As in Elle with `wfr-keys?`: if a
  * transaction's first access to a register reads another transaction's final value, and it then writes the register,
- * its write is the later version. After any other read, this order needs more evidence, because a store that orders
- * writes by timestamp drops a write that comes too late. The evidence is that one of the two transactions read the new
- * value.
+ * its write is the later version. For any other read, this order is assumed only if one of the two transactions also
+ * read the new value. Otherwise the store may have ordered the writes by timestamp, and dropped the new one as too old.
  *
  * @throws OutOfBudget
  */
