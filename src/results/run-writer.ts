@@ -40,7 +40,7 @@ export class RunWriter {
     folder.writeRecord(record);
     if (record.story) folder.write(STORY_FILE, storyText(record.story));
     const kept = dropsTrace ? [HISTORY_FILE] : [HISTORY_FILE, TRACE_FILE];
-    // The report is rendered meanwhile, from the original files.
+    // Start compressing in the background. Meanwhile, the report is rendered from the original files.
     const compressed = Promise.all(kept.map((name) => compress(folder.file(name))));
     try {
       folder.write(REPORT_FILE, await renderView(await buildRunView(folder.path, {}, this.kept?.outline)));

@@ -6,7 +6,7 @@ export function ticks(from: number, to: number, count: number): number[] {
   const power = 10 ** Math.floor(Math.log10(rough));
   const step = power * ([1, 2, 5, 10].find((factor) => factor * power >= rough) ?? 10);
   const result: number[] = [];
-  // Multiplied, not added up: sums of fractions drift.
+  // Multiply instead of adding up steps, because floating-point sums drift.
   for (let index = Math.ceil(from / step); index * step <= to; index++) result.push(index * step);
   return result;
 }

@@ -6,7 +6,9 @@ import { renderPage } from './page/shell.js';
 import { VERDICT_WORDS } from './page/verdict-badge.js';
 import { verdictBanner } from './page/verdict-banner.js';
 
-/** A report without drawings, a tenth of the size, for a run that only repeats what its campaign has found already. */
+/**
+ * A report without drawings, a tenth of the full size. It is for a run whose violation the campaign has already found.
+ */
 export function renderBriefHtml(run: RunRecord): string {
   const story = findingsOf(run.checks)[0]?.anomaly.story ?? [];
   return renderPage({

@@ -61,7 +61,7 @@ function headlineOf(run: CampaignRun): string {
   return [run.headline, ...describeReproduced(run, run.headline)].join(' ');
 }
 
-/** Checks that warned or judged nothing: each once, with the first run in which it did. */
+/** Lists each check that warned or judged nothing, once, with the first run in which that happened. */
 function caveatsSection({ runs, search }: CampaignRecord): Markup | undefined {
   const ofSearch = (search?.warnings ?? []).map(({ checker, runs: warned, summary, title, runId, replay }) => ({
     ...{ caveat: 'warning' as const, checker, summary },
@@ -98,7 +98,7 @@ ${leftOut.length === 0 ? undefined : html`<ul>${leftOut.map((reason) => html`<li
 ${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out by the budget in time</summary><ul>${noTime.map((title) => html`<li>${title}</li>`)}</ul></details>`}</section>`;
 }
 
-/** What all runs together reached. */
+/** The coverage of all runs together. */
 function reachSection(campaign: CampaignRecord): Markup | undefined {
   const { reach } = campaign;
   if (reach === undefined) return undefined;

@@ -22,7 +22,8 @@ export function junitXml(suites: readonly Suite[]): string {
   const lines = suites.flatMap((suite) => [
     `  <testsuite name="${escaped(suite.name)}" ${counts(suite.cases)} time="${seconds(suite.wallMs)}" timestamp="${escaped(suite.timestamp)}">`,
     ...propertyLines(suite.properties ?? []),
-    // Only the run's time is known, not each checker's: the first case carries it, so that the suite's sum is right.
+    // Give the run's whole time to the first case, so that the suite's sum is right. The time of each checker is not
+    // known.
     ...suite.cases.flatMap((each, index) => caseLines(each, index === 0 ? suite.wallMs : 0)),
     '  </testsuite>',
   ]);

@@ -37,7 +37,8 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
   });
   const explained = cases.some(({ verdict }) => verdict === run.verdict);
   if (run.verdict !== 'valid' && !explained) {
-    // The harness failed or the run ended early, which no check reports.
+    // Add a test case for the run itself, because no check explains the verdict: the harness failed or the run ended
+    // early.
     const message = run.error?.message ?? run.narrative[0] ?? 'the run did not finish';
     const details = [run.error?.wayOut ?? '', `replay: ${run.replay}`].filter(Boolean).join('\n');
     cases.push({ name: `${test}: run`, className, verdict: run.verdict, message, details });
@@ -53,8 +54,9 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
 }
 
 /**
- * A campaign of any kind as JUnit XML: a suite for each listed run (see {@link runJunit}), and one for the campaign as a whole. It
- * has a failure or an error exactly if the verdict is not valid. Unknown runs that the campaign tolerates are skipped.
+ * A campaign of any kind as JUnit XML: a suite for each listed run (see {@link runJunit}), and one for the campaign as
+ * a whole. The XML contains a failure or an error if and only if the verdict is not valid. Unknown runs that the
+ * campaign tolerates are skipped.
  */
 export function campaignJunit(campaign: CampaignRecord): string {
   const { startedAt: timestamp, wallMs, system, command } = campaign;
@@ -151,7 +153,7 @@ function unknownCase(row: Count): OwnCase {
   };
 }
 
-/** Whether the campaign came to its end, and whether its runs together are enough evidence. */
+/** The test cases for whether the campaign finished, and whether its runs together are enough evidence. */
 function conclusionCases(campaign: CampaignRecord): OwnCase[] {
   const { finished, verdict, progress, evidence, reach, failures = [], command } = campaign;
   const { noun, aim } = kindOf(campaign);
@@ -168,7 +170,7 @@ function conclusionCases(campaign: CampaignRecord): OwnCase[] {
     });
   }
   if (evidence && failures.length === 0) {
-    // Only traces show what the runs of a certification reached.
+    // Skip the case if a certification has no traces, because only traces show what its runs reached.
     const isUnseen = evidence.verdict === 'valid' && isCertification(campaign) && reach === undefined;
     cases.push({
       name: aim,
@@ -180,7 +182,7 @@ function conclusionCases(campaign: CampaignRecord): OwnCase[] {
   return cases;
 }
 
-/** The runs by verdict and by reason, and what they reached. */
+/** The suite's properties: the number of runs by verdict and by reason, and their coverage. */
 function propertiesOf({ tally, reach }: CampaignRecord): [name: string, value: string][] {
   const runs = tally && {
     runs: runsIn(tally),

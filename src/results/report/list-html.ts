@@ -57,7 +57,7 @@ function row(entry: ListEntry, isPart: boolean): Markup {
 function badge(entry: ListEntry): Markup {
   if (entry.kind === 'broken') return verdictBadge('unknown', 'Broken');
   const { finished } = recordOf(entry);
-  // A campaign that was stopped may still have found a violation.
+  // Show an invalid verdict even if unfinished: a stopped campaign may already have found a violation.
   return finished || verdictOf(entry) === 'invalid'
     ? verdictBadge(verdictOf(entry))
     : verdictBadge('unknown', 'Unfinished');

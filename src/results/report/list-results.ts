@@ -30,7 +30,7 @@ const listedHuntSchema = z.object({
       story: z.object({ runId: z.string() }).optional(),
     }),
   ),
-  /** In an exploration, `error` is a string. */
+  /** Ignore any other shape: in an exploration, `error` is a string. */
   error: z
     .object({ runIds: z.array(z.string()).optional() })
     .optional()

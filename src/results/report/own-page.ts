@@ -4,8 +4,8 @@ const LOOPBACK_NAMES: readonly string[] = ['localhost', '127.0.0.1', '[::1]'];
 const LOOPBACK_ADDRESS = /^((::ffff:)?127\.|::1$)/;
 
 /**
- * Whether a request names this machine, or one of `otherNames`, as its `Host`. Any web page can point its own name at
- * 127.0.0.1 (DNS rebinding) and then read the answers, but its requests still carry that name.
+ * Whether a request's `Host` names this machine or one of `otherNames`. This guards against DNS rebinding: any web page
+ * can point its own name at 127.0.0.1 and then read the answers, but its requests still carry that name.
  */
 export function hasOwnHost({ headers: { host = '' } }: IncomingMessage, otherNames: readonly string[] = []): boolean {
   return [...LOOPBACK_NAMES, ...otherNames].some((name) => nameOf(name) === nameOf(host));

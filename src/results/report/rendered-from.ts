@@ -6,7 +6,7 @@ import { REPORT_FILE } from '../store/results.js';
 import { renderHtml } from './run-html.js';
 
 const DATA = /<script type="application\/gzip" id="data">([^<]*)</;
-/** Far more than the data of any report. */
+/** Limits the decompressed size. It is far more than the data of any report. */
 const MAX_DATA_BYTES = 256 * 1024 * 1024;
 const choicesSchema = z.object({ aroundUs: z.number().optional() });
 

@@ -30,7 +30,10 @@ export interface ServeOptions {
   readonly port: number;
   /** Default 127.0.0.1, so that other machines cannot read the results. */
   readonly host?: string;
-  /** Further names that a request may have as its `Host`, such as that of a proxy. They may read, but not delete. */
+  /**
+   * Further names that a request may have as its `Host`, such as that of a proxy. Such requests may read, but not
+   * delete.
+   */
   readonly allowedHosts?: readonly string[];
 }
 
@@ -94,11 +97,11 @@ async function answer(store: ResultsStore, request: IncomingMessage, response: S
   const [id, file, ...rest] = segments ?? [];
   if (segments?.length === 0) {
     const page = renderListPage(store.path, await listResults(store), await appScript('list'));
-    // In a frame, another site could lure the reader into clicking Delete.
+    // Forbid framing, or another site could lure the reader into clicking Delete (clickjacking).
     response.setHeader('x-frame-options', 'DENY');
     return send(response, 200, 'text/html; charset=utf-8', page);
   }
-  // Only names from the list of folders are valid, so that no request can leave the results folder.
+  // Accept only ids from the list of folders, so that no request can reach outside the results folder.
   if (
     id === undefined ||
     file === undefined ||
@@ -160,7 +163,7 @@ async function sendFile(
     response.end();
     return;
   }
-  // A file that grows meanwhile is sent up to the announced length.
+  // Stop at the announced length, in case the file is still growing.
   const bytes = createReadStream(path, { end: Math.max(0, size - 1) });
   await (unpacks ? pipeline(bytes, createGunzip(), response) : pipeline(bytes, response));
 }

@@ -46,7 +46,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
     if (others > 0) lines.push(colors.dim(`     The report shows ${count(others, 'more anomaly', 'more anomalies')}.`));
     if (run.error) lines.push('', wrap(describeError(run.error), columns));
   } else {
-    // A log that the harness quotes when it gives up, such as that of a server that did not start.
+    // Show the log that the harness quoted when it gave up, such as that of a server that did not start.
     const [, ...quoted] = run.error?.message.split('\n') ?? [];
     if (quoted.length > 0) lines.push('', wrap(quoted.join('\n'), columns));
   }

@@ -9,8 +9,8 @@ export type RareOptions = Pick<
 
 /**
  * The name of a run in JUnit: "register under partition (shape=bridge), kill; 3 nodes, 10 s, seed 42". CI tools compare
- * results by test name. So the name holds all options, which tell runs apart, and nothing else, which would change from
- * one night to the next.
+ * results by test name. So the name includes all options, to tell runs apart, and nothing that would change from one
+ * night to the next.
  *
  * @param usual values of rare options that the name leaves out
  */

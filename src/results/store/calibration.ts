@@ -7,13 +7,13 @@ const natural = z.number().int().nonnegative();
 /** How fast a server is. A figure is absent if it could not be measured. */
 export const calibrationSchema = z
   .object({
-    /** Until all nodes answer and have a leader. */
+    /** The time from the start until all nodes answer and have a leader. */
     startMs: natural,
-    /** Until a killed node answers again. */
+    /** The time until a killed node answers again. */
     restartMs: natural,
     /** From the loss of the leader to the next update that another node acknowledges. */
     electionMs: natural,
-    /** Within this time, most operations succeed at the highest rate. */
+    /** The time within which most operations succeed at the highest rate. */
     answerMs: natural,
     /** Successful operations per second while clients send as fast as they can. */
     rate: natural,

@@ -30,7 +30,7 @@ export const REASONS = [...DOUBT_REASONS, 'excused'] as const;
 
 const doubtSchema = z.object({ reason: z.enum(REASONS), checker: z.string().optional(), summary: z.string() });
 
-/** Runs that ended in the same way. */
+/** A row of the tally: the runs that ended in the same way. */
 const countSchema = z.object({
   verdict: verdictSchema,
   /**
@@ -57,7 +57,7 @@ export const foundFailureSchema = failureSchema.extend({
   /** The number of the first such run, and the time that the search had taken by then. */
   firstRun: z.number().int().nonnegative(),
   afterMs: z.number(),
-  /** Whether the first run showed it again with the same seed. Absent if that was not tried. */
+  /** Whether the failure recurred when the first run was repeated with the same seed. Absent if that was not tried. */
   reproduced: z.boolean().optional(),
   /** For a non-deterministic guest: says how two runs with the same seed differ, and that nothing was shrunk. */
   divergence: z.string().optional(),
@@ -68,8 +68,8 @@ export const foundFailureSchema = failureSchema.extend({
   /** The smallest run with this failure that was found. */
   smallest: z.object({ options: runOptionsSchema, runId: z.string().optional(), replay: z.string() }).optional(),
   /**
-   * The smallest run as a schedule, shrunk further, and its story. If no schedule reproduces the failure, the run
-   * itself.
+   * The smallest run, converted to a schedule and shrunk further, with its story. If no schedule reproduces the
+   * failure, this is the smallest run itself.
    */
   story: z.object({ runId: z.string(), replay: z.string(), events: z.array(z.string()) }).optional(),
 });
@@ -89,11 +89,14 @@ const campaignRunSchema = z.object({
   headline: z.string(),
   /** The broken rule or other kind of anomaly that came first; for an unknown verdict, what left it open. */
   cause: z.string().optional(),
-  /** The failure of an invalid run, and the doubt of an unknown one. Absent in records of older versions. */
+  /**
+   * `failure` says why an invalid run failed, and `doubt` below why a run is unknown. Both are absent in records of
+   * older versions.
+   */
   failure: failureSchema.optional(),
   /**
-   * For an invalid run: whether it had only known failures, or else the name of a known failure that preceded
-   * `failure`.
+   * For an invalid run: `isKnown` is true if it had only known failures. Otherwise, `after` names a known failure that
+   * preceded `failure`, if one did.
    */
   isKnown: z.boolean().optional(),
   after: z.string().optional(),
@@ -119,7 +122,7 @@ const campaignRunSchema = z.object({
   probeFailed: z.boolean().optional(),
   /** What ended the run early: the user, the budget, or a failure of the harness. `assay certify --resume` repeats such a run, unless it found a violation. */
   stoppedBy: z.enum(['user', 'budget', 'harness']).optional(),
-  /** False for a varied run in which slow service is no failure. */
+  /** False for a varied run in which slow service does not count as a failure. */
   judgesService: z.boolean().optional(),
 });
 
@@ -167,7 +170,8 @@ export const campaignPlanSchema = z.object({
   runs: z.array(
     campaignRunSchema
       .pick({ title: true, workload: true, nemesis: true, backend: true, seed: true })
-      // A calibrated run gets its times when the server has been measured. Its `nemesis` names its faults in words.
+      // `calibrated` marks a run whose times are set only after the server has been measured. Its `nemesis` is a
+      // description of its faults.
       .extend({ varied: z.boolean().optional(), calibrated: z.boolean().optional() }),
   ),
   /** Kinds of fault that the runs on each backend inject. */
@@ -177,7 +181,7 @@ export const campaignPlanSchema = z.object({
 /** A part of a campaign: the third of eight is `{ index: 3, of: 8 }`. */
 const shardSchema = z.object({ index: z.number().int().positive(), of: z.number().int().positive() });
 
-/** What all runs together reached. */
+/** The coverage of all runs together. */
 const reachSchema = z.object({
   /** Number of runs that left a trace. Only these count here. */
   runs: z.number().int().positive(),
@@ -219,18 +223,24 @@ export const campaignRecordSchema = z.object({
   tally: z.array(countSchema).optional(),
   /** The runs with a folder. A hunt and an exploration make too many to list: they have `tally` and `failures` instead. */
   runs: z.array(campaignRunSchema),
-  /** Excludes known failures. */
+  /** The failures that a search found, excluding known failures. */
   failures: z.array(foundFailureSchema).optional(),
   known: knownStateSchema.optional(),
-  /** Runs that found nothing, and tested too little or did not finish. Each is replaced by a repetition in `runs`. */
+  /**
+   * Runs that found nothing but tested too little or did not finish. Each was repeated, and the repetition is in
+   * `runs`.
+   */
   replaced: z.array(campaignRunSchema).optional(),
-  /** Varied runs that failed are in `runs` instead. */
+  /** The varied runs that found nothing. Those that failed are in `runs` instead. */
   varied: z.array(variedRunSchema).optional(),
-  /** Absent if no run left a trace, and in records of older versions. */
+  /** The coverage of all runs. Absent if no run left a trace, and in records of older versions. */
   reach: reachSchema.optional(),
   /** Absent until the campaign is finished. */
   evidence: evidenceSchema.optional(),
-  /** What changed since the last campaign with the same options: its id, and kinds of violations. */
+  /**
+   * The comparison with the last campaign that had the same options: its id, and the kinds of violation that are new,
+   * still there, or gone.
+   */
   since: z
     .object({ id: z.string(), new: z.array(z.string()), still: z.array(z.string()), gone: z.array(z.string()) })
     .optional(),
@@ -282,7 +292,10 @@ export interface RunOwner {
   readonly search?: { readonly warnings?: readonly WithFolder[] | undefined } | undefined;
 }
 
-/** The ids of all runs of a campaign that have folders, also of an older version's hunt or exploration. */
+/**
+ * The ids of all of a campaign's runs that have folders. It also works on the hunt or exploration file of an older
+ * version.
+ */
 export function storedRunsOf({ runs, replaced = [], failures = [], tally = [], error, search }: RunOwner): string[] {
   const shown = failures.flatMap(({ smallest, story }) => [smallest, story]);
   const listed: WithFolder[] = [

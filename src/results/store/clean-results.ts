@@ -15,7 +15,7 @@ import {
 export interface StoredResult {
   readonly id: string;
   readonly bytes: number;
-  /** Time of the last change in milliseconds since 1970. */
+  /** The Unix time of the last change, in milliseconds. */
   readonly changedMs: number;
   /** Runs that belong to a campaign or hunt. */
   readonly runs: readonly string[];
@@ -25,7 +25,7 @@ export interface StoredResult {
 export interface Keep {
   /** Number of newest results to keep. A campaign or hunt counts as one, together with its runs. */
   readonly newest?: number;
-  /** Results that changed after this time are kept. Milliseconds since 1970. */
+  /** Results that changed after this Unix time, in milliseconds, are kept. */
   readonly sinceMs?: number;
 }
 
@@ -78,7 +78,7 @@ export function deleteWithRuns(store: ResultsStore, id: string, nowMs: number): 
   const ownerOf = (runId: string) => results.find((each) => each !== chosen && each.runs.includes(runId));
   const owner = ownerOf(id);
   if (owner) throw new AssayError('bad-argument', `${id} is a part of ${owner.id}`, 'Delete that, with all its runs.');
-  // The campaign goes last, so that an interrupted deletion can be repeated.
+  // Delete the campaign after its runs, so that an interrupted deletion can be repeated.
   const whole = [
     ...results.filter((each) => each !== chosen && chosen.runs.includes(each.id) && !ownerOf(each.id)),
     chosen,
@@ -115,7 +115,8 @@ export function deleteResult(store: ResultsStore, id: string): void {
 function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   const folder = join(store.path, id);
   const record = RECORDS.map((name) => recordIn(join(folder, name))).find((found) => found !== undefined);
-  // The id distinguishes Assay's record from another file of that name, and a result from a user's renamed copy.
+  // Require the record's id to match the folder's name. This excludes foreign files with the same name, and copies that
+  // the user has renamed.
   if (record?.format !== 1 || record.id !== id) return undefined;
   return {
     id,
@@ -150,7 +151,7 @@ function recordIn(file: string): AnyRecord | undefined {
 
 function measure(folder: string): { bytes: number; changedMs: number } {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  // A run in progress renames its files.
+  // Skip files that vanish meanwhile, because a run in progress renames its files.
   const stats = files.flatMap(
     ({ parentPath, name }) => statSync(join(parentPath, name), { throwIfNoEntry: false }) ?? [],
   );

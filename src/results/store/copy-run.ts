@@ -13,7 +13,7 @@ export function copyRun(results: string, runId: string, store: ResultsStore): vo
   const to = join(store.path, runId);
   if (from === to || !existsSync(join(from, RUN_RECORD_FILE))) return;
   if (!existsSync(to)) {
-    // Renamed at the end, so that an interrupted copy is not taken for the run.
+    // Copy to a temporary name and rename at the end, so that an interrupted copy is not mistaken for the run.
     const aside = `${to}.tmp`;
     rmSync(aside, { recursive: true, force: true });
     cpSync(from, aside, { recursive: true });

@@ -8,7 +8,7 @@ import { checkNesting } from '../../core/reading/nesting-limit.js';
 import { readBytes } from '../../core/reading/read-bytes.js';
 
 export interface EventReaderOptions {
-  /** Called if the last line is cut off, as a killed harness leaves it. */
+  /** Called if the last line is incomplete, as happens when the harness is killed. */
   readonly onTornTail?: (line: number) => void;
 }
 
@@ -44,7 +44,8 @@ export async function* eventBatches(
   let begun: Uint8Array[] = [];
   let begunLength = 0;
   // The decoder for malformed lines and for events other than client operations. It is loaded lazily, because its
-  // schemas are slow to load. It is cached, because an import per line takes twenty times as long as decoding the line.
+  // schemas are slow to load, and cached, because an import per line would take twenty times as long as decoding the
+  // line.
   let codec: typeof import('../../core/history/codec.js') | undefined;
   const decode = async (content: string): Promise<RunEvent> => {
     const event = operationLine(content);
@@ -101,8 +102,8 @@ export async function* eventBatches(
   try {
     last = await decode(rest);
   } catch (error) {
-    // Assay writes every line with its newline. So a last line without one was cut off, unless it is complete JSON or
-    // does not begin like JSON.
+    // Decide whether the last line was cut off. Assay ends every line with a newline, so a line without one was cut
+    // off, unless it is complete JSON or does not begin like JSON.
     if (isJson(rest) || !rest.trimStart().startsWith('{')) throw error;
     options.onTornTail?.(line);
     return;

@@ -25,9 +25,9 @@ export const knownStateSchema = z.object({
       replay: z.string().optional(),
     }),
   ),
-  /** The invalid runs that had no other failure. */
+  /** The number of invalid runs that had only known failures. */
   runs: z.number().int().nonnegative(),
-  /** The verdict of the campaign without these runs. It decides the exit code. */
+  /** The verdict of the campaign without those runs. It decides the exit code. */
   verdict: z.enum(['valid', 'invalid', 'unknown']),
 });
 
@@ -35,7 +35,7 @@ export type KnownFailure = z.infer<typeof entrySchema>;
 export type KnownState = z.infer<typeof knownStateSchema>;
 
 export interface KnownFailures {
-  /** As the user named it. */
+  /** The path as the user gave it. */
   readonly file: string;
   readonly failures: readonly KnownFailure[];
 }

@@ -23,7 +23,10 @@ export async function openCampaign(
   return { folder, record: readCampaign(folder.file(CAMPAIGN_FILES.json)) };
 }
 
-/** Undefined if the folder has no readable campaign, so that a damaged old campaign cannot abort a new one. */
+/**
+ * Reads the campaign with this id. Returns undefined if it is missing or unreadable, so that a damaged old campaign
+ * cannot abort a new one.
+ */
 export function campaignIn(store: ResultsStore, id: string): CampaignRecord | undefined {
   try {
     return readCampaign(join(store.path, id, CAMPAIGN_FILES.json));
@@ -46,7 +49,9 @@ export function readCampaign(file: string): CampaignRecord {
   }
 }
 
-/** The error for a campaign that another command made, or a version that stored no plan. */
+/**
+ * The error for a campaign that cannot be resumed, because another command made it or an older version stored no plan.
+ */
 export function cannotResume(
   { id, system, profile, command, search, proof, plan }: CampaignRecord,
   by: string,

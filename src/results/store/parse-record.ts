@@ -1,6 +1,9 @@
 import { isNestedDeeper } from '../../core/reading/nesting-limit.js';
 
-/** Far more than any record needs, and far less than would overflow the stack of the code that reads it. */
+/**
+ * The nesting limit. It is far more than any record needs, and far less than would overflow the stack of the code that
+ * reads it.
+ */
 const MAX_DEPTH = 100;
 
 /**

@@ -25,10 +25,10 @@ export const HUNT_FILE = 'hunt.json';
 export const EXPLORATION_FILE = 'exploration.json';
 export const REPORT_FILE = 'report.html';
 
-/** A folder with a temporary file counts as unfinished. */
+/** Marks a folder as in use. This works because any folder with a `.tmp` file counts as unfinished. */
 const IN_USE_FILE = 'in-use.tmp';
 
-/** `20261123T140501`: the beginning of every folder's name, so that folders sort by time. */
+/** Formats a time as `20261123T140501`. Every folder's name begins with this, so that folders sort by time. */
 export function timeStamp(time: Date): string {
   return time.toISOString().replace(/[-:]/g, '').slice(0, 15);
 }
@@ -197,7 +197,7 @@ export class ResultsStore {
       rmSync(link, { force: true });
       symlinkSync(basename(path), link);
     } catch {
-      // Some file systems have no links. The link is only a convenience.
+      // Ignore the error: some file systems have no symbolic links, and the link is only a convenience.
     }
   }
 }
@@ -247,7 +247,7 @@ function writeFileAside(file: string, text: string): void {
   renameSync(aside, file);
 }
 
-/** Runs `write`; a full or read-only disk becomes one clear message. */
+/** Runs `write`, and turns the errors of a full or read-only disk into a clear message. */
 function guardSpace<T>(path: string, write: () => T): T {
   try {
     return write();

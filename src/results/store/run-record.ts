@@ -118,9 +118,9 @@ export const runOptionsSchema = z.object({
   /** Time in which the servers must start. Absent: the backend's limit. */
   startTimeoutMs: z.number().positive().optional(),
   /**
-   * Whether the check `membership` judges the run, and stops waiting for a stuck membership change. Runs and schedules
-   * that predate that check replay to the same events only without it. Default: true, except with a schedule that
-   * `shows` a violation.
+   * Whether the check `membership` judges the run, and stops waiting for a stuck membership change. It must be false
+   * for runs and schedules that predate that check, or they would not replay to the same events. Default: true, except
+   * with a schedule that `shows` a violation.
    */
   judgesChanges: z.boolean().optional(),
   /** Operations per second of all processes together, on an open-loop schedule. */
@@ -128,7 +128,7 @@ export const runOptionsSchema = z.object({
   operationTimeoutMs: z.number().positive(),
   checkBudgetMs: z.number().positive(),
   seed: z.number().int().nonnegative(),
-  /** Written by the run. Absent if all its plugins are Assay's own. */
+  /** The user's plugins that the run used. The run fills this in. Absent if all plugins are Assay's own. */
   usersPlugins: usersPluginsSchema,
 });
 
@@ -164,7 +164,7 @@ export const runRecordSchema = z.object({
   format: z.literal(1),
   id: z.string(),
   options: runOptionsSchema,
-  /** Absent for the default words (`LEADER_WORDS`). */
+  /** The system's words for roles and terms. Absent for the defaults (`LEADER_WORDS`). */
   words: nodeWordsSchema.optional(),
   /**
    * Name of the user's specification to which the trace's steps belong. If set, no step belongs to a built-in protocol.
@@ -176,7 +176,7 @@ export const runRecordSchema = z.object({
   steadyClocks: z.boolean().optional(),
   /** Whether the trace checkers could judge timers. Absent in runs that predate those checks. */
   virtualTime: z.boolean().optional(),
-  /** The base folder for relative paths in the options. Only if the nodes are programs. */
+  /** The base folder for relative paths in the options. Present only if the nodes are programs. */
   workingFolder: z.string().optional(),
   /** ISO time of the start. */
   startedAt: z.string(),

@@ -41,8 +41,8 @@ const scheduledFaultSchema = z
     nemesis: z.string(),
     fault: faultSchema,
     /**
-     * The leader when the fault began. If another node leads in a replay, the two swap roles in this fault and all
-     * later ones.
+     * The leader when the fault began. If another node leads at that point of a replay, the two nodes are swapped in
+     * this fault and all later ones.
      */
     leader: z.string().optional(),
   })

@@ -11,7 +11,7 @@ export const chosenWorkloadSchema = z.object({ name: z.string(), options: z.reco
 const timingSchema = z.object({
   /** From the loss of the leader to the next update that succeeds. */
   electionMs: natural,
-  /** Within this time, most operations succeed while there is no fault. */
+  /** The time within which most operations succeed while there is no fault. */
   answerMs: natural,
   /** Present if no leader could be found. */
   leaderless: z.boolean().optional(),
@@ -46,11 +46,11 @@ export const searchSchema = z.object({
   laterSchedules: natural.optional(),
   /** Runs of guests that gave the same events when they were made twice. */
   twice: natural.optional(),
-  /** Only for runs that cannot be replayed, and for runs of guests. */
+  /** The checkers' warnings. Collected only for runs that cannot be replayed, and for runs of guests. */
   warnings: z.array(warningSchema).optional(),
   /**
-   * The number of runs whose messages could be read as Raft's, the number of the others, and what the check of messages
-   * lacked in the others.
+   * `read` counts the runs whose messages could be read as Raft's, and `unread` the others. `lacked` says what the
+   * check of messages lacked in an unread run.
    */
   messages: z.object({ read: natural, unread: natural, lacked: z.string().optional() }).optional(),
   /** Id of the search that this one has resumed. */
@@ -66,12 +66,15 @@ export const huntStateSchema = z.object({
   ends: z.array(natural).optional(),
   /** The timing that the hunt's first runs measured, if it scales its faults to that. */
   timing: timingSchema.optional(),
-  /** For guests: the hash of their program, and the last run before a resumed hunt found that it had changed. */
+  /**
+   * For guests: `programHash` is the hash of their program. If a resumed hunt found that the program had changed,
+   * `changedAfter` is the last run with the old one.
+   */
   programHash: z.string().optional(),
   changedAfter: natural.optional(),
   /** The individual measurements. `timing` is their median. */
   measured: z.array(timingSchema).optional(),
-  /** Runs in which a checker warned, each with a hash of the kind of its warnings. Further runs vary them. */
+  /** Runs in which a checker warned. Later runs are variations of them. `sign` is a hash of the kinds of warning. */
   suspects: z.array(z.object({ sign: z.number(), options: runOptionsSchema })).optional(),
   /** The coverage points that the runs reached. */
   reached: z.array(z.string()),
@@ -87,7 +90,10 @@ const placeSchema = z.object({
   /** The search is trying the schedules with up to `faults` faults, and has tried `tried` of them. */
   faults: z.number().int().positive(),
   tried: natural,
-  /** For each fault of the run, its index among those that could be added. */
+  /**
+   * The path to the run in the search tree: for each of its faults, the index among the faults that could be added
+   * there.
+   */
   path: z.array(natural),
 });
 
@@ -99,12 +105,12 @@ export const explorationStateSchema = z.object({
   /** Where the exploration resumes. */
   position: z.object({
     /**
-     * Hash of the moments of the run without faults. If the moments changed, a saved path would mean a different
-     * schedule.
+     * A hash of the moments of the run without faults. If the moments change, a saved path means a different schedule,
+     * so the exploration cannot resume.
      */
     fingerprint: z.number().optional(),
     systematic: placeSchema,
-    /** Number of finished turns, and of the runs of the next turn that were already counted. */
+    /** `turns` counts the finished turns. `runsOfTurn` counts the runs of the next turn that were already counted. */
     turns: natural,
     runsOfTurn: natural,
   }),
@@ -116,7 +122,10 @@ export const proofStateSchema = z.object({
   causes: z.array(z.string()),
   /** How often the failure was seen, or how often it is assumed to occur. */
   rate: z.union([z.object({ failed: natural, runs: natural }), z.object({ assumed: z.number() })]),
-  /** The number of clean runs that gives 99 % confidence, and the number of runs to make with new seeds. */
+  /**
+   * `needed` is the number of clean runs that gives 99 % confidence. `runs` is the number of runs to perform with new
+   * seeds.
+   */
   needed: natural,
   runs: natural,
   /** Whether to continue after a violation, in order to measure how often it occurs. */

@@ -5,7 +5,7 @@ import type { Fault, Link, PowerDamage } from '../../core/ports/faults.js';
 import { describeLinks, sidesOf } from '../words/describe-fault.js';
 import { doing, named, type StoryEvent } from './story-event.js';
 
-/** When faults begin and end. A fault that its probe did not confirm is marked. */
+/** The story events for the start and end of each fault. A fault that its probe did not confirm is marked as such. */
 export function faultEvents(faults: readonly FaultEvent[]): StoryEvent[] {
   return faults.flatMap(({ fault, phase, probe, timeUs, beganUs = timeUs }) => {
     const text = wordsFor(fault)[phase === 'inject' ? 0 : 1];

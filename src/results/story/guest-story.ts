@@ -15,7 +15,10 @@ import { named, type StoryEvent } from './story-event.js';
 /** How many of the last messages and log lines a story includes, and how many are kept to choose from. */
 const MOST = { messages: 4, lines: 3, losses: 3, kept: 20_000, characters: 120 } as const;
 
-/** A crash this soon after a step may have cut a sequence of steps short. */
+/**
+ * A disk step is mentioned if a crash follows within this time, because the crash may have interrupted a sequence of
+ * steps.
+ */
 const SOON_US = 5000;
 
 /** A kind of message or log line is routine if it exceeds both this share of the total and this count. */
@@ -50,7 +53,7 @@ export class GuestStory {
   private readonly crashes: { readonly timeUs: Micros; readonly node: NodeId; readonly step?: StoryEvent }[] = [];
 
   readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
-    // The bytes of a stream tell a reader nothing.
+    // Skip the raw bytes of a stream, which mean nothing to a reader.
     if (ArrayBuffer.isView((message as { bytes?: unknown } | null)?.bytes)) return;
     this.messages.add({ timeUs, node: from, kind: kindOfMessage(message), content: message, to: [to] });
   };
@@ -133,7 +136,7 @@ class Signs {
   }
 }
 
-/** Joins the messages of one kind that a node sends to several others in one go. */
+/** Merges the messages of one kind that a node sends to several others at once. */
 function broadcasts(messages: readonly Sign[]): Sign[] {
   const joined: Sign[] = [];
   for (const each of messages) {

@@ -15,7 +15,10 @@ interface Proposal {
   readonly CommittedLocal: Set<NodeId>;
 }
 
-/** View changes, and how far each batch got. Batches with the same fate share a sentence. */
+/**
+ * The story events for view changes, and for how far each batch got. Consecutive batches that got equally far share a
+ * sentence.
+ */
 export function pbftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
   const proposals = new Map<string, Proposal>();
   const firstDigests = new Map<number, string>();
@@ -77,7 +80,7 @@ function batchEvents(proposals: readonly Proposal[]): StoryEvent[] {
   });
 }
 
-/** Names a phase only if more replicas reached it than the next one. */
+/** Describes how far a batch got. A phase is named only if more replicas reached it than the next phase. */
 function fateOf({ view, AcceptPrePrepare, Prepared, CommittedLocal }: Proposal, batches: string): string {
   const phases = [
     { nodes: AcceptPrePrepare, verb: 'accept' },

@@ -4,14 +4,14 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { named, numbered, type StoryEvent, stretches } from './story-event.js';
 
-/** What became of one entry under one leader. */
+/** How far one entry was replicated under one leader. */
 interface Spread {
   readonly timeUs: Micros;
   readonly index: number;
   readonly term: number;
   readonly configuration?: Configuration | undefined;
   readonly reached: Set<NodeId>;
-  /** Nodes whose log had an entry of another term there, with that term. */
+  /** The nodes that had an entry of another term at this index, each with that term. */
   readonly replaced: Map<NodeId, number>;
 }
 
@@ -24,7 +24,10 @@ interface Leadership {
   committed: number;
 }
 
-/** Elections, and how far each leader's entries got. Entries with the same fate share a sentence. */
+/**
+ * The story events for elections, and for how far each leader's entries got. Consecutive entries that got equally far
+ * share a sentence.
+ */
 export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
   const events: StoryEvent[] = [];
   const leaderships: Leadership[] = [];

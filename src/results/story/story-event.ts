@@ -8,7 +8,7 @@ export interface StoryEvent {
   readonly timeUs: Micros;
   /** In the present tense, without a full stop. */
   readonly text: string;
-  /** True if it follows from a fault of the same microsecond. */
+  /** True if the event is caused by a fault in the same microsecond, and so must be listed after it. */
   readonly isEffect?: boolean;
 }
 

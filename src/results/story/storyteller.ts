@@ -15,7 +15,7 @@ import { pbftEvents } from './pbft-events.js';
 import { raftEvents } from './raft-events.js';
 import type { StoryEvent } from './story-event.js';
 
-/** Each picks the steps of its protocol from a trace. */
+/** One function per protocol, which picks that protocol's steps from a trace and describes them. */
 const PROTOCOLS = [raftEvents, pbftEvents];
 
 /** A story as a numbered list. */
@@ -136,7 +136,7 @@ function endingOf(ended: CompletionEvent | undefined): string {
 }
 
 function violationEvent({ anomaly }: Finding): StoryEvent {
-  // "FollowerCommit (Figure 2): If leaderCommit > commitIndex, …"
+  // Find the sentence that quotes the rule, such as "FollowerCommit (Figure 2): If leaderCommit > commitIndex, …".
   const quoted = anomaly.story.find((sentence) =>
     [' (', ': '].some((next) => sentence.startsWith(anomaly.kind + next)),
   );

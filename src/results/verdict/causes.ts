@@ -30,9 +30,9 @@ export function causesOf(runs: readonly CampaignRun[]): Cause[] {
 }
 
 /**
- * Simulated runs first, because their seeds repeat them exactly; then the fewest faults, then the shortest time.
- * Sorting by wall-clock time would favour the run with the most faults, whose cluster does the least work, and would
- * differ between machines.
+ * Orders runs from simple to complex: simulated runs first, because their seeds replay them exactly; then by the number
+ * of faults, then by duration. Wall-clock time is not used. It would favour the run with the most faults, whose cluster
+ * does the least work, and would differ between machines.
  */
 function bySimplicity(left: CampaignRun, right: CampaignRun): number {
   const faultsOf = ({ counts }: CampaignRun) =>
@@ -44,7 +44,10 @@ function bySimplicity(left: CampaignRun, right: CampaignRun): number {
   );
 }
 
-/** Records of older versions name only the rule. */
+/**
+ * Whether two runs have the same cause. Records of older versions have no `failure`, so for them only the rule is
+ * compared.
+ */
 export function haveSameCause(left: Omit<CampaignRun, 'runId'>, right: Omit<CampaignRun, 'runId'>): boolean {
   if (left.failure && right.failure) return sameFailure(left.failure, right.failure);
   return (
@@ -59,7 +62,9 @@ export function brokenRules(runs: readonly CampaignRun[]): string[] {
   ];
 }
 
-/** Older records do not name the cause. Then it is the checker that decided. */
+/**
+ * The name of a run's cause. Older records do not store it, so this falls back to the checker that decided the verdict.
+ */
 export function causeOf({ cause, checks, verdict }: Omit<CampaignRun, 'runId'>): string {
   return cause ?? checks.find((check) => check.verdict === verdict)?.checker ?? STOPPED;
 }

@@ -37,9 +37,9 @@ export function doubtOf({
 }
 
 /**
- * Whether a run with this doubt may be replaced by another. A replacement must not hide a possible bug. For example, a
- * busy machine cannot spoil a probe in virtual time, so a failed probe there means that the system or the fault is
- * wrong.
+ * Whether a run with this doubt may be replaced by another. That is allowed only if the replacement cannot hide a bug.
+ * For example, a failed probe qualifies in real time, where a busy machine can cause it. In virtual time it means that
+ * the system or the fault is wrong.
  */
 export function mayRepeat(
   doubt: Pick<Doubt, 'reason'> | undefined,

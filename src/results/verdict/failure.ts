@@ -9,7 +9,7 @@ export function sameFailure(wanted: Failure, seen: Failure | undefined): boolean
   return wanted.rule === seen?.rule && wanted.checker === seen.checker && (wanted.place ?? seen.place) === seen.place;
 }
 
-/** Only the fields that say which failure it is. */
+/** Keeps only the fields that identify the failure. */
 export function failureOf({ rule, checker, place }: Failure): Failure {
   return { rule, checker, ...(place !== undefined && { place }) };
 }

@@ -21,7 +21,10 @@ export interface Finding {
   readonly times: number;
 }
 
-/** What a run found, the cause before its effects: a node breaks a rule before clients see the result. */
+/**
+ * A run's findings in time order. That puts the cause before its effects, because a node breaks a rule before clients
+ * see the result.
+ */
 export function findingsOf(checks: readonly Check[]): Finding[] {
   const findings = checks.flatMap(({ checker, anomalies, facts }) => {
     const kinds = new Map<string, Anomaly[]>();
@@ -44,7 +47,7 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
  * terminal, the page, the JSON and the campaign all use them.
  */
 export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'>): string[] {
-  // An unknown run that ended early opens with its error.
+  // Add the checks' likely causes, unless the run is valid or its error already explains why it is unknown.
   const isExplained = record.verdict === 'valid' || (record.verdict === 'unknown' && record.error !== undefined);
   const causes = isExplained ? [] : record.checks.flatMap(({ facts }) => facts[LIKELY_CAUSE] ?? []).map(String);
   return [...reasonsOf(record), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])].map(withoutJson);
@@ -75,13 +78,14 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
       const effect = effectOf(cause, later, checks);
       const sentences = [`${dated(cause.anomaly)}${brokenRule(cause.anomaly)}.`];
       const { answers, faults } = cause.anomaly.circumstances ?? {};
-      // This sentence must directly follow the anomaly that its words "The answer" refer to.
+      // Add `answers` first: it says "The answer", so it must directly follow the anomaly that it refers to.
       if (answers) sentences.push(answers);
       if (effect) sentences.push(`${timeBetween(cause.anomaly, effect)}: ${effect.title}.`);
       if (!answers && effect?.circumstances?.answers) sentences.push(effect.circumstances.answers);
       if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
       if (faults) sentences.splice(answers ? 2 : sentences.length, 0, faults);
-      // A flood or unread input may be the cause, and only this check names the node.
+      // Append the summary of the check of streams. A flood of output or unread input may be the cause, and only that
+      // check names the node.
       return [
         ...sentences,
         ...checks.flatMap((each) => (each.checker === STREAMS && each.verdict === 'unknown' ? [each.summary] : [])),
@@ -90,7 +94,9 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
   }
 }
 
-/** The cause of a run that ended early. Its checkers are undecided only because of that. */
+/**
+ * The cause given for a run that ended early. No checker is named, because the early end is what left them undecided.
+ */
 export const STOPPED = 'the harness stopped';
 
 /** A short name for the cause of a verdict that is not valid: the kind of the first anomaly, or the undecided checker. */
@@ -121,7 +127,7 @@ export function brokenRule({ kind }: Anomaly): string {
   return isRule(kind) ? `, which breaks ${kind}` : '';
 }
 
-/** The title with its time. Titles of what clients saw contain times already. */
+/** The anomaly's title, prefixed with its time. Titles of anomalies that clients saw already contain times. */
 function dated({ title, operations, fromUs }: Anomaly): string {
   return operations.length > 0 || fromUs === undefined || / at [\d.]+ s\b/.test(title)
     ? capital(title)
@@ -133,7 +139,7 @@ function timeBetween(cause: Anomaly, effect: Anomaly): string {
   return us > 0 && Number.isFinite(us) ? `${formatDuration(us)} later` : 'Also';
 }
 
-/** An operation shows a violation when it returns, a node's step when it is taken. */
+/** When an anomaly becomes visible: for operations when they return, for a node's step when it is taken. */
 export function shownAtUs({ operations, fromUs, toUs }: Anomaly): Micros | undefined {
   return operations.length > 0 ? (toUs ?? fromUs) : fromUs;
 }
@@ -143,7 +149,7 @@ export function provenAtUs({ fromUs, toUs }: Anomaly): Micros {
   return toUs ?? fromUs ?? Number.POSITIVE_INFINITY;
 }
 
-/** Anomalies without a time come last. */
+/** The sort key of an anomaly. Those without a time come last. */
 function orderOf(anomaly: Anomaly): number {
   return shownAtUs(anomaly) ?? Number.POSITIVE_INFINITY;
 }

@@ -9,7 +9,7 @@ export interface Standard {
   readonly finished: boolean;
   /** Whether the runs together tested what the campaign set out to test. If absent, there is no such requirement. */
   readonly evidence?: CampaignEvidence | undefined;
-  /** Share of the runs that must be valid. Default: none. */
+  /** The minimum share of runs that must be valid. Default: 0. */
   readonly leastValid?: number;
 }
 

@@ -23,9 +23,11 @@ export interface SetAside {
 }
 
 /**
- * Removes the known failures from a run's checks. After a known failure, its checker no longer knows the nodes' state,
- * and service may suffer. So later findings of that checker and of the checkers of service count as its consequences.
- * Every other violation stays, and so does every other crash.
+ * Removes the known failures and their consequences from a run's checks.
+ *
+ * After a known failure, its checker no longer knows the nodes' state, and service may suffer. Later findings of that
+ * checker and of the service checkers therefore count as consequences. Every other violation stays, and so does every
+ * other crash.
  */
 export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAside {
   const all = checks.flatMap(({ checker, verdict, anomalies }) =>
@@ -35,7 +37,7 @@ export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAsid
   const had = () => list.filter((_, at) => known.has(at));
   const isListed = (seen: Failure): boolean => {
     const at = list.findIndex(
-      // An entry without a place must not hide the failures that have one.
+      // Require exactly the same `place`, so that an entry without one does not hide the failures that have one.
       (entry) =>
         sameFailure(entry, seen) &&
         entry.place === seen.place &&
@@ -44,7 +46,8 @@ export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAsid
     if (at >= 0) known.add(at);
     return at >= 0;
   };
-  // Two trace checkers may each reject the same step, under different rule names.
+  // Identifies the rejected step. Two trace checkers may each reject the same step under different rule names, and both
+  // rejections are then known.
   const stepOf = ({ place, fromUs, nodes }: Anomaly) =>
     place && fromUs !== undefined && `${place} ${fromUs} ${nodes?.[0]}`;
   const refused = new Set<unknown>();
@@ -65,7 +68,7 @@ export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAsid
   const rest = checks.flatMap((check) => {
     const { checker, verdict, anomalies } = check;
     if (verdict !== 'invalid') return [check];
-    // A user's checker may name no anomaly.
+    // A user's checker may name no anomaly. Its failure is then listed under the checker's name.
     if (anomalies.length === 0) return isListed({ rule: checker, checker }) ? [] : [check];
     const kept = anomalies.filter((anomaly) => left.has(anomaly));
     return kept.length === 0 ? [] : [{ ...check, anomalies: kept }];

@@ -45,7 +45,7 @@ export interface SharedCaveat<Run> {
   readonly summary: string;
 }
 
-/** Each checker's caveats once, warnings first. */
+/** Groups the runs' caveats by checker, warnings first. */
 export function caveatsOf<Run extends { readonly checks: readonly Check[] }>(
   runs: readonly Run[],
 ): SharedCaveat<Run>[] {

@@ -6,7 +6,7 @@ import { markOf } from './marks.js';
 /** In how many runs of a search the nodes' messages could be read as Raft's. */
 type Readings = NonNullable<NonNullable<CampaignRecord['search']>['messages']>;
 
-/** Undefined if the run has no check of messages. */
+/** Counts one run as read or unread. Undefined if the run has no check of messages. */
 export function readingOf({ checks }: Pick<CampaignRun, 'checks'>): Readings | undefined {
   const check = checks.find(({ checker }) => checker === RAFT_MESSAGES);
   if (check === undefined) return undefined;
@@ -19,7 +19,8 @@ export function readingOf({ checks }: Pick<CampaignRun, 'checks'>): Readings | u
 export function sumOfReadings(readings: readonly (Readings | undefined)[]): Readings | undefined {
   const all = readings.filter((each) => each !== undefined);
   if (all.length === 0) return undefined;
-  // The longest reason names the types and fields that did not match; a run without messages has a short one.
+  // Keep the longest reason, which names the types and fields that did not match. A run without messages has only a
+  // short one.
   const [lacked] = all.flatMap((each) => each.lacked ?? []).sort((left, right) => right.length - left.length);
   const sum = (figure: 'read' | 'unread') => all.reduce((total, each) => total + each[figure], 0);
   return { read: sum('read'), unread: sum('unread'), ...(lacked !== undefined && { lacked }) };

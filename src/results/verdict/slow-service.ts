@@ -16,7 +16,7 @@ const NOT_SLOW: readonly string[] = [STUCK, NEVER_SUCCEEDED];
 
 /**
  * Whether the run is invalid only because its service was slow, which overload may excuse. A stuck cluster does not
- * count as slow, but only a run in virtual time without an `error` has checked for that.
+ * count as slow. However, only a run in virtual time that has no `error` has checked whether its cluster is stuck.
  */
 export function isOnlySlow({ verdict, checks }: Pick<RunRecord, 'verdict' | 'checks'>): boolean {
   const violated = checks.filter((check) => check.verdict === 'invalid');
@@ -44,7 +44,10 @@ export function withLateStartsExcused(
   return [...start, ...checks.map((check) => (check.reason === 'node-not-back' ? overloaded(check, sign) : check))];
 }
 
-/** Nodes that wait for real timers cannot serve in virtual time, so their lack of service proves nothing. */
+/**
+ * Turns violations of service into unknown verdicts if the nodes wait for real timers. Such nodes cannot serve in
+ * virtual time, so their lack of service proves nothing.
+ */
 export function withRealTimersBlamed(checks: readonly CheckResult[]): CheckResult[] {
   const cause = checks.find(({ checker }) => checker === REAL_TIMERS);
   return checks.map((check) => {

@@ -15,7 +15,7 @@ const FROM_STATUS: ReadonlySet<string> = new Set([
 export const STATUS_ALONE =
   "This rests on the nodes' status alone: no other evidence shows a violation. Check that the adapter's `status` reports what the server means.";
 
-/** Whether there are violations, and a wrong `status` of the adapter would explain them all. */
+/** Whether the run has violations, all of which a wrong `status` function in the adapter would explain. */
 export function restsOnStatusAlone(checks: Readonly<RunRecord['checks']>): boolean {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   return (

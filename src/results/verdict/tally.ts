@@ -56,7 +56,8 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
   const isSpare = (run: CampaignRun) =>
     (profile === 'prove-fix' &&
       ['thin-evidence', 'probe-failed', 'overloaded'].includes(doubtOfListed(run)?.reason ?? '')) ||
-    // A run that the budget stopped is listed with those that were skipped for lack of time.
+    // A run that the budget stopped is not required either. It is listed with the runs that were skipped for lack of
+    // time.
     run.stoppedBy === 'budget';
   return sumOf([
     ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
@@ -65,7 +66,7 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
   ]);
 }
 
-/** Why a run of a campaign is unknown, also in records of older versions. */
+/** Why a listed run is unknown. For records of older versions, which store no doubt, it is inferred from the checks. */
 export function doubtOfListed(run: CampaignRun): Doubt | undefined {
   if (run.verdict !== 'unknown' || run.doubt) return run.doubt;
   const open = run.checks.filter(({ verdict }) => verdict === 'unknown');
@@ -76,7 +77,9 @@ export function doubtOfListed(run: CampaignRun): Doubt | undefined {
   return { reason: run.nodesNotBack ? 'node-not-back' : undecided ? 'undecided' : lesser, checker, summary };
 }
 
-/** Records of older versions have no reason, and no doubt at all for thin evidence. */
+/**
+ * Why a varied run is unknown. Records of older versions have no reason, and for too little evidence no doubt at all.
+ */
 function doubtOfVaried({ doubt }: VariedRun): Doubt {
   if (doubt === undefined) return { reason: 'thin-evidence', checker: 'evidence', summary: 'It tested too little.' };
   return { ...doubt, reason: doubt.reason ?? (doubt.checker === 'evidence' ? 'node-not-back' : 'undecided') };

@@ -1,7 +1,7 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 
-/** How often a known bug took effect. The verdict says little about a bug that never did. */
+/** Says how often a known bug took effect. If it never did, the verdict says little about it. */
 export function describeBugEffects(effects: Readonly<Record<NodeId, number>>): string {
   const total = Object.values(effects).reduce((sum, times) => sum + times, 0);
   if (total === 0) return 'The known bug never took effect.';

@@ -17,7 +17,8 @@ export function describeDiskLoss(loss: DiskLoss): string {
   const { bytes, from, to, hasGap, hasReplaced } = loss;
   const range = `${grouped(from)} to ${grouped(to - 1)}`;
   const what = bytes === to - from ? `the unsynced bytes ${range}` : `${count(bytes, 'unsynced byte')} from ${range}`;
-  // Ext4 and btrfs flush a file before it replaces another by rename. Btrfs overwrites nothing in place.
+  // Name the file systems that could lose these bytes. Ext4 and btrfs flush a file before it replaces another by
+  // rename, and btrfs never overwrites in place.
   const who = hasReplaced ? 'XFS' : hasGap ? 'ext4 and XFS' : 'ext4, XFS and btrfs';
   return `${what} of ${file}${hasGap ? ', but not all later ones' : ''} (${who} could lose them)`;
 }

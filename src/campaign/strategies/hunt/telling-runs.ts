@@ -5,10 +5,7 @@ type Spec = RunOptions['nemeses'][number];
 /** With fewer nodes than this, no member can be removed, and no node can take over from one that is cut off. */
 const LEAST_NODES = 3;
 
-/**
- * The latest start of a nemesis's first round, as a share of its interval. The round begins within three quarters of
- * it.
- */
+/** A nemesis begins its first round within three quarters of its interval. This is that share, rounded up. */
 const FIRST_ROUND = 0.8;
 
 /**

@@ -10,7 +10,7 @@ interface PointerActions {
   /** The pointer left the canvas, or drags it. */
   leave(): void;
   click(x: number, y: number): void;
-  /** The viewport changed. */
+  /** Called after the viewport has changed. */
   redraw(): void;
 }
 

@@ -6,7 +6,7 @@ const TOP = 10;
 const BOTTOM = 6;
 const SERIES = ['ok', 'fail', 'info'] as const;
 
-/** Completions a second by outcome, and as a dashed line the scheduled rate. */
+/** Draws completions per second by outcome, and the scheduled rate as a dashed line. */
 export class RateTrack implements Track {
   readonly title = 'rate, 1/s';
   readonly height = 110;
@@ -38,7 +38,7 @@ export class RateTrack implements Track {
       context.fillStyle = palette.color('line');
       context.fillRect(left, Math.round(y(mark)), right - left, 1);
       context.fillStyle = palette.color('muted');
-      // The track's title occupies the space above.
+      // Skip labels near the top, where the track's title is.
       if (y(mark) > 24) context.fillText(mark.toLocaleString('en'), left - 8, y(mark) + 4);
     }
     const trace = (series: readonly number[]) => {

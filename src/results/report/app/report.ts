@@ -14,10 +14,10 @@ if (root && data) {
   });
 }
 
-/** Reads JSON that is compressed with gzip and written in base64. */
+/** Decodes base64, decompresses it with gzip, and parses the JSON. */
 async function unpacked(base64: string): Promise<unknown> {
   const letters = atob(base64);
-  // `Uint8Array.from` would first build an array of millions of characters.
+  // Copy in a loop, because `Uint8Array.from` would first build an array of millions of characters.
   const bytes = new Uint8Array(letters.length);
   for (let index = 0; index < bytes.length; index++) bytes[index] = letters.charCodeAt(index);
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).json();

@@ -28,7 +28,7 @@ export class Timeline {
   private readonly anomalies: readonly Span[];
   private nextAnomaly = 0;
   private scheduled = false;
-  /** The URL fragment that the page has, or would have if the reader had moved the timeline. */
+  /** The URL fragment for the current view. It is written to the URL only once the reader changes the view. */
   private fragment = '';
   private pauseTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -39,7 +39,7 @@ export class Timeline {
     const anomalies = view.run.checks.flatMap((check, c) =>
       check.anomalies.map((anomaly, a) => ({ anomaly, rows: view.anomalyOperations[c]?.[a] ?? [] })),
     );
-    // In the same order as on the page, where the cause comes first.
+    // Order the anomalies as the page does, with the cause first.
     this.anomalies = inTime(anomalies, ({ anomaly }) => anomaly).flatMap(
       ({ anomaly, rows }) => anomalySpan(view, anomaly, rows) ?? [],
     );
@@ -62,7 +62,7 @@ export class Timeline {
     this.logs = hasLines ? new LogPanel(view, this.scene.viewport, (timeUs) => this.goTo(timeUs)) : undefined;
   }
 
-  /** Puts the timeline into its place in the page. It starts at the chosen time, or else at the first anomaly. */
+  /** Inserts the timeline into the page. It opens at the chosen time, or else at the first anomaly. */
   mount(): void {
     const stage = element(
       'div',
@@ -108,7 +108,7 @@ export class Timeline {
     this.redraw();
   }
 
-  /** Shows the place that the page's address names. False if it names none. */
+  /** Shows the view that the URL fragment describes. Returns false if it describes none. */
   private openAddress(): boolean {
     const place = placeOf(location.hash);
     if (!place) return false;
@@ -133,9 +133,7 @@ export class Timeline {
     });
   }
 
-  /**
-   * Updates the URL and the logs once the reader pauses, because browsers limit how often a page may change its URL.
-   */
+  /** Updates the URL and the logs after a debounce, because browsers limit how often a page may change its URL. */
   private followLater(): void {
     clearTimeout(this.pauseTimer);
     this.pauseTimer = setTimeout(() => {
@@ -219,7 +217,7 @@ export class Timeline {
     addEventListener('hashchange', () => this.openAddress());
     new ResizeObserver(() => this.redraw()).observe(this.root);
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.redraw());
-    // Paper is white, so a dark page prints in the light colours.
+    // Switch to the light colours while printing, because paper is white.
     const scheme = document.documentElement.dataset;
     addEventListener('beforeprint', () => {
       scheme.scheme = 'light';
@@ -285,7 +283,7 @@ export class Timeline {
     }
   }
 
-  /** Draws once in the next frame, however often it is called before that. */
+  /** Schedules one draw for the next frame. Further calls before then do nothing. */
   private redraw(): void {
     if (this.scheduled) return;
     this.scheduled = true;

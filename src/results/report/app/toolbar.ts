@@ -4,7 +4,7 @@ import type { Scene } from './track.js';
 interface ToolbarActions {
   readonly anomalies: number;
   showNextAnomaly(): void;
-  /** The viewport changed. */
+  /** Called after the viewport has changed. */
   redraw(): void;
 }
 
@@ -33,7 +33,8 @@ export function toolbar(scene: Scene, { anomalies, showNextAnomaly, redraw }: To
     const text = anomalies === 1 ? 'Show the anomaly' : 'Next anomaly';
     bar.append(button(text, text, showNextAnomaly));
   }
-  // `assay serve` can render the page again around another time. A page opened from a file can only say how to do that.
+  // Offer to load more only if the page is served: `assay serve` can render it again around another time, but a page
+  // opened from a file cannot.
   const isSampled = view.operations.total > view.operations.process.length;
   const hasTrace = view.run.counts.traceEvents > 0 && !view.traceMissing;
   if (location.protocol !== 'file:' && (isSampled || hasTrace || view.omissions.length > 0)) {

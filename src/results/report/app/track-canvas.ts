@@ -34,7 +34,7 @@ interface PlacedTrack {
   readonly top: number;
 }
 
-/** Draws all tracks on one canvas over one time axis, and finds the item at a place of the canvas. */
+/** Draws all tracks on one canvas over one time axis, and finds the item at a given point. */
 export class TrackCanvas {
   readonly canvas = element('canvas', {
     tabindex: '0',
@@ -99,7 +99,7 @@ export class TrackCanvas {
       context.fillStyle = palette.color('muted');
       context.font = FONT;
       context.textAlign = 'left';
-      // On a phone, only the first word of a long title has room.
+      // If the title does not fit, as on a phone, show only its first word.
       const title = context.measureText(track.title).width > left ? track.title.replace(/,? .*/, '') : track.title;
       context.fillText(title, 10, track instanceof NodeTrack ? 14 : 16, left - 13);
       context.beginPath();

@@ -45,7 +45,7 @@ export interface Track {
   readonly title: string;
   readonly height: number;
   draw(frame: Frame): void;
-  /** The item at this place, if there is one. `timeAt` converts an x to a time. */
+  /** The item at this point, if there is one. `timeAt` converts an x coordinate to a time. */
   hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined;
 }
 

@@ -119,7 +119,10 @@ function sentences(...parts: readonly (string | undefined)[]): string {
   return parts.filter((part) => part !== undefined).join(' ');
 }
 
-/** The message of an error has no full stop, and may begin with the name of a node. */
+/**
+ * Turns an error message into a sentence. It gets a prefix and a full stop, because it has none and may begin with a
+ * node's name.
+ */
 function asSentence(summary: string): string {
   return summary.endsWith('.') ? summary : `Its error: ${summary}.`;
 }

@@ -1,6 +1,6 @@
 import type { CampaignRecord } from '../../store/campaign-record.js';
 
-/** What a campaign is called, and what its runs together must show. */
+/** The words for one kind of campaign: its name in three forms, and `aim`, what its runs together must show. */
 interface Kind {
   readonly noun: string;
   readonly phrase: string;

@@ -2,7 +2,10 @@ import { outcomeOf, textOf, wordOf } from '../run-view/operation-rows.js';
 import type { OperationColumns } from '../run-view/run-view.js';
 import type { ClientCall, Exchange } from './messages.js';
 
-/** The maximum number of operations in one figure: with and without operations that prove the anomaly. */
+/**
+ * The maximum number of operations in one figure: `MAX_PROVING` if operations prove the anomaly, otherwise
+ * `MAX_OTHERS`.
+ */
 const MAX_PROVING = 6;
 const MAX_OTHERS = 2;
 

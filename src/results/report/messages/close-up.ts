@@ -3,7 +3,7 @@ import type { Exchange, Traffic } from './messages.js';
 
 /** How many messages one figure can show legibly. */
 export const FIGURE_MESSAGES = 40;
-/** The share of the shown messages that were sent before the moment: causes come first. */
+/** The share of the shown messages that were sent before the moment. It is high, because the causes lie before it. */
 export const SHARE_BEFORE = 0.8;
 
 /** The last messages before a moment and the first after it, for one figure. Undefined if none were read there. */

@@ -1,6 +1,6 @@
 import type { Micros } from '../../../core/kernel/units.js';
 
-/** A pause counts as at most this many times the usual pause between two events. */
+/** A gap between two events is drawn at most this many times as long as the median gap. */
 const LONGEST_PAUSE = 6;
 
 /** Maps times to an axis from 0 to 1. Long gaps without events are compressed, to leave room for the events. */

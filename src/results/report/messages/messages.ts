@@ -33,7 +33,7 @@ export interface Exchange {
 
 /** The nodes' messages and steps around several moments, in the order of time. */
 export interface Traffic extends Pick<Exchange, 'messages' | 'steps'> {
-  /** The times whose messages were read. They may overlap. */
+  /** The time spans whose messages were read. They may overlap. */
   readonly spans: readonly { readonly fromUs: Micros; readonly toUs: Micros }[];
 }
 

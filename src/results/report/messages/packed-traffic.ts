@@ -12,7 +12,7 @@ export interface PackedTraffic {
 interface Columns<Head> {
   readonly heads: readonly Head[];
   readonly contents: readonly string[];
-  /** Time since the one before. */
+  /** The time since the previous row. */
   readonly afterUs: readonly number[];
 }
 

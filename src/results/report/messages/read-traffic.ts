@@ -5,11 +5,11 @@ import type { LocalStep, Message, Traffic } from './messages.js';
 import { pairArrivals } from './pair-arrivals.js';
 import { messageOn, stepOn, type TraceLine, visitTrace } from './trace-lines.js';
 
-/** Messages that are sent further from a moment than this are not shown with it. */
+/** Only messages sent within this time of a moment are shown with it. */
 const NEAR_US = 10_000_000;
 /**
- * A message that takes longer counts as lost. The limit is high, because a message to a paused node waits until the
- * pause ends.
+ * A message that is in flight for longer counts as lost. The limit is high, because a message to a paused node waits
+ * until the pause ends.
  */
 const LONGEST_FLIGHT_US = 30_000_000;
 /** Longer contents are cut: a message may hold a whole log. */

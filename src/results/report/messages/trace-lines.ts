@@ -24,7 +24,7 @@ export async function visitTrace(file: string, visit: (line: TraceLine) => void)
       }
     }
   } catch (error) {
-    // The report says elsewhere that the trace is missing or damaged.
+    // Ignore a missing or damaged trace, which the report mentions elsewhere.
     if (!(error instanceof AssayError)) throw error;
   }
 }
@@ -45,7 +45,7 @@ export function messageOn(line: TraceLine): Omit<Message, 'sentUs' | 'receivedUs
   };
 }
 
-/** Undefined if the line is damaged. */
+/** The step on a line. Undefined if the line is damaged. */
 export function stepOn(line: TraceLine): LocalStep | undefined {
   const event = eventOn(line);
   if (!event) return undefined;

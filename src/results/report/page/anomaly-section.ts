@@ -11,7 +11,7 @@ import { miniTimeline } from './mini-timeline.js';
 
 /** How many items the page lists at most: findings after the first, and further anomalies of one finding. */
 const MAX_MORE = 40;
-/** The timeline shows this much before a further anomaly: a few round trips. */
+/** The button "Show" opens the timeline this long before an anomaly: a few round trips. */
 const CLOSE_US = 40_000;
 
 type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
@@ -80,7 +80,7 @@ ${messagesFigure(exchange, view, { calls: clientCalls(view.operations, rows, exc
 function anomalyBody(view: RunView, anomaly: Anomaly, rows: readonly number[]): Markup {
   const span = anomalySpan(view, anomaly, rows);
   const ordered = [...rows].sort((a, b) => a - b);
-  // A story has one step for each operation. The checker's conclusions from them go below the drawing.
+  // Split the story. Its first steps, one per operation, go above the drawing, and the checker's conclusions go below.
   const { length } = anomaly.operations;
   const steps = length > 0 && span ? anomaly.story.slice(0, length) : anomaly.story;
   const remarks = anomaly.story.slice(steps.length);

@@ -25,7 +25,7 @@ const LOST_AT = 0.62;
 export interface FigureExtras {
   /** Operations to draw on lines of their clients, below the nodes. */
   readonly calls?: readonly ClientCall[];
-  /** Colours by type of message, for a page whose figures should agree. */
+  /** Colours by message type. Pass them so that all figures of a page use the same ones. */
   readonly colours?: ReadonlyMap<string, ColourName>;
 }
 
@@ -88,7 +88,7 @@ export function messagesFigure(
     return html`<g stroke="var(--${colour})" fill="var(--${colour})"><title>${titleOf(message)}</title>
 <line x1="${start.x}" y1="${start.y}" x2="${end.x}" y2="${end.y}" stroke-width="1.6"/><line x1="${start.x}" y1="${start.y}" x2="${end.x}" y2="${end.y}" stroke-width="9" stroke-opacity="0"/>${isLost ? cross(end) : head(start, end)}</g>`;
   });
-  // Steps at the same spot share a dot, because the pointer finds only the topmost.
+  // Steps at the same spot share one dot, because only the topmost of several dots could show its tooltip.
   const spots = new Map<string, LocalStep[]>();
   for (const step of steps) {
     const spot = `${x(step.timeUs)} ${y(step.node)}`;
@@ -115,7 +115,8 @@ interface Layout {
 }
 
 /**
- * A bar on the client's line. The arrows are vertical, because a history does not say when the node saw the request.
+ * Draws an operation as a bar on its client's line. The arrows are vertical, because a history does not say when the
+ * node saw the request.
  */
 function clientCall(
   { client, node, invokeUs, endUs, isAnswered, text, proves }: ClientCall,

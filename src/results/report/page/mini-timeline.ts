@@ -18,7 +18,7 @@ const OPERATION_ROW = 28;
 const BAND_ROW = 20;
 const MAX_OPERATIONS = 24;
 const MAX_FAULTS = 6;
-/** Average width of a letter. Decides on which side of its bar a label fits. */
+/** The average width of a letter, used to decide on which side of its bar a label fits. */
 const LETTER = 6.3;
 
 /** The operations that prove an anomaly, the faults in force and the nodes' roles at that time, as an SVG drawing. */

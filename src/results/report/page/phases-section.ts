@@ -86,7 +86,7 @@ function viewLine(phases: PhasesView, change: ViewChange): Markup {
 }
 
 interface Batches {
-  /** Digests, sorted by the number of replicas that got furthest with them, the largest first. */
+  /** The digests, sorted by how many replicas got furthest with each, in descending order. */
   readonly digests: readonly string[];
   /** Whether honest replicas committed different batches, which must never happen. */
   readonly broken: boolean;

@@ -41,7 +41,10 @@ function folded(title: string, content: Markup, open: boolean): Markup {
   return html`<details class="more reach"${open ? html` open` : undefined}><summary>${title}</summary>${content}</details>`;
 }
 
-/** Coverage points that a certification must reach come first and stand out. */
+/**
+ * The table of coverage points that were never reached. Those that a certification requires come first and are
+ * highlighted.
+ */
 function missedTable(rows: readonly Row[]): Markup {
   const notable = rows.filter(({ rarity }) => rarity !== undefined);
   const others = rows.filter(({ rarity }) => rarity === undefined);

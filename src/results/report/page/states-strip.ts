@@ -7,7 +7,10 @@ type States = NonNullable<RunRecord['checks'][number]['anomalies'][number]['stat
 /** The maximum number of changes to draw. The last ones explain the violation. */
 const MAX_CHANGES = 5;
 
-/** What the object held after each operation that changed it, and the answer that no order of the operations explains. */
+/**
+ * Shows the object's state after each operation that changed it, and then the answer that no order of the operations
+ * explains.
+ */
 export function statesStrip({ object, before, steps, refused }: States): Markup {
   const changes = steps.filter(({ state }, index) => state !== (steps[index - 1]?.state ?? before));
   const shown = changes.slice(-MAX_CHANGES);

@@ -1,7 +1,7 @@
 import type { Mark } from '../../verdict/marks.js';
 import { html, type Markup } from './markup.js';
 
-/** The name of each verdict and caveat. It always stands beside the colour. */
+/** The name of each verdict and caveat. It is always shown with the colour, never the colour alone. */
 export const VERDICT_WORDS: Readonly<Record<Mark, string>> = {
   valid: 'Valid',
   invalid: 'Invalid',

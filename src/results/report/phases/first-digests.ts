@@ -1,11 +1,11 @@
-/** Number of latest sequence numbers that are remembered: far more than are in progress at one time. */
+/** How many of the latest sequence numbers are remembered. Far fewer are ever in progress at once. */
 const REMEMBERED = 4096;
 /** Largest number of sequence numbers to report. */
 const MAX_DISPUTED = 20;
 
 /** Finds sequence numbers with two different batches, in a stream of any length. */
 export class FirstDigests {
-  /** In the order in which they were found. */
+  /** The sequence numbers with two different batches, in the order in which they were found. */
   readonly disputed: number[] = [];
   private readonly first = new Map<number, string>();
 

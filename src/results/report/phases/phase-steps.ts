@@ -22,7 +22,9 @@ export function isSurveyed(name: string): boolean {
   return SURVEYED.has(name);
 }
 
-/** Whether a raw line is a step about one of these sequence numbers, or the installation of a whole state. */
+/**
+ * Returns a filter for raw trace lines. It accepts steps about one of these sequence numbers, and every InstallState.
+ */
 export function isAbout(sequences: ReadonlyMap<number, unknown>): (line: string) => boolean {
   return (line) => {
     const name = stepName(line);

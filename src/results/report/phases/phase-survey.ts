@@ -27,7 +27,9 @@ interface Wanted extends Omit<Moment, 'timeUs'> {
 const MAX_ROWS = 200;
 /** A run with at most this many sequence numbers is shown completely. */
 const MAX_WHOLE = 60;
-/** A page with more cells would be slow to open: clusters of many nodes get fewer rows. */
+/**
+ * Limits rows × nodes, because a page with more cells would be slow to open. Large clusters therefore get fewer rows.
+ */
 const MAX_CELLS = 1600;
 const MAX_VIEW_CHANGES = 8;
 const MAX_PROPOSED_TWICE = 6;
@@ -75,7 +77,7 @@ export class PhaseSurvey {
       case 'CommittedLocal':
       case 'Execute':
         this.highest = Math.max(this.highest, event.sequence);
-        // A traitor may claim to have committed anything, so its steps show no violation.
+        // Ignore a traitor's commits: it may claim to have committed anything, which proves no violation.
         if (this.turnedUs[event.node] === undefined) this.committed.add(event.sequence, event.digest);
     }
   }

@@ -41,7 +41,7 @@ export interface PhaseCell {
   readonly installedUs: number | undefined;
   /** Digest of the batch that got furthest; '' if the replica got it only by state transfer. */
   readonly digest: string;
-  /** Digests of all batches that it had for this sequence number, in order of arrival. */
+  /** The digests of all batches that the replica had for this sequence number, in order of arrival. */
   readonly digests: readonly string[];
   readonly views: readonly number[];
   /** Whether the replica was or had been a traitor by then, so that its steps prove nothing. */

@@ -23,7 +23,8 @@ export function anomalyMoments({ fromUs, toUs }: AnomalyTimes, rows: readonly nu
 export function anomalySpan(view: RunView, anomaly: AnomalyTimes, rows: readonly number[]): Span | undefined {
   const { invokeUs, endUs, outcome } = view.operations;
   const starts = rows.map((row) => invokeUs[row] ?? 0);
-  // An operation of unknown outcome ends at the client's timeout, which explains nothing.
+  // Use the end time only of acknowledged operations. One with an unknown outcome ends at the client's timeout, which
+  // explains nothing.
   const ends = rows.map((row) => (OUTCOMES[outcome[row] ?? 0] === 'ok' ? (endUs[row] ?? 0) : (invokeUs[row] ?? 0)));
   if (rows.length === 0) {
     if (anomaly.fromUs !== undefined) starts.push(anomaly.fromUs);

@@ -9,7 +9,7 @@ import { type Line, readLineBatches } from '../../../core/reading/line-reader.js
  */
 export function stepName(line: string): string {
   const name = nameAfter(line, 0);
-  // In a user's step, an object with a `name` of its own may come first.
+  // Parse the whole line if the first `name` is inside a nested object, as may happen in a user's step.
   if (line.lastIndexOf('{', line.indexOf('"name":"')) > 0) return decodedName(line) ?? name;
   return name === 'GroupStep' && line.includes('"step":{') ? nameAfter(line, line.indexOf('"step":')) : name;
 }

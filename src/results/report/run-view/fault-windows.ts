@@ -14,7 +14,7 @@ const RECENT = 100_000;
 
 interface OpenWindow {
   readonly window: Omit<FaultWindow, 'toUs' | 'healed' | 'acknowledged' | 'heal'>;
-  /** When its probe had ended. */
+  /** When the probe of the injection ended. */
   readonly probedUs: number;
   acknowledged: number;
   toUs?: number;

@@ -3,10 +3,10 @@ import { changesNode } from '../../../core/history/protocols.js';
 import { nameInGroup } from '../../../core/history/trace-vocabulary.js';
 import { isSurveyed } from '../phases/phase-steps.js';
 
-/** Enough for a few minutes of a busy run. */
+/** The limit on the events kept in memory. It is enough for a few minutes of a busy run. */
 const MAX_BYTES = 16 * 2 ** 20;
 
-/** Whether the view needs steps of this name from the whole trace. It needs others only around certain times. */
+/** Whether the view needs steps of this name from the whole trace. Other steps are needed only around certain times. */
 export function isOutlined(name: string): boolean {
   return changesNode(name) || isSurveyed(name);
 }

@@ -20,7 +20,10 @@ interface Change {
 interface Track {
   /** Changes in the node's trace: exact, but the trace says nothing while the node is down. */
   readonly traced: Change[];
-  /** Changes between status requests: a few a second, for every system. */
+  /**
+   * Changes seen in the answers to status requests. They are less exact, with a few polls a second, but exist for every
+   * system.
+   */
   readonly polled: Change[];
   readonly tracedCommit: ThinnedSteps;
   readonly polledCommit: ThinnedSteps;
@@ -108,7 +111,10 @@ export class NodeTracks {
   }
 }
 
-/** Status requests decide whether a node is up. Its role and term come from the trace, if there is one. */
+/**
+ * Merges a node's changes into spans. Status requests decide whether the node is up. Its role and term come from the
+ * trace, if there is one.
+ */
 function spansOf(track: Track, endUs: number): NodeSpan[] {
   const traced = track.traced.length > 0;
   const changes = [

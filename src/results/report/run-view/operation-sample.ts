@@ -150,7 +150,10 @@ function share(sample: Sample<ShownOperation>): string {
   return `${((100 * kept) / sample.offered).toPrecision(2)} %`;
 }
 
-/** A process has one operation at a time, so its number and the time of the invocation identify an operation. */
+/**
+ * Identifies an operation by its process and its invocation time. That is unique, because a process has only one
+ * operation in progress.
+ */
 function nameOf(process: number, invokeUs: number): string {
   return `${process}@${invokeUs}`;
 }

@@ -3,7 +3,7 @@ import type { OperationColumns, RunView } from './run-view.js';
 
 /** The operations as the page stores them: with delta-encoded times, which takes half the space. */
 export interface PackedOperations extends Omit<OperationColumns, 'invokeUs' | 'dueUs' | 'endUs'> {
-  /** Time since the invocation of the operation before. */
+  /** The time since the previous operation's invocation. */
   readonly afterUs: readonly number[];
   /** How long each operation waited for a free process. */
   readonly waitUs: readonly number[];

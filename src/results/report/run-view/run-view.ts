@@ -147,6 +147,6 @@ export interface Note {
 /** A line of a node's log. */
 export interface LogLine extends Note {
   readonly node: string;
-  /** Its place in the log's file, from 1. */
+  /** Its line number in the log file, starting at 1. */
   readonly number: number;
 }

@@ -49,7 +49,7 @@ export class ThinnedSteps {
   private push(timeUs: number, value: number): void {
     const last = this.timeUs.at(-1) ?? Number.NEGATIVE_INFINITY;
     const before = this.timeUs.at(-2) ?? Number.NEGATIVE_INFINITY;
-    // A merge keeps the newest step, so that the last value is always exact.
+    // To merge two close steps, drop the older one, so that the last value is always exact.
     if (timeUs - before < this.spacingUs && this.timeUs.length >= 2) {
       this.timeUs.pop();
       this.value.pop();

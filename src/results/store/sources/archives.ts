@@ -6,11 +6,13 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { type ArchiveKind, unpacked } from '../../../core/reading/decompress.js';
 import type { Source } from './source.js';
 
-/** Bytes to which any archive may unpack. A tar must be unpacked whole to list its files. */
+/**
+ * Any archive may unpack to this many bytes. A limit is needed because a tar must be unpacked whole to list its files.
+ */
 const UNPACKED = 2 ** 30;
 /**
- * Beyond that, an archive may unpack to this multiple of its size. Logs compress to a twentieth, a single repeated byte
- * to a thousandth.
+ * Beyond `UNPACKED`, an archive may unpack to this multiple of its size. Real logs compress to a twentieth, whereas a
+ * decompression bomb of one repeated byte compresses to a thousandth.
  */
 const RATIO = 100;
 const MAX_ENTRIES = 200_000;
@@ -42,7 +44,7 @@ async function* contentOf(archive: Source, name: string): AsyncGenerator<Uint8Ar
   if (entry !== undefined) yield* unpacked(entry, name);
 }
 
-/** The first wanted entry. Stops reading the archive there. */
+/** Returns the first entry for which `isWanted` holds, and reads no further. */
 function entryOfTar(archive: Source, isWanted: (header: Headers) => boolean): Promise<Readable | undefined> {
   return new Promise((resolve, reject) => {
     const source = Readable.from(limited(archive), { objectMode: false });
@@ -58,7 +60,7 @@ function entryOfTar(archive: Source, isWanted: (header: Headers) => boolean): Pr
         return;
       }
       if (wanted) {
-        // The entry must be read to its end, but a reader may stop early. So the reader gets a separate stream.
+        // Give the reader a separate stream, because it may stop early and the entry must be read to its end.
         found = entry.pipe(new PassThrough());
         found.on('close', () => source.destroy());
         resolve(found);
@@ -74,7 +76,10 @@ function entryOfTar(archive: Source, isWanted: (header: Headers) => boolean): Pr
   });
 }
 
-/** A zip's table of contents is at its end. So an archive that is not a file must be read into memory whole. */
+/**
+ * Lists the files of a zip. Its table of contents is at its end, so an archive that is not a file must be read into
+ * memory whole.
+ */
 async function filesOfZip(archive: Source, path: string | undefined): Promise<Source[]> {
   const zip = await new Promise<ZipFile>((resolve, reject) => {
     const opened = (error: Error | null, file: ZipFile) => (error ? reject(error) : resolve(file));
@@ -127,7 +132,7 @@ function checkLimits({ name, size }: Source, entries: number, bytes: number): vo
   if (entries > MAX_ENTRIES) {
     throw new AssayError('bad-file', `${name} has more than ${grouped(MAX_ENTRIES)} entries`, wayOut);
   }
-  // The size of a pipe is not known.
+  // A pipe has the size Infinity, so only the absolute limit applies to it.
   const isFile = Number.isFinite(size);
   if (bytes <= UNPACKED || (isFile && bytes <= RATIO * size)) return;
   const limit = isFile ? `and more than ${RATIO} times its size` : 'which is the limit for a pipe';

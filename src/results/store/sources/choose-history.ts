@@ -18,10 +18,10 @@ const FORMS_IN: Partial<Record<HistoryFormat, readonly string[]>> = {
 };
 const MAY_BE_A_HISTORY = /\.(edn|json|ndjson|jsonl|txt|log)$/;
 const HOLDS_RECORDS = /\.(edn|json|ndjson|jsonl)$/;
-/** Other files that tools store next to histories. */
+/** Matches files that tools store next to histories, and that are not histories themselves. */
 const IS_NONE = /^(results|test|config|options|package|run|trace|watch|kv)\b|^(README|LICENSE|\._)/i;
 const ARCHIVE = /\.(tar|tgz|zip)$/;
-/** The folder of one client. */
+/** Matches the name of a folder that belongs to one client. */
 const OF_A_CLIENT = /client|worker|process/i;
 /** Only files up to this many bytes are tested for being empty. */
 const SMALL = 256;
@@ -96,7 +96,8 @@ async function filesOfRun({ kind, files }: StoredRun, { format, note }: Choice):
   }
   const wanted = files.filter(({ path }) => format !== undefined && FORMS_IN[format]?.includes(nameOf(path)));
   const forms = wanted.length > 0 ? wanted : files;
-  // A run that crashed leaves its history.edn empty, but its log has the operations.
+  // Use the first form that is not empty. A run that crashed leaves its history.edn empty, but its log has the
+  // operations.
   const log = files.find(({ path }) => nameOf(path) === 'jepsen.log');
   for (const file of forms) if (!(await isEmpty(file))) return [{ ...file, ...(log && { log }) }];
   return forms.slice(0, 1);
@@ -110,7 +111,10 @@ function isNamedLike(pattern: RegExp, path = ''): boolean {
   return pattern.test(nameOf(path)) && !IS_NONE.test(nameOf(path));
 }
 
-/** Notes which files are not read. Possible histories come first, and a folder is named instead of its files. */
+/**
+ * Returns `chosen`, and notes which other files are not read. The note lists possible histories first, and names a
+ * folder instead of its files.
+ */
 function noted(chosen: readonly Candidate[], all: readonly Candidate[], { note }: Choice): readonly Candidate[] {
   const read = new Set(chosen.map(({ path }) => path));
   const others = all.filter(({ path }) => !read.has(path));
@@ -158,7 +162,7 @@ function noHistory(where: string, unnamed: readonly Candidate[], all: readonly C
 }
 
 function severalRuns(where: string, runs: readonly StoredRun[]): AssayError {
-  // The folders of runs are named by their times.
+  // Suggest the newest run. Run folders are named by time, so it has the greatest name.
   const { kind, files } = runs.reduce((newest, run) => (nameOf(run.folder) > nameOf(newest.folder) ? run : newest));
   const folder = dirname(files[0]?.name ?? '');
   const isPacked = files[0]?.path.includes(':/', 3);

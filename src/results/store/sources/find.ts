@@ -26,7 +26,8 @@ interface Target {
  */
 export async function findHistory(names: readonly string[], choice: Choice = {}): Promise<readonly Source[]> {
   if (names.length === 0) throw new AssayError('bad-argument', 'no history is named', 'Name a file or a folder.');
-  // A shell's `store/*` names a run several times: by its folder and by links, which may dangle in a copied store.
+  // Skip dangling `latest` and `current` links. A shell's `store/*` names a run by its folder and by these links, which
+  // may dangle in a copied store.
   const isBrokenLink = (name: string) => LINKS.includes(basename(name)) && isEntry(name) && !isFolder(name);
   const broken = names.every(isBrokenLink) ? [] : names.filter(isBrokenLink);
   for (const name of broken) choice.note?.(`passed over ${name}, which leads to no folder`);
@@ -112,7 +113,8 @@ function filesBelow(top: string, seen: Set<string>, { note }: Choice): Candidate
 }
 
 function fileOnce(name: string, seen: Set<string>): Candidate[] {
-  // The file keeps its own name even if it is a link: the name says what it holds.
+  // Resolve links in the folder only. The file keeps its own name even if it is a link, because the name says what it
+  // holds.
   const path = `${realPath(dirname(name))}/${basename(name)}`;
   return seen.size < seen.add(path).size ? [{ ...fileSource(name), path }] : [];
 }

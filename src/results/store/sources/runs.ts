@@ -21,9 +21,9 @@ export interface StoredRun {
 
 /** Files in which tools store a run's history, most detailed first. A run may have several of them. */
 export const FORMS = ['history.ndjson', 'history.edn', 'history.txt', 'jepsen.log'];
-/** Operations of one client of etcd's robustness tests. Each client has its own folder. */
+/** The file with the operations of one client of etcd's robustness tests. Each client has its own folder. */
 export const OF_ONE_CLIENT = 'operations.json';
-/** The watches of such a client. */
+/** The file with the watches of the same client. */
 export const WATCHES = 'watch.json';
 /** Files that only the top folder of a run has. */
 const MARKS_OF_A_RUN = ['jepsen.log', 'test.jepsen', 'test.fressian', 'run.json'];

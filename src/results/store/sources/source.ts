@@ -2,7 +2,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { unpacked } from '../../../core/reading/decompress.js';
 import { readBytes } from '../../../core/reading/read-bytes.js';
 
-/** Bytes that can be read more than once: of a file, of an archive's entry, or of standard input. */
+/** Bytes that can be read more than once: a file, an archive's entry, or standard input. */
 export interface Source {
   /** Name for messages. */
   readonly name: string;
@@ -30,7 +30,7 @@ export function standardInput(): Source {
   return kept('standard input', process.stdin);
 }
 
-/** A stream that is kept in memory, because it can be read only once but is needed again. */
+/** Buffers a stream in memory, because the stream can be read only once and a source must be readable again. */
 function kept(name: string, stream: AsyncIterable<Uint8Array>): Source {
   const pieces: Uint8Array[] = [];
   const rest = stream[Symbol.asyncIterator]();

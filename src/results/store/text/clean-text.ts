@@ -3,7 +3,7 @@ import { Decoration } from './decoration.js';
 import { asUtf8, escapeInvalidBytes } from './encoding.js';
 import { wholeLines } from './whole-lines.js';
 
-/** Number of bytes that suffice to recognize a text's decoration and its format. */
+/** How many bytes are read to detect a text's format and its decoration (see {@link Decoration}). */
 const HEAD = 64 * 1024;
 const LONGEST_INDENT = 256;
 const TAB = 0x09;

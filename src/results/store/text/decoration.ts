@@ -7,7 +7,7 @@ const BEGINS = /^\s*(?:(?:#[\w.:/-]+\s*)?[[(]\s*)?(?:(?:#[\w.:/-]+\s*)?\{\s*(?:[
 /** A whole record at the end of a line, after a logger's own text. */
 const WITHIN =
   /(?:#[\w.:/-]+)?\{\s*(?::(?:type|process|index|f|time|value)\b|"(?:type|process|index|f|time|value|kind|timeUs)"\s*:).*\}\s*$/;
-/** Terminal escape sequences, and quoted strings. The strings match too, so that sequences within them can stay. */
+/** Matches terminal escape sequences, and also quoted strings, so that sequences inside a string can be left alone. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the expression looks for them.
 const COLOURS = /"(?:[^"\\\n]|\\.)*"|\x1b(?:\[[0-9:;<=>?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\)|[()][0-9A-Z])/g;
 
@@ -30,7 +30,7 @@ export class Decoration {
     const bare = withoutColours(head);
     const lines = bare.split(/\r?\n/);
     const first = lines.findIndex((line) => line.trim() !== '');
-    // The importer of Jepsen's logs finds the operations itself.
+    // Remove nothing if the text begins with a record, or is a Jepsen log, whose importer finds the operations itself.
     if (first < 0 || begins(lines[first] as string) || isJepsenLog(bare)) return;
     const found = lines.findIndex((line) => {
       if (line.trim() === '') return false;
@@ -42,7 +42,8 @@ export class Decoration {
   }
 
   /**
-   * Whole lines without their decoration. A skipped line becomes an empty one, so that the others keep their numbers.
+   * Removes the decoration from whole lines. A skipped line becomes an empty one, so that the others keep their
+   * numbers.
    */
   remove(text: string): string {
     const bare = withoutColours(this.windows ? text.replaceAll('\r\n', '\n') : text);

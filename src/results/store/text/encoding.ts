@@ -25,7 +25,7 @@ export async function* asUtf8(bytes: AsyncIterable<Uint8Array>, file: string): A
     const converted = convert(piece, false);
     if (converted.length > 0) yield converted;
   }
-  // The text is too short to recognize an encoding.
+  // If the text was too short to detect an encoding, pass it on unchanged.
   if (convert === undefined) yield begun;
   else yield convert(new Uint8Array(0), true);
 }
@@ -41,7 +41,7 @@ function encodingOf(start: Uint8Array, file: string): { readonly name: Encoding;
   }
   if (little) return { name: 'utf-16le', mark: 2 };
   if (first === 0xfe && second === 0xff) return { name: 'utf-16be', mark: 2 };
-  // Histories begin with ASCII characters. In UTF-16, every second byte of those is zero.
+  // Detect UTF-16 without a mark: histories begin with ASCII characters, in which every second byte is then zero.
   if (first !== 0 && second === 0 && third !== 0 && fourth === 0) return { name: 'utf-16le', mark: 0 };
   if (first === 0 && second !== 0 && third === 0 && fourth !== 0) return { name: 'utf-16be', mark: 0 };
   return { name: 'utf-8', mark: 0 };

@@ -20,7 +20,7 @@ const PREFIXES: readonly RegExp[] = [
   /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d) /,
 ];
 
-/** The prefixes before a record, in the order in which they stand. */
+/** The prefixes before a record, from left to right. */
 export type Prefix = readonly RegExp[];
 
 /** The prefixes of a line, if a record follows them. `begins` says whether a text begins with a record. */
@@ -41,7 +41,8 @@ export function withoutPrefix(line: string, prefix: Prefix): string {
   let rest = line;
   for (const kind of prefix) {
     const next = rest.replace(kind, '');
-    // For an empty line, collectors write the prefix without its last space.
+    // The prefix is missing, unless this is an empty line, for which collectors write the prefix without its last
+    // space.
     if (next.length === rest.length) return kind.test(`${rest} `) ? '' : line;
     rest = next;
   }
