@@ -27,8 +27,8 @@ export interface SpecificationDefinition<Node, Message extends Addressed, Shared
 }
 
 /**
- * Fills in the defaults of a specification. Without `renamed`, no two nodes are interchangeable, so symmetry reduction
- * has no effect.
+ * Fills in the defaults of a specification. If `renamed` is absent, no two nodes count as interchangeable, so symmetry
+ * reduction has no effect.
  */
 export function defineSpecification<Node, Message extends Addressed = never, Shared = null>(
   given: SpecificationDefinition<Node, Message, Shared>,
@@ -85,8 +85,9 @@ export interface ProtocolDefinition<
 }
 
 /**
- * Builds the default export of a specification file. `assay spec` takes the file; an adapter takes the returned object.
- * The protocol's specifications throw a {@link SpecificationError} if they are malformed, or if a step mutates a value.
+ * Builds the default export of a specification file. Pass the file's path to `assay spec`, or the returned object to an
+ * adapter. The protocol's specifications throw a {@link SpecificationError} if they are malformed, or if a step mutates
+ * a value.
  */
 export function defineProtocol<
   Node,

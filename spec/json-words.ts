@@ -14,7 +14,7 @@ export function jsonWords(nodeFields: readonly string[]): Words<unknown, Address
   };
 }
 
-/** `to n2, value "v1"` */
+/** Lists the fields of an object with their values: `to n2, value "v1"`. */
 export function fieldsInWords(fields: unknown, nodeFields: readonly string[]): string {
   return Object.entries(fields ?? {})
     .map(([name, value]) => `${name} ${inWords(name, value, nodeFields)}`)

@@ -83,8 +83,8 @@ export function forgetBefore<Entry>(log: Log<Entry>, index: number): Log<Entry> 
 const COMPARED = new WeakMap<object, WeakMap<object, number>>();
 
 /**
- * The first index up to `end` at which the entries differ, or only one log has an entry. A forgotten entry matches
- * anything. Comparisons of long logs are cached, so always pass the same `same` for one kind of entry.
+ * Finds the first index up to `end` at which two logs differ, or at which only one has an entry. A forgotten entry
+ * matches anything. Comparisons of long logs are cached, so always pass the same function `same` for one kind of entry.
  */
 export function firstDifference<Entry>(
   left: Log<Entry>,

@@ -17,7 +17,7 @@ export interface TraceMapping<Node, Message extends Addressed, Shared> {
    * step's parameters.
    */
   readonly specification: Specification<Node, Message, Shared>;
-  /** What the node does in the specification when it records an event, by the event's name. */
+  /** Handlers for the trace's events, by event name. Each takes the corresponding steps in the specification. */
   // biome-ignore lint/suspicious/noExplicitAny: each name has its own type of event
   readonly events?: Readonly<Record<string, (node: TracedNode<Node, Message>, event: any) => void>>;
   /**
@@ -36,9 +36,15 @@ export interface TraceMapping<Node, Message extends Addressed, Shared> {
   same?(specified: Message, recorded: Message): boolean;
   /** A 32-bit hash of a message, including its sender and receiver. Default: a hash of its JSON, which is slow. */
   digest?(message: Message): number;
-  /** Whether a received message must have been sent by its `from`, unless that node is a traitor. Default: true. */
+  /**
+   * Whether this message is authenticated, so that the node in its `from` must really have sent it. Messages from
+   * traitors are never checked. Default: true.
+   */
   isAuthentic?(message: Message): boolean;
-  /** Other messages of the same sender that are embedded in this one. They count as sent along with it. */
+  /**
+   * Returns the messages that are embedded in this one, such as the pre-prepares in a NEW-VIEW. They count as sent
+   * along with it, by the same sender.
+   */
   inside?(message: Message): readonly Message[] | undefined;
   /** Whether a node may send a message again that it has sent before. Default: true. */
   readonly resends?: boolean | ((message: Message) => boolean);
@@ -85,7 +91,9 @@ export interface TracedNode<Node, Message> {
   numberOf(id: unknown): number;
   /** Marks a process start. Forgets the changes and messages that the previous process had yet to record or send. */
   start(): void;
-  /** The node becomes a traitor. Its later events are not judged, and others may receive anything in its name. */
+  /**
+   * Marks the node as a traitor. Its later events are not checked, and other nodes may receive any message in its name.
+   */
   turn(): void;
   /** Takes an action with its parameters, or a handler with its message. Refused if a guard fails. */
   take(rule: string, input?: unknown): void;
@@ -109,8 +117,8 @@ export interface TracedNode<Node, Message> {
   /** Like {@link send}, but returns false instead of reporting a refusal. */
   trySend(message: Message): boolean;
   /**
-   * Whether a step may have sent this message before it was dropped from the full outbox. {@link send} accepts such a
-   * message and counts it as uncompared.
+   * Whether a step may have sent this message although the engine no longer knows: it keeps only a limited number of
+   * messages that the trace has yet to show. {@link send} accepts such a message and counts it as uncompared.
    */
   mayHaveSent(message: Message): boolean;
   /**
@@ -145,8 +153,8 @@ export interface TracedNode<Node, Message> {
    */
   shown<Name extends keyof Node & string>(variable: Name): Node[Name];
   /**
-   * Marks the node's next input: by now, the trace must have shown all expected changes and answers. Each `Receive`
-   * calls this too.
+   * Refuses the changes and answers that the trace has failed to show (see {@link expect}). Call it when the node takes
+   * its next input. Each `Receive` calls it too.
    */
   settle(): void;
   /** Defers a choice that depends on the node's next event. If the trace ends first, `choose` is never called. */

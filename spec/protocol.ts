@@ -43,7 +43,10 @@ export interface Bounds {
 export interface DefectOfProtocol {
   /** Describes the bug. */
   readonly statement: string;
-  /** Features that the defect needs. Absent if it is in the protocol's core. */
+  /**
+   * `of` is the feature that has the defect, and `with` is another feature that the defect needs. Both are absent for a
+   * defect in the protocol's core.
+   */
   readonly of?: string;
   readonly with?: string;
 }
@@ -66,7 +69,7 @@ export interface Protocol<Size extends Sized = Bounds> {
   readonly leastNodes: number;
   /** The bounds that a model has by default. */
   readonly defaults: Size;
-  /** Further bounds that can be set. By default they are derived from the bounds in `defaults`. */
+  /** The names of further bounds that a user can set. Their defaults are derived from the bounds in `defaults`. */
   readonly others: readonly (keyof Size & string)[];
   /** @param defect one of {@link defects} */
   specification(bounds: Size, defect?: string): AnySpecification;

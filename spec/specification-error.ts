@@ -7,7 +7,11 @@ export class SpecificationError extends Error {
     return thrown instanceof SpecificationError || sourceOf(thrown) !== '';
   }
 
-  /** @param part "the guard HasQuorum" */
+  /**
+   * Wraps an error that a part of a specification threw, and names that part and its source line.
+   *
+   * @param part the part that threw: "the guard HasQuorum"
+   */
   static from(part: string, thrown: unknown): SpecificationError {
     if (thrown instanceof SpecificationError) return thrown;
     const text = thrown instanceof Error ? thrown.message : String(thrown);
@@ -22,7 +26,7 @@ export class SpecificationError extends Error {
 /** Matches JavaScript's error messages for mutating a frozen value. */
 const FROZEN = /read only property|not extensible|Cannot delete property/;
 
-/** "the guard HasQuorum (paxos.ts:31) threw: …" */
+/** Describes a thrown value for an error message: "the guard HasQuorum (paxos.ts:31) threw: …". */
 export function thrownInWords(thrown: unknown): string {
   return SpecificationError.from('it', thrown).message;
 }

@@ -73,7 +73,9 @@ export interface Rule {
   readonly statement: string;
 }
 
-/** One condition of a step. A refusal quotes the first that fails. */
+/**
+ * One condition of a step. If a trace takes a step that is not allowed, the report quotes the first guard that fails.
+ */
 export interface Guard<Node, Input> {
   /** Unique among the guards of its step: `HasQuorum`. */
   readonly name: string;
@@ -127,7 +129,7 @@ export interface Action<Node, Message, Shared, Parameters = any> extends Transit
 export interface Handler<Node, Message, Received = any> extends Transition<Node, Message, Received> {
   /** The message types that it handles. Default: all. */
   readonly on?: readonly string[];
-  /** Whether the message is delivered by this step. If not, another handler can still handle it. Default: true. */
+  /** Whether this step uses up the message. If not, another handler can still handle it. Default: true. */
   readonly consumes?: boolean;
   /**
    * The conditions for a positive answer, such as granting a vote. Unlike guards, they do not disable the step: its

@@ -1,7 +1,7 @@
 import type { Action, Addressed, Draft, Guard, Handler, Step, Successor, Transition } from './specification.js';
 import { SpecificationError } from './specification-error.js';
 
-// How a step of a specification is taken. The model checker and the check of traces both take their steps here.
+// The functions that take a step of a specification. The model checker and the trace checker share them.
 
 /** The first guard that does not hold; undefined if all do. */
 export function failedGuard<Node, Input>(

@@ -3,7 +3,7 @@ import { appended, entriesOf, entryAt, type Log } from '../log.js';
 export interface Entry {
   readonly index: number;
   readonly term: number;
-  /** Stands for the command. 0 is a no-op. */
+  /** Identifies the entry's command. 0 is a no-op. */
   readonly digest: number;
   /** The keys that the command reads or writes. */
   readonly touches: readonly string[];
@@ -11,7 +11,10 @@ export interface Entry {
   readonly conflicts: readonly number[];
 }
 
-/** A log with holes. Only the entries after the first hole are ever copied, and the window limits their number. */
+/**
+ * A log with holes. It is split at the first hole, so that a change copies only `beyond`, whose length the look-behind
+ * window limits.
+ */
 export interface Entries {
   /** The entries before the first hole. */
   readonly log: Log<Entry>;
@@ -32,7 +35,7 @@ export function sameEntry(one: Entry | undefined, other: Entry | undefined): boo
   return one?.index === other?.index && one?.term === other?.term && one?.digest === other?.digest;
 }
 
-/** A forgotten entry may have touched any key. */
+/** Whether two entries touch a common key. If `other` is undefined (a forgotten entry), it is assumed to conflict. */
 export function areInConflict(one: Entry, other: Entry | undefined): boolean {
   if (other === undefined) return true;
   for (const key of one.touches) for (const each of other.touches) if (key === each) return true;

@@ -4,8 +4,8 @@ import { type Acts, FOLLOWER, type Node, type Setting } from './node.js';
 import { indexesInWords } from './words.js';
 
 /**
- * A restart may lose only state that no other node relies on: whatever is newer than the node's last vote and last
- * report.
+ * The parameters of `Restart`: the state that the node recovers, and the last vote and report that it sent or acted on.
+ * Other nodes rely on those two, so a restart may lose only newer state.
  */
 export interface Restart {
   readonly recovered: Pick<Node, 'currentTerm' | 'votedFor' | 'mergeTerm' | 'snapshotIndex' | 'log' | 'beyond'>;
@@ -77,7 +77,7 @@ export function execution({ window, restarts = 0, features = [], defect }: Setti
     name: 'Restart',
     section: 'Raft §5.2, §4.2',
     statement: 'A node starts as a follower with its durable state, and has executed only what its snapshot covers.',
-    // In the model, every step is durable immediately.
+    // In the model, a node recovers its whole state, because every step is durable immediately.
     choices({ currentTerm, votedFor, mergeTerm, snapshotIndex, log, beyond }, _self, shared) {
       const recovered = { currentTerm, votedFor, mergeTerm, snapshotIndex, log, beyond };
       const [vote, report] = [

@@ -95,7 +95,8 @@ export function follower({ nodes, window, restarts = 0, defect }: Setting) {
     name: 'ReportEntries',
     section: '§4.2',
     statement: 'A follower acknowledges the entries that are in its log, and only to the leader whose log it adopted.',
-    // Without restarts, this would only repeat the answer to the last entry.
+    // The model takes this step only if it has restarts. Otherwise the report would merely repeat the answer to the
+    // last entry.
     choices: ({ mergeTerm }) => (restarts > 0 && mergeTerm > 0 ? [ALL] : []),
     guards: [HAS_ADOPTED],
     effect: (node, to, { self, sends }) => send(sends, report(node, self, to), nodes),

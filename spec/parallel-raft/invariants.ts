@@ -52,7 +52,8 @@ export const INVARIANTS: readonly Invariant<Node, Shared>[] = [
     section: '§4.3',
     statement: 'An elected node has every entry that was committed in earlier terms.',
     violation: ofPairs((leader, other, first, second) => {
-      // An old leader need not have entries that another node learned in a later term.
+      // Skip a node that is in a later term than the leader. An old leader need not have entries that were committed
+      // after its term.
       if (!isElected(leader) || other.currentTerm > leader.currentTerm) return undefined;
       const index = difference(other, leader, other.committed, held(other));
       if (index === undefined) return undefined;
@@ -68,8 +69,8 @@ export const STEP_INVARIANTS: readonly StepInvariant<Node, Message>[] = [
     statement: 'An entry that was left out of a merged log is in no later one, even if a node still has it.',
     violation({ state, log, mergeTerm }, after, self) {
       if (state !== 'Candidate' || !isElected(after)) return undefined;
-      // The candidate had the whole previous merged log. So an entry of an older term beyond its end had been left out
-      // of that merge.
+      // Look for an entry of an older term beyond the candidate's own log. The candidate had the whole previous merged
+      // log, so that merge must have left such an entry out.
       const ghost = entriesOf(after.log, log.length + 1).find(({ term }) => term < mergeTerm);
       return (
         ghost &&
@@ -112,7 +113,10 @@ function ofPairs(
   };
 }
 
-/** An index in both sets at which `other` lacks the entry that `one` has. A forgotten entry matches anything. */
+/**
+ * Finds an index that is in both `some` and `others`, and at which `other` lacks the entry that `one` has. A forgotten
+ * entry matches anything.
+ */
 function difference(one: Node, other: Node, some: Indexes, others: Indexes): number | undefined {
   const differs = (index: number): boolean => {
     const [entry, counterpart] = [entryOf(one, index), entryOf(other, index)];

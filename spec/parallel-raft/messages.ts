@@ -3,18 +3,21 @@ import type { Entry, Indexes } from './entries.js';
 
 type Of<Type, Fields = unknown> = Readonly<{ type: Type; from: number; to: number; term: number } & Fields>;
 
-/** The candidate has all entries up to `completeTo`. */
+/** A vote request. The candidate has all entries up to `completeTo`. */
 export type AskForVote = Of<'AskForVote', { mergeTerm: number; completeTo: number }>;
 /** Grants a vote, with the voter's entries that the candidate may lack. */
 export type AnswerVote = Of<'AnswerVote', { entries: readonly Entry[] }>;
-/** Any entries of the leader. Without entries, a heartbeat. */
+/** Carries any of the leader's entries, not necessarily consecutive ones. Without entries, it is a heartbeat. */
 export type SendEntries = Of<'SendEntries', { committed: Indexes; entries: readonly Entry[] }>;
-/** The leader's log from index `first` on. A snapshot stands for the log before it, whose entries may be forgotten. */
+/**
+ * Carries the leader's log from index `first` on. `snapshot`, if present, stands for the entries before `first`, which
+ * may be forgotten.
+ */
 export type SendLog = Of<
   'SendLog',
   { committed: Indexes; entries: readonly Entry[]; first: number; snapshot: Log<Entry> | null }
 >;
-/** The sender has adopted the merged log of this term, and has these entries. */
+/** An acknowledgement: the sender has adopted the merged log of this term, and has the entries in `held`. */
 export type ReportEntries = Of<'ReportEntries', { held: Indexes }>;
 
 /** `Rejection` is any negative answer. It carries only the sender's term. */

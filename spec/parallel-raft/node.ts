@@ -14,10 +14,10 @@ export interface Node extends Entries {
   readonly snapshotIndex: number;
   readonly committed: Indexes;
   readonly executed: Indexes;
-  /** Candidates: the nodes that voted for it, and the entries that they sent. */
+  /** Only for a candidate: the nodes that voted for it, and the entries that they sent with their votes. */
   readonly votes: readonly number[];
   readonly gathered: readonly Entry[];
-  /** Elected nodes: the last index of the merged log, and the entries that each node has reported. */
+  /** Only for an elected node: the last index of its merged log, and the entries that each node has acknowledged. */
   readonly mergedTo: number;
   readonly reported: readonly Indexes[];
 }
@@ -34,7 +34,7 @@ export interface Setting {
   readonly nodes: number;
   /** Length of the look-behind window. */
   readonly window: number;
-  /** Numbers of elections, of values that clients request, and of restarts. Default: 0. */
+  /** The maximum numbers of elections, of values that clients request, and of restarts. Default: 0. */
   readonly terms?: number;
   readonly values?: number;
   readonly restarts?: number;

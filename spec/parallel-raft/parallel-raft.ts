@@ -10,8 +10,9 @@ import { FOLLOWER, type Node, type Setting, type Shared } from './node.js';
 import { RENAMED, WORDS } from './words.js';
 
 /**
- * ParallelRaft (Cao et al., "PolarFS", VLDB 2018), with the merge stage that `src/consensus` has. Sections are those of
- * that paper; `CE` is ParallelRaft-CE in Gu et al., "Raft with Out-of-Order Executions".
+ * The specification of ParallelRaft (Cao et al., "PolarFS", VLDB 2018), with the same merge stage as the implementation
+ * in `src/consensus`. Section numbers refer to that paper. `CE` is ParallelRaft-CE in Gu et al., "Raft with
+ * Out-of-Order Executions".
  */
 export function parallelRaft(setting: Setting): Specification<Node, Message, Shared> {
   const node: Node = {

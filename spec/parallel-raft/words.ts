@@ -50,12 +50,12 @@ export function listed(items: readonly (string | number)[]): string {
   return items.length > 8 ? `${items.slice(0, 8).join(', ')} and ${items.length - 8} more` : items.join(', ');
 }
 
-/** "1 to 4, 6" */
+/** Describes a set of indexes: "1 to 4, 6". */
 export function indexesInWords({ to, beyond }: Indexes): string {
   return listed([...(to > 1 ? [`1 to ${to}`] : to === 1 ? [1] : []), ...beyond]) || 'none';
 }
 
-/** "[1: a no-op of term 1, 3: v2 of term 1]" */
+/** Describes entries with their indexes: "[1: a no-op of term 1, 3: v2 of term 1]". */
 export function entriesInWords(entries: readonly Entry[]): string {
   return entries.length === 0
     ? 'no entries'

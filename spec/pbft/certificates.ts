@@ -11,8 +11,8 @@ import {
   viewChangesProblem,
 } from './view-change.js';
 
-// How a model's replicas verify VIEW-CHANGEs and compute from them how a view begins. The model's defect, if any,
-// applies.
+// The functions in this file verify VIEW-CHANGEs, and compute from them the checkpoint and pre-prepares with which a
+// view begins. They apply the model's defect, if it has one.
 
 export interface SignedNewView extends NewView<Digest> {
   readonly viewChanges: readonly SignedViewChange[];
@@ -22,7 +22,7 @@ export function quorumForNewView({ defect, quorums }: Setting): number {
   return defect === 'new-view-of-few' ? quorums.weak : quorums.quorum;
 }
 
-/** What is wrong with a VIEW-CHANGE or with the signatures in it. */
+/** Describes what is wrong with a VIEW-CHANGE or with the signatures in it. Undefined if it is valid. */
 export function certificateProblem(setting: Setting, viewChange: SignedViewChange): string | undefined {
   const { bounds, defect, quorums } = setting;
   const { stable, prepared, signers, forged } = viewChange;
@@ -40,7 +40,7 @@ export function certificateProblem(setting: Setting, viewChange: SignedViewChang
   return `the certificate of sequence number ${unproved.sequence}, prepared in view ${unproved.view}, is not valid`;
 }
 
-/** What is wrong with V, the set of VIEW-CHANGEs in a NEW-VIEW. */
+/** Describes what is wrong with the set of VIEW-CHANGEs in a NEW-VIEW (V in the paper). Undefined if it is valid. */
 export function setProblem(setting: Setting, newView: SignedNewView): string | undefined {
   for (const viewChange of newView.viewChanges) {
     const problem = certificateProblem(setting, viewChange);
@@ -50,13 +50,19 @@ export function setProblem(setting: Setting, newView: SignedNewView): string | u
   return viewChangesProblem(newView, quorumForNewView(setting));
 }
 
-/** What is wrong with O, the pre-prepares in a NEW-VIEW. Assumes that V is valid. */
+/**
+ * Describes what is wrong with the pre-prepares in a NEW-VIEW (O in the paper); undefined if they are valid. Assumes
+ * that its VIEW-CHANGEs are valid.
+ */
 export function planProblem(setting: Setting, { viewChanges, prePrepares }: SignedNewView): string | undefined {
   if (setting.bounds.macs) return claimsProblem(setting.quorums, viewChanges, prePrepares);
   return prePreparesProblem(prePrepares, provedPlan(setting, viewChanges).prePrepares);
 }
 
-/** How a view begins, given the VIEW-CHANGEs V. With MACs, undefined if V is not enough to decide. */
+/**
+ * Computes the checkpoint and pre-prepares with which a view begins. With MACs, undefined if these VIEW-CHANGEs are not
+ * enough to decide.
+ */
 export function planOf(setting: Setting, viewChanges: readonly SignedViewChange[]): NewViewPlan<Digest> | undefined {
   return setting.bounds.macs ? claimedPlan(setting.quorums, viewChanges) : provedPlan(setting, viewChanges);
 }

@@ -109,7 +109,7 @@ export function leave(setting: Setting, node: Draft<Replica>, view: number, step
   node.view = view;
   node.active = false;
   if (defect !== 'votes-after-view-change') node.slots = [];
-  // The replica needs these VIEW-CHANGEs to join others in later views, or for its own NEW-VIEW.
+  // Keep only the VIEW-CHANGEs that the replica still needs: to join others in later views, or for its own NEW-VIEW.
   node.viewChanges = node.viewChanges.filter((each) => each.view > view || (each.view === view && leads));
   if (leads) collect(setting, node, content);
   multicast(setting, step, { type: 'ViewChange', content });
@@ -117,7 +117,7 @@ export function leave(setting: Setting, node: Draft<Replica>, view: number, step
 
 function lacks(setting: Setting, { viewChanges }: Replica, content: SignedViewChange): boolean {
   const same = viewChanges.filter(({ view }) => view === content.view);
-  // With MACs, or in a trace, a primary may use more VIEW-CHANGEs than a quorum.
+  // Stop collecting at a quorum, except with MACs or in a trace, where a primary may use more VIEW-CHANGEs.
   const isEnough = !setting.bounds.macs && !setting.isTraced && same.length >= quorumForNewView(setting);
   return !isEnough && !same.some(({ replica }) => replica === content.replica);
 }

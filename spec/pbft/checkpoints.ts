@@ -20,12 +20,15 @@ import { followWith, multicast, type PbftAction, type PbftHandler } from './step
 import { historyInWords } from './words.js';
 
 /**
- * How many of its own checkpoints a replica remembers. A restart takes it back to an old checkpoint if no later one has
- * reached its disk.
+ * How many of its own checkpoints a replica remembers. Old ones are needed because a replica restarts from the last
+ * checkpoint that reached its disk, which may be much older than its latest.
  */
 const REMEMBERED = 1024;
 
-/** Whether the CHECKPOINTs of these replicas make a checkpoint stable. Traitors have sent CHECKPOINTs for every digest. */
+/**
+ * Whether the CHECKPOINTs of these honest replicas make a checkpoint stable. All traitors are counted in addition,
+ * because they may sign any digest.
+ */
 export function isStable({ bounds, quorums }: Setting, replicas: readonly number[]): boolean {
   return replicas.length + bounds.traitors.length >= quorums.quorum;
 }
@@ -58,12 +61,13 @@ export function stabilize(node: Draft<Replica>, checkpoint: CheckpointOf): void 
   if (node.proved !== undefined) node.proved = provedBy(node);
   if (node.assigned !== undefined) node.assigned = Math.max(node.assigned, sequence);
   if (node.batches === undefined) return;
-  // A traitor may propose one batch for two sequence numbers.
+  // Keep a batch from below the checkpoint if its digest is still needed: a traitor may propose one batch for two
+  // sequence numbers.
   const needed = new Set(assignmentsOf(node).map(({ digest }) => digest));
   node.batches = node.batches.filter((batch) => batch.sequence > sequence || needed.has(batch.digest));
 }
 
-/** The replica's state becomes that of the checkpoint. */
+/** Replaces the replica's state with that of the checkpoint. */
 export function install(node: Draft<Replica>, checkpoint: CheckpointOf): void {
   const { sequence, history } = checkpoint;
   keep(node, checkpoint);
@@ -89,7 +93,7 @@ export interface CheckpointRules {
   readonly handleCheckpoint: PbftHandler<Checkpoint>;
 }
 
-/** §4.3: checkpoints become stable, and what they cover is discarded. */
+/** The rules of §4.3: a replica takes checkpoints, declares them stable, and discards what they cover. */
 export function checkpointRules(setting: Setting): CheckpointRules {
   const { bounds, defect, quorums, isTraced } = setting;
   const label = ({ sequence }: CheckpointOf): string => `for checkpoint ${sequence}`;

@@ -5,7 +5,7 @@ import { requestName } from './words.js';
 
 // Thesis §3.2.4: with MACs, a replica cannot prove which requests prepared. A VIEW-CHANGE only claims that they did.
 
-/** The digests that a new view may propose at a sequence number. Empty if V is not enough to decide. */
+/** The digests that a new view may propose at a sequence number. Empty if the VIEW-CHANGEs are not enough to decide. */
 function justified(
   { quorum, weak }: Quorums,
   viewChanges: readonly SignedViewChange[],
@@ -23,13 +23,13 @@ function justified(
     );
     return agreeing.length >= quorum && proposed.length >= weak ? [digest] : [];
   });
-  // Condition B: a quorum prepared nothing.
+  // Condition B: if a quorum prepared nothing, the null request may be proposed.
   return claims.filter((claim) => claim === undefined).length >= quorum ? [...digests, null] : digests;
 }
 
 /**
- * A plan for the new view that V justifies; undefined if V cannot decide some sequence number. Adding VIEW-CHANGEs
- * never makes a decided sequence number undecided.
+ * A plan for the new view that these VIEW-CHANGEs justify. Undefined if they cannot decide some sequence number. Adding
+ * VIEW-CHANGEs never makes a decided sequence number undecided.
  */
 export function claimedPlan(
   quorums: Quorums,
@@ -44,7 +44,10 @@ export function claimedPlan(
   return prePrepares.length === plan.prePrepares.length ? { ...plan, prePrepares } : undefined;
 }
 
-/** What is wrong with O, the pre-prepares in a NEW-VIEW. It must cover the same sequence numbers as with signatures. */
+/**
+ * Describes what is wrong with the pre-prepares in a NEW-VIEW (O in the paper), with MACs. They must cover the same
+ * sequence numbers as they would with signatures, and each digest must be justified.
+ */
 export function claimsProblem(
   quorums: Quorums,
   viewChanges: readonly SignedViewChange[],

@@ -22,7 +22,7 @@ interface Execution extends Assignment<Digest> {
 }
 
 interface ReportedDecision extends Assignment<Digest> {
-  /** The honest replicas that reported it. Traitors report every decision. */
+  /** The honest replicas that reported this decision. Traitors are assumed to report every decision. */
   readonly by: readonly number[];
 }
 
@@ -142,7 +142,10 @@ export function learnDecisionAction(setting: Setting): PbftAction<ReportedDecisi
   };
 }
 
-/** Only in traces: in a model, all replicas have all requests from the start. */
+/**
+ * A replica receives the requests of a batch that it knew only by digest. Used only for traces: in a model, all
+ * replicas have all requests from the start.
+ */
 export const ACCEPT_BATCH: PbftAction<Omit<Batch, 'sequence'>> = {
   name: 'AcceptBatch',
   section: '§4.4',

@@ -3,8 +3,8 @@ import { type CheckpointVotes, type Digest, type SignedViewChange, withMember } 
 import type { Assignment, PreparedCertificate } from './view-change.js';
 
 /**
- * Signatures of honest replicas that a certificate can contain. Nobody can forge them. Every traitor has all of them,
- * because traitors control the network.
+ * The model's shared state: everything that honest replicas have signed so far. A certificate can contain only these
+ * signatures, because nobody can forge one. Every traitor has all of them, because traitors control the network.
  */
 export interface Facts {
   /** PRE-PREPAREs and PREPAREs. */
@@ -12,9 +12,12 @@ export interface Facts {
   readonly checkpoints: readonly CheckpointVotes[];
   /** The decisions that replicas have broadcast as executed. */
   readonly decisions: readonly ToldDecision[];
-  /** VIEW-CHANGEs for views whose primary is a traitor. Those for other views go to honest replicas only. */
+  /**
+   * The VIEW-CHANGEs for views whose primary is a traitor. Those for other views are not kept here, because only honest
+   * replicas receive them.
+   */
   readonly viewChanges: readonly SignedViewChange[];
-  /** Number of restarts so far, if there was one. */
+  /** Number of restarts so far; absent if there was none. */
   readonly restarts?: number;
 }
 

@@ -34,7 +34,8 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const invariant = (name: InvariantRuleName, violation: PbftInvariant['violation']): PbftInvariant => ({
     ...invariantRule(name),
-    // With more than f traitors, a trace may violate any invariant even though each honest replica follows the rules.
+    // Skip the invariant if a trace has more than f traitors. It may then be violated even though each honest replica
+    // follows the rules.
     violation: (cluster) =>
       isTraced && honestOf(cluster.nodes).length < bounds.replicas - faulty ? undefined : violation(cluster),
   });
@@ -117,7 +118,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
       for (const { sequence, view, digest } of committedBy(node)) {
         for (const { self: later, node: other } of honest) {
           if (!other.active || other.view <= view || provedBy(other) >= sequence) continue;
-          // The trace may lack the beginning of the view in which a replica restarted.
+          // Skip a replica if the trace does not show how its view began, as after a restart in that view.
           if (isTraced && beginningOf(other) === undefined) continue;
           const slot = itemAt(other.slots, sequence) ?? carriedAt(other, sequence);
           if (slot?.digest === digest) continue;
@@ -131,13 +132,15 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const stableCheckpointCert = invariant('StableCheckpointCert', ({ nodes, shared: { checkpoints } }) => {
     for (const { self, node } of honestOf(nodes)) {
-      // In an inexact trace, a cut may include a relayed proof but not the steps in which its signers signed it.
+      // Skip this check unless the trace is exact. Otherwise a cut may include a relayed proof, but not the steps in
+      // which its signers signed it.
       if (node.low === 0 || bounds.trace === 'any') continue;
       const stable = { sequence: node.low, history: historyOf(node, node.low) };
       const signed = checkpoints.find(
         (each) => each.sequence === node.low && isSameHistory(each.history, stable.history),
       );
-      // For a trace, no `Facts` about signatures are kept. Each replica remembers its latest checkpoints instead.
+      // For a trace, find the signers from the checkpoints that each replica remembers, because no `Facts` about
+      // signatures are kept. A replica that remembers only later checkpoints may have signed too.
       const mayHaveSigned = (other: Replica): boolean =>
         hasTaken(other, stable) || (other.taken?.[0]?.sequence ?? 0) > node.low;
       const count = isTraced
@@ -152,7 +155,7 @@ export function pbftInvariants(setting: Setting): PbftInvariant[] {
 
   const trusted = setting.defect === 'client-trusts-f-replies' ? faulty : weak;
   const replyCertificate = invariant('ReplyCertificate', ({ nodes }) => {
-    // With more than f traitors, no rule can protect clients.
+    // Skip the invariant with more than f traitors: no rule can protect clients then.
     if (traitors > faulty) return undefined;
     for (const request of setting.requests) {
       const results = honestOf(nodes).map(({ node }) => node.service.indexOf(request));

@@ -33,7 +33,7 @@ export interface Commit extends Vote {
   readonly type: 'Commit';
 }
 
-/** `from` has executed this request, in any view. */
+/** Reports that `from` has executed this request at this sequence number. It holds in every view. */
 export interface Decided extends Envelope, Assignment<Digest | null> {
   readonly type: 'Decided';
 }
@@ -52,9 +52,9 @@ export interface ViewChangeMessage extends Envelope {
 export interface NewViewMessage extends Envelope {
   readonly type: 'NewView';
   readonly view: number;
-  /** V */
+  /** V in the paper: the VIEW-CHANGEs that justify the new view. */
   readonly viewChanges: readonly SignedViewChange[];
-  /** O */
+  /** O in the paper: the pre-prepares with which the view begins. */
   readonly prePrepares: readonly Assignment<Digest>[];
 }
 

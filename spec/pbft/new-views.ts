@@ -10,14 +10,14 @@ import { combinations, traitorsViewChanges } from './traitors.js';
 import { minSOf } from './view-change.js';
 
 /**
- * For how many views a replica remembers how they began. A NEW-VIEW that waits for the disk may be sent only after the
- * replica has moved to a later view.
+ * A replica remembers the beginnings of this many views. It needs earlier ones because a NEW-VIEW that waits for the
+ * disk may be sent after the replica has moved to a later view.
  */
 export const REMEMBERED_VIEWS = 16;
 
 /**
- * Entry into a view. V is optional, because a real primary records its entry before it records the NEW-VIEW that
- * contains V.
+ * The parameters of entering a view. `viewChanges` is optional, because a real primary records that it enters the view
+ * before it records the NEW-VIEW that contains them.
  */
 export interface Entry extends Beginning {
   readonly viewChanges?: readonly SignedViewChange[];
@@ -32,7 +32,7 @@ export function mayEnter({ defect }: Setting): PbftGuard<{ readonly view: number
   };
 }
 
-/** The guards that make a NEW-VIEW valid. They all pass for an {@link Entry} without V. */
+/** The guards that make a NEW-VIEW valid. They all pass for an {@link Entry} without `viewChanges`. */
 export function newViewGuards(setting: Setting): PbftGuard<Omit<Entry, 'minS'>>[] {
   const verifying = (
     name: string,
@@ -108,8 +108,8 @@ export function enter(setting: Setting, node: Draft<Replica>, entry: Entry, step
   const { view, minS, prePrepares } = beginning;
   const checkpoint = { sequence: minS, history: viewChanges.find(({ stable }) => stable === minS)?.history ?? [] };
   const { stepwise } = setting.bounds;
-  // A replica that already has the checkpoint must not vote below it again. A real replica records this stabilization
-  // as a separate step.
+  // Make the view's checkpoint stable. A stepwise replica does so only if it already has that checkpoint, so that it
+  // cannot vote below it again. In a trace, the replica records this as a separate step instead.
   if (!stepwise || (!setting.isTraced && hasTaken(node, checkpoint))) stabilize(node, checkpoint);
   node.view = view;
   node.active = true;
@@ -130,7 +130,10 @@ export function begunWith(node: Replica, beginning: Beginning): Pick<Replica, 'b
   };
 }
 
-/** Keeps one set V for each distinct resulting plan. Sets that lead to the same plan have the same effect. */
+/**
+ * Turns sets of VIEW-CHANGEs into choices for entering a view. Keeps only one set for each resulting plan, because sets
+ * with the same plan have the same effect.
+ */
 export function distinctEntries(setting: Setting, view: number, sets: Iterable<readonly SignedViewChange[]>): Entry[] {
   const byPlan = new Map<string, Entry>();
   for (const viewChanges of sets) {
@@ -142,7 +145,10 @@ export function distinctEntries(setting: Setting, view: number, sets: Iterable<r
   return [...byPlan.values()];
 }
 
-/** For counterexamples: "view 1 from 0 to 2". */
+/**
+ * Describes the entry into a view, for counterexamples: "view 1 from 0 to 2". The last two numbers are the view's
+ * checkpoint and its last pre-prepare.
+ */
 export function entryInWords({ view, minS, prePrepares }: Entry): string {
   return `view ${view} from ${minS} to ${prePrepares.at(-1)?.sequence ?? minS}`;
 }

@@ -61,7 +61,7 @@ export function pbft(given: PbftBounds, defect?: Defect): PbftSpecification {
       ),
       shared: NO_FACTS,
     },
-    // In a model, a traitor takes no steps and receives no messages.
+    // Give a traitor no choices. In a model, its node is null: it takes no steps and receives no messages.
     actions: actions.map(
       (action) =>
         ({
@@ -69,10 +69,11 @@ export function pbft(given: PbftBounds, defect?: Defect): PbftSpecification {
           choices: (node, self, facts) => (node === null ? [] : (action.choices?.(node, self, facts) ?? [])),
         }) as Action<Node, PbftMessage, Facts>,
     ),
-    // Each message may arrive again at any time.
+    // No handler consumes its message, so each message may be delivered again at any time.
     handlers: handlers.map((handler) => ({ ...handler, consumes: false }) as Handler<Node, PbftMessage>),
     sentOnce: () => false,
-    // In a trace, the traitors' messages are recorded, so there is no need to track what they could sign.
+    // Track honest replicas' signatures only in a model, to know what traitors could send. A trace records what they
+    // did send.
     ...(!isTraced && { overhear: (facts, message) => withMessage(facts, message, isTreacherous) }),
     // Replica i first becomes primary in view i, so only replicas beyond the last view are interchangeable.
     alike: (one, other) => Math.min(one, other) > bounds.views && isTraitor(setting, one) === isTraitor(setting, other),

@@ -16,7 +16,7 @@ import { multicastVote, type PbftAction, type PbftGuard, type PbftHandler, type 
 import { inItsView } from './votes.js';
 import { assignmentLabel, requestName } from './words.js';
 
-/** A pre-prepare. In a trace it has its batch, if that has arrived. */
+/** The parameters of a pre-prepare. In a trace, `requests` is its batch, or null if the batch has not arrived. */
 export interface Proposal extends Certificate {
   readonly requests?: readonly Request[] | null;
 }
@@ -30,7 +30,7 @@ export function carriedAt(node: Replica, sequence: number): Omit<Certificate, 'v
   return itemAt(beginningOf(node)?.prePrepares ?? [], sequence);
 }
 
-/** What every replica checks before it accepts a pre-prepare. */
+/** The guards that every replica checks before it accepts a pre-prepare. */
 export function acceptGuards(setting: Setting): PbftGuard<Proposal>[] {
   const { defect, isTraced } = setting;
   return [
@@ -46,7 +46,7 @@ export function acceptGuards(setting: Setting): PbftGuard<Proposal>[] {
       statement: 'The replica has accepted no other pre-prepare for this view and sequence number.',
       holds({ slots }, { sequence, digest }) {
         const slot = itemAt(slots, sequence);
-        // A real replica may record the same pre-prepare twice.
+        // The same digest again is allowed only in a trace, because a real replica may record a pre-prepare twice.
         return slot === undefined || (slot.digest === digest ? isTraced : defect === 'accepts-second-pre-prepare');
       },
       allows: ({ slots }, { sequence }) =>
@@ -62,7 +62,7 @@ export function acceptGuards(setting: Setting): PbftGuard<Proposal>[] {
   ];
 }
 
-/** A replica accepts a pre-prepare. A backup multicasts its PREPARE. */
+/** Makes the replica accept a pre-prepare. If it is a backup, it also multicasts its PREPARE. */
 export function accept(setting: Setting, node: Draft<Replica>, proposal: Proposal, step: PbftStep): void {
   const { view, sequence, digest, requests } = proposal;
   const { slots, accepted, assigned, batches } = node;
@@ -103,7 +103,7 @@ export interface PrePrepareRules {
   readonly acceptPrePrepare: PbftHandler<PrePrepare>;
 }
 
-/** §4.2: the primary assigns sequence numbers to requests. */
+/** The rules of §4.2 by which the primary assigns sequence numbers to requests, and the replicas accept them. */
 export function prePrepareRules(setting: Setting): PrePrepareRules {
   const guards = acceptGuards(setting);
   const effect = (node: Draft<Replica>, proposal: Proposal, step: PbftStep): void =>
@@ -127,7 +127,8 @@ export function prePrepareRules(setting: Setting): PrePrepareRules {
         name: 'NextSequence',
         statement: 'The sequence number is the next free one.',
         holds(node, { sequence }) {
-          // The trace may lack the beginning of the view in which the primary restarted.
+          // Allow a higher sequence number if the primary has restarted and the trace does not show how its view began.
+          // It may then know of numbers that the specification does not.
           const mayKnowMore = hasRestarted(node) && node.view > 0 && beginningOf(node) === undefined;
           return mayKnowMore ? sequence >= nextSequence(node) : sequence === nextSequence(node);
         },

@@ -7,7 +7,7 @@ export interface Quorums {
   readonly quorum: number;
   /** Number of PREPAREs from different backups that form a quorum together with the primary's pre-prepare. */
   readonly prepares: number;
-  /** f+1: at least one of them is honest. */
+  /** f+1: any set of this many replicas includes an honest one. */
   readonly weak: number;
 }
 

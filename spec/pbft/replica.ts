@@ -14,7 +14,7 @@ export interface Replica {
    * False from the replica's VIEW-CHANGE for `view` until it enters that view. In between, it takes part in no view.
    */
   readonly active: boolean;
-  /** h, the low watermark: the sequence number of its last stable checkpoint. */
+  /** The low watermark (h in the paper): the sequence number of the replica's last stable checkpoint. */
   readonly low: number;
   /** Accepted requests of the current view, by sequence number, with the votes for them. */
   readonly slots: readonly Slot[];
@@ -29,7 +29,7 @@ export interface Replica {
   readonly executed: Log<Decision>;
   /** The requests that took effect, in order. A request's position stands for its result. Empty in a trace. */
   readonly service: readonly Digest[];
-  /** CHECKPOINTs above `low`, including its own. */
+  /** The CHECKPOINTs above `low` that the replica has counted, including its own. */
   readonly checkpoints: readonly CheckpointVotes[];
   /**
    * VIEW-CHANGEs from honest replicas, including this one. Kept for later views, and for a view in which this replica
@@ -41,19 +41,22 @@ export interface Replica {
    * in which it did so.
    */
   readonly accepted?: readonly Certificate[];
-  /** The latest checkpoint that it can prove to be stable, even if it lacks the state. */
+  /** The latest checkpoint that the replica can prove to be stable, even if it lacks the state. */
   readonly proved?: number;
-  /** The latest checkpoints that it took or installed, including those from before a restart. */
+  /** The latest checkpoints that the replica took or installed, including those from before a restart. */
   readonly taken?: readonly CheckpointOf[];
-  /** How each of its latest views began, including views from before a restart. */
+  /**
+   * The checkpoint and pre-prepares with which each of the replica's latest views began, including views from before a
+   * restart.
+   */
   readonly begun?: readonly Beginning[];
-  /** As primary: the last sequence number that is in use. */
+  /** The last sequence number that is in use. As primary, the replica assigns the next one. */
   readonly assigned?: number;
-  /** The batches that it has received. */
+  /** The batches that the replica has received. */
   readonly batches?: readonly Batch[];
-  /** Number of times that its process has started. */
+  /** Number of times that the replica's process has started. */
   readonly starts?: number;
-  /** Whether it has become a traitor. Its variables then mean nothing. */
+  /** Whether the replica has become a traitor. Its other variables are then meaningless. */
   readonly turned?: boolean;
 }
 
@@ -62,14 +65,14 @@ export type Certificate = PreparedCertificate<Digest>;
 export interface Slot extends Assignment<Digest> {
   readonly phase: 'pre-prepared' | 'prepared' | 'committed';
   /**
-   * The other honest replicas whose PREPAREs it has received, or whose COMMITs once the request is prepared. Cleared
-   * when there are enough.
+   * The other honest replicas that have voted in the current phase: with PREPAREs until the request is prepared, and
+   * then with COMMITs. Cleared at each change of phase.
    */
   readonly votes: readonly number[];
 }
 
 export interface Decision extends Assignment<Digest> {
-  /** The view in which it committed; `null` if the replica got it from others. */
+  /** The view in which the request committed; `null` if the replica learnt the decision from others. */
   readonly view: number | null;
 }
 
@@ -84,7 +87,7 @@ export interface CheckpointVotes extends CheckpointOf {
 
 export interface Beginning {
   readonly view: number;
-  /** min-s and O of the paper. */
+  /** The checkpoint (min-s in the paper) and the pre-prepares (O) with which the view begins. */
   readonly minS: number;
   readonly prePrepares: readonly Assignment<Digest>[];
   /** The primary's own VIEW-CHANGE. Set only in the primary's state. */
@@ -101,13 +104,19 @@ export interface Batch extends Assignment<Digest> {
   readonly requests: readonly Request[];
 }
 
-/** In a model, traitors create only VIEW-CHANGEs that replicas accept. So `signers` is needed only in traces. */
+/**
+ * A VIEW-CHANGE with its proofs. `signers` is set only in traces: in a model, traitors create only VIEW-CHANGEs with
+ * valid signatures.
+ */
 export interface SignedViewChange extends ViewChange<Digest> {
-  /** The history of its stable checkpoint, which C proves. */
+  /** The digest of the sender's stable checkpoint, as proved by the message's CHECKPOINTs (C in the paper). */
   readonly history: History;
-  /** Q in the thesis. Only with MACs. */
+  /** The digests that the sender has accepted (Q in the thesis). Only with MACs. */
   readonly prePrepared?: readonly Certificate[];
-  /** The signers of C, and of each element of P with the primary first. -1 stands for a signature on something else. */
+  /**
+   * The signers of the checkpoint's proof (C), and of each prepared certificate (P), with the primary first. -1 stands
+   * for a signature that does not match what it should prove.
+   */
   readonly signers?: { readonly checkpoint: readonly number[]; readonly prepared: readonly (readonly number[])[] };
   /** Describes a signature in the message that is known to be forged. */
   readonly forged?: string | undefined;

@@ -21,7 +21,8 @@ export interface Votes {
   readonly view: number;
   readonly stable: number;
   /**
-   * `accepted` has its pre-prepares and PREPAREs, `prepared` its COMMITs. On disk they are sorted by sequence number.
+   * `accepted` has the votes sent as pre-prepares and PREPAREs, and `prepared` those sent as COMMITs. Votes read from
+   * disk are sorted by sequence number.
    */
   readonly accepted: readonly Certificate[];
   readonly prepared: readonly Certificate[];
@@ -30,19 +31,20 @@ export interface Votes {
 export interface Recovery {
   readonly found: Votes & Pick<Replica, 'active'> & Pick<CheckpointOf, 'history'>;
   /**
-   * The votes that the replica has sent. In a model that is all of them; a real replica holds a message back until it
+   * The votes that the replica has sent. In a model that is all of its votes; a real replica holds a vote back until it
    * is on disk.
    */
   readonly told: Votes;
 }
 
-/** Thesis §4.1: a replica starts with what it finds on its disk. */
+/** The action `Recover`: a replica starts with the state that it finds on its disk (thesis §4.1). */
 export function recoverAction(setting: Setting): PbftAction<Recovery> {
   const { bounds, defect } = setting;
 
   const keeps = (name: string, votes: 'accepted' | 'prepared', statement: string): PbftGuard<Recovery> => {
     const lost = (node: Replica, { found, told }: Recovery): Certificate | undefined =>
-      // The replica may have dropped votes that lie a whole window or more below a proven checkpoint.
+      // Find a sent vote that is missing from the disk. Ignore votes that lie a whole window or more below a proven
+      // checkpoint, because the replica may have dropped them.
       above(told[votes], Math.max(found.stable, provedBy(node) - bounds.window)).find(
         ({ sequence, view, digest }) =>
           !itemAt(found[votes], sequence, (own) => own.view > view || (own.view === view && own.digest === digest)),
@@ -100,7 +102,8 @@ export function recoverAction(setting: Setting): PbftAction<Recovery> {
       const { view, active, stable, history, accepted, prepared } = found;
       const phaseOf = ({ sequence, digest }: Certificate): Slot['phase'] =>
         itemAt(prepared, sequence, (own) => own.view === view && own.digest === digest) ? 'prepared' : 'pre-prepared';
-      // A trace shows only the latest pre-prepare of each sequence number on the disk.
+      // Also restore the pre-prepares that the replica had voted for earlier. They are on its disk too, but a trace
+      // shows only the latest one of each sequence number.
       const earlier = bounds.trace === 'exact' && defect !== 'forgets-votes' ? above(told.accepted, stable) : [];
       node.starts = (node.starts ?? 0) + 1;
       node.proved = Math.max(provedBy(node), stable);

@@ -1,8 +1,8 @@
 import type { Rule } from '../specification.js';
 
 /**
- * What is true of honest replicas in every state, or in every step. Sections are those of Castro and Liskov, "Practical
- * Byzantine Fault Tolerance" (OSDI '99).
+ * The statements of PBFT's state and step invariants, which all concern honest replicas. Section numbers refer to
+ * Castro and Liskov, "Practical Byzantine Fault Tolerance" (OSDI '99).
  */
 export const INVARIANT_RULES = {
   Agreement: {
@@ -67,7 +67,7 @@ export const INVARIANT_RULES = {
 
 export type InvariantRuleName = keyof typeof INVARIANT_RULES;
 
-/** A rule with its name. */
+/** Looks up an invariant's section and statement by its name. */
 export function invariantRule(name: InvariantRuleName): Rule {
   return { name, ...INVARIANT_RULES[name] };
 }

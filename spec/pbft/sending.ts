@@ -19,12 +19,13 @@ import type { PbftAction, PbftGuard } from './step.js';
 import { minSOf } from './view-change.js';
 import { historyInWords } from './words.js';
 
-// Rules for traces only. A model sends each message in the step that produces it, and its network never loses a message
-// permanently.
+// The rules in this file are for traces only, where a replica may send a message late or again. A model needs neither:
+// it sends each message in the step that produces it, and its network never loses a message permanently.
 
 /**
- * Whether the VIEW-CHANGE that a real replica sent (`told`) matches the specification's (`own`). It may name a later
- * checkpoint, and omit what that checkpoint covers. After a restart, its Q may hold more than the trace showed on disk.
+ * Whether the VIEW-CHANGE that a real replica sent (`told`) matches the specification's (`own`). `told` may name a
+ * later checkpoint, and omit what that checkpoint covers. After a restart, it may also list more accepted digests (Q)
+ * than the trace showed on disk.
  */
 export function isSameViewChange(own: SignedViewChange, told: SignedViewChange, isRestarted: boolean): boolean {
   const { view, stable, prepared, prePrepared = [] } = told;
@@ -94,7 +95,10 @@ export function announceViewAction(setting: Setting): PbftAction<NewViewMessage>
 
 type Of<Type> = Extract<PbftMessage, { readonly type: Type }>;
 
-/** A guard for a replica's own messages of one type, or for those that it forwards. */
+/**
+ * Restricts a guard to messages of one type, and either to the replica's own messages or to those that it forwards. All
+ * other messages pass.
+ */
 function sending<Type extends PbftMessage['type']>(
   whose: 'own' | 'forwarded',
   type: Type,
@@ -104,8 +108,8 @@ function sending<Type extends PbftMessage['type']>(
     ...(guard as PbftGuard<PbftMessage>),
     holds(node, message, self) {
       if (message.type !== type || (message.from === self) !== (whose === 'own')) return true;
-      // A message that waited for the disk is still sent if a checkpoint has covered its sequence number in the
-      // meantime.
+      // Allow a message whose sequence number the stable checkpoint covers. It may have waited for the disk while the
+      // replica discarded the state that justified it.
       const isCovered = 'sequence' in message && message.sequence < node.low + (type === 'Checkpoint' ? 0 : 1);
       return isCovered || guard.holds(node, message as Of<Type>, self);
     },
@@ -132,7 +136,7 @@ export function sendAgainAction(setting: Setting): PbftAction<PbftMessage> {
   const hadEntered = (node: Replica, message: NewViewMessage): boolean => {
     const { begun = [] } = node;
     const isForgotten = begun.length === REMEMBERED_VIEWS && message.view < (begun[0] as Beginning).view;
-    // After a restart, the replica may have read an earlier NEW-VIEW from its disk.
+    // After a restart, allow any NEW-VIEW: the replica may have read an earlier one from its disk.
     return isForgotten || hasRestarted(node) || begun.some((beginning) => beganWith(beginning, message));
   };
   const ofItsViews = { holds: hadEntered, allows: () => 'only NEW-VIEWs of views that it had entered' };

@@ -3,7 +3,7 @@ import { primaryOf, type Quorums, quorumsOf } from './quorums.js';
 
 /** The size of a bounded model, and its features. */
 export interface PbftBounds {
-  /** n, at least 4. */
+  /** Number of replicas (n), at least 4. */
   readonly replicas: number;
   /** The replicas that are traitors from the start. PBFT tolerates at most f of them. */
   readonly traitors: readonly number[];
@@ -17,15 +17,16 @@ export interface PbftBounds {
   readonly interval?: number;
   /** L: the distance between the watermarks. Default: `sequences`. */
   readonly window?: number;
-  /** Total number of restarts. They make the model stepwise. Default: none. */
+  /** Total number of restarts. If above 0, the feature `stepwise` is switched on too. Default: none. */
   readonly restarts?: number;
   /** The features of `PBFT_FEATURES`. Default: none, as in the paper. */
   readonly decisions?: boolean;
   readonly stepwise?: boolean;
   readonly macs?: boolean;
   /**
-   * Set for traces of real replicas: digests are then opaque strings, and a replica may become a traitor at any time.
-   * `exact` means that no event is missing and that replicas write all their votes to disk. Default: `none`.
+   * Set to `any` or `exact` for traces of real replicas: digests are then opaque strings, and a replica may become a
+   * traitor at any time. `exact` also means that no event is missing and that replicas write all their votes to disk.
+   * Default: `none`, for a model.
    */
   readonly trace?: 'none' | 'any' | 'exact';
 }

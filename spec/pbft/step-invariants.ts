@@ -49,7 +49,7 @@ export function pbftStepInvariants({ bounds }: Setting): PbftStepInvariant[] {
     if (after.low < before.low) return `went from checkpoint ${before.low} back to ${after.low}`;
     const { view, low, slots, prepared } = after;
     const high = provedBy(after) + bounds.window;
-    // The slots are in order, so most steps need no search.
+    // Fast path: the slots are sorted, so if the first and the last are between the watermarks, all are.
     const areBetween =
       slots.length === 0 || ((slots[0] as Slot).sequence > low && (slots[slots.length - 1] as Slot).sequence <= high);
     const isWrong = ({ sequence }: Slot): boolean =>

@@ -12,7 +12,10 @@ export type PbftHandler<Received = any> = Handler<Replica, PbftMessage, Received
 export type PbftGuard<Input> = Guard<Replica, Input>;
 export type PbftStep = Step<Replica, PbftMessage>;
 
-/** Sends a message to all other honest replicas. Traitors need no message: see {@link Facts}. */
+/**
+ * Sends a message to all other honest replicas. Traitors get none, because they know everything that was signed: see
+ * {@link Facts}.
+ */
 export function multicast({ honest }: Setting, { self, sends }: PbftStep, content: Content): void {
   for (const to of honest) if (to !== self) sends.push({ from: self, to, ...content });
 }

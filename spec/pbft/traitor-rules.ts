@@ -71,7 +71,10 @@ export function traitorActions(setting: Setting, counting: readonly PbftAction[]
   return bounds.traitors.length === 0 ? [] : [prePrepare, ...(bounds.stepwise ? [] : [votes]), newView];
 }
 
-/** Only in traces. In a model, the traitors are fixed from the start. */
+/**
+ * The action by which a replica becomes a traitor. Used only for traces; in a model, the traitors are fixed from the
+ * start.
+ */
 export const TURN: PbftAction = {
   name: 'Turn',
   section: '§2',
@@ -82,7 +85,10 @@ export const TURN: PbftAction = {
   },
 };
 
-/** The sets V that traitors can present for a view. A quorum needs VIEW-CHANGEs of honest replicas as well. */
+/**
+ * The sets of VIEW-CHANGEs that a traitorous primary can put in its NEW-VIEW. To reach a quorum, each set also needs
+ * VIEW-CHANGEs that honest replicas have signed.
+ */
 function traitorsSets(setting: Setting, facts: Facts, view: number): SignedViewChange[][] {
   const { bounds, defect } = setting;
   const lies = traitorsViewChanges(setting, facts, view);

@@ -3,7 +3,7 @@ import type { Facts } from './facts.js';
 import type { Certificate, History, SignedViewChange } from './replica.js';
 import { isTraitor, primaryIn, type Setting, upTo } from './setting.js';
 
-/** A VIEW-CHANGE without its sender. */
+/** A VIEW-CHANGE that any traitor could send, so it has no sender yet. */
 export type Lie = Omit<SignedViewChange, 'replica'>;
 
 /**
@@ -32,8 +32,8 @@ export function traitorsViewChanges(setting: Setting, facts: Facts, view: number
 }
 
 /**
- * All ways in which each traitor can add one lie to a set of VIEW-CHANGEs. The lies are listed first, because of two
- * conflicting certificates the first one wins.
+ * All ways to extend a set of VIEW-CHANGEs by one lie from each traitor. The lies come first in each set, because the
+ * first of two conflicting certificates wins.
  */
 export function combinations(
   lies: readonly Lie[],
@@ -45,7 +45,10 @@ export function combinations(
   return sets;
 }
 
-/** The certificates of earlier views: a primary's pre-prepare plus PREPAREs, whose signers together form a quorum. */
+/**
+ * The certificates of earlier views that a traitor can assemble: a primary's pre-prepare plus PREPAREs, whose signers
+ * form a quorum together with the traitors.
+ */
 function certificatesBefore(setting: Setting, { proposals }: Facts, view: number): Certificate[] {
   const { bounds, defect, quorums } = setting;
   if (defect === 'unproved-certificates' || bounds.macs) return anyCertificates(setting, view);

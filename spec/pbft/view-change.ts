@@ -4,13 +4,16 @@ import { shortened } from './words.js';
 /** The digest of a request, or `null` for the null request, which does nothing. */
 export type DigestOrNull<Digest> = Digest | null;
 
-/** Assigns a request to a sequence number, as a pre-prepare and an element of O do. */
+/** Assigns a request to a sequence number. Both a pre-prepare and an element of a NEW-VIEW's O do this. */
 export interface Assignment<Digest = string> {
   readonly sequence: number;
   readonly digest: DigestOrNull<Digest>;
 }
 
-/** An element of P: a pre-prepare of this view with matching PREPAREs of {@link Quorums.prepares} backups. */
+/**
+ * Proof that a request prepared (an element of P in the paper): a pre-prepare of this view with matching PREPAREs of
+ * {@link Quorums.prepares} backups.
+ */
 export interface PreparedCertificate<Digest = string> extends Assignment<Digest> {
   readonly view: number;
 }
@@ -98,7 +101,10 @@ export function viewChangeProblem<Digest>(
   return undefined;
 }
 
-/** What is wrong with a NEW-VIEW by itself (§4.4): V must be valid, and O must follow from V. */
+/**
+ * Describes what is wrong with a NEW-VIEW on its own (§4.4); undefined if it is valid. Its VIEW-CHANGEs (V) must be
+ * valid, and its pre-prepares (O) must follow from them.
+ */
 export function newViewProblem<Digest>(
   newView: NewView<Digest>,
   { quorum }: Pick<Quorums, 'quorum'>,
@@ -113,7 +119,7 @@ export function newViewProblem<Digest>(
   );
 }
 
-/** Why V is not a quorum for the view. */
+/** Describes why the NEW-VIEW's VIEW-CHANGEs are not a quorum for its view. Undefined if they are. */
 export function viewChangesProblem({ view, viewChanges }: NewView<unknown>, quorum: number): string | undefined {
   const senders = new Set(viewChanges.map(({ replica }) => replica));
   if (senders.size < viewChanges.length) return 'two of its VIEW-CHANGEs are from one replica';
@@ -122,7 +128,7 @@ export function viewChangesProblem({ view, viewChanges }: NewView<unknown>, quor
   return other && `one of its VIEW-CHANGEs is for view ${other.view}, not ${view}`;
 }
 
-/** How the pre-prepares O differ from the expected ones, ignoring order. */
+/** Describes how the pre-prepares differ from the expected ones, ignoring their order. Undefined if they match. */
 export function prePreparesProblem<Digest>(
   prePrepares: readonly Assignment<Digest>[],
   expected: readonly Assignment<Digest>[],

@@ -22,8 +22,8 @@ export function inItsView(setting: Setting): PbftGuard<{ readonly view: number }
 }
 
 /**
- * prepared(m, v, n, i): whether `votes` PREPAREs from other honest replicas suffice. The traitors' PREPAREs are added,
- * and the replica's own if it is a backup.
+ * The paper's predicate prepared(m, v, n, i): whether `votes` PREPAREs from other honest replicas are enough. The
+ * traitors' PREPAREs are counted in addition, and so is the replica's own if it is a backup.
  */
 export function isPrepared(setting: Setting, self: number, view: number, votes: number): boolean {
   const { bounds, quorums } = setting;
@@ -33,14 +33,17 @@ export function isPrepared(setting: Setting, self: number, view: number, votes: 
 }
 
 /**
- * committed-local(m, v, n, i) for a prepared request: whether `votes` COMMITs from other honest replicas suffice. The
- * replica's own COMMIT and those of all traitors are added.
+ * The paper's predicate committed-local(m, v, n, i), for a prepared request: whether `votes` COMMITs from other honest
+ * replicas are enough. The replica's own COMMIT and those of all traitors are counted in addition.
  */
 export function isCommitted({ bounds, quorums }: Setting, votes: number): boolean {
   return votes + 1 + bounds.traitors.length >= quorums.quorum;
 }
 
-/** The action parameters for advancing each request of the replica's current view to its next phase. */
+/**
+ * Lists the replica's accepted requests of its current view, as choices for the actions `Prepared` and
+ * `CommittedLocal`.
+ */
 export function slotsOf(setting: Setting, node: Replica): Certificate[] {
   const view = votingView(setting, node) ?? node.view;
   return node.slots.map(({ sequence, digest }) => ({ sequence, view, digest }));
@@ -102,7 +105,7 @@ export interface VoteRules {
   readonly handlers: readonly PbftHandler[];
 }
 
-/** §4.2: replicas count votes, and with enough of them a request enters its next phase. */
+/** The rules of §4.2 by which replicas count votes, and move a request to its next phase once they have enough. */
 export function voteRules(setting: Setting): VoteRules {
   const { defect, quorums } = setting;
   const inView = inItsView(setting);

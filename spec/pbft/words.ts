@@ -64,7 +64,7 @@ export function shortened(digest: string): string {
   return digest.length === 43 ? digest.slice(0, 8) : digest;
 }
 
-/** For counterexamples: "r1 as 2". */
+/** Describes an assignment, for counterexamples: "r1 as 2" is request 1 at sequence number 2. */
 export function assignmentLabel({ sequence, digest }: Assignment<Digest>): string {
   return `${requestName(digest)} as ${sequence}`;
 }

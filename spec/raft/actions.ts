@@ -42,7 +42,10 @@ export interface RaftBounds {
   readonly changes?: number;
   /** With `leases`, for traces: how long a lease lasts by the leader's clock. The rules about ticks are then left out. */
   readonly lease?: number;
-  /** For traces: the state machine is known only by its hashes, and a log may forget what a snapshot covers. */
+  /**
+   * Set for traces. The state machine is then known only by its hashes, and a log may forget the entries that a
+   * snapshot covers.
+   */
   readonly stateHashes?: boolean;
 }
 
@@ -75,7 +78,7 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
     effect(node, { currentTerm, votedFor, log }) {
       Object.assign(node, { currentTerm, votedFor, log }, volatileState(bounds.servers));
     },
-    // A trace may begin after some elections.
+    // Count one election for each term that the node starts with, because a trace may begin after some elections.
     note: (shared, { currentTerm }) => ({
       ...shared,
       restarts: shared.restarts + 1,
@@ -240,7 +243,7 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
   return [restart, requestVote, becomeLeader, clientRequest, advanceCommitIndex, appendEntries];
 }
 
-/** Neither a restart nor a sync may roll back the term or the vote on disk. */
+/** Guards for `Restart` and `Durable`: neither may roll back the term or the vote on disk. */
 export const KEEPS_TERM_AND_VOTE: RaftAction<Pick<Persistent, 'currentTerm' | 'votedFor'>>['guards'] = [
   {
     name: 'KeepsTerm',

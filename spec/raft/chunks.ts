@@ -17,7 +17,7 @@ export interface ChunkVariables {
   readonly incoming: (Covered & { readonly term: number; readonly size: number }) | null;
 }
 
-/** The model sends each snapshot in two pieces. */
+/** The two pieces in which the model sends each snapshot. */
 const PIECES = [
   { offset: 0, size: 1, done: false },
   { offset: 1, size: 1, done: true },

@@ -46,6 +46,8 @@ export const CHANGE_COMMITTED: RaftGuard = {
 };
 
 /**
+ * A leader may change the configuration only after it has committed an entry of its own term.
+ *
  * Without this guard, an earlier leader could still win an election under its own uncommitted configuration. Both
  * leaders' changes start from the same configuration, so their majorities need not overlap (Ongaro, "bug in
  * single-server membership changes", raft-dev, 2015-07-10). Leaving joint consensus is exempt, because any leader would
@@ -117,7 +119,10 @@ export function withConfigurations(
 ): RaftSpecification {
   if (base.initial.nodes[0]?.configuration !== undefined) return extend(base, { actions });
   const first = firstOf(setting.bounds);
-  /** With some defects, the configuration depends on more than the log. */
+  /**
+   * With a defect switched on, recompute the configuration even if the log is unchanged: some defects make it depend on
+   * more than the log.
+   */
   const always = setting.defect !== undefined;
 
   const follow: Change = {
@@ -166,7 +171,7 @@ export function configurationAt(log: Log<Entry>, index: number, from = 1): Confi
   return configuration && { configuration, next, learners };
 }
 
-/** The servers that get entries. */
+/** The servers to which a leader replicates: the voters of both lists, and the learners. */
 export function membersOf({ configuration = [], next = [], learners = [] }: Partial<Configuration>): number[] {
   return [...new Set([...configuration, ...next, ...learners])];
 }
@@ -205,8 +210,10 @@ function configure(node: Draft<Server>, { bounds, defect }: Setting): void {
 }
 
 /**
- * Looks for two disjoint quorums, one from before the change and one from after it. A joint quorum contains a majority
- * of each voter list, so there are none if the majorities of one old and one new list always overlap.
+ * Looks for two disjoint quorums, one from before the change and one from after it.
+ *
+ * A joint quorum contains a majority of each voter list. So it is enough that one old list and one new list have
+ * majorities that always overlap: then no disjoint quorums exist, and the result is undefined.
  */
 function disjointQuorums(node: Server, { configuration = [], next }: Entry): (readonly number[])[] | undefined {
   const after = next === undefined ? [configuration] : [configuration, next];

@@ -80,8 +80,8 @@ export function durability(base: RaftSpecification, { bounds, defect }: Setting)
 
   const restart: Change<Persistent> = {
     effect(node, recovered, { before }) {
-      // A trace reveals which snapshot is on disk only at a restart, and a server may fall back to an older one. So
-      // keep the previous index.
+      // Keep the disk's previous snapshot index instead of the recovered one. A trace reveals which snapshot is on disk
+      // only at a restart, and a server may fall back to an older one.
       node.disk = { ...persistent(recovered), snapshotIndex: diskOf(before).snapshotIndex };
     },
   };
@@ -184,8 +184,8 @@ export function unsynced(message: RaftMessage, node: Server, hasWaited: boolean)
   const hasTerm = currentTerm === message.term;
   switch (message.type) {
     case 'RequestVoteRequest':
-      // After a crash, the server could campaign in this term again and count votes that were granted for its longer
-      // log.
+      // A vote request must wait until either the candidate's own vote or its log is on disk. Otherwise, after a crash,
+      // the server could campaign in this term again and count votes that were granted for its longer log.
       return (hasTerm && votedFor === message.from) || message.lastLogIndex <= durableIndexOf(node)
         ? undefined
         : 'its log';

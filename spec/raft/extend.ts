@@ -32,8 +32,8 @@ export interface Change<Input = AnyInput> {
 /** A feature of Raft: what it adds to a specification, and which rules it changes. */
 export interface Extension {
   /**
-   * The initial values of the feature's variables: at the first start, or at a restart in which the server recovered
-   * `node`.
+   * Returns the initial values of the feature's variables. Called for the first start, and at each restart with the
+   * state that the server has recovered.
    */
   restarted?(node: Server): Partial<Server>;
   readonly shared?: Partial<Bookkeeping>;

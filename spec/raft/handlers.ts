@@ -135,7 +135,11 @@ export function raftHandlers(defect: Defect | undefined): RaftHandler[] {
   ];
 }
 
-/** @param answers whether a server in this state rejects entries that do not fit its log */
+/**
+ * The guard of `RejectAppendEntriesRequest`: the server cannot accept the request.
+ *
+ * @param answers whether a server in this state rejects entries that do not fit its log, instead of ignoring them
+ */
 export function cannotAccept(
   defect: Defect | undefined,
   answers: (node: Server) => boolean = () => true,
@@ -150,14 +154,20 @@ export function cannotAccept(
   };
 }
 
-/** Keeps an old message from decreasing commitIndex (Figure 2). For features that depend on commitIndex. */
+/**
+ * A change that stops an old message from decreasing `commitIndex` (Figure 2). Used by the features that depend on
+ * `commitIndex`.
+ */
 export const COMMIT_NEVER_FALLS: Change = {
   effect(node, _, { before }) {
     if (node.commitIndex < before.commitIndex) node.commitIndex = before.commitIndex;
   },
 };
 
-/** The consistency check of §5.3. Entries that a snapshot covers are committed, so the leader has the same ones. */
+/**
+ * Whether the log has the entry that precedes the request's entries: the consistency check of §5.3. An entry that a
+ * snapshot covers always passes, because it is committed and so the leader has the same one.
+ */
 function hasPrevious(node: Server, request: AppendEntriesRequest, defect: Defect | undefined): boolean {
   const { prevLogIndex, prevLogTerm } = request;
   if (prevLogIndex === 0 || prevLogIndex < snapshotIndexOf(node)) return true;

@@ -62,10 +62,11 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
       for (const [leader, { state, currentTerm, log }] of nodes.entries()) {
         if (state !== 'Leader') continue;
         for (const [server, other] of nodes.entries()) {
-          // A server in a later term may have entries that were committed in that term.
+          // Skip a server in a later term than the leader: it may have entries that were committed after the leader's
+          // term.
           if (other.currentTerm > currentTerm) continue;
-          // A server may start from a snapshot, and a trace may show that start before the steps that produced the
-          // snapshot.
+          // Skip a server whose last committed entry is the end of a snapshot of this term or later. A trace may show
+          // its start from that snapshot before the steps that produced the snapshot.
           const last = entryAt(other.log, other.commitIndex);
           if (last?.covered && last.term >= currentTerm) continue;
           const differing = difference(log, other.log, other.commitIndex);
@@ -108,8 +109,8 @@ export const RAFT_INVARIANTS: readonly Invariant<Server, Bookkeeping>[] = [
 ];
 
 /**
- * Step invariants of a server. A crash may lose a term and vote that were only in memory, which no other server knows
- * of yet.
+ * The step invariants of a server. Term and vote are compared as they are on disk: a crash may lose values that were
+ * only in memory, because no other server knows of them yet.
  */
 export const RAFT_STEP_INVARIANTS: readonly StepInvariant<Server, RaftMessage>[] = [
   {
@@ -146,9 +147,10 @@ export const RAFT_STEP_INVARIANTS: readonly StepInvariant<Server, RaftMessage>[]
 ];
 
 /**
- * Whether a majority has the last entry that a leader has committed. If the configuration can change, the majority may
- * be of the configuration before or after the leader's. The check is then that every quorum of the leader's
- * configuration includes a server with the entry.
+ * Whether a majority has the last entry that a leader has committed.
+ *
+ * If the configuration can change, that majority may belong to the configuration before or after the leader's. The
+ * check is then weaker: every quorum of the leader's configuration must include a server with the entry.
  */
 export function reachesMajority(
   leader: Server,
@@ -156,13 +158,15 @@ export function reachesMajority(
   logOf: (node: Server) => Log<Entry>,
 ): boolean {
   const { configuration, log, commitIndex: index } = leader;
-  // A server may start from a snapshot that the others never had, such as a backup.
+  // Accept an entry that the leader has only as the end of a snapshot. It may have started from a snapshot that the
+  // others never had, such as a backup.
   if (entryAt(log, index)?.covered) return true;
   const has = (server: number) => {
     const node = nodes[server];
-    // A trace need not show every member.
+    // Assume that a member which is not in the trace has the entry.
     if (node === undefined) return true;
-    // A snapshot has only committed entries. A server loses its disk only after others have taken its place.
+    // Count a server whose snapshot covers the index, because a snapshot has only committed entries. Also count one
+    // that has lost its disk, because that happens only after others have taken its place.
     if (index < firstKnown(node.log) || entryAt(node.log, index)?.covered || node.lostAt) return true;
     return sameEntry(entryAt(logOf(node), index), entryAt(log, index));
   };

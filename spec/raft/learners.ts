@@ -7,8 +7,8 @@ import { ascending, range } from './server.js';
 import { configurationInWords } from './words.js';
 
 /**
- * Only learners are barred. A removed server may campaign, because its log may be the only one from which the others
- * can learn of its removal (thesis §4.2.2).
+ * Stops learners from campaigning. A removed server may still campaign, because its log may be the only one from which
+ * the others can learn of its removal (thesis §4.2.2).
  */
 const IS_NO_LEARNER: RaftGuard = {
   name: 'IsNoLearner',

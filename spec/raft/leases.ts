@@ -27,7 +27,7 @@ export interface LeaseVariables {
   readonly clock: number;
   /** Time at which the server last heard from a leader, by its own clock. */
   readonly heardAt: number;
-  /** Leaders: for each server, the send time of the newest message that the server has answered. */
+  /** Only for a leader: for each server, the send time of the newest message that the server has answered. */
   readonly echoedSentAt: readonly number[];
 }
 
@@ -43,8 +43,8 @@ const ELECTION_TIMEOUT = 3;
 /** Maximum difference between two clocks, in ticks. */
 const DRIFT = 1;
 /**
- * Duration of a lease, in ticks. Two clocks can measure the same period with a difference of twice the drift, if one is
- * behind at the beginning and ahead at the end.
+ * Duration of a lease, in ticks. Twice the drift is subtracted because two clocks can measure the same period that
+ * differently: one may be behind at the beginning and ahead at the end.
  */
 const LEASE = ELECTION_TIMEOUT - 2 * DRIFT;
 export const LONG_AGO = Number.MIN_SAFE_INTEGER;
@@ -101,7 +101,8 @@ export function leases(base: RaftSpecification, setting: Setting): RaftSpecifica
   };
   const echo: Change<Envelope & Stamp> = {
     effect({ currentTerm }, { term, sentAt }, step) {
-      // A server that rejects a message from an earlier term makes no promise to the sender.
+      // Echo the send time only for a message of the current term. A server that rejects an earlier term's message
+      // makes no promise to its sender.
       if (sentAt !== undefined) answerOf<AppendEntriesResponse>(step).sentAt = term === currentTerm ? sentAt : LONG_AGO;
     },
   };
@@ -138,7 +139,10 @@ export function leases(base: RaftSpecification, setting: Setting): RaftSpecifica
   return bounds.lease === undefined ? withTicks(leasing, setting, lease) : leasing;
 }
 
-/** The rules that compare the clocks of several servers. A trace does not show those clocks. */
+/**
+ * Adds the rules that compare the clocks of several servers. They are left out for traces, which do not show those
+ * clocks.
+ */
 function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: number): RaftSpecification {
   const { servers, ticks = 4 } = bounds;
 
@@ -160,8 +164,8 @@ function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: 
     holds: (node) => node.toldToCampaign === true || !hearsLeader(node),
   };
 
-  // This applies even if the server is already in the candidate's term: another message may have advanced its term
-  // since it last heard from the leader.
+  // Makes a server that hears from a leader ignore candidates. This applies even if the server is already in the
+  // candidate's term, because another message may have advanced its term since it last heard from the leader.
   const hearsNoLeader: RaftGuard<RaftMessage> = {
     name: 'HearsNoLeader',
     statement: 'A server that hears from a leader ignores candidates, unless that leader told them to campaign.',
@@ -175,7 +179,8 @@ function withTicks(base: RaftSpecification, { bounds, defect }: Setting, lease: 
     shared: { clocks: Array<number>(servers).fill(0) },
     actions: [tick],
     changes: {
-      // The server may have answered a leader just before the restart and forgotten it, so assume that it did.
+      // Treat a restart as hearing from a leader: the server may have answered one just before the restart, and
+      // forgotten it.
       Restart: {
         effect(node) {
           if (defect !== 'restart-forgets-leader') node.heardAt = node.clock ?? 0;

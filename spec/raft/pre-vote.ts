@@ -9,7 +9,7 @@ import { ascending, endOf, peersOf, type Server } from './server.js';
 import { names } from './words.js';
 
 export interface PreVoteVariables {
-  /** Pre-candidates: the servers that granted a pre-vote, in ascending order. */
+  /** Only for a pre-candidate: the servers that granted it a pre-vote, in ascending order. */
   readonly preVotesGranted: readonly number[];
 }
 

@@ -29,13 +29,13 @@ function countOf(servers: Iterable<number>, has: Has): number {
   return count;
 }
 
-/** "a majority of n1, n2, n3", in joint consensus "a majority of n1, n2 and of n2, n3". */
+/** Describes a quorum: "a majority of n1, n2, n3", or in joint consensus "a majority of n1, n2 and of n2, n3". */
 export function quorumInWords(node: Server): string {
   const lists = electoratesOf(node).map((voters) => names(voters));
   return `a majority of ${lists.join(' and of ')}`;
 }
 
-/** "n1, n3 had" */
+/** Lists the servers for which `has` is true, to end a sentence of a report: "n1, n3 had". */
 export function whoHad({ matchIndex }: Server, has: Has): string {
   return `${names([...matchIndex.keys()].filter(has), 'none')} had`;
 }

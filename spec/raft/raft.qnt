@@ -37,7 +37,7 @@ module raft {
   var nodes: List[Server]
   /// For each message that was sent, the number of undelivered copies.
   var messages: Message -> int
-  /// Counters for the bounds. `acked` has for each value None until a client requests it, then whether it was acknowledged.
+  /// Counters for the bounds. `acked` maps a value to None until it is requested, then to whether it was acknowledged.
   var shared: Bookkeeping
 
   pure def min(left: int, right: int): int = if (left < right) left else right
@@ -61,7 +61,7 @@ module raft {
 
   // The network keeps each message until it is delivered, and may deliver it at any time or never.
 
-  /// Otherwise a leader could send empty AppendEntries forever, and the model would be unbounded.
+  /// Whether a message may be sent only once. Without this limit, empty AppendEntries would make the model unbounded.
   pure def sentOnce(message: Message): bool = match message.body {
     | RequestVoteRequest(_) => true
     | AppendEntriesRequest(request) => request.entries == []

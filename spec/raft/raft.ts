@@ -45,7 +45,8 @@ function plainRaft(bounds: RaftBounds, defect: Defect | undefined): RaftSpecific
     },
     actions: raftActions(bounds, defect),
     handlers: raftHandlers(defect),
-    // Otherwise a leader could send empty AppendEntries forever, and the model would be unbounded.
+    // Vote requests and empty AppendEntries are sent only once. Otherwise a leader could send empty AppendEntries
+    // forever, and the model would be unbounded.
     sentOnce: (message) =>
       message.type === 'RequestVoteRequest' ||
       (message.type === 'AppendEntriesRequest' && message.entries.length === 0),

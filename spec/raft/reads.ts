@@ -10,11 +10,11 @@ import { appliedIndex, ascending, type Bookkeeping, type Server, termAt } from '
 import { byServer, valueName } from './words.js';
 
 export interface ReadVariables {
-  /** Leaders: the newest confirmation round for which a message has been sent. */
+  /** Only for a leader: the newest confirmation round for which it has sent a message. */
   readonly round: number;
-  /** Leaders: for each server, the newest round that it has echoed. */
+  /** Only for a leader: for each server, the newest round that the server has echoed. */
   readonly echoedRound: readonly number[];
-  /** Leaders: reads that wait for confirmation. */
+  /** Only for a leader: the reads that wait for confirmation. */
   readonly reads: readonly Read[];
 }
 
@@ -40,7 +40,8 @@ export interface ReadsBookkeeping {
 }
 
 /**
- * The rules that send a leader's messages, answer them, and handle the answers. These messages carry a {@link Stamp}.
+ * The names of the rules that carry a {@link Stamp}. `STAMPING` rules send a leader's message with a stamp, `ECHOING`
+ * rules copy the stamp to the response, and `HEARING_ECHOES` rules handle that response.
  */
 export const STAMPING = ['AppendEntries', 'SendSnapshot'];
 export const ECHOING = [
@@ -126,8 +127,8 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
   ];
 
   /**
-   * A leader that has just committed its own removal is a follower, but may still answer reads that were already
-   * confirmed.
+   * This action has no `IsLeader` guard. A leader that has just committed its own removal is a follower, but may still
+   * answer reads that were already confirmed.
    */
   const readIndex: RaftAction<Served & { readonly id: number }> = {
     name: 'ReadIndex',
@@ -164,8 +165,8 @@ export function reads(base: RaftSpecification, { bounds, defect }: Setting): Raf
   };
   const echo: Change<Envelope & Stamp> = {
     effect({ currentTerm }, { term, round }, step) {
-      // A server that rejects a message from an earlier term must not echo its round. The sender may also lead the
-      // current term, in which its rounds restart at 1.
+      // Echo the round only for a message of the current term. The sender of an older message may also lead the current
+      // term, where its rounds restart at 1, so an old round could confirm a new read.
       if (round !== undefined) answerOf<AppendEntriesResponse>(step).round = term === currentTerm ? round : 0;
     },
   };
@@ -214,8 +215,9 @@ export function answered(shared: Bookkeeping, node: Server, mustSee: readonly nu
 }
 
 /**
- * Linearizability also requires that a read sees every value that an earlier read has seen. This follows here, because
- * a value is acknowledged in the step that commits it, so reads see only acknowledged values.
+ * Checks only that a read sees all acknowledged values. Linearizability also requires it to see every value that an
+ * earlier read has seen. That follows here, because a value is acknowledged in the step that commits it, so reads see
+ * only acknowledged values.
  */
 export const LINEARIZABLE_READS: Invariant<Server, Bookkeeping> = {
   name: 'LinearizableReads',

@@ -12,9 +12,9 @@ export interface RejoinVariables {
   /** The index of the entry that re-added the server after it last lost a disk; 0 if it never did. */
   readonly lostAt: number;
   /**
-   * Leaders: for each server, the send time of the first message whose answer counts. An answer to an earlier message
-   * may reflect a disk that has since been lost. Infinite from when the server is added until the leader first sends it
-   * a message.
+   * Only for a leader: for each server, the send time of the first message whose answer counts. An answer to an earlier
+   * message may reflect a disk that has since been lost. The time is infinite from when the server is added until the
+   * leader first sends it a message.
    */
   readonly countsFrom: readonly number[];
 }
@@ -28,8 +28,8 @@ const HAS_JOINED: RaftGuard = {
 };
 
 /**
- * A server that was removed may lose its disk, and be added again. Only traces take this step: whether it is safe depends
- * on the operator, who must wait until the removal is committed.
+ * Adds the step `LoseDisk`: a server that was removed may lose its disk, and then be added again. Only traces take this
+ * step. Whether it is safe depends on the operator, who must wait until the removal is committed.
  */
 export function rejoin(base: RaftSpecification): RaftSpecification {
   const [empty] = base.initial.nodes;

@@ -29,14 +29,17 @@ export interface Server
   // Volatile state on all servers.
   readonly state: 'Follower' | 'PreCandidate' | 'Candidate' | 'Leader';
   readonly commitIndex: number;
-  /** Candidates: the servers that granted their vote in the current term, in ascending order. */
+  /** Only for a candidate: the servers that granted it their vote in the current term, in ascending order. */
   readonly votesGranted: readonly number[];
-  /** Leaders: for each server, the index of the next entry to send, and of the latest entry that it acknowledged. */
+  /**
+   * Only for a leader: for each server, the index of the next entry to send, and of the latest entry that the server
+   * acknowledged.
+   */
   readonly nextIndex: readonly number[];
   readonly matchIndex: readonly number[];
   /**
-   * Leaders: for each server, whether a response is outstanding. As in Vanlightly/raft-tlaplus, a leader waits for each
-   * response, except with the feature `pipelining`.
+   * Only for a leader: for each server, whether a response is outstanding. As in Vanlightly/raft-tlaplus, a leader
+   * waits for each response, except with the feature `pipelining`.
    */
   readonly pendingResponse: readonly boolean[];
 }
@@ -44,7 +47,10 @@ export interface Server
 /** A log entry. With a feature that changes the configuration, it may carry a new configuration. */
 export interface Entry extends Partial<Configuration> {
   readonly term: number;
-  /** In a trace, the digest of the command. In a model, null if the entry contains a configuration. */
+  /**
+   * The entry's command. In a model it is a client's value, or null if the entry contains a configuration. In a trace
+   * it is the command's digest.
+   */
   readonly value: number | null;
   /**
    * Marks a placeholder for the last entry that a snapshot covers. The placeholder has that entry's term, and the

@@ -22,8 +22,10 @@ import { configurationInWords } from './words.js';
 
 export interface SnapshotVariables {
   /**
-   * Index of the last entry that the snapshot covers. Persistent. A model keeps the covered entries, so that
-   * invariants can compare them. The actions read only the term of the last one. In a trace, a long log forgets them.
+   * Index of the last entry that the snapshot covers. It survives a restart.
+   *
+   * In a model, the covered entries stay in the log so that invariants can compare them, but the actions read only the
+   * term of the last one. In a trace, a long log forgets them.
    */
   readonly snapshotIndex: number;
 }
@@ -36,7 +38,10 @@ export interface Covered {
 
 export interface InstallSnapshotRequest extends Envelope, Covered, Stamp {
   readonly type: 'InstallSnapshotRequest';
-  /** The state of the state machine, as the log of applied entries. A trace knows only the end of it. */
+  /**
+   * The snapshot's content, represented as the log of the entries that it covers. In a trace, only its last entry is
+   * known.
+   */
   readonly snapshot: Log<Entry>;
   /** With the feature `chunks`: where this piece begins, how long it is, and whether it is the last. */
   readonly piece?: { readonly offset: number; readonly size: number; readonly done: boolean };
@@ -66,8 +71,8 @@ export const COVERS_APPLIED: readonly RaftGuard<Covered>[] = [
   {
     name: 'HasLastTerm',
     statement: 'The snapshot has the term of the last entry that it covers.',
-    // The entry's term is no longer known if a newer snapshot covers the index. This happens when a leader is still
-    // sending an older snapshot.
+    // Skip the comparison if the log has forgotten the entry. That happens when a leader has taken a newer snapshot
+    // while it is still sending an older one.
     holds: ({ log }, { lastIncludedIndex: index, lastIncludedTerm }) =>
       index < firstKnown(log) || termAt(log, index) === lastIncludedTerm,
     allows: ({ log }, { lastIncludedIndex: index }) => `term ${termAt(log, index)} for the entry at index ${index}`,

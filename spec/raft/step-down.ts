@@ -13,8 +13,8 @@ const STEP_DOWN: RaftAction = {
 };
 
 /**
- * CheckQuorum. Neither a model nor a trace shows how long the other servers were silent, so a leader may step down at
- * any time.
+ * Adds the step `StepDown` (CheckQuorum). A leader may take it at any time, because neither a model nor a trace shows
+ * how long the other servers were silent.
  */
 export function stepDown(base: RaftSpecification): RaftSpecification {
   return extend(base, { actions: [STEP_DOWN] });

@@ -17,9 +17,9 @@ import { peersOf, type Server } from './server.js';
 import { configurationInWords } from './words.js';
 
 export interface TransferVariables {
-  /** Leaders: the target of the transfer in progress; null while the leader accepts requests. */
+  /** Only for a leader: the target of the transfer in progress; null while the leader accepts requests. */
   readonly transferTo: number | null;
-  /** Leaders: whether the leader has told a server to campaign. If so, it holds no lease for the rest of the term. */
+  /** Only for a leader: whether it has told a server to campaign. If so, it holds no lease for the rest of the term. */
   readonly leaseGivenUp: boolean;
   /** Whether the leader of the current term has told the server to campaign. */
   readonly toldToCampaign: boolean;
@@ -31,7 +31,10 @@ export interface TimeoutNow extends Envelope {
 
 const NONE: TransferVariables = { transferTo: null, leaseGivenUp: false, toldToCampaign: false };
 
-/** Rules by which a leader begins to serve a client. They exist only with some features. */
+/**
+ * The rules by which a leader accepts a client's request, all of which a transfer blocks. Some exist only with other
+ * features.
+ */
 const REQUESTS = ['ClientRequest', 'ClientRetry', 'ReadRequest', ...CHANGES];
 
 /**
@@ -169,7 +172,8 @@ export function transfer(base: RaftSpecification, { bounds, defect }: Setting): 
       ...each(base, ['LeaseRead'], { guards: [noTransfer, keepsLease] }),
       ...each(base, ['IgnoreVoteRequest'], { guards: [notTold] }),
       ...(defect === 'votes-for-target-blindly' && { HandleRequestVoteRequest: blindly }),
-      // Reset here too, because a leader can become a follower without entering a later term.
+      // Reset the transfer on election as well as in `UpdateTerm`, because a leader can become a follower without
+      // entering a later term.
       BecomeLeader: { effect: (node) => Object.assign(node, { transferTo: null, leaseGivenUp: false }) },
       UpdateTerm: { effect: (node) => Object.assign(node, NONE) },
       RequestVote: {

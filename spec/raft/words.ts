@@ -76,17 +76,17 @@ function contentInWords(entry: Entry): string {
   return entry.value === null ? 'snapshot' : valueName(entry.value);
 }
 
-/** "follower", "pre-candidate" */
+/** The server's role, for reports: "follower", "pre-candidate". */
 export function roleOf({ state }: Server): string {
   return state === 'PreCandidate' ? 'pre-candidate' : state.toLowerCase();
 }
 
-/** "n1, n3" */
+/** Lists the servers' names: "n1, n3". */
 export function names(servers: readonly number[], none = 'none'): string {
   return servers.map(nodeName).join(', ') || none;
 }
 
-/** "a vote for n2", "no vote" */
+/** Describes a vote: "a vote for n2" or "no vote". */
 export function voteInWords(votedFor: number | null): string {
   return votedFor === null ? 'no vote' : `a vote for ${nodeName(votedFor)}`;
 }

@@ -3,9 +3,12 @@ import type { Addressed, Cluster, Specification } from '../specification.js';
 import { handled, successors } from '../steps.js';
 import { fingerprintOf, mix } from './fingerprints.js';
 
-/** A step of one node, in which the node's new variables and the messages are represented by their numbers. */
+/**
+ * A step of one node, in interned form: its new variables and its messages are given by their numbers in {@link
+ * Values}.
+ */
 export interface CompiledStep {
-  /** Index in a list with the specification's actions first, then its handlers. */
+  /** The step's action or handler, as an index into a list of the specification's actions followed by its handlers. */
   readonly rule: number;
   readonly choice: string | undefined;
   readonly node: number;
@@ -17,7 +20,7 @@ export interface CompiledStep {
   /** For each message in `sends`: whether the step is disabled if that message was sent before. */
   readonly once: readonly boolean[];
   readonly consumes: boolean;
-  /** The invariant of steps that this step violates. */
+  /** The step invariant that this step violates, if any. */
   readonly violation: RuleViolation | undefined;
 }
 
@@ -39,8 +42,8 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
   readonly shareds: Values<Shared>;
   readonly rules: readonly string[];
   /**
-   * Cache of the steps without a message, indexed by the number of the node's state. Each map's key combines the node
-   * with the number of the shared variables.
+   * Cache for {@link stepsOfNode}. The array is indexed by the number of the node's state. Each map's key combines the
+   * node's index with the number of the shared variables.
    */
   private ownSteps: (Map<number, readonly CompiledStep[]> | undefined)[] = [];
   /** Receiver of each message, by number of the message. */
@@ -99,7 +102,10 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
     return steps;
   }
 
-  /** Like {@link stepsWithMessage}, for models in which nodes have many states but each message reaches few of them. */
+  /**
+   * The sparse variant of {@link stepsWithMessage}, which caches in maps instead of arrays. It serves models in which
+   * nodes have many states, but each message meets few of them.
+   */
   private stepsWithMessageRarely(node: number, message: number): readonly CompiledStep[] {
     let known = this.rareSteps[message];
     if (known === undefined) {
@@ -143,7 +149,8 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
   }
 
   /**
-   * Tracks the size of the caches, and clears them when they grow too large. Random walks reach most states only once.
+   * Tracks the size of the caches, and clears them when they grow too large. This matters for random walks, which reach
+   * most states only once.
    */
   private countCached(places: number): void {
     this.cachedPlaces += places;
@@ -223,17 +230,19 @@ export class CompiledSpecification<Node, Message extends Addressed, Shared> {
 const MAX_VALUES = 2 ** 24;
 /** Node states with lower numbers are cached in arrays, others in maps. */
 const MAX_DENSE_NODES = 2 ** 13;
-/** Size of a map entry and maximum size of the caches (a few hundred megabytes), in array elements. */
+/**
+ * The size of one map entry, and the maximum size of all caches (a few hundred megabytes). Both are in array elements.
+ */
 const PLACES_PER_ENTRY = 8;
 const MAX_CACHED_PLACES = 2 ** 25;
-/** Maximum number of nodes, because of the keys in {@link CompiledSpecification.stepsOfNode}. */
+/** Maximum number of nodes. {@link CompiledSpecification.stepsOfNode} packs a node's index into its cache key. */
 const MAX_NODES = 2 ** 8;
 
 /** Interns the values of one kind, and computes their fingerprints for each permutation of the nodes. */
 export class Values<Value> {
   private readonly numbers = new Map<string, number>();
   private readonly values: Value[] = [];
-  /** High and low words, by number and permutation. */
+  /** The high and low word of each fingerprint, by the value's number and then by permutation. */
   private fingerprints = new Int32Array(1024);
   private readonly width: number;
 
@@ -275,7 +284,7 @@ export class Values<Value> {
   }
 
   /**
-   * Adds a value to the fingerprints of a state, or removes it.
+   * XORs a value into the fingerprints of a state. Doing so a second time removes it.
    *
    * @param key position of the value in the state. With `renamings`, the position is a node and is permuted too.
    */

@@ -48,7 +48,8 @@ export function pathThrough<Node, Message extends Addressed, Shared>(
     state = reached;
   }
   if (violation === undefined) throw new Error('the path leads to no violation');
-  // Use the violation as found again on this path, so that its text and the path use the same node names.
+  // Return the violation as found on this replayed path. With symmetry reduction, the one that the search found may use
+  // other node names.
   return { ...violation, path };
 }
 

@@ -4,15 +4,15 @@ import type { PathStep } from './counterexample.js';
 /** A step of a counterexample, formatted for display. */
 export interface DescribedStep {
   readonly node: string;
-  /** `HandleRequestVoteRequest` */
+  /** The name of the action or handler: `HandleRequestVoteRequest`. */
   readonly action: string;
-  /** `§5.2, §5.4.1` */
+  /** The rule's section in the paper: `§5.2, §5.4.1`. */
   readonly section: string;
   /** The choice that the step made, or the message that it handled: `from n1: term 2, last entry 0 of term 0`. */
   readonly about: string | undefined;
-  /** `votedFor none → n1` */
+  /** The variables that the step changed: `votedFor none → n1`. */
   readonly changes: readonly string[];
-  /** `RequestVoteResponse to n1: term 2, granted` */
+  /** The messages that the step sent: `RequestVoteResponse to n1: term 2, granted`. */
   readonly sent: readonly string[];
 }
 

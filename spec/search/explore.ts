@@ -41,7 +41,10 @@ export function explore<Node, Message extends Addressed, Shared>(
   return slice.value;
 }
 
-/** {@link explore} in small steps. `next(true)` ends the exploration. */
+/**
+ * A generator version of {@link explore}, which yields its progress regularly. Call `next(true)` to end the exploration
+ * early.
+ */
 export function* exploreInSlices<Node, Message extends Addressed, Shared>(
   specification: Specification<Node, Message, Shared>,
   { symmetry = false, maxStates = Number.POSITIVE_INFINITY }: ExploreOptions,

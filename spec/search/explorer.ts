@@ -8,7 +8,7 @@ import { StateQueue } from './state-queue.js';
 import { type Move, TransitionSystem } from './transition-system.js';
 import { VisitedStates } from './visited-states.js';
 
-/** A step whose new state violates an invariant, or which violates an invariant of steps. */
+/** A step that violates a step invariant, or whose new state violates a state invariant. */
 export interface ViolatingStep extends RuleViolation {
   /** Absent if the initial state violates the invariant. */
   readonly from?: Fingerprint;
@@ -25,7 +25,10 @@ export class Explorer<Node, Message extends Addressed, Shared> {
   violated: ViolatingStep | undefined;
   readonly coverage: Coverage;
   private readonly system: TransitionSystem<Node, Message, Shared>;
-  /** States, without their messages, in which the invariants were checked. Invariants do not depend on messages. */
+  /**
+   * The states whose invariants were already checked, fingerprinted without their messages. Invariants do not depend on
+   * messages, so one check serves all states that differ only in those.
+   */
   private checked = new VisitedStates(new ArrayBuffer(VisitedStates.bytesFor(FIRST_CAPACITY)));
   private checkedCount = 0;
   private frontier = new StateQueue();
@@ -108,7 +111,10 @@ export class Explorer<Node, Message extends Addressed, Shared> {
     this.system.import(states, this.frontier);
   }
 
-  /** The behaviour that leads to a violation. It is replayed, because only fingerprints of the states were kept. */
+  /**
+   * Reconstructs the path to a violation. The steps are replayed, because the search kept only the states'
+   * fingerprints.
+   */
   counterexample(violated: ViolatingStep): Counterexample {
     const path: Fingerprint[] = [violated.to];
     const first = this.system.fingerprint(this.system.initial());

@@ -26,8 +26,8 @@ export function mix(bits: number, key: number): number {
 
 /**
  * Approximate probability that two of `states` different states have the same fingerprint, of which 63 bits are stored.
- * With symmetry, a state is represented by the least of several fingerprints. These are small numbers, which collide
- * more often.
+ * Symmetry reduction raises it: a state is then represented by the least of its `renamings` fingerprints, and such
+ * minima cluster at small values.
  */
 export function collisionProbability(states: number, renamings = 1): number {
   const pairs = (states * (states - 1)) / 2;

@@ -1,4 +1,7 @@
-/** Encoded states for another {@link TransitionSystem}, which numbers the same values differently. */
+/**
+ * Encoded states in a form that can be sent to another {@link TransitionSystem}. They carry their values along, because
+ * each system numbers the same values differently.
+ */
 export interface PortableStates {
   readonly nodes: readonly unknown[];
   readonly shareds: readonly unknown[];

@@ -28,7 +28,7 @@ export interface Simulation extends Findings {
 }
 
 const FIRST_CAPACITY = 1 << 16;
-/** Number of different weights of an action in a walk: 1, 1/2, 1/4 and so on. */
+/** Each walk gives each action one of this many weights: 1, 1/2, 1/4 and so on. */
 const WEIGHTS = 6;
 /** Average number of steps between two changes of the partition. */
 const PARTITION_STEPS = 8;
@@ -180,7 +180,7 @@ class Walker<Node, Message extends Addressed, Shared> {
     return true;
   }
 
-  /** The latest walk, without the steps that the violation does not need. */
+  /** Shrinks the latest walk to a counterexample, by removing the steps that the violation does not need. */
   counterexample(): Counterexample {
     let best = this.replay(this.taken);
     if (best === undefined) throw new Error('a walk cannot be replayed');
@@ -208,7 +208,7 @@ class Walker<Node, Message extends Addressed, Shared> {
       if (violation !== undefined) break;
       let chosen: Choice | undefined;
       system.eachStep(state, 0, state.length, (move) => {
-        // Several choices may have the same label, or none.
+        // If several choices have the same label, or none, prefer the one with the same result as the original step.
         if (same(this.keyOf(state, move), key) && (chosen === undefined || sameResult(move.step, key.step)))
           chosen = { node: move.node, messagePlace: move.messagePlace, step: move.step };
       });

@@ -4,7 +4,10 @@ import type { Fingerprint } from './fingerprints.js';
 import { Places, type PortableStates } from './portable-states.js';
 import type { StateQueue } from './state-queue.js';
 
-/** The low bits of a message's entry count its undelivered copies. The count is 0 once all were delivered. */
+/**
+ * A message is stored in a state as one integer: its number in the high bits, and in this many low bits the count of
+ * its undelivered copies. The count is 0 once all copies were delivered.
+ */
 const COUNT_BITS = 6;
 const COUNT_MASK = (1 << COUNT_BITS) - 1;
 /** Used instead of a count for a message that was never sent. */
@@ -14,7 +17,7 @@ const MESSAGE_KEY = 1 << 17;
 
 /** A step that is enabled in a state. The object is reused for the next step. */
 export interface Move {
-  /** Array that has the state from `start` to `end`. */
+  /** The array that holds the current state, from position `start` to `end`. */
   states: Int32Array;
   start: number;
   end: number;
@@ -125,7 +128,10 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
     }
   }
 
-  /** Restores a step that {@link eachStep} has passed to its callback. */
+  /**
+   * Rebuilds the {@link Move} for a step that {@link eachStep} passed to its callback earlier. That object has been
+   * reused since.
+   */
   moveOf(state: Int32Array, choice: Choice): Move {
     const { move } = this;
     Object.assign(move, { states: state, start: 0, end: state.length, ...choice });
@@ -133,7 +139,10 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
     return move;
   }
 
-  /** Whether the step may send its messages. Also sets {@link Move.places} and {@link Move.shared}. */
+  /**
+   * Whether the step may send its messages: it may not repeat a message that can be sent only once. Also sets {@link
+   * Move.places} and {@link Move.shared}.
+   */
   private canSend(move: Move): boolean {
     const { states, start, end, step, places } = move;
     const { sends } = step;
@@ -172,7 +181,8 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
     let consumed = messagePlace >= 0 && step.consumes ? 1 : 0;
     for (let index = 0; index < sends.length; index++) {
       const at = places[index] as number;
-      // A node may send itself the message that it handles.
+      // A node may send itself the very message that it is handling. In that case, combine the send and the delivery
+      // into one change of the count.
       const less = at === messagePlace ? consumed : 0;
       consumed -= less;
       const entry = at < 0 ? ((sends[index] as number) << COUNT_BITS) | ABSENT : (states[at] as number);

@@ -4,10 +4,11 @@ const WORDS = 4;
 const EMPTY = 0;
 
 /**
- * The set of visited states. For each state, it has the fingerprint and that of the predecessor. Threads can share its
- * memory: `add` returns true only to the thread that adds a state first.
+ * The set of visited states, as a hash table of fingerprints. It also stores the fingerprint of each state's
+ * predecessor. Threads can share its memory: `add` returns true only to the thread that adds a state first.
  *
- * A slot has four words: high and low of the state, high and low of its predecessor. In an empty slot, the first is 0.
+ * A slot has four words: the high and low word of the state's fingerprint, then those of its predecessor's. In an empty
+ * slot, the first word is 0.
  */
 export class VisitedStates {
   private readonly slots: Int32Array;
@@ -29,7 +30,7 @@ export class VisitedStates {
     return new VisitedStates(allocate(VisitedStates.bytesFor(states)));
   }
 
-  /** Number of states up to which the set is fast. Twice as many would fill it. */
+  /** Number of states at which the table is half full. Beyond that, it gets slow. */
   get capacity(): number {
     return (this.mask + 1) / 2;
   }
@@ -38,7 +39,7 @@ export class VisitedStates {
   add(high: number, low: number, fromHigh: number, fromLow: number): boolean {
     const { slots, mask } = this;
     const key = high === EMPTY ? 1 : high;
-    // The low word is stored with its lowest bit set, so that 0 means "being written".
+    // Set the lowest bit of the low word, so that a stored 0 can mean that another thread is still writing the slot.
     const value = low | 1;
     for (let slot = this.slotOf(key, value); ; slot = (slot + 1) & mask) {
       const at = slot * WORDS;

@@ -104,7 +104,7 @@ function sumOf(results: readonly CheckResult[]): Record<string, number | string>
     const before = facts[fact];
     facts[fact] = typeof before === 'number' && typeof value === 'number' ? before + value : value;
   }
-  // A rule counts as checked only if no group's logs lack what it needs.
+  // Downgrade a rule to "checked in part" if the logs of any group lack what the rule needs.
   for (const [rule, times] of factsNamed('checked ', facts)) {
     const reasons = results.map((result) => result.facts[`not checked: ${rule}`]);
     const reason = rule in facts ? undefined : reasons.find((each) => each !== undefined && each !== NEVER_APPLIED);

@@ -1,7 +1,10 @@
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 
-/** For how many of the latest indexes states are kept. Must be a power of two. */
+/**
+ * Number of slots in {@link StateHashes}, and so of the latest log indexes whose states are kept. Must be a power of
+ * two.
+ */
 const KEPT = 1 << 14;
 
 /** How a node reached a state: it applied entries, took a snapshot, installed one, or recovered one after a restart. */
@@ -17,8 +20,9 @@ export interface RecordedState {
 }
 
 /**
- * The first state that any node recorded after each index. It uses constant memory, because nodes record several states
- * per operation and a long run would otherwise need too much.
+ * Remembers the first state hash that any node recorded after each log index, to compare later ones with it. It is a
+ * fixed-size ring buffer, because nodes record several states per operation and a long run would otherwise need too
+ * much memory.
  */
 export class StateHashes {
   /** Each of these arrays holds one field of the states. The position of a state is its index modulo {@link KEPT}. */
@@ -32,7 +36,10 @@ export class StateHashes {
   /** Number of states that were not compared, because the earlier state for the same index had been evicted. */
   forgotten = 0;
 
-  /** Returns the known state after the same index if its hash differs. */
+  /**
+   * Compares a state with the one known for the same index, and returns the known one if the hashes differ. The first
+   * state of an index is stored instead.
+   */
   compare(index: number, hash: number, node: NodeId, timeUs: Micros, origin: StateOrigin): RecordedState | undefined {
     const slot = index & (KEPT - 1);
     const known = this.indexes[slot] as number;

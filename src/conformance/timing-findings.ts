@@ -4,14 +4,14 @@ import { type Micros, usFromMs } from '../core/kernel/units.js';
 import type { FaultKind } from '../core/ports/faults.js';
 
 /**
- * Faults that make a node's timers deviate from the run's time. An upgrade is one, because it may change the node's
- * timeouts.
+ * Faults after which a node's timers no longer match the run's time. An upgrade counts, because it may change the
+ * node's timeouts.
  */
 const SPOILS_TIMERS: ReadonlySet<FaultKind> = new Set(['pause', 'clock-rate', 'upgrade']);
 
 /**
- * A change of clock rate is recorded at most this long after it happens. An interrupted run may lack the record of the
- * last change.
+ * A change of clock rate is recorded at most this long after it happens. Findings this close to the end of a trace are
+ * dropped, because an interrupted run may lack the record of its last change.
  */
 const PROBE_US = usFromMs(20);
 
@@ -32,9 +32,9 @@ interface Disturbance {
 }
 
 /**
- * Timers that seem to have fired early or late, in virtual time. That is not a violation if a fault paused the node or
- * changed its clock rate in the meantime. A fault is recorded only after its probe has run, so the findings are held
- * until the trace ends.
+ * Collects timers that seem to have fired early or late, in virtual time. A finding is dropped if a fault paused the
+ * node or changed its clock rate during that time. A fault is recorded only after a probe has confirmed it, which may
+ * be after the finding, so findings are held until the trace ends.
  */
 export class TimingFindings<Finding> {
   /** Number of findings that a fault explains. */

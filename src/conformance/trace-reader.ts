@@ -28,7 +28,10 @@ export class TraceReader {
     this.places = new Map(nodes.map((id, place) => [id, place]));
   }
 
-  /** Returns the event if it belongs to a trace. The reader's fields describe it until the next one is read. */
+  /**
+   * Parses an event into this reader's fields, which stay valid until the next call. Returns the event, or undefined if
+   * it is not a trace event.
+   */
   read(event: RunEvent): TraceEvent | undefined {
     if (event === this.latest) return this.latest;
     if (event.kind !== 'trace') return undefined;
@@ -52,6 +55,6 @@ export class TraceReader {
     this.readMessage?.(message, peer);
   }
 
-  /** Sets `type` and the protocol's own fields. */
+  /** Subclasses implement this to set `type` and their protocol's own fields from the message. */
   protected readMessage?(message: unknown, peer: NodeId): void;
 }

@@ -12,10 +12,14 @@ interface Findings {
   readonly violations: Violations;
   /** How the summary of an invalid trace begins: "Not steps of Raft". */
   readonly ifInvalid: string;
-  /** Reasons why a trace without violations proves little, the most important first; false if one does not apply. */
+  /**
+   * Reasons why a trace without violations proves little, most important first. An element is false if its reason does
+   * not apply. The first reason makes the verdict `unknown`.
+   */
   readonly doubts: readonly (string | false)[];
   /**
-   * The lowest-priority doubt, reported as thin evidence. It hides no bug: the run simply did too little to show more.
+   * A reason to report `unknown` with `thin-evidence`, used only if none of `doubts` applies. It does not hint at a
+   * bug: the run simply did too little.
    */
   readonly tooLittle?: string | false;
   /** The summary of a valid trace. */
@@ -24,7 +28,10 @@ interface Findings {
   readonly remark?: string;
 }
 
-/** A violation makes the trace invalid. Otherwise any doubt makes the verdict unknown. */
+/**
+ * Decides the verdict on a trace: `invalid` if there is a violation, otherwise `unknown` if there is a doubt, otherwise
+ * `valid`.
+ */
 export function verdictOnTrace(findings: Findings): CheckResult {
   const { checker, facts, coverage, violations, ifInvalid, doubts, tooLittle, ifValid, remark = '' } = findings;
   const base = { checker, facts, ...(coverage && { coverage }) };
@@ -42,8 +49,10 @@ export function verdictOnTrace(findings: Findings): CheckResult {
 }
 
 /**
+ * The doubt for a trace with events that the check does not know; false if there are none.
+ *
  * @param foreign number of events that are not steps of the cluster's protocol and nodes
- * @param detail what the trace has instead, with a space before it
+ * @param detail text to insert about those events, with a leading space
  */
 export function doubtForeignEvents(foreign: number, events: number, detail = ''): string | false {
   if (foreign === 0) return false;
@@ -52,6 +61,8 @@ export function doubtForeignEvents(foreign: number, events: number, detail = '')
 }
 
 /**
+ * The doubt for a trace that lacks the start of some nodes; false if it lacks none.
+ *
  * @param silent nodes whose start is not in the trace
  * @param consumed what the trace holds: "120 events of 3 nodes"
  */

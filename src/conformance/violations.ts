@@ -6,7 +6,7 @@ const DESCRIBED = 2;
 
 /** The violations that a checker found: a count for each rule, and descriptions of its first few violations. */
 export class Violations<Rule extends string = string> {
-  /** The step that is being checked. A violation with the same time gets its `place` from this step. */
+  /** The trace event that is being checked. An anomaly at the same time gets this event's name as its `place`. */
   step: TraceEvent | undefined;
   private readonly described: Anomaly[] = [];
   private readonly counts = new Map<Rule, number>();

@@ -66,8 +66,9 @@ export class Receipts<Node, Message extends Addressed, Shared> {
   }
 
   /**
-   * Refuses each receipt without a send, unless the send may be missing from the sender's trace: the sender was restarted, or
-   * it recorded nothing after the receipt, so it may have been killed.
+   * Refuses each receipt that has no send. A receipt is only counted as unobserved if the send may be missing from the
+   * sender's trace. That is so if the sender restarted, or if it recorded nothing after the receipt and so may have
+   * been killed.
    *
    * @param misread nodes whose states may have missed a step because of an unreadable event
    */

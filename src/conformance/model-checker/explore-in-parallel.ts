@@ -91,7 +91,10 @@ class ParallelExploration {
     await Promise.all(this.workers.map((worker) => worker.terminate()));
   }
 
-  /** All workers expand their open states, until none are left, the memory is full, or a worker is idle. */
+  /**
+   * Lets the workers expand their open states. Returns when no open state is left, the set of visited states is full,
+   * or an idle worker needs a share of the work.
+   */
   private async work(): Promise<void> {
     const distinct = this.total('distinct');
     if (distinct >= this.visited.capacity) await this.grow();

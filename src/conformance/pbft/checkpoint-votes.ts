@@ -32,7 +32,11 @@ export class CheckpointVotes {
 
   constructor(private readonly quorum: number) {}
 
-  /** @param byItself whether it arrived as a message, not inside a proof */
+  /**
+   * Records a CHECKPOINT from `author`.
+   *
+   * @param byItself whether it arrived as a separate message, not inside a proof
+   */
   add(sequence: number, digest: string, author: number, byItself: boolean): void {
     let digests = this.heard.get(sequence);
     if (digests === undefined) {

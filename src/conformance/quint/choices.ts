@@ -84,10 +84,11 @@ export class Choices {
   }
 
   /**
-   * The value of a `nondet`. If there is none, {@link failure} says why.
+   * Chooses the value of a `nondet`: the recorded pick, else the implied value, else each element of the set in turn.
+   * If there is no value, {@link failure} says why.
    *
-   * @param id of the set's expression
-   * @param implied the only value with which the step can fit the guide's call or variables
+   * @param id the id of the set's expression
+   * @param implied the only value with which the step can match the event's arguments or variables
    */
   pick({ name, id: nondet }: QuintOpDef, id: bigint, set: Value, implied: Value | undefined): Value | undefined {
     const named = this.guide.picks?.get(name)?.get(nondet);
@@ -113,7 +114,11 @@ export class Choices {
     this.madeCall ||= call.args.every((arg, place) => arg.equals(given[place]));
   }
 
-  /** @param passesOn whether to keep a failure from inside the expression, as the more specific reason */
+  /**
+   * Records the expression `id` as the reason why the evaluation is false.
+   *
+   * @param passesOn whether to keep a failure from inside the expression instead, as the more specific reason
+   */
   blame(id: bigint, passesOn: boolean, operands: readonly Operand[] = []): void {
     if (!passesOn || this.failure === undefined)
       this.failure = { kind: 'guard', id, operands, isGuided: this.madeCall };

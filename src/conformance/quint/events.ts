@@ -76,6 +76,8 @@ export async function readRecords(file: string, notes: string[]): Promise<Record
 }
 
 /**
+ * Parses the records of a file as events.
+ *
  * @param notes gets a note about the fields that are ignored
  * @throws AssayError `bad-file`
  */
@@ -104,7 +106,8 @@ export function itfStatesOf(records: readonly Recorded[]): readonly unknown[] | 
 }
 
 /**
- * The first state of ITF is a result of `init`, and each other a result of `step`.
+ * Converts the states of an ITF trace to events. The first state is a result of the action `init`, and each later one a
+ * result of `step`.
  *
  * @throws AssayError `bad-file`
  */

@@ -113,7 +113,12 @@ export class Follower {
     return this.rules.invariants.size === 0 ? found : this.judge(found, step);
   }
 
-  /** @param mustBeWhole whether to return undefined if the action turns out to be only part of a step */
+  /**
+   * Tries every combination of the action's choices from each candidate, and keeps the results that match the event.
+   *
+   * @param mustBeWhole whether to return undefined if the action leaves a variable unassigned, and so is only part of a
+   *   step
+   */
   private search(
     from: readonly Candidate[],
     step: Step,

@@ -61,7 +61,11 @@ export function describeChange(variable: keyof Server, server: Server, former: u
   }
 }
 
-/** @param sender the sender of the last message, if it leads the server's term */
+/**
+ * Describes what a server may do instead of a refused `BecomeFollower`.
+ *
+ * @param sender the sender of the last message, if it leads the server's term
+ */
 export function describeFollowing(server: Server, sender: number | undefined): string {
   if (server.state === 'Leader') return 'stay leader, or to step down without following another node of its term';
   return sender === undefined

@@ -4,7 +4,10 @@ import { describeWait } from './describe-allowed.js';
 import { type Node, take } from './shown-changes.js';
 import { sameMessage } from './traced-messages.js';
 
-/** The rule that sends each type of message. A leader's messages are the parameters of their actions. */
+/**
+ * For each type of message, the rule that sends it. The actions that send a leader's messages take the message itself
+ * as their parameter.
+ */
 export const SENT_BY: Readonly<Record<RaftMessage['type'], string>> = {
   AppendEntriesRequest: 'AppendEntries',
   InstallSnapshotRequest: 'SendSnapshot',

@@ -18,7 +18,10 @@ export type Node = TracedNode<Server, RaftMessage>;
 // A `Receive` changes the specification's state immediately. These functions compare that state with the events that
 // follow.
 
-/** Runs the handlers for a message. The trace must then show each of the variables below that they changed. */
+/**
+ * Runs the specification's handlers for a received message. For each variable that they change, requires the node's
+ * next events to show that change.
+ */
 export function handle(node: Node, message: RaftMessage): void {
   const before = node.state;
   node.receive(message);
@@ -47,7 +50,10 @@ export function inTerm(node: Node, { term }: { readonly term: number }): void {
   else node.refuse('UpdateTerm', `to act in term ${currentTerm}, not in term ${term}`, { currentTerm: term });
 }
 
-/** The event records a change of this variable. A step of the specification must have made that change. */
+/**
+ * Handles an event that records a change of `variable` to `value`. Refuses the event unless a step of the specification
+ * has made exactly that change.
+ */
 export function showsChange<Name extends keyof Server>(
   node: Node,
   variable: Name,
@@ -59,12 +65,18 @@ export function showsChange<Name extends keyof Server>(
   else node.refuse(rule, `to ${describeChange(variable, node.state, former)}`, { [variable]: value });
 }
 
-/** The first index up to `end` at which the last message has changed the log, if the trace has yet to show that. */
+/**
+ * The first log index, up to `end`, that the last message has changed in the specification but not yet in the trace.
+ * Undefined if there is none.
+ */
 export function firstUnshown(node: Node, end: number): number | undefined {
   return difference(node.shown('log'), node.state.log, end);
 }
 
-/** A follower records that these entries replace its log from index `from` on. */
+/**
+ * Checks a follower's `Append`, which replaces its log from index `from` on with `entries`. The specification must have
+ * made the same change.
+ */
 export function showsAppended(node: Node, from: number, entries: readonly Entry[]): void {
   const { log } = node.state;
   const former = node.shown('log');
@@ -76,7 +88,10 @@ export function showsAppended(node: Node, from: number, entries: readonly Entry[
   }
 }
 
-/** A node records that it has learned this commit index from its leader. */
+/**
+ * Checks a follower's `AdvanceCommit`. The specification must have reached the same commit index, and the node must
+ * have recorded the entries up to it.
+ */
 export function showsCommitted(node: Node, commitIndex: number): void {
   const rule = 'AcceptAppendEntriesRequest';
   const lacking = firstUnshown(node, commitIndex);
@@ -86,7 +101,10 @@ export function showsCommitted(node: Node, commitIndex: number): void {
   else showsChange(node, 'commitIndex', commitIndex, rule);
 }
 
-/** A follower records that it has this log after it installed a snapshot up to `index`. */
+/**
+ * Checks a follower's `InstallSnapshot`. The specification must have installed a snapshot up to `index` too, and its
+ * log must equal `recorded`.
+ */
 export function showsInstalled(node: Node, index: number, recorded: Server['log']): void {
   const { state } = node;
   const { log } = state;
@@ -113,7 +131,10 @@ export function showsInstalled(node: Node, index: number, recorded: Server['log'
   });
 }
 
-/** A leader records an `Append` without entries, which drops its log from index `from` on. */
+/**
+ * Checks a leader's `Append` without entries. It would drop the log from index `from` on, so it is refused unless
+ * `from` is just past the end.
+ */
 export function appendsNothing(node: Node, event: { readonly term: number; readonly from: number }): void {
   const { log } = node.state;
   inTerm(node, event);
@@ -123,7 +144,10 @@ export function appendsNothing(node: Node, event: { readonly term: number; reado
   });
 }
 
-/** The node takes an action, so it has finished with its last message. */
+/**
+ * Takes an action that counts as the node's next input. By then, the trace must have shown all effects of the node's
+ * last message.
+ */
 export function input(node: Node, event: { readonly term: number }, action: string, parameters?: object): void {
   node.settle();
   inTerm(node, event);
@@ -131,9 +155,11 @@ export function input(node: Node, event: { readonly term: number }, action: stri
 }
 
 /**
- * Takes an action that does not count as the node's next input. It sees the state as the trace has shown it: a leader
- * that has committed its own removal leads until it records becoming a follower, and a follower keeps its old state
- * machine until it records installing a snapshot.
+ * Takes an action that may occur before the trace has shown all effects of the last message, such as `Apply`.
+ *
+ * In two cases, the action runs on the state that the trace has shown so far. A leader that has committed its own
+ * removal still leads until it records becoming a follower. A follower keeps its old state machine until it records
+ * installing a snapshot.
  */
 export function take(node: Node, action: string, parameters: object): void {
   const { state, currentTerm, snapshotIndex } = node.state;

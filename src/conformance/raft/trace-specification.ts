@@ -11,7 +11,7 @@ import { raftCheckers } from './checkers.js';
 import { Observations } from './partial/observed.js';
 import { RaftPartial } from './partial/raft-partial.js';
 
-/** Traces of other implementations of Raft. */
+/** Lets `assay spec trace` check traces that other implementations of Raft recorded. */
 export const raftTraceSpecification = {
   accepts: 'partial-traces',
   survey: (): PartialTraceSurvey => new RaftTraceSurvey(),
@@ -44,8 +44,8 @@ class RaftTraceSurvey implements PartialTraceSurvey {
   }
 
   /**
-   * Does not check whether voters ignore candidates for long enough after they heard from a leader: each node has its
-   * own clock, and the election timeout is unknown.
+   * Creates the checkers for a complete trace. They do not check how long voters ignore candidates after hearing from a
+   * leader, because each node has its own clock and the election timeout is unknown.
    */
   checkers(nodes: readonly NodeId[]): Checker[] {
     const preVote = this.observations.tells('BecomePreCandidate');

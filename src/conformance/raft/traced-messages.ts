@@ -19,14 +19,17 @@ const NO_ENTRIES: readonly Entry[] = [];
 /** Converts the values in a trace to those of the specification. */
 export class Translation {
   private readonly numbers: Map<NodeId, number>;
-  /** The entries with a configuration, by their index. */
+  /** The configuration entries seen so far, by log index. */
   private readonly changes = new Map<number, readonly Entry[]>();
 
   constructor(nodes: readonly NodeId[]) {
     this.numbers = new Map(nodes.map((id, number) => [id, number]));
   }
 
-  /** The server's number. A server outside the cluster gets one too, but never votes or has an entry. */
+  /**
+   * The server's number in the specification. An id outside the cluster gets a new number, but that server never votes
+   * or has an entry.
+   */
   server(id: NodeId): number {
     const number = this.numbers.get(id) ?? this.numbers.size;
     this.numbers.set(id, number);
@@ -241,15 +244,20 @@ export function sameMessage(specified: RaftMessage, recorded: RaftMessage): bool
 }
 
 /**
- * Whether two responses agree on where the snapshot piece ended. Tolerates a bug of earlier releases: in a Docker run,
- * they stored a piece of 604 characters as "14 characters", the length of the text "604 characters".
+ * Whether two responses agree on where the snapshot piece ended.
+ *
+ * Also accepts traces of Docker runs of earlier releases, which had a bug. They recorded a piece of 604 characters as
+ * "14 characters", which is the length of the text "604 characters".
  */
 function sameEnd({ answered: own }: InstallSnapshotResponse, { answered }: InstallSnapshotResponse): boolean {
   if (own === undefined || answered === undefined || own.end === answered.end) return true;
   return own.end - own.offset === `${answered.end - own.offset} characters`.length;
 }
 
-/** Whether round and send time match. The time in a response to a former leader is ignored. */
+/**
+ * Whether the round and the send time match. The time is ignored if the specification has `LONG_AGO`, as in a response
+ * to a former leader.
+ */
 function sameStamp({ round, sentAt }: Stamp, recorded: Stamp): boolean {
   return (round === undefined || round === recorded.round) && (sentAt === LONG_AGO || sentAt === recorded.sentAt);
 }

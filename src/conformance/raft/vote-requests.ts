@@ -24,7 +24,10 @@ const IN_BACKGROUND: ReadonlySet<string> = new Set([
   'Send',
 ]);
 
-/** Handles a vote or pre-vote request. Only the node's next event shows whether it ignores the candidate. */
+/**
+ * Handles a vote or pre-vote request. A node that hears from a leader may ignore the request. In that case the choice
+ * of handler is deferred, because only the node's next event shows what it did.
+ */
 export function receiveRequest(
   node: Node,
   request: RequestVoteRequest | PreVoteRequest,
@@ -37,7 +40,8 @@ export function receiveRequest(
   const deniesAnyway = staysInTerm && failedGuard(conditions, state, request, self) !== undefined;
   if (deniesAnyway || !stickToLeader || !node.allows('IgnoreVoteRequest', request)) {
     handle(node, request);
-    // A pre-candidate of an earlier term learns only from this answer that it is behind.
+    // Require an answer to a pre-vote request that the node may not ignore. Only that answer tells a pre-candidate of
+    // an earlier term that it is behind.
     if (isPreVote && (!stickToLeader || request.term <= state.currentTerm))
       node.expectAnswer('PreVoteResponse', 'HandlePreVoteRequest');
     return;
@@ -51,7 +55,7 @@ export function receiveRequest(
     else if (grants === undefined && !mayDoBoth && IN_BACKGROUND.has(next.name)) node.beforeNext(choose);
     else {
       node.take('IgnoreVoteRequest', request);
-      // The response may be sent later.
+      // Also handle the request, so that a grant is accepted if the node sends it later.
       if (grants === undefined && mayDoBoth) handle(node, request);
     }
   });

@@ -1,10 +1,13 @@
 import type { Configuration } from '../../core/history/trace.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
 
-/** Whether the node at this index in the cluster has granted, acknowledged or answered something. */
+/**
+ * A predicate over nodes, by their index in the cluster: for example, whether a node has granted its vote or
+ * acknowledged an entry.
+ */
 type Has = (place: number) => boolean;
 
-/** The configurations of one cluster. */
+/** Creates the {@link Voters} for each configuration of one cluster. */
 export class Configurations {
   private readonly places: ReadonlyMap<NodeId, number>;
   /** Before the first change, all nodes vote. */
@@ -24,7 +27,7 @@ export class Configurations {
 /** A list of voters, of which a majority decides. */
 interface List {
   readonly ids: readonly NodeId[];
-  /** Their indexes in the cluster; -1 for a node that is not in it. */
+  /** The voters' indexes in the cluster; -1 for a voter that is not in the cluster. */
   readonly places: readonly number[];
   readonly majority: number;
 }
@@ -63,7 +66,9 @@ export class Voters {
     return this.lists.length > 1 && this.configuration.held !== true;
   }
 
-  /** How many more nodes are needed for a majority; 0 if the nodes for which `has` is true already form one. */
+  /**
+   * How many more nodes are needed for a majority, besides those for which `has` is true. 0 if they already form one.
+   */
   lacking(has: Has): number {
     let lacking = 0;
     for (const list of this.lists) lacking = Math.max(lacking, list.majority - countOf(list, has));
@@ -92,7 +97,10 @@ export class Voters {
     return counted.size;
   }
 
-  /** "1 of the 2 votes that it needs"; after a change, with the names of the voters. */
+  /**
+   * Describes how far a count falls short: "1 of the 2 votes that it needs". After a membership change, it also names
+   * the voters.
+   */
   tally(what: string, has: Has): string {
     const [first, second] = this.lists as [List, List?];
     const need = `${countOf(first, has)} of the ${first.majority} ${what} that it needs`;
@@ -104,7 +112,7 @@ export class Voters {
     return `${need} from ${first.ids.join(', ')}${joint}`;
   }
 
-  /** "the voters n1, n2 and the learner n3". */
+  /** Describes the configuration: "the voters n1, n2, and the learner n3". */
   describe(): string {
     const { voters, next, learners = [] } = this.configuration;
     const joint = next === undefined ? '' : `, on the way to ${inWords('voter', next)}`;

@@ -5,7 +5,7 @@ import { count } from '../../core/kernel/count.js';
 
 type Paints = Readonly<Record<'bold' | 'cyan' | 'dim', (text: string) => string>>;
 
-/** The violated rule, then the steps that lead to the violation. */
+/** Describes a counterexample as lines of text: the violated rule, then the steps that lead to the violation. */
 export function violationStory(
   specification: AnySpecification,
   violation: Counterexample | undefined,

@@ -33,7 +33,8 @@ export class WrittenEvents {
   }
 
   /**
-   * The first pass. `position` must increase from event to event.
+   * The first pass: validates an event, and records its position and the nodes that it mentions. `position` must
+   * increase from event to event.
    *
    * @throws AssayError `bad-file` if `json` is not an event
    */
@@ -54,10 +55,11 @@ export class WrittenEvents {
   }
 
   /**
-   * The second pass.
+   * Creates the checker for the second pass.
    *
-   * @param nodes in the order of the specification's numbers
-   * @param isOneList whether the positions of different nodes' events can be compared
+   * @param nodes the cluster, in the order of the specification's node numbers
+   * @param isOneList whether all events come from one list, so that the positions of different nodes' events can be
+   *   compared
    */
   checker(nodes: readonly NodeId[], isOneList: boolean): { observe: WrittenEvents['survey']; conclude(): CheckResult } {
     const { leastNodes } = this.protocol;
@@ -73,7 +75,8 @@ export class WrittenEvents {
     const mapping = mappingOf(this.protocol, nodes);
     const { name } = mapping.specification;
     const positionsOf = (node: number): readonly number[] => this.positions.get(nodes[node] as NodeId) ?? [];
-    // If per-node files were merely concatenated, the events are in no global order.
+    // Compare positions across nodes only if their events are interleaved. If per-node files were merely concatenated,
+    // positions say nothing about the order of events.
     const isInterleaved = isOneList && this.turns > this.positions.size;
     const checker = stepsChecker({
       ...{ name: `${name}-steps`, title: name, nodes, mapping, isOwn: true },

@@ -200,7 +200,11 @@ export class Promptness {
     if (this.duties.cluster.setting.bounds.macs) this.demandBeginning();
   }
 
-  /** @param carrier the replica that delivered the message, which need not be its author */
+  /**
+   * Records the steps that a received message demands.
+   *
+   * @param carrier the replica that delivered the message, which need not be its author
+   */
   afterReceive(message: PbftMessage, carrier: number, content: unknown): void {
     const { node, duties, mailbox } = this;
     const { state } = node;

@@ -25,7 +25,11 @@ export class HeardViewChanges {
     return Math.max(-1, ...this.kept.map(({ view }) => view));
   }
 
-  /** @param current the receiver's view: VIEW-CHANGEs for earlier views may be forgotten */
+  /**
+   * Records a received VIEW-CHANGE.
+   *
+   * @param current the receiver's view: VIEW-CHANGEs for earlier views may be forgotten
+   */
   hear(change: SignedViewChange, current: number): void {
     const { view } = change;
     const content = contentHash(change);

@@ -97,7 +97,11 @@ export class RecordedConfigurations {
     }
   }
 
-  /** @param before index of the entry before the first one */
+  /**
+   * Records the configurations among these entries.
+   *
+   * @param before index of the entry before the first one
+   */
   private addEntries(before: number | undefined, entries: Entries = []): void {
     entries.forEach(({ term, configuration }, place) => {
       this.incomplete ||= term === undefined;

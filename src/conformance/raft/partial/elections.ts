@@ -113,9 +113,10 @@ function pinned(state: PossibleState, term: number, recordsRoles: boolean): Poss
 }
 
 /**
- * The node records a step, with or without its term. If the term is missing, the node may have entered a later one.
+ * Updates the node's term from an event. If the event has no term, widens the possible terms, because the node may have
+ * entered a later one.
  *
- * @param staysInTerm whether the trace would have shown a change of term
+ * @param staysInTerm whether the trace would have shown a change of term, so that no widening is needed
  */
 export function showsTerm(
   context: PartialContext,
@@ -223,7 +224,8 @@ export function lead(
 }
 
 /**
- * LeaderCompleteness. A leader's log only grows, so its length at any step bounds its length at the election.
+ * Checks LeaderCompleteness: the leader's log must reach every index that was committed in an earlier term. Any step of
+ * the leader can be used, because its log only grows: it was at most as long at the election.
  *
  * @param verb `became` if the step is the election itself, otherwise `was`
  */
@@ -373,8 +375,8 @@ export function roleOf(
 }
 
 /**
- * §5.2, §5.4.1: a node votes once in a term, for a candidate that asked for its vote and whose log is at least as
- * up-to-date.
+ * Handles an event that shows the node's vote. A node may vote only once in a term, for a candidate that asked for its
+ * vote and whose log is at least as up-to-date (§5.2, §5.4.1).
  *
  * @param vote null if the node records that it has not voted
  */

@@ -313,8 +313,8 @@ export class PartialNode {
   }
 
   /**
-   * Whether the nodes for which `has` is true may be a majority, if the node is in this state. They may be if the voters
-   * are unknown.
+   * Whether the nodes for which `has` is true may be a majority of the voters, if the node is in this state. Always
+   * true if the voters are unknown.
    *
    * @param elected term of the election, if the question is whether the node won one
    */

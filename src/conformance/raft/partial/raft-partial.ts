@@ -246,8 +246,10 @@ export class RaftPartial {
   }
 
   /**
+   * Returns the verdict. Called once, after the last event.
+   *
    * @param unread number of lines that could not be read
-   * @param kinds what these lines are, in words
+   * @param kinds a description of those lines, for the summary
    */
   conclude(unread: number, kinds = ''): PartialTraceResult {
     this.receivedWasSent();

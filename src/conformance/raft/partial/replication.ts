@@ -283,7 +283,7 @@ export function leaderEndsWith(
 }
 
 /**
- * The node records its commit index, which may have advanced (§5.3, §5.4.2).
+ * Handles an event that shows the node's commit index, and checks any advance (§5.3, §5.4.2).
  *
  * @param advanced whether the event is an advance of the commit index, and not just a report of the node's state
  */
@@ -432,7 +432,8 @@ function leaderCommitted(
 }
 
 /**
- * StateMachineSafety: all nodes commit the same entry at an index, as far as terms are known.
+ * Checks StateMachineSafety as far as terms are known: the node's entry at `index` must have the same term as the entry
+ * that others committed there.
  *
  * @param notes whether to keep the term of the node's entry for later comparisons
  */

@@ -172,7 +172,11 @@ export class Coverage {
     }
   }
 
-  /** @param timeUs the last time at which the node surely had its former role */
+  /**
+   * Counts the coverage points of a change of role or term.
+   *
+   * @param timeUs the last time at which the node certainly had its former role
+   */
   private changesRole(rule: string, node: Tracked, { self, before, after }: RaftStep, timeUs: Micros): void {
     const { times } = this;
     const { leadership } = node;

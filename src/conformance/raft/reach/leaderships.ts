@@ -53,7 +53,11 @@ export class Leaderships {
     return leadership;
   }
 
-  /** @param toUs time of the last event that shows the node leading */
+  /**
+   * Ends a leadership, and counts its overlaps with the leaderships of other nodes.
+   *
+   * @param toUs time of the last event that shows the node leading
+   */
   end(ended: Leadership, toUs: Micros): void {
     ended.toUs = toUs;
     for (const other of this.kept) {

@@ -31,11 +31,11 @@ interface Configured {
 }
 
 /**
- * SnapshotConfiguration: the entries that a snapshot covers may include configuration changes, so the snapshot must
- * carry the latest of those configurations (thesis §5.1).
+ * Checks SnapshotConfiguration. The entries that a snapshot covers may include configuration changes, so the snapshot
+ * must carry the latest of those configurations (thesis §5.1).
  *
  * @param snapshot the configuration that a node's snapshot has
- * @param end the last entry that it covers, in another node's log
+ * @param end the last entry that the snapshot covers, in another node's log
  */
 export function sameVoters(cluster: Cluster, snapshot: Configured, end: Cell): void {
   if (snapshot.voters.equals(end.voters)) return;

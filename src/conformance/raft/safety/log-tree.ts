@@ -65,8 +65,8 @@ export class LogTree {
   }
 
   /**
-   * The cell of the last entry that a snapshot covers. Index and term identify an entry (Log Matching), so it is the cell
-   * of any log that has them; otherwise a new cell without a parent.
+   * Finds the cell of the last entry that a snapshot covers. Index and term identify an entry (Log Matching), so any
+   * existing cell with both is the right one. If there is none, creates a cell without a parent.
    *
    * @param voters the snapshot's voters; default: the initial ones
    */

@@ -110,7 +110,11 @@ function accepts(
   else if (entry !== undefined) node.holds({ term, entry, line: event.line, by: 'acknowledged' });
 }
 
-/** @param hasAppended whether the node claims to have the leader's entries that follow `lacked` */
+/**
+ * Reports a follower that acknowledged a log although it cannot have the entry `lacked`.
+ *
+ * @param hasAppended whether the node claims to have the leader's entries that follow `lacked`
+ */
 function acceptsWithout(sighting: Sighting, term: number, lacked: Point, hasAppended: boolean): void {
   const { context, node, peer } = sighting;
   const never = `No message had brought ${node.id} the entry at ${inWords(lacked)}.`;

@@ -47,9 +47,10 @@ export function describeHolding({ id }: WatchedNode, { term, entry, line, by }: 
 }
 
 /**
- * §5.1: a node grants or accepts only a request of its current term. Returns whether that may be so.
+ * Checks that a request which the node granted or accepted was of its current term (§5.1). Returns false if it reported
+ * a violation.
  *
- * @param did "voted for n1"
+ * @param did what the node did, for the report: "voted for n1"
  * @param term the term of the response
  */
 export function isCurrent(sighting: Sighting, receipt: Receipt | undefined, term: number, did: string): boolean {
