@@ -35,16 +35,18 @@ const LEADER_TIMEOUT_MS = 10_000;
 /** Time between checks for operations whose client broke its own timeout. */
 const EXPIRY_INTERVAL_US = 1_000_000;
 
-/** Higher than the id of any process of the load. */
+/** The first id for client processes of the last phase. It is higher than the id of any client process of the load. */
 const FIRST_LATE_PROCESS = 1_000_000_000;
 
 /**
- * On a machine that loses time, a quiet period is extended to at most `times` its length, or by `moreUs` if that is
- * longer.
+ * Limits how far {@link RunPhases.leaveAlone} extends a wait to make up for a slow machine: to `times` its length, or
+ * by `moreUs` if that is longer.
  */
 const MOST_QUIET = { times: 5, moreUs: usFromMs(30_000) } as const;
 
-/** How many operations are repeated in the last phase. With most workloads, that includes an update. */
+/**
+ * How many of the run's first operations are repeated in the last phase. With most workloads, that includes an update.
+ */
 const LONE_OPERATIONS = 4;
 
 interface PhasesContext {
@@ -54,7 +56,7 @@ interface PhasesContext {
   readonly recorder: Recorder;
   readonly cues: Cues;
   readonly liveness: Liveness;
-  /** Passes the event to `liveness` too. */
+  /** Records an event of the last phase, and passes it to `liveness`. */
   readonly recordLater: (event: LivenessEvent) => void;
   readonly random: Random;
   readonly signal: AbortSignal;
@@ -206,11 +208,11 @@ export class RunPhases {
     const recoveryDeadlineUs = clock.nowUs() + usFromMs(recoveryMs);
     recovery.begin(clock.nowUs());
     while (!recovery.isDone && clock.nowUs() < recoveryDeadlineUs) await sleep(clock, usFromMs(50));
-    // A later request of another kind can make `isDone` false again.
+    // Remember the result now: `isDone` can become false again, for example when the workload issues its first read.
     const hasRecovered = recovery.isDone;
     await (nodeClientsEnded ? Promise.all([load.stop(), nodeClientsEnded]) : load.stop());
 
-    // Where reads may be stale, replicas get time to exchange what they have.
+    // If the system allows stale reads, wait before the final reads, so that the replicas can converge.
     const mayBeStale =
       promiseOf(plan.system, plan.systemOptions) !== 'linearizable' ||
       isolationOf(plan.system, plan.systemOptions) !== 'strict-serializable';
@@ -226,7 +228,8 @@ export class RunPhases {
       untilUs: clock.nowUs() + usFromMs(recoveryMs),
       pauseUs: isSticky ? RETRY_PAUSES_US.sticky : RETRY_PAUSES_US.usual,
       isSticky,
-      // Keep waiting in virtual time: it costs nothing, and a seed's events stay the same.
+      // In virtual time, keep retrying at the same node: waiting costs nothing there, and leaving would change the
+      // events of existing seeds.
       leavesNodeAtOnce: !plan.traits.virtualTime,
     };
     const refused = await load.performAll(this.finalReads, retries);
@@ -261,7 +264,8 @@ export class RunPhases {
       ...{ ...common, asksEachNode, virtualTime: traits.virtualTime, operationTimeoutMs: options.operationTimeoutMs },
       newWorkload: () => createWorkload(plan, random.fork('second look')),
     });
-    // A run that predates the check of membership changes keeps its verdict when it is replayed.
+    // Skip the examination when replaying a run from before the check of membership changes, so that the run keeps its
+    // verdict.
     const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;
     if (electionMs !== undefined && reportsLeader(plan) && settled && !convergence.failure) {
       await examine(loneRequests, { ...common, electionMs, reads: this.finalReads, operations: this.firstOperations });
@@ -340,7 +344,7 @@ export class RunPhases {
       newClient: (process) =>
         this.newClient(process, {
           timeoutMs: options.operationTimeoutMs,
-          // Not set in the simulator, where it would change the events of a seed.
+          // `place` is left out in the simulator, where it would change the events of existing seeds.
           ...(!plan.traits.replayable && { place: process % processesOf(options) }),
         }),
       onOutcome,

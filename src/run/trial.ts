@@ -15,8 +15,8 @@ export function isCutShort({ error, cutOff }: RunRecord, signal: AbortSignal): b
 }
 
 /**
- * Performs one of many runs on this thread. A run of servers is never cut off for lack of time, because it has already
- * cost too much.
+ * Performs one of many runs on this thread. A run with real servers is never cut off for lack of time, because too much
+ * has already been spent on it.
  */
 export async function performTrial(options: RunOptions, environment: TrialEnvironment): Promise<RunRecord> {
   const traits = traitsOf(options.backend, environment.catalogue);

@@ -21,9 +21,9 @@ export interface TriedRun {
  * Performs a replayable run in memory, and gives it a folder only if `keeps` says so, because a report costs more than
  * a short run.
  *
- * A kept run is performed a second time up to the same point, unless it was cut short. For a violation or a harness
- * failure, `reproduced` says whether it occurred again. The folder shows what was seen first, and is written even after
- * the signal was aborted. The listeners see only the first execution.
+ * A kept run is executed a second time up to the same point, unless it was cut short. For a violation or a harness
+ * failure, `reproduced` says whether it occurred again. If the two executions differ, the folder normally shows the
+ * first. The folder is written even after the signal was aborted. The listeners see only the first execution.
  *
  * @throws AssayError as `executeRun` does
  */
@@ -48,7 +48,7 @@ export async function tryRun(
     // happened too.
     const stands = (second: RunRecord) =>
       isSameRun(first, second) || (first.verdict !== 'invalid' && second.verdict === 'invalid' && keeps(second));
-    // If the second execution cannot even start, the first is still stored.
+    // Ignore errors of the second execution: if it cannot even start, the first is still stored.
     const again = isCutShort(first, environment.signal)
       ? undefined
       : await performTrial(options, {
@@ -95,10 +95,10 @@ function comparedWith(record: RunRecord, other: RunRecord): RunRecord {
   return { ...told, reproduced, narrative: [...leadOf({ ...record, reproduced }), ...rest] };
 }
 
-/** Undefined if the record has no failure. */
+/** Whether the other run has the same failure as `record`. Undefined if `record` has no failure. */
 function hasFailureOf(record: RunRecord, { checks, error }: RunRecord): boolean | undefined {
   const failure = firstFailureOf(record);
   if (!failure) return record.error && error !== undefined && describeError(error) === describeError(record.error);
-  // A checker need not describe its violation in an anomaly.
+  // Also compare the failures directly, because a checker may report a violation without an anomaly.
   return findingOf(checks, failure) !== undefined || isDeepStrictEqual(failure, firstFailureOf({ checks }));
 }

@@ -1,6 +1,6 @@
 import type { PatchedMutant } from '../../core/contracts/mutant.js';
 
-/** Two groups between which the ranges go back and forth. */
+/** Options for only two groups, one initial and one spare, between which the ranges keep moving back and forth. */
 const RESTLESS = { groups: 1, rebalanceMs: 200 } as const;
 const SHORT = { timeLimitMs: 6000 } as const;
 
@@ -98,7 +98,8 @@ export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
      const outcome = this.store.execute(operation);
 `,
     kill: {
-      // A command must be executed just before its leader dies, and its range must move before the client retries it.
+      // To expose the bug, a command must be executed just before its leader dies, and its range must move before the
+      // client retries it.
       nemesis: 'kill:target=any,duration=300ms,interval=300ms',
       options: { groups: 1, rebalanceMs: 50 },
       workload: 'append',

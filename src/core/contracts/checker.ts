@@ -99,7 +99,7 @@ export interface Anomaly {
   readonly states?: ObjectStates;
 }
 
-/** The states of an object in one order of its operations that explains every result before the violation. */
+/** An object's successive states, in an order of its operations that explains every result before the violation. */
 export interface ObjectStates {
   /** The object's name: "k2". */
   readonly object: string;
@@ -153,8 +153,9 @@ export interface Checker {
   /** `history`: operations, faults, phases and the nodes' status. `trace`: the protocol steps that the nodes recorded. */
   readonly reads: 'history' | 'trace';
   /**
-   * True if a violation found in a prefix of a run stays a violation whatever follows. Only such a checker can make a
-   * run invalid that was cut off. A hunt may create extra instances of it to judge a run in progress.
+   * True for a safety property: a violation in a prefix of the run stays a violation whatever follows. If a run is cut
+   * off, only safety checkers can make it invalid. A hunt may create extra instances of a safety checker to judge a run
+   * in progress.
    */
   readonly isSafety?: boolean | undefined;
   observe(event: RunEvent): void;

@@ -12,13 +12,16 @@ export interface CoverageClass {
   /** Where the protocol's paper describes it: `§5.4.2`, `thesis §9.6`. */
   readonly source: string;
   /**
-   * Set for classes that a certification requires: the profile `quick` requires the `common` ones, `standard` also the
-   * `uncommon` ones, `thorough` all. Absent: no profile requires the class.
+   * Set for classes that a certification requires. The profile `quick` requires the `common` classes, `standard` also
+   * the `uncommon` ones, and `thorough` all of them. Absent: no profile requires the class.
    */
   readonly rarity?: Rarity | undefined;
   /** Nemeses that lead to this behaviour, for the report. */
   readonly by?: string | undefined;
-  /** Whether this class is a lie that honest nodes must reject. A certification lists the lies that no traitor told. */
+  /**
+   * Whether this class is a traitor's lie that honest nodes must reject. A certification lists those that never
+   * occurred.
+   */
   readonly guard?: boolean | undefined;
 }
 

@@ -79,8 +79,8 @@ export function flatSystem<Schema extends OptionsSchema>(definition: SystemDefin
       }
       flat[name] = value;
     }
-    // `consistency` has no default here. If the adapter spreads another system (`...base`), a default would silently
-    // replace that system's weaker promise.
+    // Require `consistency` instead of giving it a default. If the adapter spreads another system (`...base`), a
+    // default would silently replace that system's weaker promise.
     if (group === 'promises' && flat.promises === undefined) {
       throw refuse('has `promises` without `consistency`', "Add it: 'linearizable', 'sequential' or 'eventual'.");
     }
@@ -89,9 +89,10 @@ export function flatSystem<Schema extends OptionsSchema>(definition: SystemDefin
 }
 
 /**
- * Whether a field of an adapter is meant as a group. Adapters may have custom fields, even under a group's name. An
- * object under a group's name is a group if any of its fields is a grouped field, perhaps misspelt. An object under
- * another name is a misspelt group only if all its fields are grouped fields.
+ * Whether a field of an adapter is meant as a group. The name alone does not decide this, because adapters may have
+ * custom fields, even under a group's name.
+ * - An object under a group's name is a group if any of its fields belongs to some group, perhaps misspelt.
+ * - An object under another name counts as a misspelt group only if all its fields belong to some group.
  */
 function isGroup(name: string, value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;

@@ -1,6 +1,9 @@
 import type { Consistency } from './consistency.js';
 
-/** Weakest first. Neither of repeatable read and snapshot isolation implies the other. */
+/**
+ * The isolation levels, weakest first. Repeatable read and snapshot isolation are incomparable: neither implies the
+ * other.
+ */
 export const ISOLATION_LEVELS = [
   'read-uncommitted',
   'read-committed',
@@ -12,8 +15,12 @@ export const ISOLATION_LEVELS = [
 ] as const;
 
 /**
- * In this order: Adya's PL-1, PL-2 and PL-2.99; snapshot isolation, with snapshots that may be stale; PL-3; serializable
- * with the order of each session (Daudjee & Salem, ICDE 2004); serializable with the order in real time.
+ * An isolation level. The definitions are:
+ * - `read-uncommitted`, `read-committed`, `repeatable-read`: Adya's PL-1, PL-2 and PL-2.99.
+ * - `snapshot-isolation`: snapshots may be stale.
+ * - `serializable`: Adya's PL-3.
+ * - `strong-session-serializable`: also keeps the order within each session (Daudjee & Salem, ICDE 2004).
+ * - `strict-serializable`: also keeps the order in real time.
  */
 export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 

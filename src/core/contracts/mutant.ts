@@ -1,8 +1,9 @@
 /**
- * What step conformance (`raft-steps`) finds in a run in which the bug took effect. `rule` is a rule that the run
- * violates, possibly among others. `onlyIf` says what else must happen after the effect for that rule to be violated.
- * `blind` explains why the specification allows every step despite the bug. `safety` is the rule of `raft-safety` that
- * the run violates, if any.
+ * What step conformance (`raft-steps`) is expected to find in a run in which the bug took effect.
+ * - `rule`: a rule that the run violates, possibly among others.
+ * - `onlyIf`: what else must happen, after the bug took effect, for that rule to be violated.
+ * - `blind`: why the specification allows every step despite the bug.
+ * - `safety`: the rule of `raft-safety` that the run violates, if any.
  */
 export type StepVerdict =
   | { readonly rule: string; readonly onlyIf?: string; readonly safety?: string }
@@ -30,13 +31,17 @@ export interface KillHint {
   /** How many seeds to try so that at least one shows the bug. Default: 5. */
   readonly seeds?: number;
   /**
-   * The check that notices the bug; others may notice it as well. `history`: the clients' operations; `trace`: the safety
-   * properties over the nodes' traces; `steps`: step conformance; `availability`: recovery and availability;
-   * `steady-service`: service while a minority is down; `catch-up`: no node is left behind; `membership`: changes of the
-   * members finish.
+   * The check that notices the bug. Others may notice it as well.
+   * - `history`: the checks of the clients' operations.
+   * - `trace`: the safety properties over the nodes' traces.
+   * - `steps`: step conformance.
+   * - `availability`: the cluster recovers and serves.
+   * - `steady-service`: the cluster serves while a minority is down.
+   * - `catch-up`: no node is left behind.
+   * - `membership`: membership changes finish.
    */
   readonly noticedBy: 'history' | 'trace' | 'steps' | 'availability' | 'steady-service' | 'catch-up' | 'membership';
-  /** Why random faults do not show the bug. Tests then do not expect that it is noticed. */
+  /** If set, the reason why random faults do not expose the bug. Tests then do not expect it to be noticed. */
   readonly notYet?: string;
   readonly steps?: StepVerdict;
 }

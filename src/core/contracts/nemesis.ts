@@ -78,16 +78,20 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    */
   readonly essential?: FaultKind;
   /**
-   * Whether its `power` faults have `damage`. Only guests in the simulator support that, so other runs are refused
-   * before they begin. Absent: false.
+   * Whether this nemesis damages files, that is, whether its `power` faults have `damage`. Only guests in the simulator
+   * support that, so other runs are refused before they begin. Absent: false.
    */
   damagesFiles?(options: z.output<Schema>): boolean;
   /**
-   * Whether its `pause` faults have `oneThread`. Only Linux programs in the simulator support that. Other runs are
-   * refused if the user named this nemesis, and otherwise skip it. Default: false.
+   * Whether this nemesis stalls single threads, that is, whether its `pause` faults have `oneThread`. Only Linux
+   * programs in the simulator support that. Other runs are refused if the user named this nemesis, and otherwise skip
+   * it. Default: false.
    */
   readonly needsThreads?: boolean;
-  /** The `staysAt` of its `remove-member` faults. Runs of a system that lacks this stage are refused before they begin. */
+  /**
+   * The stage at which this nemesis halts a membership change: the `staysAt` of its `remove-member` faults. If the
+   * system does not support that stage, the run is refused before it begins.
+   */
   staysAt?(options: z.output<Schema>): ChangeStage | undefined;
   /** Whether a long enough run should see at least one leader change. If it sees none, its verdict is `unknown`. */
   readonly disturbsLeader: boolean;
@@ -97,8 +101,8 @@ export interface Nemesis<Schema extends OptionsSchema = OptionsSchema> extends I
    */
   lasts?(options: z.output<Schema>): boolean;
   /**
-   * The system options that its `upgrade` faults change, as unparsed values by name. Empty: use the options of the
-   * system's other version. Only nemeses with `upgrade` faults need this.
+   * The system options that this nemesis's `upgrade` faults change, as unparsed values by name. If the result is empty,
+   * the options of the system's other version are used. Only nemeses with `upgrade` faults need this.
    */
   upgradesTo?(options: z.output<Schema>): Readonly<Record<string, string>>;
   /**

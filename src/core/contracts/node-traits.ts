@@ -25,7 +25,11 @@ export interface NodeTraits {
   readonly runsCommands: boolean;
 }
 
-/** @throws AssayError `plugin` if an adapter without types names another kind of node */
+/**
+ * The traits of a system's nodes.
+ *
+ * @throws AssayError `plugin` for an unknown kind of node, which an adapter without type checking can name
+ */
 export function nodeTraitsOf({ name, node }: WithNode): NodeTraits {
   switch (node.kind) {
     case 'hosted':
@@ -67,7 +71,7 @@ export function usualBackendsOf(system: WithOptions, given: Given = {}): NodeTra
     const { file = '', lockStep, native, simulated } = program?.program(system.options.parse(given)) ?? {};
     return (simulated ?? (lockStep || native || file.endsWith('.wasm'))) ? ['sim'] : backends;
   } catch {
-    // The options are invalid. Planning the run reports that.
+    // Ignore invalid options here, and use the usual backends: planning the run reports the error.
     return backends;
   }
 }

@@ -54,8 +54,8 @@ export function wholeNumber(defaultValue: number, bounds: { min?: number; max?: 
 /** A plugin whose options do not all apply to every run. */
 export interface Ignores<Options> {
   /**
-   * For each option that has no effect in this run, the reason: `{ delay: kind === 'loss' && 'losses have no delay' }`. If the
-   * user gave such an option, the result says that it was not used. Default: all options apply.
+   * Names the options that have no effect in this run, each with the reason: `{ delay: kind === 'loss' && 'losses have
+   * no delay' }`. If the user gave such an option, the result says that it was not used. Default: all options apply.
    */
   ignores?(
     options: Options,

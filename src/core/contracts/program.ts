@@ -40,8 +40,8 @@ export interface Program {
    */
   readonly simulated?: boolean;
   /**
-   * For a Go source folder in the simulator: a checkout to build against, in place of the library that it normally
-   * uses.
+   * For a Go source folder in the simulator: the user's checkout of a library. The program is built against it instead
+   * of its usual version of that library.
    */
   readonly checkout?: Checkout | undefined;
 }
@@ -111,8 +111,8 @@ export interface Parcel {
   readonly latencyUs: number;
   arrive(): void;
   /**
-   * Delivers the message after the receiver has restarted, unless it arrived before. Absent if the message would mean
-   * nothing to a restarted process.
+   * Delivers the message after the receiver has restarted, unless it has already arrived. Absent if the message would
+   * mean nothing to a restarted process.
    */
   arriveLate?: (() => void) | undefined;
 }
@@ -121,11 +121,13 @@ export interface Parcel {
 export interface Exchange {
   /** Requests of clients, and `GET /status`. */
   readonly requests: Requests;
-  /** A process of the node has started. Resolves once the node is ready, or the protocol has given up on it. */
+  /**
+   * Called when a process of the node has started. Resolves once the node is ready, or the protocol has given up on it.
+   */
   started(node: NodeId): Promise<ProbeResult>;
-  /** The node's process has ended. */
+  /** Called when the node's process has ended. */
   ended(node: NodeId): void;
-  /** The node's process wrote this line. */
+  /** Called for each line that the node's process writes. */
   read(node: NodeId, line: string): void;
   /** Called once, after the last line: the verdicts on the nodes' messages. */
   conclude(): CheckResult[];

@@ -70,8 +70,8 @@ export type Input<Message> =
   | { readonly kind: 'request'; readonly id: number; readonly request: ClientRequest };
 
 /**
- * Something that the host must do. A `persist` effect contains the effects that depend on its records (`then`), so that
- * no host can send a promise that is not durable yet.
+ * Something that the host must do. A `persist` effect contains the effects that depend on its records (`then`). So a
+ * host cannot, for example, send a vote before that vote is durable.
  */
 export type Effect<Message, Step extends TraceStep = TraceStep> =
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: Message }
@@ -101,7 +101,9 @@ export interface ClientRequest {
   readonly operation: Operation;
   /** Makes retries safe: a command with the same client and serial is executed only once (Raft thesis §6.3). */
   readonly session?: { readonly client: string; readonly serial: number };
-  /** Additional data that the protocol needs from its clients, for example a signature. Its type is not checked yet. */
+  /**
+   * Additional data that the protocol needs from its clients, for example a signature. The protocol must validate it.
+   */
   readonly extra?: unknown;
 }
 

@@ -13,8 +13,8 @@ export interface Steadiness {
    */
   readonly slowElections?: number;
   /**
-   * Whether each failed election makes the next one slower. A fault then still has an effect after it ends, so an
-   * outage counts only if clients were served shortly before it. Default: false.
+   * Whether each failed election makes the next one slower. The slowdown outlasts the fault that caused it, so an
+   * outage then counts as a violation only if clients were served shortly before it. Default: false.
    */
   readonly backsOff?: boolean;
   /**
@@ -29,8 +29,8 @@ export interface Steadiness {
    */
   readonly partialPartitions?: boolean;
   /**
-   * Longest stall of a node or its disk that causes no election, in milliseconds. If set, runs in Docker are checked
-   * too, during the periods in which the machine's measured stalls are shorter. Default: only simulated runs are
+   * Longest stall of a node or its disk that causes no election, in milliseconds. If this is set, runs in Docker are
+   * checked too, but only while the machine's measured stalls are shorter than this. Default: only simulated runs are
    * checked.
    */
   readonly toleratedStallMs?: number;

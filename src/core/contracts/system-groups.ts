@@ -59,9 +59,10 @@ export interface Promises<Options> {
    */
   membershipChangeMs?(options: Options): number | undefined;
   /**
-   * Promises that a healthy cluster without load answers each request at the first try and keeps its leader, that it
-   * carries out the operations of {@link Administration}, and that all nodes hold the same state. Simulated runs check
-   * that in their last phase.
+   * Promises how a healthy cluster without load behaves. Simulated runs check this in their last phase:
+   * - It answers each request at the first try, and keeps its leader.
+   * - It carries out the operations of {@link Administration}.
+   * - All its nodes hold the same state.
    *
    * @returns the longest time that one election takes, in milliseconds; undefined for no promise
    */
@@ -81,8 +82,8 @@ export interface Weakness {
    */
   readonly reason: string;
   /**
-   * If this fault alone may break safety: sentences for the result that name it as the likely cause of the anomalies
-   * that clients see.
+   * Set this if the fault alone may break safety. If clients then see anomalies, the result shows these sentences as
+   * their likely cause.
    */
   readonly blame?: string;
 }
@@ -100,10 +101,12 @@ export interface Limits<Options> extends Ignores<Options> {
    */
   unfit?(options: Options, run: RunBounds): Unfit | undefined;
   /**
-   * Kinds of faults under which even a correct cluster with these options breaks its promises: leases, for example,
-   * need clocks that run at about the same rate. Return `any` if it breaks them even without faults. `assay hunt` draws
-   * options and faults at random, and avoids these combinations. Default: none. `assay certify` varies the options and
-   * the number of nodes only if the system has this function.
+   * Kinds of faults under which even a correct cluster with these options breaks its promises. For example, leases need
+   * clocks that run at about the same rate. Return `any` if the cluster breaks its promises even without faults.
+   * Default: none.
+   *
+   * `assay hunt` draws options and faults at random, and avoids these combinations. `assay certify` varies the options
+   * and the number of nodes only if the system has this function.
    */
   intolerable?(options: Options): readonly FaultKind[] | 'any';
   /**
@@ -124,8 +127,8 @@ export interface Limits<Options> extends Ignores<Options> {
   /** Whether a key may be any text of up to 1,024 characters, and a value any JSON. A hunt then draws boundary values. Default: false. */
   readonly takesAnyJson?: boolean;
   /**
-   * This system's own workloads, for nodes that each implement only one of them. The first is the default, and
-   * campaigns use only that one unless the user names another. They override Assay's workloads of the same names.
+   * This system's own workloads, for a system whose nodes implement only one workload each. The first is the default,
+   * and campaigns use only that one unless the user names another. They override Assay's workloads of the same names.
    */
   readonly ownWorkloads?: readonly Workload[];
   /** The number in the name of the first node: 0 for `n0`, `n1`, … Default: 1. */
@@ -156,12 +159,12 @@ export interface Administration<Options> {
   transferLeadership?(requests: Requests, leader: NodeId, target: NodeId, address: AddressOf): Promise<ProbeResult>;
   /**
    * Asks the leader, through the server's own API, to remove a server from the cluster or to add one, and waits until
-   * the change is committed. Also confirm if there is nothing to change. The nemesis `membership` needs this. Default:
-   * the system cannot change its membership.
+   * the change is committed. Return `confirmed: true` also if there is nothing to change. The nemesis `membership`
+   * needs this. Default: the system cannot change its membership.
    *
    * A removed server may exit by itself. Until it is added again, that does not count as a crash, and Assay does not
-   * restart it. To add it again, Assay asks for `add`, starts the server with the `files` of the reply, waits until it
-   * answers, and asks for `promote`. If the system has no learners, confirm `promote` at once.
+   * restart it. To add it again, Assay requests `add`, starts the server with the `files` of the reply, waits until it
+   * answers, and requests `promote`. If the system has no learners, confirm `promote` at once.
    */
   changeMembership?(
     requests: Requests,
@@ -176,8 +179,9 @@ export interface Administration<Options> {
    */
   readonly returnsEmpty?: boolean;
   /**
-   * The stages at which a membership change can be held while other faults are injected. `learner`: an added server has
-   * no vote until `promote`. `joint`: `changeMembership` obeys `staysJoint`. Default: none.
+   * The stages at which Assay may halt a membership change while it injects other faults. Default: none.
+   * - `learner`: list it if an added server gets no vote until Assay requests `promote`.
+   * - `joint`: list it if `changeMembership` can stop in joint consensus, which a change requests with `staysJoint`.
    */
   readonly changeStages?: readonly ChangeStage[];
   /**

@@ -153,9 +153,11 @@ export interface NodeCommand {
 export interface NamedImage {
   readonly name: string;
   /**
-   * Whether `command` bypasses the image's entry point. If the entry point or the image's own command contains a path
-   * that ends in the first word of `command`, the program at that path runs. Default: `command` is passed to the entry
-   * point, as with `docker run`.
+   * Whether `command` bypasses the image's entry point. Default: `command` is passed to the entry point, as with
+   * `docker run`.
+   *
+   * When bypassing, the first word of `command` is looked up in the image's entry point and command. If they contain a
+   * path that ends in that word, such as `/usr/local/bin/etcd` for `etcd`, that program runs.
    */
   readonly skipsEntrypoint?: boolean;
   /** Builds the image from any Dockerfile, whenever its sources have changed. `name` then only labels it. Default: it is pulled. */
@@ -183,9 +185,9 @@ export type ServerImage = ImageRecipe | ImageDockerfile | { readonly target: str
 export interface ContainerNode {
   readonly kind: 'container';
   /**
-   * The image with the server. Use a function if it depends on the options. It receives a list: the run's options and,
-   * for the nemesis `upgrade`, the options with which nodes restart. The image must then contain the servers of all
-   * these versions.
+   * The image with the server. Use a function if the image depends on the options. The function receives a list of
+   * option sets: the run's options and, for the nemesis `upgrade`, those with which nodes restart. The image must
+   * contain the servers of all these versions.
    */
   readonly image: ServerImage | ((versions: readonly unknown[]) => ServerImage);
   /** The command line and environment variables of one node. Nodes reach each other by their ids as host names. */
@@ -296,7 +298,10 @@ export interface System<Schema extends OptionsSchema = OptionsSchema>
     Observation<z.output<Schema>> {
   /** {@link Promises.consistency}. Default: `linearizable`. */
   readonly promises?: Promises<z.output<Schema>>['consistency'];
-  /** Set by `defineSystem`. Gives undefined unless the adapter names a user's specification for these options. */
+  /**
+   * Set by `defineSystem`. Describes the steps of the user's specification that the adapter names for these options.
+   * Undefined if it names none.
+   */
   ownSteps?(options: z.output<Schema>): OwnSteps | undefined;
   /** Set by `defineSystem` if the adapter names a specification. Its nodes then get a file for their steps. */
   readonly hasSpecification?: boolean;

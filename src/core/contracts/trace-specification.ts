@@ -33,13 +33,16 @@ export interface TraceSurvey {
 export interface PartialTraceSurvey {
   note(event: PartialTraceEvent): void;
   /**
-   * Called once, after the last event. A trace whose header has `network` may also be checked while it is being
-   * recorded: in that case call this before any event. Fewer rules then count as fully checked.
+   * Call this once, after the last event. Exception: to check a trace while it is being recorded, call this before the
+   * first event. That needs a header with `network`, and fewer rules then count as fully checked.
    */
   finish(file: TraceFileFacts): void;
   /** The nodes that the header lists, or all nodes that the trace names. */
   readonly nodes: readonly NodeId[];
-  /** Whether the trace has every kind of step. {@link checkers} need that, and every field of each step. */
+  /**
+   * Whether the trace has every kind of step. {@link checkers} may be used only then, and only if no step lacks a
+   * field.
+   */
   readonly hasAllSteps: boolean;
   /** The missing steps and message fields that make `hasAllSteps` false: `Durable`, `RequestVote.lastLogTerm`. */
   readonly lacking: readonly string[];

@@ -25,14 +25,14 @@ export interface Upgrades<Options = never> {
    */
   readonly keepsMembers?: string;
   /**
-   * Asks a server in a container which option values it runs with. The upgrade's probe compares the reported options,
-   * and trusts the server's command line for the others. Undefined if the server does not answer. Assay's own nodes
-   * always report all options.
+   * Asks a server in a container which option values it runs with. Undefined if the server does not answer. After an
+   * upgrade, the probe compares the reported options with the requested ones, and trusts the server's command line for
+   * the rest. Assay's own nodes always report all options.
    */
   reported?(requests: Requests, node: NodeId): Promise<OptionValues | undefined>;
 }
 
-/** "messageVersion = 1, reads = lease" */
+/** Formats option values: "messageVersion = 1, reads = lease". */
 export function describeOptions(values: OptionValues, names: readonly string[] = Object.keys(values)): string {
   return names.map((name) => `${name} = ${values[name]}`).join(', ');
 }

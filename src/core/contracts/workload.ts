@@ -59,12 +59,13 @@ export interface Workload<Schema extends OptionsSchema = OptionsSchema> extends 
   /** Every `f` that the workload's operations may have. A system whose client does not offer all of them is refused. */
   readonly needs: readonly string[];
   /**
-   * Whether a certification runs this workload only under all nemeses combined, because other workloads already test
-   * the same kind of operation under each single nemesis. Default: false.
+   * Whether a certification runs this workload only under all nemeses combined, not under each single one. Set it if
+   * other workloads already test the same kind of operation under each nemesis. Default: false.
    */
   readonly onlyTogether?: boolean;
   /**
-   * The workload's options, as a user would type them, for a campaign's highest-rate runs on servers. Default: none.
+   * Options of this workload, as a user would type them, for the runs in which a campaign drives real servers at its
+   * highest rate. Default: none.
    */
   readonly atHighestRate?: Readonly<Record<string, string>>;
   /**
@@ -72,7 +73,9 @@ export interface Workload<Schema extends OptionsSchema = OptionsSchema> extends 
    * `leaderless`.
    */
   readonly leaderless?: boolean;
-  /** Further operations, which the workload leaves out if the system does not offer them. Default: none. */
+  /**
+   * Further values of `f` that the workload uses if the system offers them, and otherwise leaves out. Default: none.
+   */
   readonly uses?: readonly string[];
   /** Called once for each run. */
   create(context: WorkloadContext<z.output<Schema>>): WorkloadRun;

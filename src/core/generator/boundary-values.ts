@@ -9,7 +9,7 @@ const KEYS = ['', '0', '__proto__', 'constructor', 'null', 'a b\n"c"\\', 'клю
 
 /**
  * Awkward values: they look like a missing value or like each other, or overflow a smaller type. None is a whole number
- * from 1 to 2³⁰.
+ * from 1 to 2³⁰, so none collides with an ordinary value in that range.
  */
 const VALUES: readonly Value[] = [
   ...[0, '0', '', false, true, 'null', [], [0], {}, { 0: 0 }],
@@ -17,7 +17,7 @@ const VALUES: readonly Value[] = [
   ...['\n"\\', '🔑', 'v'.repeat(300)],
 ];
 
-/** Fraction of the writes that use one of {@link VALUES}, until their key has had them all. */
+/** Fraction of the writes that use one of {@link VALUES}, until all of those have been written to that key. */
 const SHARE = 0.5;
 
 /** Keys and values at which programs often go wrong. No key gets a value twice, so a read still shows which write it saw. */

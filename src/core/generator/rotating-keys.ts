@@ -21,7 +21,9 @@ export class RotatingKeys {
     return this.keyOf(this.random.int(0, this.slots.length - 1), 1);
   }
 
-  /** Chooses as Elle does: each slot half as often as the one before, and only a write counts as a use. */
+  /**
+   * Chooses a key as Elle does: each slot is picked half as often as the one before, and only a write counts as a use.
+   */
   nextSkewed(isWrite: boolean): string {
     let index = 0;
     while (this.random.chance(0.5)) index++;
@@ -54,7 +56,7 @@ export class RotatingKeys {
 }
 
 interface Slot {
-  /** Cached, because it is read far more often than it changes. */
+  /** The slot's current key. It is cached, because it is read far more often than it changes. */
   name: string;
   generation: number;
   uses: number;

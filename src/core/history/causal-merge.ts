@@ -23,7 +23,8 @@ export function* mergeCausally(events: readonly TraceEvent[]): Generator<TraceEv
       const [event, message] = queue.steps[queue.next] ?? [];
       return event ? [{ queue, event, message, waits: event.name === 'Receive' && unsent.has(message) }] : [];
     });
-    // If every node waits for a message that is not sent yet, no order is valid, and the checkers will report that.
+    // Take the earliest step that does not wait for an unsent message. If all of them wait, no order is valid: take the
+    // earliest anyway, and the checkers will report it.
     const [first] = heads.sort((a, b) => Number(a.waits) - Number(b.waits) || a.event.timeUs - b.event.timeUs);
     if (first === undefined) return;
     first.queue.next++;

@@ -119,8 +119,9 @@ export function decodeEvent(text: string, place: LinePlace): RunEvent {
     const path = issue?.path.join('.') || 'the event';
     throw malformed(place, `is not an event of a history: ${path}: ${issue?.message ?? 'unreadable'}`, parsed.error);
   }
-  // Not `parsed.data`: that copy drops fields named "__proto__", which a value may have. The cast is safe: the schema
-  // is looser than the type only in fields that decide nothing, the details of a fault or of a trace step.
+  // Return the original JSON, because the copy in `parsed.data` drops fields named "__proto__", which a value may have.
+  // The cast is safe: the schema is looser than the type only in the details of a fault or of a trace step, which
+  // decide nothing.
   return json as RunEvent;
 }
 
@@ -149,7 +150,7 @@ function isOptionalText(value: unknown): boolean {
   return value === undefined || typeof value === 'string';
 }
 
-/** The only JSON that is not a valid `Value` is a number that overflows to infinity, such as 1e999. */
+/** Whether parsed JSON is a valid `Value`. Only a number that overflows to infinity, such as 1e999, is not. */
 function hasFiniteNumbers(value: unknown): boolean {
   if (typeof value === 'number') return Number.isFinite(value);
   if (typeof value !== 'object' || value === null) return true;

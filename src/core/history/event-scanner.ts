@@ -15,7 +15,7 @@ const CLOSE_BRACE = 0x7d;
 const LETTER = 9;
 
 const codes = (text: string) => Uint8Array.from(text, (letter) => letter.charCodeAt(0));
-/** The beginnings of the lines. Two letters of the kind tell them apart. */
+/** How the line of each kind of event begins. The first two letters of the kind suffice to tell them apart. */
 const KINDS = (['invoke', 'ok', 'fail', 'info'] as const).map((kind) => {
   const head = codes(`{"kind":"${kind}","timeUs":`);
   return { kind, head, letters: (head[LETTER] as number) | ((head[LETTER + 1] as number) << 8) };
@@ -81,7 +81,7 @@ export class EventScanner {
       if (read === OTHER) return undefined;
       value = read;
     }
-    // Spreading would be slow: there are millions of these objects.
+    // Build the event from one of four literals. A spread would be slow, and there are millions of these objects.
     const event: { -readonly [Field in keyof OperationEvent]: OperationEvent[Field] } & Record<string, unknown> =
       key === undefined
         ? value === undefined
@@ -136,7 +136,7 @@ export class EventScanner {
     }
     const digits = this.at - start;
     const isPlain = digits > 0 && digits <= 15 && (digits === 1 || bytes[start] !== ZERO);
-    // Numbers with a fraction or an exponent are left to `decodeEvent`.
+    // Require a delimiter right after the digits. Numbers with a fraction or an exponent are left to `decodeEvent`.
     return isPlain && (code === COMMA || code === CLOSE_BRACE || code === CLOSE_BRACKET) ? number : -1;
   }
 

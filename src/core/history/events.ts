@@ -87,7 +87,7 @@ export interface NodeStatus {
   readonly version?: string;
   /** How often the injected known bug took effect in this process. Absent if the node has no such bug. */
   readonly bugEffects?: number;
-  /** The behaviour of a traitor, and its number of misdeeds in this process. */
+  /** Only on a traitor: its behaviour. `misdeeds` counts its dishonest actions since its process started. */
   readonly behaviour?: Behaviour;
   readonly misdeeds?: number;
 }

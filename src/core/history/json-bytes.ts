@@ -1,5 +1,5 @@
-// A simulated run records some hundred thousand small events a second. `JSON.stringify` and the conversion of its strings to
-// UTF-8 take about twice as long as writing their bytes directly.
+// This file writes JSON directly as UTF-8 bytes, because a simulated run records several hundred thousand small events
+// a second. `JSON.stringify` and converting its strings to UTF-8 take about twice as long.
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;
@@ -20,7 +20,9 @@ const GIVEN_UP = -1;
 const MAX_DEPTH = 32;
 const BILLION = 1e9;
 
-/** Writes past the end of a typed array do nothing, so only the final position needs a check. */
+/**
+ * The output buffer. Writes past the end of a typed array do nothing, so only the final position needs a bounds check.
+ */
 const bytes = new Uint8Array(65_536);
 /** `beginnings[n]` is a view of the first n bytes. Reusing these saves an allocation for each short line. */
 const beginnings = Array.from({ length: 512 }, (_, length) => bytes.subarray(0, length));
@@ -109,7 +111,10 @@ function writeObject(object: Readonly<Record<string, unknown>>, start: number, d
   return at;
 }
 
-/** Undefined if the field is not cached. */
+/**
+ * Finds or adds the cached field that follows the given one under this name. Undefined if the cache's limits leave no
+ * room for it.
+ */
 function fieldAfter({ next }: Field, name: string): Field | undefined {
   for (let place = 0; place < next.length; place++) {
     const field = next[place] as Field;
@@ -133,7 +138,8 @@ function writeString(text: string, start: number): number {
   bytes[at++] = QUOTE;
   const { length } = text;
   for (let index = 0; index < length; index++) {
-    // With `text.charCodeAt`, V8 looks the method up for each character, because the strings have many internal types.
+    // Call the method through the prototype. With `text.charCodeAt`, V8 would look it up for each character, because
+    // the strings here have many internal types.
     const code = String.prototype.charCodeAt.call(text, index);
     if (code < 0x20 || code > 0x7e || code === QUOTE || code === BACKSLASH) return writeEscaped(text, start);
     bytes[at++] = code;
@@ -142,7 +148,10 @@ function writeString(text: string, start: number): number {
   return at;
 }
 
-/** If the string does not fit, returns a position past the end of the buffer. */
+/**
+ * Writes a string that needs escapes or is not ASCII. If it does not fit, returns a position past the end of the
+ * buffer.
+ */
 function writeEscaped(text: string, start: number): number {
   const json = JSON.stringify(text);
   const { read, written } = encoder.encodeInto(json, bytes.subarray(start));

@@ -33,7 +33,7 @@ export type RestStep =
   /** The statuses from one poll that differ from the same node's previous status. */
   | { readonly kind: 'statuses'; readonly changed: Readonly<Record<NodeId, NodeStatus>> }
   | Asked
-  /** A request that got no answer. `isToMany`: the client sent it to other nodes at the same time. */
+  /** A request that got no answer. `isToMany` is true if the client sent it to other nodes at the same time. */
   | { readonly kind: 'lost'; readonly node: NodeId; readonly request: string; readonly isToMany: boolean }
   /** The leader `node` answered a request to hand its leadership over. */
   | { readonly kind: 'transfer'; readonly node: NodeId; readonly target: NodeId; readonly detail: string }

@@ -21,7 +21,7 @@ export type NodeChanges = {
   ) => NodeChange;
 };
 
-/** Absent fields stay as they were. */
+/** How a step changes its node. Absent fields stay as they were. */
 export interface NodeChange {
   readonly role?: NonNullable<NodeStatus['role']>;
   /** The term, or the protocol's counterpart: PBFT's view. */

@@ -2,7 +2,10 @@
 export class StringTable {
   private readonly known: (string | undefined)[] = new Array(1024).fill(undefined);
 
-  /** The ASCII text from `start` up to `end`. Equal texts must have equal hashes. */
+  /**
+   * Returns the ASCII text from `start` up to `end`, from the cache if possible. The caller computes `hash`, which must
+   * be equal for equal texts.
+   */
   text(bytes: Uint8Array, start: number, end: number, hash: number): string {
     const slot = (hash ^ (hash >>> 10)) & 1023;
     const known = this.known[slot];

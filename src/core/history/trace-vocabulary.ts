@@ -93,8 +93,9 @@ const FIELDS: ReadonlyMap<unknown, readonly string[]> = new Map(
 );
 
 /**
- * Whether this is a step of a built-in protocol, and not a user's step with the same name. It must have either only the
- * protocol's fields or all of them. Only Raft's steps may lack fields that reports read.
+ * Whether this is a step of a built-in protocol, and not a user's step with the same name. It counts as built in if it
+ * has no field that the protocol does not define, or has all the protocol's fields. The fields that reports read must
+ * also have the right types, and only Raft's steps may lack them.
  */
 export function isBuiltInStep(step: object): boolean {
   const given = step as Readonly<Record<string, unknown>>;
@@ -129,7 +130,9 @@ export class UnknownWords {
 
   constructor(private readonly protocol: TracedProtocol) {}
 
-  /** Raft's partial traces also have the step `State`. */
+  /**
+   * Whether the protocol defines a step of this name. For Raft that includes `State`, which only partial traces have.
+   */
   hasStep(name: string): boolean {
     return VOCABULARIES[this.protocol].steps.has(name) || (this.protocol === 'raft' && name === 'State');
   }

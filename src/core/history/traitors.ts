@@ -27,8 +27,8 @@ interface OpenPeriod extends Omit<TraitorPeriod, 'toUs' | 'misdeeds'> {
 }
 
 /**
- * Collects from a run's events which nodes were traitors, when, and how many misdeeds they reported. Each process counts
- * from 0, so misdeeds between a node's last status and its crash are missing.
+ * Collects from a run's events which nodes were traitors, when, and how many misdeeds they reported. A restarted node
+ * counts from 0 again, so misdeeds between its last status and its crash are missing.
  */
 export class Traitors {
   private readonly periods: OpenPeriod[] = [];
@@ -65,11 +65,12 @@ export class Traitors {
     if (misdeeds === undefined) return;
     const before = this.lastCounts.get(node) ?? 0;
     this.lastCounts.set(node, misdeeds);
-    // A count that has decreased comes from a restarted process.
+    // If the count has decreased, the node has restarted and counted from 0, so all of its count is new.
     const added = misdeeds < before ? misdeeds : misdeeds - before;
     if (added === 0) return;
     const ofNode = this.periods.filter((period) => period.node === node);
-    // A node that has just turned honest reports its last misdeeds without a behaviour. They belong to its last period.
+    // Fall back to the node's last period: a node that has just turned honest reports its last misdeeds without a
+    // behaviour.
     const period = ofNode.findLast((each) => each.behaviour === behaviour) ?? ofNode.at(-1);
     if (period) period.misdeeds += added;
   }

@@ -34,8 +34,8 @@ export class WrittenSteps {
   /** Maps each alias of a node to its id. */
   private readonly ids: Map<string, NodeId>;
   /**
-   * Events of etcd-io/raft identify nodes by number. They are buffered here until every node has revealed its own
-   * number.
+   * Steps that have not been passed on yet. Events of etcd-io/raft identify nodes by number, so they wait here until
+   * every node has revealed its own number.
    */
   private held: [NodeId, Micros, Step][] = [];
   private readonly untold: Set<NodeId>;
@@ -86,7 +86,7 @@ export class WrittenSteps {
     const reader = file.etcd ?? new TraceFileReader();
     const { foreign } = reader;
     const events = reader.read(text, STEPS_VARIABLE, file.lines);
-    // The line only looked like etcd's: a step in another format may also have a field `nid`.
+    // Parse the line as an ordinary step if it only looked like etcd's: other formats may also have a field `nid`.
     if (reader.format !== 'etcd') return stepsOf(text);
     if (reader.foreign > foreign) throw new Error('etcd-io/raft has no such event');
     const first = file.etcd ? [] : [{ name: ETCD_FORMAT }];

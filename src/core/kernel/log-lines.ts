@@ -59,7 +59,7 @@ function objectInWords(text: string): [words: string, length: number] {
     if (sign === '{') depth++;
     if (sign === '}' && --depth === 0) return [`${words})`, index + 1];
     words += sign ? SIGNS[sign] : quoted === undefined ? token.replace(/^"$/, '') : plainText(quoted);
-    // The rest of the object was cut off.
+    // Stop at an ellipsis, which shows that the rest of the object was cut off.
     const cut = quoted === undefined ? token.indexOf('…') : -1;
     if (cut >= 0) return [`${words.slice(0, words.length - token.length + cut + 1)})`, index + cut + 1];
   }

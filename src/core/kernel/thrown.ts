@@ -2,7 +2,7 @@
 export function asError(thrown: unknown): Error {
   if (thrown instanceof Error) return thrown;
   const error = new Error(textOf(thrown));
-  // An error from another realm, such as `node:vm`, fails `instanceof Error` but has a stack worth keeping.
+  // Copy the stack: an error from another realm, such as `node:vm`, fails `instanceof Error` but has one.
   error.stack = String(Object(thrown).stack ?? '');
   return error;
 }

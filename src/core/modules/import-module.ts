@@ -21,7 +21,8 @@ export async function importModule(path: string, options: ImportOptions = {}): P
   if (!options.isBuiltIn) resolveAssayImports();
   // The compiler is slow to load, so load it only for a plugin in TypeScript.
   if (/\.m?ts$/.test(path)) await import('../typescript/index.js');
-  // Older versions of Node treat such a file as CommonJS, unless a package.json says otherwise.
+  // Mark a `.js` file with a default export as an ES module (`?module`). Older versions of Node would treat it as
+  // CommonJS, unless a package.json says otherwise.
   const isModule = options.asModule && path.endsWith('.js') && /^export default /m.test(readFileSync(path, 'utf8'));
   return import(isModule ? `${url}?module` : url);
 }

@@ -3,7 +3,7 @@ import type { InitializeHook, ResolveFnOutput, ResolveHook, ResolveHookContext }
 /** URL of each public module of this Assay, by the name that plugins import. */
 export type AssayModules = Readonly<Record<string, string>>;
 
-/** Set by {@link initialize}: older versions of Node run these hooks in a thread of their own. */
+/** Passed in through {@link initialize}, because older versions of Node run these hooks in a separate thread. */
 let assayModules: AssayModules = {};
 
 export const initialize: InitializeHook<AssayModules> = (modules) => {

@@ -3,7 +3,10 @@ import { type AssayModules, syncResolve } from './resolve-assay-hooks.js';
 
 let registered = false;
 
-/** Exists from Node 22.15 and 23.5 on. Node 26 deprecates `module.register`, which older versions need. */
+/**
+ * `module.registerHooks` exists from Node 22.15 and 23.5 on. Older versions need `module.register`, which Node 26
+ * deprecates.
+ */
 interface SyncHooks {
   registerHooks?(hooks: { resolve: ReturnType<typeof syncResolve> }): void;
 }

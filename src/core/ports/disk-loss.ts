@@ -1,6 +1,6 @@
 /**
- * Journal commit interval, after which a file system persists directory changes without a sync: ext4's `commit`, and
- * the interval of XFS and btrfs.
+ * How long a file system takes to persist directory changes without a sync, by committing its journal. `ext4` is its
+ * option `commit`; `others` is the interval of XFS and btrfs.
  */
 export const COMMIT_US = { ext4: 5_000_000, others: 30_000_000 } as const;
 

@@ -31,10 +31,13 @@ export type Fault =
   /** SIGKILL: memory is lost, written bytes survive. The undo restarts the node. */
   | { readonly kind: 'kill'; readonly nodes: readonly NodeId[] }
   /**
-   * SIGSTOP: the process stops. The undo resumes it (SIGCONT) with its memory and files. With `requestsFirst`, a
-   * simulated process then handles clients' requests before the timers and messages that have waited longer, as a real
-   * one may. With `oneThread` it is a stall: only one thread stops, and the others keep running. That needs {@link
-   * Ability} `ofThreads`.
+   * SIGSTOP: the process stops. The undo resumes it (SIGCONT) with its memory and files.
+   *
+   * With `requestsFirst`, a simulated process that resumes handles clients' requests before the timers and messages
+   * that have waited longer, as a real one may.
+   *
+   * With `oneThread`, only one thread stops and the others keep running. The backend's {@link Ability} must have
+   * `ofThreads` for that.
    */
   | {
       readonly kind: 'pause';

@@ -10,7 +10,9 @@ export interface Keyring {
   readonly owner: Principal;
   /** A signature that everybody can verify. */
   sign(text: string): string;
-  /** False for malformed signatures and unknown signers as well. Never throws. */
+  /**
+   * Whether `signer` signed the text. Returns false for malformed signatures and unknown signers too, and never throws.
+   */
   verify(signer: Principal, text: string, signature: string): boolean;
   /** A message authentication code that only `reader` can verify. `reader` could have made it too. */
   mac(reader: Principal, text: string): string;

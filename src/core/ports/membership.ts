@@ -10,7 +10,7 @@ import type { ProbeResult } from './probe.js';
 export interface MembershipChange {
   readonly change: 'remove' | 'add' | 'promote';
   readonly node: NodeId;
-  /** For `remove`: the change stays in joint consensus until the leader is asked for any other change. */
+  /** For `remove`: the cluster stays in joint consensus until any other membership change is requested. */
   readonly staysJoint?: true;
 }
 

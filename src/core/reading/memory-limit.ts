@@ -15,7 +15,7 @@ export function checkMemory(file: string): void {
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   const most = SHARE * (limit - YOUNG);
   if (used < most || most <= 0) return;
-  // The young generation has its own space, so subtract it. In a small heap, it is a large part of what is used.
+  // Do not count the young generation, which has its own space. In a small heap, it is a large part of the used size.
   const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space')?.space_used_size ?? 0;
   if (used - young < most) return;
   const megabytes = Math.round((limit - YOUNG) / 2 ** 20);

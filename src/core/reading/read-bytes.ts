@@ -5,7 +5,10 @@ import { unpacked } from './decompress.js';
 import { unreadable } from './read-error.js';
 
 const CHUNK = 256 * 1024;
-/** V8 asks the system for new memory for each string of more than 128 KiB, which takes longer than decoding it. */
+/**
+ * Bytes that are decoded at a time. For each string above 128 KiB, V8 asks the system for new memory, which takes
+ * longer than the decoding.
+ */
 const MAX_DECODED = 64 * 1024;
 
 /**
@@ -24,7 +27,8 @@ export async function* readBytes(file: string): AsyncGenerator<Uint8Array> {
 
 /** Decodes bytes that come in pieces. Invalid UTF-8 becomes U+FFFD. */
 export async function* decoded(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  // Several times as fast as a streaming TextDecoder, but it does not strip a byte order mark.
+  // StringDecoder is several times as fast as a streaming TextDecoder. It keeps a byte order mark, so that is stripped
+  // below.
   const decoder = new StringDecoder('utf8');
   let isFirst = true;
   let mayBeInCharacter = false;
@@ -45,7 +49,7 @@ async function* inPieces(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   }
 }
 
-/** A plain copy of the bytes, many times as fast as decoding UTF-8. */
+/** Converts ASCII bytes to a string by a plain copy, which is many times as fast as decoding UTF-8. */
 function asciiText({ buffer, byteOffset, length }: Uint8Array): string {
   return Buffer.from(buffer, byteOffset, length).toString('latin1');
 }

@@ -1,7 +1,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-// Not in results.ts, because importing that loads schemas that are not needed to read another tool's history.
+// The file with a run's record. It is defined here, not in results.ts, so that reading another tool's history does not
+// load that file's schemas.
 export const RUN_RECORD_FILE = 'run.json';
 export const HISTORY_FILE = 'history.ndjson';
 export const TRACE_FILE = 'trace.ndjson';
@@ -14,7 +15,8 @@ export const COMPRESSED = '.gz';
  * returns `path`, so that the reader's error names it.
  */
 export function recordedFile(path: string): string {
-  // If the harness was killed while it replaced the plain file by the compressed one, both exist and both are complete.
+  // Prefer the plain file. Both exist if the harness was killed while it replaced one by the other, and both are then
+  // complete.
   return !existsSync(path) && existsSync(path + COMPRESSED) ? path + COMPRESSED : path;
 }
 

@@ -81,20 +81,20 @@ export function toJavaScript(source: string, filename: string): string {
 export function compileTypeScript(source: string, filename: string): { code: string; map?: string } {
   const options = { filename, module: true } as const;
   try {
-    // Only replaces types by spaces, so that errors name the right line and column.
+    // First try to only replace the types by spaces, so that errors name the right line and column.
     return transformSync(source, { ...options, mode: 'strip-only' });
   } catch (error) {
     if (codeOf(error) !== 'UnsupportedSyntax') throw syntaxError(error, filename);
   }
   try {
-    // Enums, namespaces and parameter properties become code.
+    // Fall back to a full transform, for syntax that generates code: enums, namespaces and parameter properties.
     return transformSync(source, { ...options, mode: 'transform', sourceMap: true });
   } catch (error) {
     throw syntaxError(error, filename);
   }
 }
 
-/** The compiler throws plain objects. */
+/** The `code` of a compiler error. The compiler throws plain objects, not `Error`s. */
 function codeOf(error: unknown): unknown {
   return typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
 }

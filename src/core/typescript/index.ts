@@ -4,7 +4,10 @@
 import module from 'node:module';
 import { syncHooks } from './hooks.js';
 
-/** Exists from Node 22.15 and 23.5 on. Node 26 deprecates `module.register`, which older versions need. */
+/**
+ * `module.registerHooks` exists from Node 22.15 and 23.5 on. Older versions need `module.register`, which Node 26
+ * deprecates.
+ */
 interface SyncHooks {
   registerHooks?(hooks: typeof syncHooks): void;
 }

@@ -44,8 +44,8 @@ export class LivenessLog {
   }
 
   /**
-   * Updates the run's checks with the results of the last phase. If the machine was overloaded, nodes that started late
-   * are excused.
+   * Updates the run's checks with the results of the last phase. If the machine was overloaded, that is named as the
+   * likely reason why a node did not start or come back in time.
    */
   conclude(judged: readonly CheckResult[], error: RunRecord['error']): CheckResult[] {
     const checks = withRealTimersBlamed(this.liveness.conclude(judged));

@@ -310,7 +310,8 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
      slot.accept(header);
 `,
     kill: {
-      // A batch must prepare at a replica outside the quorum of the next view change, which puts another batch in its place.
+      // To expose the bug, a batch must prepare at a replica outside the quorum of the next view change. The new view
+      // then puts another batch at that sequence number.
       nemesis: 'power:target=majority,cue=ack,duration=70ms,interval=300ms,partition:duration=110ms,interval=100ms',
       options: { viewChangeTimeoutMs: 50, retryMs: 80, statusMs: 15, batchesInFlight: 4, batchIntervalMs: 4 },
       load: { ...BRIEF, timeLimitMs: 1500, rate: 200 },

@@ -27,7 +27,7 @@ export const parallelRaftTrace: ProtocolTrace = {
   },
 };
 
-/** Undefined if the message has no entries of this protocol. */
+/** The message with its entries and snapshot shortened. Undefined if it has no entries of this protocol. */
 function shortMessage(message: unknown): object | undefined {
   if (typeof message !== 'object' || message === null || !('placed' in message)) return undefined;
   const { placed } = message;

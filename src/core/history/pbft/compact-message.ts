@@ -7,9 +7,10 @@ type Fields = Readonly<Record<string, unknown>>;
 const compacted = new WeakMap<object, object>();
 
 /**
- * Shortens a PBFT message for the trace. Undefined if there is nothing to omit. It omits signatures, MACs, the
- * operations of requests and the data of states. A certificate's statements are reduced to their authors if the other
- * fields follow from what it certifies.
+ * Shortens a PBFT message for the trace. Undefined if there is nothing to omit.
+ *
+ * Signatures, MACs, the operations of requests and the data of states are omitted. A statement in a certificate is
+ * reduced to its author's name, if its other fields only repeat what the certificate proves.
  */
 export function compactMessage(message: object): object | undefined {
   if (!('auth' in message || 'requests' in message || ('proof' in message && 'sequence' in message))) return undefined;
@@ -31,7 +32,7 @@ function isOfPbft({ type, replica, timestamp, requests, sequence, prePrepared }:
     : (replica ?? prePrepared) !== undefined;
 }
 
-/** A message that is already compact stays unchanged. */
+/** Builds the compact form. A message that is already compact stays unchanged. */
 function compactFields(message: object): object {
   const { auth: _, ...fields } = message as Fields;
   switch (fields.type) {

@@ -9,7 +9,10 @@ const certificate = z.object({ view: number, digest: text });
 const vote = { view: number, sequence: number, digest: text };
 const message = z.looseObject({ type: text });
 
-/** The fields of each step of PBFT. All but one are required, because its checkers do not read partial traces. */
+/**
+ * The fields of each step of PBFT. All but `timeoutUs` are required, because PBFT's checkers do not read partial
+ * traces.
+ */
 const stepSchema = z.discriminatedUnion('name', [
   z.object({
     name: z.literal('InitReplica'),

@@ -11,17 +11,22 @@ export interface RequestRef {
 /** What a replica has recorded for one sequence number. */
 export interface SlotRef {
   readonly sequence: number;
-  /** The latest view in which the replica accepted a pre-prepare for it. */
+  /** The latest view in which the replica accepted a pre-prepare for this sequence number. */
   readonly view: number;
   readonly digest: string;
-  /** The latest view in which it prepared, even if another pre-prepare was accepted later. Null if it never did. */
+  /**
+   * The latest view and digest with which the sequence number prepared, even if another pre-prepare was accepted later.
+   * Null if it never prepared.
+   */
   readonly prepared: { readonly view: number; readonly digest: string } | null;
 }
 
 /**
  * PBFT's steps, named as in the papers of Castro and Liskov. Digests are strings, and `stateHash` is as in Raft's
- * trace. Only the steps of honest replicas count: after a `Turn` with a behaviour, a replica may record anything, even
- * after it has turned honest again.
+ * trace.
+ *
+ * Only the steps of honest replicas are judged. Once a replica has recorded a `Turn` with a behaviour, it may record
+ * anything, even after it has turned honest again.
  */
 export type PbftStep =
   /** A process starts with the state that it recovered. If `active` is false, it waits for `view` to begin. */
@@ -46,7 +51,10 @@ export type PbftStep =
       readonly digest: string;
       readonly requests: readonly RequestRef[] | null;
     }
-  /** A missing batch arrived: the replica had accepted its pre-prepare, or other replicas had executed it. */
+  /**
+   * The requests of a missing batch arrived. The replica knew only its digest, from a pre-prepare or from replicas that
+   * had executed it.
+   */
   | { readonly name: 'AcceptBatch'; readonly digest: string; readonly requests: readonly RequestRef[] }
   /** The predicate prepared became true. `by`: the primary and the replicas whose prepares count, itself included. */
   | {

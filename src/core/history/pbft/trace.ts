@@ -23,7 +23,7 @@ export function primaryOf(view: number, nodes: readonly NodeId[]): NodeId {
   return nodes[view % nodes.length] ?? '';
 }
 
-/** A replica that waits for its view to begin counts as a candidate. */
+/** The replica's role and term in a view. While it waits for the view to begin, it counts as a candidate. */
 function inView(view: number, active: boolean, node: NodeId, nodes: readonly NodeId[]): NodeChange {
   if (!active) return { role: 'candidate', term: view };
   return { role: node === primaryOf(view, nodes) ? 'leader' : 'follower', term: view };

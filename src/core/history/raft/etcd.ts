@@ -100,7 +100,7 @@ export class EtcdTrace {
       }
     }
     if (event.name === 'InitState') {
-      // The node loads its term, vote and commit index after this event.
+      // Record no state yet: the node loads its term, vote and commit index only after this event.
       this.starting.set(node, null);
       return { is: 'steps', node, steps: [{ name: 'InitState' }] };
     }
@@ -139,7 +139,8 @@ function nodeOf(id: string): NodeId {
 
 function stateOf({ name, state, role, log, conf, applied, msg }: EtcdEvent): PartialStep {
   const voters = (conf ?? []).map((list) => (list ?? []).map(nodeOf)).filter((list) => list.length > 0);
-  // The node records its vote only after it has sent this answer.
+  // Omit `votedFor` when the node is granting a vote: etcd-io/raft updates that field only after it has sent the
+  // answer.
   const voteIsOpen = name === 'SendRequestVoteResponse' && msg?.reject === false;
   return {
     name: 'State',

@@ -48,12 +48,15 @@ export class TraceFileReader {
   private readonly otherKinds = new Ignored();
   /** Unknown fields, as `name.field`. */
   private readonly unknownFields = new Ignored();
-  /** Events, message types and roles that Assay's format does not have, and the error for the first. */
+  /**
+   * Events, message types and roles that Assay's format does not have. `firstUnknown` is the error for the first of
+   * them.
+   */
   private readonly unknownWords = new Ignored();
   private firstUnknown: AssayError | undefined;
   /** The first error before the format was known. */
   private unread: AssayError | undefined;
-  /** The place of the first header. */
+  /** File and line of the first header, for error messages. */
   private place = '';
   private readonly etcd = new EtcdTrace();
 
@@ -68,10 +71,11 @@ export class TraceFileReader {
    * @throws AssayError `bad-file`, naming file and line
    */
   read(text: string, file: string, line: number): PartialTraceEvent[] {
-    // A logger may write something before the JSON.
+    // Skip any prefix, such as a timestamp, that a logger wrote before the JSON. Assay's own format has none.
     const start = this.format === 'assay' ? 0 : text.indexOf('{');
     if (text.trim() === '') return [];
-    // A failing `JSON.parse` is slow, and a log may have millions of lines without any JSON.
+    // Skip lines without JSON before parsing them: a failing `JSON.parse` is slow, and a log may have millions of such
+    // lines.
     if (start < 0 && (this.format === 'etcd' || this.unread !== undefined) && !/"(tag|nid)"\s*:/.test(text)) {
       this.others++;
       return [];
@@ -80,7 +84,7 @@ export class TraceFileReader {
     try {
       json = JSON.parse(text.slice(Math.max(0, start)));
     } catch (error) {
-      // An ordinary log message, not a malformed trace event.
+      // Skip the line if it has none of the trace's fields: it is an ordinary log message, not a malformed trace event.
       if (this.format === 'etcd' && !/"(tag|nid)"\s*:/.test(text)) {
         this.others++;
         return [];
@@ -103,8 +107,8 @@ export class TraceFileReader {
   }
 
   /**
-   * Throws if the format was never recognized (the first error), or if the trace used names that the format does not
-   * define (one error that lists them all).
+   * Call this after the last line. If the format was never recognized, it throws the first error. If the trace used
+   * names that the format does not define, it throws one error that lists them all.
    */
   finish(): void {
     if (this.unread !== undefined) throw this.unread;
@@ -116,7 +120,11 @@ export class TraceFileReader {
     );
   }
 
-  /** Skips a line before the first event. Only a log with a trace of etcd-io/raft may begin with other lines. */
+  /**
+   * Skips an unreadable line before the first event, because a log with a trace of etcd-io/raft may begin with ordinary
+   * messages. The error is kept, in case no such trace follows. It is thrown at once if `perhaps` is false, or the
+   * trace is in Assay's format.
+   */
   private passOver(perhaps: boolean, error: AssayError): [] {
     if (!perhaps || this.format === 'assay' || this.header !== undefined) throw this.unread ?? error;
     this.unread ??= error;
@@ -129,7 +137,7 @@ export class TraceFileReader {
     const notes: string[] = [];
     if (this.format === 'etcd') notes.push(`read as ${TRACE_FORMATS.etcd}`);
     if (this.others > 0) notes.push(`skipped ${count(this.others, 'line')} of the log without a trace event`);
-    // Versions and forks of etcd-io/raft differ in their fields.
+    // Do not claim that etcd-io/raft lacks a field: its versions and forks differ in their fields.
     const why = this.format === 'etcd' ? 'Assay does not know' : `${TRACE_FORMAT} does not have`;
     return [
       ...notes,
@@ -178,7 +186,10 @@ export class TraceFileReader {
     );
   }
 
-  /** Notes the fields of `given` that `kept` lacks, also in messages and entries. They may be misspelt. */
+  /**
+   * Notes the fields that the schema dropped (those of `given` that `kept` lacks), also inside messages and entries.
+   * They may be misspelt.
+   */
   private noteUnknown(owner: string, given: unknown, kept: unknown, file: string, line: number): void {
     if (typeof kept !== 'object' || kept === null) return;
     const [all, known] = [given, kept] as [Record<string, unknown>, Record<string, unknown>];

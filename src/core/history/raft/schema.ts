@@ -158,7 +158,7 @@ export const RAFT_FIELDS: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries(whole).map(([name, { shape }]) => [name, Object.keys(shape)]),
 );
 
-/** This compiles only if the schema and the type have the same steps with the same fields. */
+/** The types below check at compile time that the schema and `RaftStep` have the same steps with the same fields. */
 type Step<Name> = Extract<RaftStep, { readonly name: Name }>;
 type Schemas = typeof whole;
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
@@ -387,7 +387,8 @@ export function parseTraceLine(json: unknown): TraceLine {
     const unknown = `${word} ${JSON.stringify(value)}`;
     return { is: 'malformed', what: `${field}: there is no ${unknown}`, unknown };
   }
-  // TypeScript loses the union's type because a function makes its members. The schema has checked the value.
+  // The casts are needed because a function builds the union's members, so TypeScript loses their types. They are safe,
+  // because the schema has checked the value.
   return isHeader
     ? { is: 'header', header: parsed.data as TraceHeader }
     : { is: 'event', event: parsed.data as unknown as PartialStep & { node: string; timeUs?: number } };

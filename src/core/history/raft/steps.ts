@@ -5,7 +5,7 @@ export interface Configuration {
   readonly voters: readonly NodeId[];
   /** In joint consensus, the voters of the next configuration. Decisions then need a majority of both. */
   readonly next?: readonly NodeId[] | undefined;
-  /** Whether this joint configuration stays until the leader is asked for another change. */
+  /** Whether the cluster stays in this joint configuration until another membership change is requested. */
   readonly held?: boolean | undefined;
   /** Servers that get all entries but do not vote. */
   readonly learners?: readonly NodeId[] | undefined;
@@ -35,9 +35,10 @@ export type ReadHow = 'read-index' | 'lease' | 'follower';
  */
 export type RaftStep =
   /**
-   * A process starts with the state that it recovered. `log` begins at `snapshotIndex + 1`. `joinedIndex`: the node
-   * lost its disk while it was not a member, and was added back at or before this index. Until its log reaches that
-   * index, it neither votes nor campaigns.
+   * A process starts with the state that it recovered. `log` begins at `snapshotIndex + 1`.
+   *
+   * `joinedIndex` is present if the node lost its disk while it was not a member, and was added back at or before that
+   * index. Until its log reaches that index, the node neither votes nor campaigns.
    */
   | {
       readonly name: 'InitState';
