@@ -24,6 +24,13 @@ const SOON_US = 5000;
 /** A kind of message or log line is routine if it exceeds both this share of the total and this count. */
 const ROUTINE = { share: 0.15, times: 12 } as const;
 
+/** Lines of stack traces. A story shows what the node logged before its crash instead; the report has the stack. */
+const STACK_LINES: readonly RegExp[] = [
+  // Frames and source lines of Go, Java, JavaScript and Python are indented.
+  /^(\t| {4}| {2}File ")/,
+  /^(goroutine \d+ .*:|created by \S+.*|[\w./%-]+\.\S+\([^()]*\)|Traceback \(most recent call last\):)$/,
+];
+
 const DONE: Readonly<Record<string, string>> = {
   write: 'writes to',
   truncate: 'truncates',
@@ -59,7 +66,8 @@ export class GuestStory {
   };
 
   readonly onLogLine = (timeUs: Micros, node: NodeId, line: string): void => {
-    if (line.trim() !== '') this.lines.add({ timeUs, node, kind: kindOfLine(line), content: line });
+    if (line.trim() === '' || STACK_LINES.some((pattern) => pattern.test(line))) return;
+    this.lines.add({ timeUs, node, kind: kindOfLine(line), content: line });
   };
 
   readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {

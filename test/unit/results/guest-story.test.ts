@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { GuestStory } from '../../../src/results/story/guest-story.js';
+
+const STACKS = {
+  Go: `goroutine 7 [running]:
+github.com/x/raft.(*Raft).apply(0x554e08, {0x0, 0x0})
+\tgithub.com/x/raft/raft.go:1132 +0x88
+created by github.com/x/raft.(*state).run in goroutine 1`,
+  Python: `Traceback (most recent call last):
+  File "/raft.py", line 3, in apply
+    self.log[index]`,
+  Java: '\tat org.x.Raft.apply(Raft.java:12)',
+  JavaScript: '    at Raft.apply (/raft.js:3:9)',
+};
+
+it.each(Object.entries(STACKS))('a story shows what a node logged before its stack trace in %s', (_, stack) => {
+  const story = new GuestStory();
+  for (const line of [' INFO installed a snapshot', 'entry 65 is missing', ...stack.split('\n')])
+    story.onLogLine(1000, 'n1', line);
+  const events = story.tell({
+    kind: 'panic',
+    title: '',
+    story: [],
+    operations: [],
+    nodes: ['n1'],
+    fromUs: 1000,
+    toUs: 1000,
+  });
+  expect(events.map(({ text }) => text)).toEqual([
+    'n1 logs "INFO installed a snapshot"',
+    'n1 logs "entry 65 is missing"',
+  ]);
+});
