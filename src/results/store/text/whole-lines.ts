@@ -16,8 +16,8 @@ export async function* wholeLines(bytes: AsyncIterable<Uint8Array>): AsyncGenera
     }
     const whole = piece.subarray(0, end);
     yield begun.length === 0 ? whole : Buffer.concat([...begun, whole]);
-    // `slice` copies. `subarray` would keep the whole piece in memory.
-    begun = end === piece.length ? [] : [piece.slice(end)];
+    // Copy the rest, because a view would keep the whole piece in memory.
+    begun = end === piece.length ? [] : [new Uint8Array(piece.subarray(end))];
     length = piece.length - end;
   }
   if (length > 0) yield begun.length === 1 ? (begun[0] as Uint8Array) : Buffer.concat(begun);
