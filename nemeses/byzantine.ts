@@ -14,8 +14,8 @@ import {
 const SEPARATOR = '+';
 
 /**
- * The behaviours that `random` picks from. Adding one would change the run of every seed, so newer behaviours must be
- * requested by name.
+ * The behaviours that `random` picks from: those listed before `fuzz`. Adding one would change the run of every seed,
+ * so newer behaviours must be requested by name.
  */
 const SCRIPTED = BEHAVIOURS.slice(0, BEHAVIOURS.indexOf('fuzz'));
 
@@ -92,8 +92,8 @@ function traitorsOf({
 }
 
 /**
- * The honest nodes that the traitors treat differently from the rest: at least one, and never all if there are several.
- * Usually half of them, because an equivocating traitor then comes closest to forming two quorums.
+ * Picks the honest nodes that the traitors treat differently from the rest. It picks at least one, and never all if
+ * there are several. Usually it picks half, because an equivocating traitor then comes closest to forming two quorums.
  */
 function otherSide({ random }: NemesisContext<unknown>, honest: readonly NodeId[]): readonly NodeId[] {
   const half = Math.max(1, Math.floor(honest.length / 2));

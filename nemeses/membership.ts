@@ -35,7 +35,8 @@ export default defineNemesis({
     const { nodes, options, random } = context;
     const available = random.shuffle(context.available());
     const change = options.change === 'any' ? inTurn(context, CHANGES) : options.change;
-    // The nodes left running must form a majority, because other nemeses may have stopped nodes that are still members.
+    // Remove only as many nodes as leaves a running majority. Count the available nodes, not all members, because other
+    // nemeses may have stopped some members.
     const room = available.length - majority(nodes.length);
     if (room <= 0) return undefined;
     const wipe = random.chance(0.5);

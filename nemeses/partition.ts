@@ -61,7 +61,8 @@ export default defineNemesis({
   }),
   disturbsLeader: true,
   next(context) {
-    // In a ring of three nodes, all nodes are neighbours, so the ring has no link to cut.
+    // Skip shapes that do not apply. A ring of three nodes has no link to cut, because all nodes are neighbours; a
+    // leaderless system has no leader to isolate.
     const shapes = SHAPES.filter(
       (shape) =>
         (shape !== 'majorities-ring' || context.nodes.length > 3) &&
@@ -78,8 +79,8 @@ export default defineNemesis({
 });
 
 /**
- * Moves the partition to each new leader, at a random moment within `withinMs` of its appearance. This reconnects the
- * previous leader.
+ * Moves the partition to each new leader, at a random moment within `withinMs` after that leader is first seen. Each
+ * move reconnects the previous leader.
  */
 function following(shape: Shape, context: NemesisContext<unknown>, withinMs: number): NonNullable<Episode['moves']> {
   let cutOff = context.leader();
@@ -123,7 +124,8 @@ function cutLinks(shape: Shape, context: NemesisContext<unknown>): Link[] | unde
       );
     }
     case 'tie': {
-      // With an odd number of nodes, the last node is isolated.
+      // Two sides of equal size, so that neither has a majority. With an odd number of nodes, the last node is
+      // isolated.
       const sideOf = (node: NodeId) => Math.floor(nodes.indexOf(node) / (half - 1));
       return allLinks(nodes).filter(({ from, to }) => sideOf(from) !== sideOf(to));
     }

@@ -30,7 +30,8 @@ export default defineNemesis({
     ),
   next({ nodes, random, available, upgrade = {}, needsOldNode = false, isLast = false, victim }) {
     if (!isLast && nodes.length === 1 && needsOldNode) return undefined;
-    // Except in the last round, at least one node keeps its version if there are several.
+    // The last round upgrades all nodes. Earlier rounds leave at least one node on its old version, unless the cluster
+    // has only one node.
     const count = isLast ? nodes.length : random.int(1, Math.max(1, nodes.length - 1));
     const targets = victim ? [victim] : random.shuffle(isLast ? nodes : available()).slice(0, count);
     if (targets.length === 0) return undefined;

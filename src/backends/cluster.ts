@@ -16,7 +16,10 @@ import type { AddressOf, Requests } from '../core/ports/requests.js';
 
 export interface ClusterOptions {
   readonly system: System;
-  /** Whether the user wrote the system. The simulator then also looks for errors in its nodes' promises and timers. */
+  /**
+   * Whether the system is a user's, not a built-in one. The simulator then also watches for errors thrown in the nodes'
+   * promises and timers.
+   */
   readonly isUsers?: boolean;
   /** The system's options, parsed by its schema. */
   readonly systemOptions: unknown;
@@ -43,7 +46,10 @@ export interface ClusterOptions {
    * Receives the nodes' trace, each node's events in order: during the run or, at the latest, while the cluster stops.
    */
   readonly onTrace?: (event: TraceEvent) => void;
-  /** Called for each message between nodes, whether they record a trace or not. Only with the trait `seesMessages`. */
+  /**
+   * Called for each message between nodes, whether the nodes record a trace or not. Only backends with the trait
+   * `seesMessages` call it.
+   */
   readonly onSend?: ((timeUs: Micros, link: Link, message: unknown) => void) | undefined;
   /** Called for each line that a guest of the simulator logs. */
   readonly onLogLine?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
@@ -70,8 +76,8 @@ export interface ClusterOptions {
   /** Called with progress during the start: "building the image". */
   readonly onProgress: (text: string) => void;
   /**
-   * Called every few simulation events, because a simulation blocks the event loop and starves real timers. It may
-   * abort `signal`.
+   * Called every few simulation events. A simulation blocks the event loop, so real timers do not fire; this callback
+   * lets the caller do periodic work instead. It may abort `signal`.
    */
   readonly onBusy?: (() => void) | undefined;
   readonly signal: AbortSignal;
@@ -89,11 +95,11 @@ export interface Cluster extends AsyncDisposable {
    * longer.
    */
   status(node: NodeId): Promise<NodeStatus>;
-  /** Syncs a small file on the nodes' machine, if that is a real one. */
+  /** Writes and fsyncs a small file on the nodes' machine. Absent if that machine is simulated. */
   syncDisk?(): Promise<void>;
   /**
-   * Real-time backends only: how late the backend delivers the nodes' messages, or the longest wait of a node for a CPU
-   * core since the last call.
+   * How far the backend lags behind real time. This is the delay in delivering the nodes' messages, or the longest time
+   * that a node waited for a CPU core since the last call. Only real-time backends have it.
    */
   lagUs?(): Micros;
   readonly faults: Faults;
@@ -132,27 +138,27 @@ export interface Backend {
   /**
    * The faults that it can inject into this system. The runner rejects a run that asks for others.
    *
-   * @param wanted faults that will be injected; the backend tests on this machine those that not every machine supports
+   * @param wanted faults that will be injected; if one needs support from the machine, the backend tests for that support
    * @param systemOptions the system's parsed options, if they are known: a fault may not work on the program that they name
    */
   abilities(system: System, wanted?: readonly FaultKind[], systemOptions?: unknown): Promise<Abilities>;
   /** Undefined if the backend is usable on this machine; otherwise the reason and how to fix it. */
   unavailable(): Promise<{ readonly reason: string; readonly wayOut: string } | undefined>;
   /**
-   * Called before a run has a folder.
+   * Checks that the system can be started with these options. Called before the run's folder is created.
    *
    * @throws AssayError if these options name a program or a file that the backend cannot use
    */
   requireStartable?(system: System, systemOptions: unknown): void | Promise<void>;
   /**
-   * Returns a proxy for the system, for the run to use if the adapter's code must run elsewhere.
+   * Returns the system that the run should use: a proxy, if the adapter's code must run in another process.
    *
    * @param file undefined for a system that was created in code, not loaded from a file
    */
   standIn?(system: System, systemOptions: unknown, file: AdapterFile | undefined): Promise<System>;
   /**
-   * Prepares to run clusters concurrently on several threads, which compete for the machine. If absent, the trait
-   * `sideBySide` decides.
+   * Prepares the backend for clusters that run concurrently on several threads and compete for the machine. If this
+   * method is absent, the trait `sideBySide` decides whether clusters may run concurrently.
    */
   share?(): Promise<Sharing>;
   start(options: ClusterOptions): Promise<Cluster>;

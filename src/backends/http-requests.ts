@@ -4,7 +4,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { type Reply, type Request, type RequestOptions, type Requests, withDefaults } from '../core/ports/requests.js';
 import { decodeBody, encodeRequest } from './http-bodies.js';
 
-/** Longer responses are abandoned. No known server sends one on its client port. */
+/** The largest response that is read; a longer one is abandoned. No known server sends that much on its client port. */
 const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
 
 export interface HttpRequestsOptions {
@@ -16,10 +16,11 @@ export interface HttpRequestsOptions {
 export type AddressOf = (node: NodeId) => { readonly host: string; readonly port: number } | undefined;
 
 /**
- * Requests over HTTP/1.1 with persistent connections. The reply says exactly what is known: `refused` only if no
- * connection was made, so that no byte was sent; `lost` once the node may have received the request. A reset of a
- * persistent connection counts as `lost`: the server may have executed the request and died before it answered.
- * `request` rejects only a request that HTTP cannot carry.
+ * Sends requests over HTTP/1.1 with persistent connections.
+ *
+ * The reply is `refused` only if no connection was made, so that no byte was sent. It is `lost` once the node may have
+ * received the request. A reset of a persistent connection counts as `lost`, because the server may have executed the
+ * request and died before it answered. `request` rejects only if HTTP cannot carry the request.
  */
 export class HttpRequests implements Requests {
   private readonly agent = new Agent({ keepAlive: true, noDelay: true });

@@ -18,7 +18,10 @@ export interface MemberServer {
   empty(): Promise<void>;
   /** Writes the files, starts the server if it is down, and waits until it answers. */
   returns(files: Readonly<Record<string, string>>): Promise<ProbeResult>;
-  /** Starts the server with its data if it is down. It is no member, so it may still end by itself. */
+  /**
+   * Starts the server with its data, if it is down, after it could not be added back. It is not a member, so an exit
+   * still does not count as a crash.
+   */
   staysOutside(): Promise<void>;
 }
 
@@ -74,7 +77,8 @@ export class Removal {
     const removed = await this.remove();
     if (!removed.confirmed) return removed;
     const added = await this.addAgain('learner');
-    // Even an addition that was not confirmed may have been committed, so the disk must not be emptied again.
+    // Clear `isRemoved` even if the addition was not confirmed. It may have been committed anyway, and then the disk
+    // must not be emptied again.
     this.isRemoved = false;
     this.isLearner = added.confirmed;
     return added;
@@ -85,8 +89,8 @@ export class Removal {
     const { wipe } = this.fault;
     const mustBeEmpty = this.ports.system.returnsEmpty === true;
     if (mustBeEmpty && !this.isRemoved) {
-      // The unconfirmed removal may still have been committed, and then the server could not return with its data. So
-      // retry it.
+      // Retry the removal until it is confirmed. An unconfirmed removal may still have been committed, and this
+      // system's servers cannot return with their data after that.
       const removed = await this.remove();
       if (!removed.confirmed) return { confirmed: false, detail: `${removed.detail}; ${server.id} may be no member` };
     }

@@ -41,7 +41,11 @@ export class Patience {
     this.fromUs = this.beganUs;
   }
 
-  /** @param mayBeHindered false if the caller knows that no fault is blocking it at the moment */
+  /**
+   * Whether the timeout has expired.
+   *
+   * @param mayBeHindered false if the caller knows that no fault is blocking it now; the timeout then does not restart
+   */
   isOver(mayBeHindered = true): boolean {
     const nowUs = this.ports.clock.nowUs();
     if (mayBeHindered) this.fromUs = Math.max(this.fromUs, Math.min(nowUs, this.ports.calmFromUs()));

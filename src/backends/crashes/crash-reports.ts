@@ -27,8 +27,8 @@ export interface UnexpectedExit {
   /** Whether the kernel killed a process of the container because memory ran out. */
   readonly outOfMemory: boolean;
   /**
-   * Time at which the harness requested its start, in milliseconds of the harness's wall clock. The engine records the
-   * start too late.
+   * When the harness asked the engine to start the process, in milliseconds of the harness's wall clock. The engine's
+   * own start time is not used, because the engine records it too late.
    */
   readonly startedMs: number;
   /** Time of the end, in milliseconds of the engine's wall clock. */
@@ -83,8 +83,8 @@ export class CrashReports {
   }
 
   /**
-   * Ignores a node's panics between two times of the harness's wall clock. A fault had damaged its disk, so stopping
-   * was correct.
+   * Ignores a node's panics between two times of the harness's wall clock. Use it while a fault damages the node's
+   * disk, when a panic is a correct reaction.
    */
   expected(node: NodeId, fromMs: number, toMs: number): void {
     const { engineAheadMs } = this.options;

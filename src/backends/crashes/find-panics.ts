@@ -13,7 +13,10 @@ export interface Panic {
 
 interface Pattern {
   readonly begins: RegExp;
-  /** Must match one of the next {@link FOLLOWS_WITHIN} lines: the first line alone could be any message. */
+  /**
+   * A pattern that one of the next {@link FOLLOWS_WITHIN} lines must match. Set it if `begins` alone could match an
+   * ordinary message.
+   */
   readonly follows?: RegExp;
   /** Matches the line with the reason, if the first line lacks it or has only a part. */
   readonly why?: RegExp;
@@ -103,7 +106,7 @@ interface Found extends Panic {
   readonly byLogger?: boolean;
 }
 
-/** The panic that this line reveals. It may begin further up. */
+/** The panic that is recognised at this line, if any. The panic itself may begin on an earlier line. */
 function panicAt(lines: readonly string[], line: number): Found | undefined {
   const text = lines[line] ?? '';
   const pattern = PATTERNS.find(({ begins }) => begins.test(text));
@@ -152,7 +155,7 @@ function lastMessage(text: string): LastMessage | undefined {
 }
 
 function lastMessageInJson(text: string): LastMessage | undefined {
-  // Most lines have other levels, and parsing them all would take long.
+  // Test the level before parsing: most lines have other levels, and parsing them all would be slow.
   if (!/"level": ?"(panic|fatal)"/.test(text)) return undefined;
   try {
     const { level, msg, message, error } = JSON.parse(text) as Record<string, unknown>;

@@ -15,7 +15,7 @@ const OF_OWN_DISKS: readonly FaultKind[] = ['power', 'disk-full', 'disk-unreadab
 export const OF_LIBRARIES: readonly FaultKind[] = ['clock-jump', 'disk-slow'];
 
 /**
- * The faults that this backend can inject into a system, and the reasons why not for the others.
+ * For each kind of fault, whether this backend can inject it into the system, and if not, why.
  *
  * @param wanted the kinds of fault that the run injects
  */
@@ -60,7 +60,8 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
   }
   const { immune } = server;
   if (immune['clock-jump'] !== undefined && abilities['disk-slow'].able) {
-    // The probe measures a separate process, so it would confirm the fault even though the server is unaffected.
+    // Refuse slow disks too. Their probe measures a separate process, so it would confirm the fault even though the
+    // server is unaffected.
     abilities['disk-slow'] = unable(
       `the library that delays syncs is loaded like the one that changes clocks, to which ${system.name} is immune (${immune['clock-jump']})`,
     );
@@ -72,11 +73,12 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
 /** Whether this system's servers need a disk of their own for faults of this kind. */
 export function needsOwnDisk(system: System, kind: FaultKind): boolean {
   if (kind === 'remove-member') {
-    // The engine can empty only Assay's own data folder. Any other folder is emptied by giving it a new disk.
+    // A server that returns empty needs its data wiped. The engine can wipe only Assay's own data folder, so a server
+    // with any other data folder needs a disk that can be replaced.
     const { dataFolder = DATA_DIR } = serverOf(system);
     return system.returnsEmpty === true && !`${dataFolder}/`.startsWith(`${DATA_DIR}/`);
   }
-  // Assay's own nodes drop their unsynced writes by themselves.
+  // Assay's own nodes need no disk for power failures, because they drop their unsynced writes themselves.
   return OF_OWN_DISKS.includes(kind) && !(kind === 'power' && nodeTraitsOf(system).hosted);
 }
 

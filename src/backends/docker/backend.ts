@@ -8,8 +8,8 @@ import { abilitiesFor, needsOwnDisk, OF_LIBRARIES, unable } from './abilities.js
 import { serverOf } from './server.js';
 
 /**
- * Clusters in Docker containers: real processes, network and disks. Its code is loaded when it is used, because a run in
- * the simulator should start fast.
+ * Runs clusters in Docker containers, with real processes, network and disks. Most of the backend is imported lazily,
+ * so that a run in the simulator starts fast.
  */
 export const dockerBackend: Backend = {
   name: 'docker',

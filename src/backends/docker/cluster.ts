@@ -87,15 +87,23 @@ export class DockerCluster implements Cluster {
   readonly faults: DockerFaults;
   readonly identities?: Identities;
   readonly facts: Readonly<Record<string, string>>;
-  /** Nodes that clients may reach. A request to a node that is known to be down would only get an unknown outcome. */
+  /**
+   * Nodes that clients may send requests to. Nodes known to be down are left out, because a request to one would only
+   * add an operation with an unknown outcome.
+   */
   private readonly serving = new Set<NodeId>();
-  /** The harness's own requests, which may also go to nodes that do not serve clients yet. */
+  /**
+   * Sends the harness's own requests. Unlike clients' requests, these may go to nodes that are not in `serving` yet.
+   */
   private readonly direct;
   private readonly sidecars: Sidecars;
   private readonly control;
   private readonly clocks: ReadonlyMap<NodeId, NodeClock>;
   private readonly behaviours: ReadonlyMap<NodeId, NodeBehaviour>;
-  /** The offset of the machine's clock. One offset serves all nodes, so that their events stay in order. */
+  /**
+   * The offset between the clock of the nodes' machine and the run's clock. All nodes share one offset, so that their
+   * events stay in order.
+   */
   private readonly machineClock = new ClockOffset();
   private readonly crashes: CrashReports;
   /** Nodes that have answered at least once. */
@@ -184,8 +192,8 @@ export class DockerCluster implements Cluster {
     await Promise.all([...containers.values()].map((node) => node.examineLibraries(peerPorts)));
     for (const node of this.nodes) this.serving.add(node);
     await Promise.all(this.nodes.map((node) => this.readMachineClock(node)));
-    // Install scripts rarely fsync a server's configuration, but a real machine would have flushed it long before a
-    // power loss.
+    // Flush the servers' disks before any fault. Install scripts rarely fsync a server's configuration, but a real
+    // machine would have flushed it long before a power loss.
     await Promise.all([...containers.values()].map((node) => node.syncOwnDisk()));
     if (this.options.onLog) await Promise.all([...containers.values()].map((node) => this.noteFirstLine(node)));
   }
@@ -262,8 +270,8 @@ export class DockerCluster implements Cluster {
   }
 
   /**
-   * Reads the servers' step files. This waits until the end, because checking steps during the run would slow the
-   * clients.
+   * Reads the servers' step files. It is called only at the end of the run, because checking steps during the run would
+   * slow the clients.
    */
   private async readSteps(nodes: readonly NodeContainer[]): Promise<void> {
     const events: TraceEvent[] = [];
@@ -272,7 +280,7 @@ export class DockerCluster implements Cluster {
     await Promise.all(nodes.map(({ steps }) => steps?.finish()));
     for (const { id, steps } of nodes) {
       const sink = stepsSink(reader, id);
-      // A file with a problem may lack steps anywhere, so all of it counts as failed.
+      // Reject the whole file, from time 0: a file with a problem may lack steps anywhere.
       if (steps?.problem) reader.fail(id, 0, steps.problem);
       for (const { bytes, timeUs } of steps?.pieces.splice(0) ?? []) sink(bytes, timeUs);
     }
@@ -289,7 +297,8 @@ export class DockerCluster implements Cluster {
   /** Looks for panics in a server's log and saves the log in the run's folder. */
   private async readLog(node: NodeContainer, stoppingUs: Micros): Promise<void> {
     const log = await node.log();
-    // An interrupted run may end before its disk faults are undone.
+    // Ignore panics under a disk fault that is still in force: an interrupted run may end before its disk faults are
+    // undone.
     if (node.isSpoilt) this.crashes.expected(node.id, node.spoiltSinceMs, Date.now());
     this.crashes.examine(node.id, log, stoppingUs);
     const stoppingMs = this.clock.wallMs() - (this.clock.nowUs() - stoppingUs) / 1000 + this.parts.engineAheadMs;
@@ -329,7 +338,7 @@ export class DockerCluster implements Cluster {
   /** Called when the engine reports that a container has ended. */
   private onContainerExit(name: string, exitCode: string): void {
     for (const node of this.parts.containers.values()) {
-      // If the engine fails here, other requests to it fail as well and report the error.
+      // Ignore a failure of this check: if the engine is broken, other requests to it fail too and report the error.
       if (node.server === name) node.process.examine().catch(() => undefined);
       if (node.sidecar === name) this.lose(sidecarLost(node.id, exitCode));
     }
@@ -409,8 +418,8 @@ export class DockerCluster implements Cluster {
       if ((await this.container(id).processState()) === 'stopped') return false;
       await wait(30);
     }
-    // The node is running and may answer later, so let clients reach it. Otherwise the system would be blamed for their
-    // failed requests.
+    // The wait timed out, but the node is running and may answer later, so let clients reach it. Otherwise their
+    // requests would keep failing, and the system would be blamed.
     if (!this.container(id).isHeld('down')) this.serving.add(id);
     return false;
   }

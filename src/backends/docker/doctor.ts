@@ -77,7 +77,10 @@ async function describeBase(engine: Engine): Promise<string> {
   );
 }
 
-/** Checks that need a container, because the engine may run on another machine. */
+/**
+ * Runs the checks of ports, disk space and kernel features. They run inside a container, because the engine may be on
+ * another machine.
+ */
 async function tryContainer(engine: Engine): Promise<Requirement[]> {
   let image: string;
   try {
@@ -87,7 +90,7 @@ async function tryContainer(engine: Engine): Promise<Requirement[]> {
   }
   // All trials run in one container. Each prints "ok" and its number if it succeeded.
   const trials = KERNEL_TRIALS.map(({ command }, index) => `(${command}) 2>&1 && echo "ok ${index}"`);
-  // A container's root lies on the same disk as the engine's images and logs.
+  // `df /` measures the engine's free space: a container's root lies on the same disk as the engine's images and logs.
   const script = ['df -P -B1 / | awk \'NR == 2 { print "free " $4 }\'', ...trials].join('\n');
   let output: string | undefined;
   const reached = await finding('ports of containers', async () => {

@@ -13,7 +13,10 @@ import { DATA_DIR } from './containers/first-files.js';
 import type { SystemImages } from './containers/images.js';
 import { HOSTED_PEER_PORT, serverOf } from './server.js';
 
-/** Not in the data folder, because the trace must survive when that folder is emptied. */
+/**
+ * Where a hosted node writes its trace. It is outside the data folder, because the trace must survive when that folder
+ * is emptied.
+ */
 export const TRACE_FILE = '/tmp/trace.ndjson';
 const HOSTED_CLIENT_PORT = 7080;
 

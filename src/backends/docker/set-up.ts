@@ -9,7 +9,7 @@ const TIMEOUT_MS = 60_000;
 interface SetUpParts extends SetUpContext<unknown> {
   readonly system: System;
   readonly signal: AbortSignal;
-  /** Raises the time limit. */
+  /** The run's start timeout. If it is longer than {@link TIMEOUT_MS}, the set-up gets that long. */
   readonly startTimeoutMs?: number | undefined;
   /** Rejects if the cluster is lost in the meantime. */
   readonly lost: Promise<never>;

@@ -3,10 +3,13 @@ import { LABEL, thisProcess } from './containers/labels.js';
 import { removeAtExit } from './containers/remove-at-exit.js';
 import { Engine } from './engine/engine.js';
 
-/** An engine has address ranges for about 30 networks, and others use it too. */
+/**
+ * Limits on concurrent clusters, in total and per CPU core. Each cluster needs a network; an engine has address ranges
+ * for about 30, and other programs use some.
+ */
 const MOST = { all: 12, perCore: 4 } as const;
 
-/** Three servers on a JVM, with their sidecars. */
+/** Memory assumed for one cluster: enough for three servers on a JVM, with their sidecars. */
 const BYTES_PER_CLUSTER = 2 ** 31;
 
 /**
@@ -24,7 +27,8 @@ export async function shareEngine(): Promise<Sharing> {
   const { host, pid, pidStart } = thisProcess();
   return {
     most: Math.max(1, Math.min(MOST.all, MOST.perCore * NCPU, Math.floor(MemTotal / BYTES_PER_CLUSTER))),
-    // When the process exits, its worker threads end without running their own exit handlers.
+    // Register the cleanup of all clusters on this thread: when the process exits, its worker threads end without
+    // running their own exit handlers.
     close: removeAtExit(engine, { [LABEL.host]: host, [LABEL.pid]: String(pid), [LABEL.pidStart]: pidStart }),
   };
 }

@@ -103,7 +103,8 @@ async function aboutEngine(
   const engineMs = Date.parse(info.SystemTime);
   const { Id: imageDigest } = await engine.ask('describe an image', (docker) => docker.getImage(image.tag).inspect());
   return {
-    // Most engines run on this machine. If the engine's time lies between request and reply, assume the same clock.
+    // If the engine's time lies between request and reply, assume that it shares the harness's clock: most engines run
+    // on this machine.
     engineAheadMs: askedMs <= engineMs && engineMs <= answeredMs ? 0 : engineMs - (askedMs + answeredMs) / 2,
     facts: {
       engine: `Docker ${version.Version}, ${info.Driver}, ${info.NCPU} CPUs`,

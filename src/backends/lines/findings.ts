@@ -4,7 +4,7 @@ import { STREAMS } from '../../core/contracts/program.js';
 /** A way in which a node overloaded the harness, such as a flood of output. It is not a violation. */
 export interface Finding {
   readonly kind: 'flood' | 'long-line' | 'unread' | 'overflow' | 'under-way' | 'long-log' | 'long-file';
-  /** Whether the run cannot be trusted because of it. If not, it is a warning. */
+  /** Whether it makes the run untrustworthy, so that the verdict is `unknown`. If not, it is only a warning. */
   readonly isDoubt: boolean;
   /** A sentence that names the node, without the final full stop. */
   readonly text: string;

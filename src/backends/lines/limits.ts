@@ -16,9 +16,12 @@ export const LIMITS = {
   /** Total size of all nodes' logs, and the number of lines in one log. A longer log loses its beginning. */
   logs: 64 * MB,
   logLines: 200_000,
-  /** The files that the protocol saves. */
+  /** Total size of the files that the `LineProtocol` saves. */
   saved: 256 * MB,
-  /** Output of one node per second that counts as a flood. If the harness is fully busy, a tenth of this is enough. */
+  /**
+   * Lines or bytes per second from one node that count as a flood. If the harness's event loop is saturated, a tenth of
+   * this is enough.
+   */
   floodLines: 50_000,
   floodBytes: 50 * MB,
   /** How long a running node may leave a line unread. */
@@ -30,7 +33,7 @@ export type Limits = Readonly<typeof LIMITS>;
 /** Memory that a queued line takes in addition to its text. */
 export const LINE_OVERHEAD = 200;
 
-/** "1.5 MB" */
+/** Formats a number of bytes: "1.5 MB". */
 export function formatSize(bytes: number): string {
   if (bytes < 1000) return `${bytes} bytes`;
   return bytes < MB ? `${Math.round(bytes / 1000)} kB` : `${Number((bytes / MB).toFixed(1))} MB`;

@@ -40,7 +40,7 @@ export class LineSplitter {
     return Buffer.concat(this.begun, Math.min(this.begun.length > 0 ? this.begunBytes : 0, SHOWN_BYTES)).toString();
   }
 
-  /** Ends the line that has begun, if there is one. */
+  /** Emits the current line although its newline has not arrived. Does nothing between lines. */
   finish(): void {
     const line = Buffer.concat(this.begun);
     this.begun = [];

@@ -7,7 +7,7 @@ import { formatSize } from './limits.js';
 /** Text is buffered up to this size before it is written to a file. */
 const BATCH = 64 * 1024;
 
-/** The files that the protocol writes into the run's folder, line by line. */
+/** The files that the `LineProtocol` writes into the run's folder, line by line. */
 export class SavedFiles {
   private readonly unwritten = new Map<string, string>();
   private readonly skipped = new Map<string, number>();

@@ -1,6 +1,6 @@
 import type { Micros } from '../../core/kernel/units.js';
 
-/** An event at one moment. */
+/** An event that a {@link Scheduler} fires at a set time. */
 export interface TimedEvent {
   happen(): void;
 }
@@ -18,7 +18,10 @@ export interface Scheduler {
  */
 export class EventQueue {
   private readonly times: number[] = [];
-  /** Order of events at the same time: the same seed must give the same order everywhere. */
+  /**
+   * The sequence number of each event. It orders events of the same time, so that a seed gives the same order
+   * everywhere.
+   */
   private readonly sequences: number[] = [];
   private readonly events: TimedEvent[] = [];
   private scheduled = 0;
@@ -37,7 +40,7 @@ export class EventQueue {
     while (at > 0) {
       const parent = (at - 1) >> 1;
       const parentTime = times[parent] as number;
-      // The new event has the highest sequence number, so it sorts after events with the same time.
+      // Stop on a tie too: the new event has the highest sequence number, so it sorts after events with the same time.
       if (parentTime <= timeUs) break;
       times[at] = parentTime;
       sequences[at] = sequences[parent] as number;

@@ -8,7 +8,10 @@ import { type ActiveFault, addTo } from '../active-fault.js';
 /** How many delays a probe samples for each node. The probe sends no real request. */
 const PROBES = 200;
 
-/** If this many samples are expected to be late, the probability that none is late is only 1 in 20,000. */
+/**
+ * A probe demands a late sample only if at least this many are expected. The probability of seeing none is then only 1
+ * in 20,000.
+ */
 const SURELY_SOME = 10;
 
 interface Lateness {

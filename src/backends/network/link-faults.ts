@@ -7,8 +7,8 @@ import { type IsShown, type LinkMeasurement, measureLinks } from './link-probes.
 import type { LinkFaults, LinkNetwork, NetworkLink } from './network.js';
 
 /**
- * Number of probe packets that show whether a link is open. Some of them arrive over an open link even if another fault
- * loses packets or begins during the probe.
+ * Number of probe packets that test whether a link is open. It is large enough that some arrive over an open link even
+ * if another fault drops packets or begins during the probe.
  */
 const OPEN_PACKETS = 64;
 /** Number of probe packets from which a link's median delay is measured. */
@@ -23,8 +23,8 @@ type Measure = (links: readonly NetworkLink[], packets: number, isShown?: IsShow
  * Injects a fault into links of the network.
  *
  * @param clock follows the time of the network's scheduler, and fires its timers in order with the packets
- * @param isBrief whether a probe ends as soon as it is confirmed. Otherwise it waits for its slowest packet, and so
- * does the nemesis
+ * @param isBrief whether a probe ends as soon as it is confirmed. Otherwise the probe, and with it the nemesis, waits
+ * for the slowest packet
  */
 export function disturbLinks(
   clock: Clock,
@@ -70,7 +70,10 @@ async function delayLinks(
   links: readonly NetworkLink[],
   delay: { meanUs: Micros; jitterUs: Micros },
 ): Promise<ActiveFault> {
-  /** The delay that other faults add to each link. They may begin or end between two measurements. */
+  /**
+   * The delay that other faults add to each link. It is subtracted from each measurement, because those faults may
+   * begin or end between two measurements.
+   */
   const addedByOthers = () =>
     links.map(({ faults }) => {
       const others = faults.delays.filter((other) => other !== delay);
@@ -88,9 +91,9 @@ async function delayLinks(
   const removals: (() => void)[] = [];
   for (const link of links) change(link, (faults) => removals.push(addTo(faults.delays, delay)));
   /**
-   * Confirmed if the delay rose (`sign` 1) or fell (-1) by at least half of the fault's mean. Jitter from other faults
-   * can hide part of that change. So can a link's own jitter, which is tolerated if the links taken together show the
-   * change.
+   * Measures again, and confirms if each link's delay rose (`sign` 1) or fell (-1) by at least half of the fault's
+   * mean. The threshold is lowered by the jitter of other faults. It is also lowered by the link's own jitter, if the
+   * average over all links shows the change.
    */
   const compare = async (sign: 1 | -1): Promise<ProbeResult> => {
     const after = await measure();
@@ -98,11 +101,11 @@ async function delayLinks(
     const isSeenOverall = sign * (meanOwnUs(after) - meanOwnUs(earlier)) >= delay.meanUs / 4;
     const hasChanged = (measurement: (typeof after)[number]) => {
       if (measurement.link.isSilent) return measurement.arrived === 0;
-      // Another fault may have lost all packets of this link. The other links then show the delay.
+      // If a loss fault dropped all probe packets of this link, rely on the other links to show the delay.
       if (measurement.arrived === 0 && measurement.link.faults.losses.length > 0)
         return after.some(({ arrived }) => arrived > 0);
       const was = earlier.find(({ link }) => link === measurement.link);
-      // A link that was silent before has no earlier delay to compare with.
+      // Accept a link that was silent before: it has no earlier delay to compare with.
       if (was === undefined || Number.isNaN(was.ownUs)) return true;
       const errorUs = was.errorUs + measurement.errorUs + (isSeenOverall ? measurement.link.maxDelayUs : 0);
       return sign * (measurement.ownUs - was.ownUs) >= delay.meanUs / 2 - errorUs;
@@ -168,7 +171,10 @@ interface Disturbance {
   isInForce(faults: LinkFaults): boolean;
   /** Number of probe packets that the fault hit. */
   count(measurement: LinkMeasurement): number;
-  /** Whether `count` can only grow as more packets arrive. */
+  /**
+   * Whether the effect shows in packets that arrive (duplicates, reordering), so that a probe can stop at the first
+   * one. A loss shows only at the end of the wait.
+   */
   readonly isSeenOnArrival?: true;
   /** What happened to those packets, for the report. */
   readonly what: string;

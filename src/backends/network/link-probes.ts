@@ -27,7 +27,10 @@ const LOOK_US = 20_000;
 /** Whether the arrivals so far are enough to confirm the probe. */
 export type IsShown = (measurements: readonly LinkMeasurement[]) => boolean;
 
-/** Sends `packets` packets at once over each link, and reports the arrivals once no more packets can arrive, or once `isShown`. */
+/**
+ * Sends `packets` packets at once over each link. Reports the arrivals once no more packets can arrive, or as soon as
+ * `isShown` returns true.
+ */
 export async function measureLinks(
   clock: Clock,
   links: readonly NetworkLink[],
@@ -43,7 +46,7 @@ export async function measureLinks(
       await sleep(clock, Math.min(leftUs, stepUs));
       if (isShown?.(measurements())) return measurements();
     }
-    // The measurement is invalid if a fault changed a link while it ran.
+    // Measure again if a fault changed a link during the measurement, because the result is then invalid.
     const changed = links.some((link, index) => link.revision !== revisions[index]);
     if (!changed || attempt === ATTEMPTS) return measurements();
   }

@@ -39,8 +39,8 @@ export class NetworkLink {
   private readonly name: string;
   private readonly random: Random;
   /**
-   * Arrival time of the last packet that was not reordered. Packets that no fault reorders arrive in the order in which
-   * they were sent.
+   * Arrival time of the last packet that was not reordered. Later packets are not scheduled before it, so the link
+   * stays FIFO unless a fault reorders them.
    */
   private horizonUs: Micros = 0;
   /** Whether any fault other than a cut is in force. Keeps the common case fast. */
@@ -117,7 +117,10 @@ export class NetworkLink {
     this.scheduler.at(timeUs, packet);
   }
 
-  /** A delay between half and twice the mean, skewed to the right. Its arithmetic is exact on every machine. */
+  /**
+   * Draws a delay between half and twice the mean, skewed to the right. It uses only arithmetic that gives the same
+   * result on every machine.
+   */
   private drawDelayUs(): Micros {
     const uniform = this.random.float();
     return Math.round(this.meanDelayUs * (0.5 + 1.5 * uniform * uniform));

@@ -24,7 +24,10 @@ export class Carrier {
   private readonly network: LinkNetwork;
   private readonly lateness: Random;
   private readonly sentSizes = new Map<NodeId, number>();
-  /** Messages that a reordering had held back, and whose link was cut when they were due. */
+  /**
+   * Messages that a reordering had held back, and whose link was cut when they were due. They are delivered when the
+   * cut heals.
+   */
   private stranded: ParcelPacket[] = [];
   private wasFull = false;
 
@@ -45,7 +48,8 @@ export class Carrier {
     this.sentSizes.set(from, (this.sentSizes.get(from) ?? 0) + parcel.size);
     this.options.onSend?.(scheduler.nowUs, link.link, parcel.content);
     const packet = new ParcelPacket(link, parcel, this);
-    // Schedule the packet even at zero latency, so that it cannot overtake a packet whose latency has just expired.
+    // Go through the scheduler even at zero latency, so that this packet cannot overtake an earlier one that is due but
+    // has not fired yet.
     scheduler.at(scheduler.nowUs + parcel.latencyUs, { size: packet.size, happen: () => link.transmit(packet) });
   }
 

@@ -56,7 +56,10 @@ export class ProcessCluster implements Cluster {
   private readonly coreWaits = new CoreWaits();
   private readonly saved: SavedFiles;
   private readonly exchange: Exchange;
-  /** Rejects if the harness fails outside the run's own code. */
+  /**
+   * Rejects when the harness fails in a callback, such as a timer or a stream handler, where the run's own code cannot
+   * catch the error.
+   */
   private readonly failed: Promise<never>;
   private fail: (error: unknown) => void = () => {};
   private removal: Promise<void> | undefined;

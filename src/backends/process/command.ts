@@ -5,15 +5,15 @@ import { AssayError } from '../../core/kernel/errors.js';
 
 /** A program that can be started from any folder. */
 export interface Command {
-  /** As the user wrote it. */
+  /** The program's name as the user wrote it. */
   readonly name: string;
   readonly file: string;
   readonly args: readonly string[];
-  /** The binary that the first line of a script names, or else the file itself. */
+  /** The binary that actually runs: a script's interpreter, or else the file itself. */
   readonly binary: string;
 }
 
-/** The first lines to suggest for scripts, by their extension. */
+/** The interpreter to suggest for a script without a `#!` line, by the script's extension. */
 const INTERPRETERS: Readonly<Record<string, string>> = {
   py: 'python3',
   js: 'node',
@@ -48,7 +48,8 @@ export function commandOf({ file: name, args }: Program): Command {
 
 /**
  * Makes the relative path of an existing file absolute, also in `--option=path`. A bare word such as `raft` may not be
- * meant as a path, so it is converted only for a command found on `PATH`, which is most likely an interpreter.
+ * meant as a path. So it is converted only if `takesWords` is set: the command was found on `PATH`, and is most likely
+ * an interpreter.
  */
 function fromAnywhere(arg: string, takesWords: boolean): string {
   const [, option = '', path = ''] = /^(--?[\w-]+=)?(.*)$/s.exec(arg) ?? [];

@@ -14,7 +14,7 @@ const EXCEPTION = /^(Exception in thread "|[\w.$]*(Error|Exception|Interrupt|Exi
  */
 export function endOfLog(log: readonly TimedLine[]): string {
   const lines = log.slice(-LINES_READ).map(({ text }) => text);
-  // Indented lines are the frames of a stack.
+  // Skip indented lines: they are the frames of a stack trace.
   const said = lines.filter((text) => /^\S/.test(text));
   const last = [...new Set(said.slice(-LINES_QUOTED))];
   if (last.length === 0) return '. It logged nothing';

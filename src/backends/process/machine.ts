@@ -151,7 +151,8 @@ export class Machine {
     const { clock, crashes, log, onNote } = this.ports;
     this.lastEnd = end;
     this.hasWritten ||= process.output.lastLineUs !== undefined;
-    // Unread input at a kill does not put the run in doubt: under faults, a correct node may be blocked for a while.
+    // Unread input is only a warning if a fault killed the node: under faults, a correct node may be blocked for a
+    // while. It makes the verdict `unknown` only at the end of the run.
     const mayBeBlocked = ({ kind }: Finding) => kind === 'unread' && !this.isStopped;
     for (const found of end.findings) {
       const logEnd = found.kind === 'unread' && this.wasReady ? endOfLog(log.lines(process.startedUs)) : '';

@@ -56,16 +56,16 @@ export class NodeProcess {
   /** @throws AssayError `not-ready` if the machine cannot execute the program */
   static async start(ports: ProcessPorts): Promise<NodeProcess> {
     const { command, files, log } = ports;
-    // The node may have deleted its data folder.
+    // Create the data folder again, in case the node has deleted it.
     mkdirSync(files.data, { recursive: true });
     const fifo = new Fifo(files.stdin);
     const [stdin, stderr] = [fifo.open('read'), log.fifo.open('write')];
     const child = execa(command.file, command.args, {
       cwd: files.data,
       env: { ...ports.env, PWD: files.data, TMPDIR: files.tmp, [DATA_DIR_VARIABLE]: files.data },
-      // The types of execa know only the descriptors up to 9.
+      // The cast is needed because execa's types accept only the descriptors up to 9.
       stdio: [stdin, 'pipe', stderr] as NonNullable<Options['stdio']>,
-      // Its own process group, so that one signal reaches all its processes and Ctrl-C reaches none.
+      // Give the node its own process group, so that one signal reaches all its processes and Ctrl-C reaches none.
       detached: true,
       buffer: false,
       reject: false,
@@ -123,7 +123,7 @@ export class NodeProcess {
     const { left: survivors } = await killTree(this.tree);
     ports.guard.forget(this.pid);
     const code = survivors.includes(this.pid) ? KILLED : await this.exit;
-    // It may have crashed just before the kill.
+    // Keep any exit code other than SIGKILL's: the process may have crashed just before the kill.
     const exitCode = isKill && code === KILLED ? undefined : code;
     const findings = [...(await output.close(exitCode !== undefined)), ...input.close(output.lastLineUs)];
     ports.log.drain();

@@ -18,7 +18,7 @@ export class RealScheduler implements Scheduler {
   /** The scheduler's time as a `Clock`. Probes that use it get the same results however busy the machine is. */
   readonly clock: Clock;
   private readonly queue = new EventQueue();
-  /** When the next turn is due. */
+  /** When `turn` is next scheduled to run. */
   private dueUs = Number.POSITIVE_INFINITY;
   private cancelTurn = () => {};
   private isStopped = false;
@@ -58,7 +58,7 @@ export class RealScheduler implements Scheduler {
     return this.queue.size === 0 ? 0 : Math.max(0, this.real.nowUs() - this.queue.nextTimeUs());
   }
 
-  /** No event happens from now on. */
+  /** Drops all queued events, and ignores new ones. */
   stop(): void {
     this.isStopped = true;
     this.cancelTurn();

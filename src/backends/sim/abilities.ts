@@ -8,7 +8,7 @@ import { upgradeAbility } from '../upgrades.js';
 
 interface Known {
   readonly hasThreads?: boolean;
-  /** Whether the adapter's clients have connections of their own. */
+  /** Whether the adapter's clients open their own connections, instead of using `requests`. */
   readonly opensConnections?: boolean;
   /** The kinds of fault that the run injects. */
   readonly wanted?: readonly FaultKind[] | undefined;

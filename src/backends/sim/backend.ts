@@ -148,7 +148,7 @@ class SimCluster implements Cluster {
 
   status(node: NodeId): Promise<NodeStatus> {
     const machine = this.simNodes.get(node);
-    // A `LineProtocol` may answer in its node's place, so a paused node must be reported as down here.
+    // Report a paused program as down without asking: a `LineProtocol` may answer status requests on its node's behalf.
     if (nodeTraitsOf(this.options.system).program && machine?.isPaused) return Promise.resolve({ up: false });
     return (
       this.population.status?.(node) ?? this.options.system.status(this.ownRequests, node, this.nodes, this.address)

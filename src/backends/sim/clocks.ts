@@ -117,9 +117,9 @@ export class NodeClock implements Clock {
     this.timers = [];
   }
 
-  /** Called when a timer is due according to the clock rate at the time it was scheduled. */
+  /** Called by a timer's scheduled event. Delivers the timer, unless it was cleared or rescheduled since. */
   expire(timer: NodeTimer): void {
-    // A rate change reschedules the timers; only the latest schedule counts.
+    // Ignore stale events: a rate change schedules each timer again, and only the latest event counts.
     if (timer.position < 0 || timer.happensUs !== this.world.nowUs) return;
     this.remove(timer);
     this.owner.deliver(timer);

@@ -9,7 +9,8 @@ import type { Micros } from '../../core/kernel/units.js';
  * bytes on every machine.
  */
 export function crashEvent(timeUs: Micros, node: NodeId, error: Error): CrashEvent {
-  // The host also writes the trace. If the disk for the trace is full, that is not a bug of the protocol.
+  // Do not blame the protocol for a `no-space` error: the host also writes the trace, and the disk for the trace may be
+  // full.
   const cause = error instanceof AssayError && error.code === 'no-space' ? 'no-space' : 'panic';
   const log = [`${error.name}: ${error.message}`, ...ownFrames(error)];
   return { kind: 'crash', timeUs, node, cause, reason: error.message, log };

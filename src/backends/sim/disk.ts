@@ -47,7 +47,7 @@ export class SimDisk {
     this.world.at(this.idleUs, completion);
   }
 
-  /** The process has died, so the next operation need not wait for those that it had queued. */
+  /** Forgets the queued operations of a process that has died, so that the next operation need not wait for them. */
   dropQueue(): void {
     this.idleUs = 0;
   }

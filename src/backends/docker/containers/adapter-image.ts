@@ -8,7 +8,7 @@ import { BuildFailure, ensureBuilt } from './image-build.js';
 import { lastSteps, localPath, recipeBuild, TOOLS_ARGUMENT } from './image-recipe.js';
 
 /**
- * The image that an adapter describes, built on the image with Assay's tools unless the engine has it.
+ * Builds the image that an adapter describes on top of Assay's tools image, unless the engine already has it.
  *
  * @returns its name and tag
  * @throws AssayError `image-build`, naming the system, the step and the last lines of the build
@@ -45,7 +45,7 @@ export async function ensureAdapterImage(
 }
 
 /**
- * The image of a Dockerfile that knows nothing of Assay, built unless the engine has it.
+ * Builds an ordinary Dockerfile, one that does not extend Assay's tools image, unless the engine already has the image.
  *
  * @returns its name and tag
  * @throws AssayError `image-build`
@@ -85,8 +85,8 @@ function dockerfileOf(system: string, { dockerfile }: ImageDockerfile): string {
 }
 
 /**
- * Refuses an image that does not extend the one with Assay's tools. Its server would not see clock faults, and would
- * have no data folder to write to.
+ * Rejects an image that does not extend Assay's tools image. In such an image, the server would not see clock faults
+ * and would have no data folder to write to.
  */
 async function mustExtend(
   engine: Engine,

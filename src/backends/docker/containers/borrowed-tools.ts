@@ -1,8 +1,8 @@
 import { quoted } from './helpers.js';
 
 /**
- * The folder with the programs and libraries that faults need in an image that Assay did not build (docker/lend-tools).
- * It is a volume of the node's sidecar, so it needs no files on the Docker host and is removed with the run.
+ * Where an image that Assay did not build finds the programs and libraries that faults need (see docker/lend-tools).
+ * The folder is a volume of the node's sidecar, so it needs no files on the Docker host and is removed with the run.
  */
 export const BORROWED = '/assay/borrowed';
 
@@ -10,8 +10,9 @@ export const BORROWED = '/assay/borrowed';
 export const FUNCTIONS = `. ${BORROWED}/borrowed.bash`;
 
 /**
- * The command that runs a script in the borrowed shell. Append the script's arguments to it. The shell is bash, because
- * others drop variables with names such as `discovery.type`. `-p` makes it ignore the image's `BASH_ENV`.
+ * The command that runs a script in the shell under {@link BORROWED}. Append the script's arguments to it. The shell is
+ * bash, because other shells drop variables with names such as `discovery.type`. `-p` makes bash ignore the image's
+ * `BASH_ENV`.
  */
 export function inBorrowedShell(script: string): string[] {
   const bash = [`${BORROWED}/ld.so`, '--library-path', `${BORROWED}/lib`, `${BORROWED}/bin/bash`];

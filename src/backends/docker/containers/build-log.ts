@@ -30,7 +30,10 @@ export class BuildLog {
     if (instruction !== undefined) this.step = { index: Number(number) - 1, instruction };
   }
 
-  /** Reads a `StatusResponse` of BuildKit's control.proto: its vertexes (1) and its logs (3). */
+  /**
+   * Reads a `StatusResponse` of BuildKit's control.proto. Field 1 holds the vertexes (build steps), and field 3 their
+   * logs.
+   */
   private addStatus(status: Buffer): void {
     for (const [number, bytes] of fieldsOf(status)) {
       const fields = new Map(fieldsOf(bytes));

@@ -12,7 +12,9 @@ export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   readonly publishedPorts: PublishedPorts;
   readonly image: string;
   readonly sidecarImage: string;
-  /** Present if the image is not ours. The server then keeps the image's user and the default capabilities. */
+  /**
+   * Present if Assay did not build the image. The server then keeps the image's user and Docker's default capabilities.
+   */
   readonly foreign?: {
     /** Whether the server loads the libraries for clock jumps and slow disks. */
     readonly preloads: boolean;
@@ -26,9 +28,9 @@ export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   readonly labels: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string>>;
   readonly clientPort: number;
-  /** Whether {@link NodeContainer.changeCommand} is needed. */
+  /** Whether the command line may change during the run, through {@link NodeContainer.changeCommand}. */
   readonly changeable?: boolean;
-  /** Whether the server gets a file for its steps. */
+  /** Whether the server gets a file to which it writes its protocol steps, for the trace checks. */
   readonly writesSteps?: boolean;
   /** Further ports for clients, by name. */
   readonly namedPorts?: Readonly<Record<string, number>>;

@@ -47,7 +47,9 @@ export async function ensureDockerfileBuilt(
   const written = readFileSync(path, 'utf8');
   const pulled = new Set<string>();
 
-  // Over the engine's API, BuildKit cannot ask its client for credentials or secrets. Its error shows what was missing.
+  // Builds the image, and retries according to the error. Over the engine's API, BuildKit cannot ask its client for
+  // credentials or secrets. So missing base images are pulled here, and a build that needs a client session falls back
+  // to `docker build`.
   const attempt = async (tag: string, text: string): Promise<void> => {
     try {
       await buildOnEngine(engine, withText(text), tag);

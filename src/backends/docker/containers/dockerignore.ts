@@ -31,8 +31,8 @@ export class Dockerignore {
   }
 
   /**
-   * The last rule wins that either matches the path or took effect on one of its parent folders. So `!b` undoes `b`,
-   * but it does not undo `b/*`, because `b` itself was never excluded.
+   * Whether the path is excluded. The last applicable rule wins. A rule applies if it matches the path, or if it took
+   * effect on a parent folder. So `!b` undoes `b`, but it does not undo `b/*`, because `b` itself was never excluded.
    */
   excludes(path: string): boolean {
     const names = path.split('/');
@@ -59,7 +59,7 @@ export class Dockerignore {
   }
 }
 
-/** Undefined if the pattern is malformed. */
+/** Translates a pattern into a regular expression; undefined if the pattern is malformed. */
 function expressionOf(pattern: string): RegExp | undefined {
   const literal = (character: string) => `\\u{${character.codePointAt(0)?.toString(16)}}`;
   let isMalformed = false;

@@ -10,7 +10,7 @@ export const DATA_DIR = '/assay/data';
  * The files that a node finds at its first start, as entries of an archive for `/`. The server can rewrite them, and
  * replace them if they are below {@link DATA_DIR}.
  *
- * @param isForeign whether Assay did not build the image: its user is then unknown, and everybody may write
+ * @param isForeign true if Assay did not build the image; its user is then unknown, so the files are world-writable
  */
 export function firstFiles(files: Readonly<Record<string, string>>, isForeign: boolean): TarFile[] {
   const folders = new Set<string>();
@@ -22,7 +22,7 @@ export function firstFiles(files: Readonly<Record<string, string>>, isForeign: b
         `Write it to ${DATA_DIR}.`,
       );
     }
-    // If the image already has the folder, an entry for it would change the folder's owner.
+    // Add entries only for folders that the image lacks: an entry for an existing folder would change its owner.
     const isNew = (folder: string) =>
       folder.startsWith(`${DATA_DIR}/`) || (isForeign && `${folder}/`.startsWith('/assay/'));
     for (let folder = posix.dirname(path); isNew(folder); folder = posix.dirname(folder)) folders.add(folder);
@@ -38,7 +38,8 @@ export function firstFiles(files: Readonly<Record<string, string>>, isForeign: b
 }
 
 /**
- * The folders that a foreign image lacks: the one for the clock offset, and the data folder if it lies under `/assay`.
+ * The folders to create in an image that Assay did not build: the one for the clock offset, and the data folder if it
+ * lies under `/assay`.
  */
 export function foreignFolders({
   preloads,

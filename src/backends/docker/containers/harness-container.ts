@@ -3,7 +3,10 @@ import { hostname } from 'node:os';
 import type Docker from 'dockerode';
 import { type Engine, hasStatus } from '../engine/engine.js';
 
-/** The container of this engine in whose network the harness runs; undefined if the harness runs outside the engine. */
+/**
+ * Finds the container whose network the harness uses. Undefined if the harness does not run in a container of this
+ * engine.
+ */
 export async function harnessContainer(engine: Engine): Promise<Docker.ContainerInspectInfo | undefined> {
   for (const id of harnessContainerIds()) {
     const container = await inspectContainer(engine, id);

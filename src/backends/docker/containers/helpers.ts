@@ -39,7 +39,7 @@ export function startScript(helpers: Readonly<Record<string, readonly string[]>>
   ].join('\n');
 }
 
-/** One word of a shell script. */
+/** Quotes text so that a shell reads it as one word. */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }

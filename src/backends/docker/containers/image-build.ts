@@ -53,7 +53,7 @@ export class BuildFailure extends Error {
 export function tagOf({ name, basis, files }: Pick<ImageBuild, 'name' | 'basis' | 'files'>): string {
   const digest = createHash('sha256').update(JSON.stringify(basis));
   for (const { name: file, content, mode, link } of files) {
-    // The length separates one file from the next.
+    // The length is hashed too, so that the boundary between two files is unambiguous.
     digest.update(JSON.stringify([file, mode, Buffer.byteLength(content), link])).update(content);
   }
   return `assay-${name}:${digest.digest('hex').slice(0, 12)}`;

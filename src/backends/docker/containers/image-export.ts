@@ -9,7 +9,7 @@ export async function exportImage(
   take: (archive: Readable) => Promise<void>,
 ): Promise<void> {
   const name = `assay-export-${crypto.randomUUID().slice(0, 8)}`;
-  // The container is never started, but the engine requires a command.
+  // The entry point is a dummy: the container is never started, but the engine requires a command.
   const settings = { name, Image: image, Entrypoint: ['none'], Labels: labelsOf(name, thisProcess(), new Date()) };
   const container = await engine.ask(`create ${name}`, (docker) => docker.createContainer(settings));
   try {

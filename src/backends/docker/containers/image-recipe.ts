@@ -93,14 +93,19 @@ export function requireCopies(system: string, { copy = {} }: ImageRecipe): void 
   );
 }
 
-/** A single file is made executable, because downloaded files lose that permission. */
+/**
+ * The build-context entries for a copied file or folder. A single file is made executable, because downloaded files
+ * lose that permission.
+ */
 function copied(path: string, name: string): TarFile[] {
   if (!statSync(path).isDirectory()) return [{ name, content: readFileSync(path), mode: 0o755 }];
   const entries = filesBelow(path).map((entry) => ({ ...entry, name: `${name}/${entry.name}` }));
   return [{ name: `${name}/`, content: '', mode: 0o755 }, ...entries];
 }
 
-/** Skips the package mirror if the base image has the packages already. */
+/**
+ * A script that installs Debian packages. It does not contact the package mirror if the base image already has them.
+ */
 function install(packages: readonly string[]): string {
   const names = packages.join(' ');
   return [

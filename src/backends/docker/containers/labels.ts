@@ -94,8 +94,8 @@ export function isOfThisMachine({ host, machine = thisMachine() }: Owner): boole
 const FIRST_NAMESPACE = 'pid:[4026531836]';
 
 /**
- * Identifies this machine or container. A machine keeps its value across reboots, because what its processes left
- * behind survives them too. A container's value changes on a restart.
+ * Identifies this machine or container. A machine keeps its id across reboots, so that it still recognises the Docker
+ * objects that it left behind before a reboot. A container's id changes on a restart.
  */
 function thisMachine(): string {
   const read = (path: string, how: (path: string) => string) => {
@@ -125,7 +125,7 @@ function startOf(pid: number): string | undefined {
     const text = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'ignore'],
-      // Otherwise terminals with different locales or time zones would see different start times for one process.
+      // Fix the locale and time zone. Otherwise two terminals could see different start times for one process.
       env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' },
     }).trim();
     return text === '' ? undefined : text;

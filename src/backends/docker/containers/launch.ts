@@ -6,7 +6,7 @@ import { commandScript, quoted, startScript } from './helpers.js';
 import { OWN_DISK, OWN_DISK_SETTINGS } from './own-disk.js';
 import { SERVER_UID } from './sidecar-contract.js';
 
-/** What an image says about the start of its program. */
+/** The part of an image's configuration that says how its program starts. */
 export interface ImageSettings {
   readonly Entrypoint?: string | readonly string[] | null | undefined;
   readonly Cmd?: readonly string[] | null;
@@ -55,7 +55,8 @@ export class Launch {
       User: ownDisk === undefined ? this.serverUser : OWN_DISK_SETTINGS.User,
       Env: Object.entries(variables).map(([name, value]) => `${name}=${value}`),
       HostConfig: {
-        // The entry point of a foreign image may need the engine's default capabilities, for example to change its user.
+        // Drop capabilities only in Assay's own images. The entry point of another image may need the engine's
+        // defaults, for example to change its user.
         ...(!foreign && { CapDrop }),
         SecurityOpt: ['no-new-privileges'],
         ...(ownDisk !== undefined && mayMount),
@@ -99,7 +100,8 @@ export class Launch {
     const [program, ...words] = command;
     if (program === undefined) return [...entrypoint, ...own];
     if (!this.spec.foreign?.skipsEntrypoint) return [...entrypoint, ...command];
-    // An image that contains only its server may not have it on the PATH.
+    // Prefer the path that the image's entry point or command gives for this program: an image that contains only its
+    // server may not have it on the PATH.
     const path = [...entrypoint, ...own.slice(0, 1)].find((word) => posix.basename(word) === program);
     return [path ?? program, ...words];
   }

@@ -27,19 +27,19 @@ import { firstFileOfTar, packTar, type TarFile } from './tar.js';
 const SHARED_MEMORY_BYTES = 1 << 30;
 
 /**
- * One node in two containers. The sidecar owns the network namespace (address, published ports, rules) for the whole
- * run; faults kill and pause the process of the server.
+ * One node, made of two containers. The sidecar container owns the network namespace (address, published ports,
+ * iptables rules) for the whole run. The server container runs the process that faults kill and pause.
  */
 export class NodeContainer {
   readonly id: NodeId;
   readonly sidecar: string;
   readonly server: string;
   readonly process: ServerProcess;
-  /** Present if the server gets a file for its steps. */
+  /** The file to which the server writes its protocol steps; undefined if it writes none. */
   readonly steps: StepsFile | undefined;
   /** Whether a fault is damaging the server's disk. The server is then allowed to exit or stop answering. */
   isSpoilt = false;
-  /** When the latest such fault began, by the harness's wall clock. */
+  /** When the latest disk damage began, by the harness's wall clock. */
   spoiltSinceMs = 0;
   /** Why clock jumps and slow disks do not reach the server. See {@link examineLibraries}. */
   whyNoLibraries: string | undefined;
@@ -84,7 +84,7 @@ export class NodeContainer {
     return this.startedPorts().control;
   }
 
-  // Faults kill, pause and resume the server's process through `hold` and `release`.
+  // Kills or pauses the server's process until `release` is called with the returned token.
 
   hold(hold: Hold): Promise<symbol> {
     return this.process.hold(hold);
@@ -117,8 +117,8 @@ export class NodeContainer {
   }
 
   /**
-   * Cuts the power to the server's own disk, so that unsynced writes are lost, and then holds the server down. No other
-   * fault can kill or start the server between the two steps.
+   * Cuts the power to the server's own disk, so that unsynced writes are lost, and then kills the server and keeps it
+   * down. No other fault can kill or start the server between the two steps.
    */
   async cutPower(): Promise<{ token: symbol; probe: ProbeResult }> {
     const { token, result } = await this.process.holdAfter('down', () => this.shutDiskDown());
@@ -205,10 +205,10 @@ export class NodeContainer {
         ...HostConfig,
         ...(borrowsTools(spec) && { VolumesFrom: [`${this.sidecar}:ro`] }),
         ...(this.stepsVolume !== undefined && { Binds: [`${this.stepsVolume}:${STEPS_FOLDER}`] }),
-        // Without this the server would be process 1, which must reap orphans and ignores signals that it does not
-        // handle.
+        // Run an init process. Otherwise the server would be process 1, which must reap orphans and ignores signals
+        // that it does not handle.
         Init: true,
-        // Takes no memory until it is used. Machines give /dev/shm half of their memory.
+        // A large size costs no memory until it is used. By default, Linux gives /dev/shm half of the machine's memory.
         ShmSize: SHARED_MEMORY_BYTES,
         // Limits the log, so that a server cannot fill the disk. The kept part is saved with the run.
         LogConfig: { Type: 'json-file', Config: { 'max-size': '20m', 'max-file': '1' } },
@@ -242,8 +242,9 @@ export class NodeContainer {
   }
 
   /**
-   * Runs a command in the server's container and environment, as root or as the server's user. If the server ends in the
-   * meantime, the result is a failed command: the engine reports this case in many ways.
+   * Runs a command in the server's container and environment, as root or as the server's user. Errors from the engine
+   * are returned as exit code -1, because the server may end in the meantime and the engine reports that with many
+   * different errors.
    */
   async executeBesideServer(command: readonly string[], as: 'root' | 'server' = 'root'): Promise<Executed> {
     try {

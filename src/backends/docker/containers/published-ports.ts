@@ -24,9 +24,9 @@ export interface PublishedPorts {
 }
 
 /**
- * Ports are published on the Docker host's loopback if the harness shares it or reaches it through SSH. Otherwise they
- * are published on the address at which the harness reaches the engine. A harness in a container of the same engine
- * uses its network's gateway.
+ * Chooses the address on which containers publish their ports. It is the Docker host's loopback if the harness runs on
+ * that host or reaches it through SSH. A harness in a container of the same engine uses its network's gateway.
+ * Otherwise it is the address at which the harness reaches the engine.
  */
 export async function publishedPortsOf(engine: Engine): Promise<PublishedPorts> {
   if (engine.ssh) return throughSsh(engine.ssh);
@@ -101,7 +101,7 @@ const STARTING_MS = 2000;
 const GIVE_UP_MS = 30_000;
 /** Timeout of one attempt. It is generous, because a slow answer means a busy machine, not an unreachable port. */
 const ANSWER_MS = 2000;
-/** A single attempt may fail spuriously. */
+/** Failed attempts after which a listening program counts as unreachable. A single attempt may fail spuriously. */
 const ATTEMPTS = 3;
 
 /**

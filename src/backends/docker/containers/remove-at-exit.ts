@@ -17,13 +17,14 @@ export function removeAtExit(engine: Engine, labels: Readonly<Record<string, str
   const filters = Object.entries(labels).map(([label, value]) => `${label}=${value}`);
   const remove = () => {
     spawnSync(process.execPath, [join(packageFolder(), 'docker', 'remove-run.mjs'), ...filters], {
-      // Passed on stdin, because it may contain a key and every user of this machine can read arguments.
+      // The endpoint goes through stdin, because it may contain a TLS key and every user of this machine can read a
+      // process's arguments.
       input: JSON.stringify({ ...engine.endpoint, apiVersion: engine.apiVersion }),
       timeout: TIMEOUT_MS,
       stdio: ['pipe', 'ignore', 'ignore'],
     });
   };
-  // Runs before the existing handlers: one of them closes the SSH connection to the engine.
+  // Prepend the handler, because an existing exit handler closes the SSH connection to the engine.
   process.prependOnceListener('exit', remove);
   return () => process.off('exit', remove);
 }

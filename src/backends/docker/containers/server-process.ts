@@ -4,7 +4,7 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import type { UnexpectedExit } from '../../crashes/crash-reports.js';
 import type { Engine } from '../engine/engine.js';
 
-/** The state in which a fault holds the server's process. `down` takes precedence over `paused`. */
+/** A fault's demand that the server's process stay killed (`down`) or paused. If there are both kinds, `down` wins. */
 export type Hold = 'down' | 'paused';
 
 export type ProcessState = 'running' | 'paused' | 'stopped';
@@ -20,8 +20,8 @@ const KILLED_CODES: ReadonlySet<number> = new Set([137, 255]);
  * A server's process across its restarts. It is killed, paused and started as the faults in force require, and each
  * unexpected exit is reported once.
  *
- * All changes and checks run one after another. So the engine's events may arrive late: they only trigger a check, and
- * the check knows whether the exit was requested.
+ * All changes and checks go through one queue. It is therefore harmless if the engine's events arrive late: an event
+ * only queues a check, and the check knows whether the exit was requested.
  */
 export class ServerProcess {
   /**
@@ -36,14 +36,11 @@ export class ServerProcess {
   private changes: Promise<unknown> = Promise.resolve();
   /** Whether a process was started whose end has not been seen yet. */
   private isAlive = false;
-  /** Time at which that start was requested. */
+  /** When the latest start was requested. */
   private startedMs = 0;
   /** The request that was sent to end the process, if any. */
   private endRequest: 'kill' | 'stop' | undefined;
-  /**
-   * Whether the last process crashed. It is started again only after another fault has held the server down and
-   * released it.
-   */
+  /** Whether the last process crashed. A crashed server stays down until a later fault kills it and is undone. */
   private hasCrashed = false;
 
   constructor(
@@ -99,8 +96,8 @@ export class ServerProcess {
   }
 
   /**
-   * The state after all changes that were requested before this call. If the process has crashed, the crash is reported
-   * before this resolves.
+   * Returns the process's state once all changes queued before this call are done. If the process has crashed, the
+   * crash is reported before this resolves.
    */
   examine(): Promise<ProcessState> {
     return this.enqueue(() => this.checkState());
@@ -142,7 +139,8 @@ export class ServerProcess {
       for (let attempt = 1; ; attempt++) {
         const state = await this.checkState();
         if (wanted === 'stopped') this.hasCrashed = false;
-        // A removed server is started once after a fault. If it then ends by itself, it stays down.
+        // Start a server that is allowed to exit (such as a removed member) only once. If it then ends by itself, leave
+        // it down.
         const hasEnded = this.mayEnd && state === 'stopped' && attempt > 1;
         if (state === wanted || this.hasCrashed || hasEnded) return;
         if (performance.now() > untilMs) {
@@ -199,7 +197,8 @@ export class ServerProcess {
     const wasAlive = this.isAlive;
     this.isAlive = state !== 'stopped';
     if (this.isAlive || !wasAlive) return state;
-    // Any exit code other than SIGKILL's means that the process exited before the signal arrived.
+    // After a kill request, only SIGKILL's exit code counts as requested. Any other code means that the process crashed
+    // before the signal arrived.
     const wasRequested = this.endRequest === 'stop' || (this.endRequest === 'kill' && KILLED_CODES.has(end.exitCode));
     if (!wasRequested && !this.mayEnd) {
       this.hasCrashed = true;

@@ -43,7 +43,8 @@ export async function startSidecar(engine: Engine, options: SidecarOptions): Pro
       HostConfig: {
         // The engine picks a free host port for each.
         PortBindings: Object.fromEntries(ports.map((port) => [port, [{ HostIp: publishOn, HostPort: '' }]])),
-        // The harness runs iptables here as root. The sidecar's own process has no such right.
+        // Needed for iptables, which the harness runs in this container as root. The sidecar's own process is not root
+        // and cannot use them.
         CapAdd: ['NET_ADMIN', 'NET_RAW'],
         Init: true,
         ...more?.HostConfig,

@@ -30,7 +30,7 @@ export class StepsFile {
     private readonly sidecar: string,
   ) {}
 
-  /** Creates the file. Call it before the server starts. */
+  /** Creates the file and starts tailing it. Call it before the server starts. */
   async follow(clock: Pick<Clock, 'nowUs'>): Promise<void> {
     await this.shell(`chmod 777 ${STEPS_FOLDER} && : > ${STEPS_FILE} && chmod 666 ${STEPS_FILE}`);
     const output = new PassThrough();
@@ -43,7 +43,7 @@ export class StepsFile {
       return started;
     });
     this.stream = stream;
-    // Truncating the file loses the lines that `tail` had not read yet.
+    // Report a truncated file as a problem: the lines that `tail` had not read yet are lost.
     complaints.on('data', (text) => {
       if (String(text).includes('truncated')) this.problem ??= 'it emptied the file; open it for appending';
     });
@@ -64,7 +64,8 @@ export class StepsFile {
   async finish(): Promise<void> {
     const timer = setTimeout(() => this.close(), END_TIMEOUT_MS);
     try {
-      // The end marker has no newline, so it is never taken for a line.
+      // Append an end marker, and wait until `tail` delivers it. The marker has no newline, so it is never taken for a
+      // line.
       await this.shell(`printf '${END.toString().replaceAll('\0', '\\000')}' >> ${STEPS_FILE}`);
       if (!(await this.ended)) this.problem ??= 'the end of its file did not reach Assay; it must not replace the file';
     } finally {

@@ -121,7 +121,7 @@ function readTlsFiles(folder: string): Omit<Tls, 'verify'> {
   return { ...read('ca'), ...read('cert'), ...read('key') };
 }
 
-/** Undefined if there is no such file. */
+/** Reads and validates a JSON file; undefined if the file does not exist. */
 function readJson<T>(path: string, schema: z.ZodType<T>): T | undefined {
   if (!existsSync(path)) return undefined;
   const text = readOrExplain(path);
@@ -143,7 +143,10 @@ function readOrExplain(path: string): string {
   }
 }
 
-/** Docker Desktop may have its only socket in the user's home folder. */
+/**
+ * The engine's default socket. It falls back to the socket in the user's home folder, which may be Docker Desktop's
+ * only one.
+ */
 function defaultAddress(home: string): string {
   if (process.platform === 'win32') return 'npipe:////./pipe/docker_engine';
   const usual = '/var/run/docker.sock';

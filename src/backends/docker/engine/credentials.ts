@@ -63,13 +63,15 @@ export async function credentialsFor(
   return { registry, auth, source: auth ? `the credentials in ${file}` : `no credentials: ${file} has none` };
 }
 
-/** The first part of an image's name is a registry only if it looks like a host. */
+/** The registry of an image: the first part of its name if that looks like a host, otherwise Docker Hub. */
 function registryOf(image: string): string {
   const [first = '', ...rest] = image.split('/');
   return rest.length > 0 && /[.:A-Z]|^localhost$/.test(first) ? hostOf(first) : 'docker.io';
 }
 
-/** Old versions of `docker login` stored whole URLs. */
+/**
+ * The host in a key of Docker's configuration. The key may be a whole URL, as old versions of `docker login` stored it.
+ */
 function hostOf(key: string): string {
   const [host = ''] = key.replace(/^https?:\/\//, '').split('/');
   return HUB_HOSTS.includes(host) ? 'docker.io' : host;
@@ -80,8 +82,8 @@ function keyOf(registry: string): string {
 }
 
 /**
- * Finds a registry's entry. `docker login` also stores tokens for other Docker Hub services, under keys that start with
- * the registry's key.
+ * Finds a registry's entry. Other keys that start with {@link HUB_KEY} are skipped: under them, `docker login` stores
+ * tokens for other Docker Hub services.
  */
 function entryOf<Entry>(entries: Record<string, Entry> | null | undefined, registry: string): Entry | undefined {
   const isOfRegistry = (key: string) => hostOf(key) === registry && !key.startsWith(HUB_KEY);
@@ -96,7 +98,7 @@ function storedIn({ auths }: Config, registry: string): RegistryAuth | undefined
   return fields.length === 0 ? undefined : { serveraddress: keyOf(registry), ...Object.fromEntries(fields) };
 }
 
-/** Follows the protocol of docker/docker-credential-helpers. */
+/** Asks a credential helper for a registry's credentials, with the protocol of docker/docker-credential-helpers. */
 async function askHelper(
   helper: string,
   registry: string,

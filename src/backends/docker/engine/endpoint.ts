@@ -29,10 +29,10 @@ export function endpointOf({ address, chosenBy, tls }: EngineChoice): EngineEndp
       'An address looks like unix:///var/run/docker.sock, tcp://docker:2375 or ssh://user@host.',
     );
   }
-  // A URL puts an IPv6 address in brackets; sockets take it without them.
+  // Strip the brackets that a URL puts around an IPv6 address: sockets do not accept them.
   const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
   const hasTls = tls !== undefined || scheme === 'https';
-  // `URL` drops port 80, because it is HTTP's default.
+  // Look for port 80 in the text, because `URL` drops it as HTTP's default.
   const isPort80 = /:80(\/|$)/.test(rest);
   const port = Number(url.port) || (isPort80 ? 80 : hasTls ? 2376 : 2375);
   if (!hasTls) return { protocol: 'http:', host, port };
@@ -52,11 +52,13 @@ export function clientAt(endpoint: EngineEndpoint): Docker {
 }
 
 /**
- * dockerode merges `DOCKER_HOST` and `DOCKER_CERT_PATH` into its explicit options, and throws if it cannot read the
- * certificates, even unused ones. Without `DOCKER_HOST` it ignores both variables.
+ * Creates a dockerode client while `DOCKER_HOST` is temporarily unset. Otherwise dockerode would merge `DOCKER_HOST`
+ * and `DOCKER_CERT_PATH` into the explicit options, and throw if it cannot read the certificates, even unused ones.
+ * Without `DOCKER_HOST` it ignores both variables.
  */
 function createWithoutEnvironment(options: Docker.DockerOptions & { readonly agent?: Agent }): Docker {
-  // The build bundles dockerode without its native dependencies (`.tooling/bundle.mjs`).
+  // From source, load the package. A build loads its bundled copy of dockerode, which has no native dependencies
+  // (`.tooling/bundle.mjs`).
   const Client: typeof Docker = load(import.meta.url.endsWith('.ts') ? 'dockerode' : './dockerode.cjs');
   const { DOCKER_HOST } = process.env;
   delete process.env.DOCKER_HOST;

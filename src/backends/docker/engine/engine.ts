@@ -93,7 +93,8 @@ export class Engine {
       try {
         for await (const chunk of merged) output += String(chunk);
       } finally {
-        // No agent manages a hijacked connection: left open, it keeps this process alive for minutes.
+        // Close the hijacked connection here, because no HTTP agent manages it. Left open, it keeps this process alive
+        // for minutes.
         stream.destroy();
       }
       const { ExitCode } = await exec.inspect();
@@ -173,8 +174,8 @@ export function hasStatus(error: unknown, status: number): boolean {
 const STATE_CHANGED: readonly number[] = [304, 409];
 
 /**
- * Messages that mean the same but come with status 500: from `exec` in a container that has just died, and from the
- * freezer while a process is being created.
+ * Error messages that also mean a wrong container state, but come with status 500. They come from `exec` in a container
+ * that has just died, and from the cgroup freezer while a process is being created.
  */
 const STATE_CHANGED_TEXTS = /is not running|unable to (freeze|thaw)/;
 

@@ -44,7 +44,10 @@ export async function watchEvents(engine: Engine, run: string, { onExit, onLost 
   return () => abort.abort();
 }
 
-/** The engine reports a signal shortly after sending it, possibly after the process has ended. */
+/**
+ * How late the engine may record a `kill` event. It records the event after sending the signal, possibly after the
+ * process has ended.
+ */
 const REPORTED_WITHIN_MS = 300;
 const QUERY_TIMEOUT_MS = 5000;
 

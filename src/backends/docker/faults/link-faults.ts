@@ -11,7 +11,10 @@ import type { Sidecars } from './sidecars.js';
 
 const PROBE_ATTEMPTS = 5;
 const PROBE_PAUSE_MS = 250;
-/** A busy machine makes a delay longer than asked for. Only a shorter delay is a failed injection. */
+/**
+ * How much longer than requested a delay may be, because a busy machine adds to it. A shorter delay than requested is a
+ * failed injection.
+ */
 const LONGER_DELAY_TOLERANCE_MS = 2000;
 
 /** The latest measurement of one link. */
@@ -80,8 +83,8 @@ export class LinkFaults {
 
   /**
    * Measures the links, and retries those not yet confirmed, because a busy machine can distort a measurement. If
-   * another fault changed the rules meanwhile, the attempt does not count, and the next one runs in {@link takeTurn},
-   * so that rule changes wait for it.
+   * another fault changes the rules during an attempt, that attempt does not count. The next attempt then runs in
+   * {@link takeTurn}, so that rule changes wait for it.
    */
   private async probe(fault: LinkFault, isHealed: boolean): Promise<ProbeResult> {
     const probes = new Map<string, LinkProbe>();

@@ -27,8 +27,8 @@ export function judgeDatagrams(state: LinkState, sent: number, arrived: number):
 }
 
 /**
- * Checks a round trip against the delays of its two directions. `measuredMs` is null if the byte did not come back. The
- * trip may take up to `toleranceMs` longer than expected, but no less.
+ * Checks a round trip against the delays of its two directions. `measuredMs` is null if the probe's byte did not come
+ * back. The trip may be up to `toleranceMs` slower than expected, but it may not be faster.
  */
 export function judgeRoundTrip(
   out: LinkState,
@@ -46,7 +46,7 @@ export function judgeRoundTrip(
     };
   }
   const earliest = Math.max(0, meanMs - jitterMs) - 2;
-  // TCP resends lost segments after at least 200 ms.
+  // Allow two more seconds on a lossy link: TCP waits at least 200 ms before it resends a lost segment.
   const latest = meanMs + jitterMs + toleranceMs + (out.loss + back.loss > 0 ? 2000 : 0);
   return {
     confirmed: measuredMs >= earliest && measuredMs <= latest,

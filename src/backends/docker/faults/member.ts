@@ -5,14 +5,14 @@ import type { NodeContainer } from '../containers/node-container.js';
 
 /** A server in a container that leaves its cluster and returns. */
 export class ContainerMember implements MemberServer {
-  /** Keeps the server down until it has been added back to the cluster and its disk has been emptied. */
+  /** The hold that keeps the server down until it has been added back to the cluster and its disk has been emptied. */
   private hold: symbol | undefined;
 
   constructor(
     private readonly node: NodeContainer,
     /** Called when clients must stop sending requests to the node. */
     private readonly onDown: (node: NodeId) => void,
-    /** Waits until the node answers, unless another fault holds it. */
+    /** Waits until the node answers, unless another fault keeps it down or paused. */
     private readonly probeServing: (node: NodeId) => Promise<ProbeResult>,
   ) {}
 

@@ -38,7 +38,7 @@ export class NodeBehaviour {
     return await this.apply();
   }
 
-  /** Called after a restart, because every process starts honest. */
+  /** Sends the plan again after a restart, because every process starts honest. */
   async afterStart(): Promise<void> {
     if (this.plan !== undefined) await this.sendPlan();
   }
@@ -50,8 +50,8 @@ export class NodeBehaviour {
   private async attempt(): Promise<ProbeResult> {
     const state = await this.node.processState();
     if (state !== 'running' || this.node.isSpoilt) {
-      // A stopped node needs no action now: it restarts honest, and `afterStart` then sends it the plan. A paused node
-      // keeps its old behaviour.
+      // A stopped node counts as confirmed: it restarts honest, and `afterStart` then sends it the plan. A paused node
+      // does not, because it keeps its old behaviour.
       return { confirmed: state !== 'paused', detail: `${this.id} is ${state}; it will ${this.intention}` };
     }
     const failure = await this.sendPlan();

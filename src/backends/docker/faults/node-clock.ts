@@ -136,8 +136,8 @@ export class NodeClock {
     const { rate } = this;
     const state = await this.node.processState();
     if (state !== 'running' || this.node.isSpoilt) {
-      // A restarted process begins at rate 1, and `afterStart` sets the wanted rate. A paused process keeps its old
-      // rate.
+      // The rate cannot be measured now. Only rate 1 counts as confirmed, because a restarted process begins at that
+      // rate; `afterStart` sets any other. A paused process keeps its old rate, so it is never confirmed.
       const confirmed = state !== 'paused' && rate === 1;
       return { confirmed, detail: `${this.id} is ${state}; its clock will run at rate ${rate}` };
     }

@@ -13,7 +13,10 @@ export type DiskFault = Extract<Fault, { kind: 'disk-full' | 'disk-slow' | 'disk
 
 /** docker/slow-disk.c reads the delay of each sync from this file in `/assay`, in milliseconds. */
 const DELAY_FILE = 'sync-delay';
-/** Prints how long three syncs take, in milliseconds. The server's wall clock may jump, so the machine's is used. */
+/**
+ * A script that prints how long each of three syncs takes, in milliseconds. It clears LD_PRELOAD to read the machine's
+ * clock, because the server's wall clock may jump.
+ */
 const TIME_SYNCS = `now() { LD_PRELOAD= date +%s%3N; }
 for sync in 1 2 3; do began=$(now); sync -d /assay/${DELAY_FILE}; echo $(($(now) - began)); done`;
 
@@ -34,7 +37,7 @@ export interface NodeDiskPorts extends PatiencePorts {
   readonly untilServing: (node: NodeId) => Promise<boolean>;
   /** Whether the node answers a client now. */
   readonly answers: (node: NodeId) => Promise<boolean>;
-  /** Waits until the node answers, unless another fault holds it. */
+  /** Waits until the node answers, unless another fault keeps it down or paused. */
   readonly probeServing: (node: NodeId) => Promise<ProbeResult>;
   /** Reports that a fault has been damaging the node's disk since `fromMs` (harness wall clock). */
   readonly onSpoilt: (node: NodeId, fromMs: number) => void;
@@ -43,7 +46,7 @@ export interface NodeDiskPorts extends PatiencePorts {
 /** All disk faults in force on one node. */
 export class NodeDisk {
   private readonly delays = new Map<symbol, number>();
-  /** The lines of the fault file that `docker/own-disk` reads. */
+  /** The faults that damage the disk, each as its line in the fault file that `docker/own-disk` reads. */
   private readonly spoilt = new Map<symbol, string>();
 
   constructor(
@@ -88,7 +91,8 @@ export class NodeDisk {
     if (whyNoLibraries !== undefined) return { confirmed: false, detail: `${this.id}: ${whyNoLibraries}` };
     const delayMs = [...this.delays.values()].reduce((sum, byMs) => sum + byMs, 0);
     await this.node.putFile('/assay', DELAY_FILE, `${delayMs}\n`);
-    // A server that does not run needs no measurement, so there is nothing to wait for.
+    // Never extend the probe's timeout for other faults: if the server is down or paused, the probe succeeds without
+    // measuring.
     return await retryProbe({ isHindered: false }, this.ports, async () => {
       const state = await this.node.processState();
       if (state !== 'running') {

@@ -21,7 +21,7 @@ export interface NodeOptionsPorts extends PatiencePorts {
   readonly commandOf: (node: NodeId, options: OptionValues) => Pick<NodeSpec, 'command' | 'env'>;
   /** Called when clients must stop sending requests to a node. */
   readonly onDown: (node: NodeId) => void;
-  /** Waits until the node answers, unless another fault holds it. */
+  /** Waits until the node answers, unless another fault keeps it down or paused. */
   readonly probeServing: (node: NodeId) => Promise<ProbeResult>;
 }
 

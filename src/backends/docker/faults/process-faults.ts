@@ -34,7 +34,7 @@ export type ProcessFault = Extract<Fault, { kind: 'kill' | 'pause' | 'power' }>;
 
 /** Kills, pauses and restarts servers. */
 export class ProcessFaults {
-  /** The latest power failure of each server that has a disk of its own. */
+  /** The probe result of the latest power failure, for each server that has a disk of its own. */
   private readonly powerCuts = new Map<NodeId, ProbeResult>();
 
   constructor(private readonly options: ProcessFaultsOptions) {}
@@ -69,8 +69,8 @@ export class ProcessFaults {
   private async probeHeld(kind: ProcessFault['kind'], id: NodeId): Promise<ProbeResult> {
     const node = this.node(id);
     if (kind === 'pause') {
-      // Another fault may be restarting the node, and the pause takes effect only after that. So the probe keeps
-      // retrying while the node is held down, but not because of the pause itself.
+      // Extend the probe's timeout while another fault holds the node down, because the pause takes effect only after
+      // the restart. The node's own `isHindered` would also count this pause, and so extend the timeout forever.
       const restarting = {
         get isHindered() {
           return node.isHeld('down');
@@ -100,7 +100,7 @@ export class ProcessFaults {
     };
   }
 
-  /** Waits until the node answers, unless another fault holds it. */
+  /** Waits until the node answers, unless another fault keeps it down or paused. */
   async probeReleased(id: NodeId): Promise<ProbeResult> {
     const node = this.node(id);
     const { clock } = this.options;
@@ -108,11 +108,13 @@ export class ProcessFaults {
     const patience = new Patience(this.options, Math.max(PATIENCE_MS.restart, this.options.startTimeoutMs ?? 0));
     for (;;) {
       if (node.isSpoilt) return { confirmed: true, detail: `${id} need not answer: another fault spoils its disk` };
-      // Another fault may still hold the node, or hold it again. The node is then in that fault's state.
+      // Another fault may still keep the node down or paused, or do so again. Then confirm that the node is not
+      // running, instead of waiting for an answer.
       if (isHeld(node)) {
         const state = await node.process.examine();
         const confirmed = state !== 'running';
-        // If the node is running, the other fault has ended meanwhile, or the next one has only just begun.
+        // If the node is running, check again: the other fault has ended meanwhile, or the next one has only just
+        // begun.
         if (isHeld(node) && (confirmed || patience.isOver())) {
           return { confirmed, detail: `${id} is ${state}: another fault still holds it` };
         }
@@ -123,7 +125,8 @@ export class ProcessFaults {
       const serving = await this.options.untilServing(id);
       const tookMs = Math.round(msFromUs(clock.nowUs() - beganUs));
       const detail = `${id} ${serving ? 'answers' : 'does not answer'} after ${tookMs} ms`;
-      // Under other faults even a correct node may serve nobody, for example without a quorum.
+      // Keep waiting if other faults interfered: even a correct node may then serve nobody, for example without a
+      // quorum.
       const wasHeld = () => node.isHeld('down') || node.process.releases > releases;
       const isExcused = (hadOthers || wasHeld() || this.options.isAnyFaultInForce()) && !patience.isOver();
       if (serving || !isExcused) return { confirmed: serving, detail };

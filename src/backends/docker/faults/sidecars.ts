@@ -22,7 +22,10 @@ export interface RelayRoute {
   readonly back: Delay;
 }
 
-/** If no datagram arrives for this long, none is still in flight. */
+/**
+ * Pause between two reads of the datagram counts. If no datagram arrives during it, none is taken to be still in
+ * flight.
+ */
 const COUNT_PAUSE_MS = 30;
 const MAX_COUNT_READS = 50;
 

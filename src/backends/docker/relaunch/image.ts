@@ -36,8 +36,8 @@ export async function imageFor(
 }
 
 /**
- * On Linux the container mounts the host's own programs, so its image holds only the symbolic links in `/` and needs no
- * registry.
+ * The image for a Linux host. The container mounts the host's own programs, so the image holds only the symbolic links
+ * in `/` and needs no registry.
  */
 function empty(): ImageBuild {
   const links = rootEntries()

@@ -16,8 +16,8 @@ import { type Invocation, viewOf } from './view.js';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * The container's first process. Each line on its stdin names a signal to send to the command. Its stdin closes when
- * Assay exits, even after `kill -9`.
+ * The script that runs as the container's first process. It starts the command, and sends it each signal that is named
+ * in a line on stdin. When stdin closes, it kills the command. Stdin closes whenever Assay exits, even after `kill -9`.
  */
 const FIRST_PROCESS = `
   exec 3<&0
@@ -127,7 +127,7 @@ export class Relaunch {
 
 function invocationOf(args: readonly string[], platform: NodeJS.Platform): Invocation {
   const isFolder = (path: string) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  // An installed package needs the whole `node_modules` around it, which holds its dependencies.
+  // If Assay is an installed package, mount the whole `node_modules` around it, because that holds its dependencies.
   const code = /^.*?[\\/]node_modules(?=[\\/])/.exec(packageFolder())?.[0] ?? packageFolder();
   const roots = platform === 'linux' ? rootEntries().filter((entry) => entry.isDirectory()) : [];
   return {
@@ -142,7 +142,7 @@ function invocationOf(args: readonly string[], platform: NodeJS.Platform): Invoc
   };
 }
 
-/** The owner of the user's files, as a container sees them. */
+/** The ids that own the user's files, as a container sees them. Under rootless Docker, that is root. */
 async function userIn(engine: Engine): Promise<User> {
   const { SecurityOptions = [] } = await engine.ask('describe itself', (docker) => docker.info());
   if (SecurityOptions.includes('name=rootless')) return { uid: 0, gid: 0, groups: [] };

@@ -23,17 +23,19 @@ export function rightsToTry({ uid, gid, groups }: User): Rights[] {
     CapDrop: ['ALL'],
     CapAdd: usual,
     GroupAdd: groups.map(String),
-    // The engine's security profiles block namespaces, mounts, `pidfd_getfd` and turning off address randomization.
+    // Turn off the engine's security profiles: they block namespaces, mounts, `pidfd_getfd` and turning off address
+    // randomization.
     SecurityOpt: ['no-new-privileges', 'seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
   };
-  // Most kernels allow mounting a new /proc only if nothing in the existing one is masked.
+  // Unmask /proc: most kernels allow mounting a new /proc only if nothing in the existing one is masked.
   const unmasked = { ...least, MaskedPaths: [], ReadonlyPaths: [] };
   const asUser = { user: `${uid}:${gid}`, prefix: [] };
   const ids = [`--reuid=${uid}`, `--regid=${gid}`, '--keep-groups'];
   return [
     { description: 'as this user', ...asUser, hostConfig: least },
     { description: 'as this user, with all of /proc', ...asUser, hostConfig: unmasked },
-    // Ubuntu 24.04 allows user namespaces only with this capability, and the engine grants it only to root.
+    // Ubuntu 24.04 allows user namespaces only with SYS_ADMIN. The engine grants it only to root, so start as root and
+    // let `setpriv` switch to the user.
     {
       description: 'as this user, with all of /proc and the capability SYS_ADMIN',
       user: '0:0',

@@ -32,7 +32,7 @@ export const IN_CONTAINER = 'ASSAY_IN_CONTAINER';
  */
 const PORTABLE = /^(ASSAY_.*|NO_COLOR|FORCE_COLOR|CI)$/;
 
-/** Folders that are never mounted because an argument names them: they belong to the container or hold its programs. */
+/** Folders that are not mounted even if an argument names them: they belong to the container or hold its programs. */
 const NEVER_NAMED = /^\/($|(bin|dev|etc|lib\w*|proc|run|sbin|sys|usr)(\/|$))/;
 
 /** A volume that caches the compiled supervisor between commands. */

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 
 const INTERPRETER_SEGMENT = 3;
-/** Go's linker writes this section into every binary. */
+/** The ELF section by which a Go binary is recognised: Go's linker writes it into every binary. */
 const GO_SECTION = '.go.buildinfo';
 
 /**

@@ -11,7 +11,10 @@ import { whyDeafToPreload } from './binary-kind.js';
 /** `docker/wall-clock.c`, compiled for this machine, or why it cannot be used. */
 export type ClockLibrary = { readonly path: string } | { readonly reason: string };
 
-/** Without optimisation: `dlsym` must see this library as its caller, which a tail call could hide. */
+/**
+ * Compiler flags. Optimisation is off because `dlsym` must see this library as its caller, and a tail call could hide
+ * it.
+ */
 const FLAGS = ['-shared', '-fPIC', '-O0', '-std=gnu11', '-fno-builtin', '-w', '-DFILES_FROM_ENVIRONMENT'];
 const TRIAL_SECONDS = 1_000_000;
 

@@ -27,7 +27,8 @@ export class WallClock {
     this.seenFile = join(folder, 'clock-seen');
     this.env = {
       LD_PRELOAD: [process.env.LD_PRELOAD, library].filter(Boolean).join(':'),
-      // By default, AddressSanitizer refuses to start if another library was loaded before it.
+      // Turn off AddressSanitizer's link-order check: by default, it refuses to start if another library was loaded
+      // before it.
       ASAN_OPTIONS: ['verify_asan_link_order=0', process.env.ASAN_OPTIONS].filter(Boolean).join(':'),
       ASSAY_CLOCK_OFFSET: this.offsetFile,
       ASSAY_CLOCK_SEEN: this.seenFile,
@@ -64,7 +65,8 @@ export class WallClock {
       const why = whyDeafToPreload(`/proc/${pid}/exe`);
       if (why !== undefined) return `${binary} is ${why}`;
       const maps = procText(pid, 'maps');
-      // Preloaded libraries are mapped before libc. If libc is not mapped yet, the process is still starting.
+      // Demand the library only once libc is mapped. Preloaded libraries are mapped before libc, so without libc the
+      // process is still starting.
       if (/\/libc[.-]/.test(maps) && !maps.includes(basename(this.library))) {
         return `${binary} has not loaded the library that changes clocks`;
       }

@@ -29,17 +29,20 @@ export class Input {
   private lines: Line[] = [];
   private next = 0;
   private size = 0;
-  /** The rest of the lines that are being written. */
+  /** Bytes taken from the queue that have not fitted into the pipe yet. */
   private writing: Buffer = Buffer.alloc(0);
   private state: 'open' | 'held' | 'closed' = 'open';
   private isWriteDue = false;
   private retry: NodeJS.Timeout | undefined;
   private written = 0;
-  /** Each mark says that the first `written` bytes were in the pipe by about `timeUs`. */
+  /**
+   * When the input was written, to find out later how long unread bytes have waited. Each mark says that the first
+   * `written` bytes were in the pipe by about `timeUs`.
+   */
   private readonly marks: { written: number; readonly timeUs: Micros }[] = [];
   /** The node cannot be blamed for not reading before this time: it was paused, or has read since. */
   private excusedUntilUs: Micros = 0;
-  /** When the process ended; 0 if it was paused then. */
+  /** The time up to which unread input counts against the node: the end of its process, or 0 if it was paused then. */
   private unreadUntilUs: Micros = 0;
   /** Whether the backlog from a pause has not been cleared yet. */
   private isBehindByPause = false;
@@ -81,7 +84,7 @@ export class Input {
     this.writeSoon();
   }
 
-  /** Writes no more. Call it at the moment at which the process ends. */
+  /** Stops writing and drops the queued lines. Call it as soon as the process ends. */
   stop(): void {
     if (this.state === 'closed') return;
     this.unreadUntilUs = this.state === 'held' ? 0 : this.clock.nowUs();

@@ -89,7 +89,8 @@ export class Output {
   }
 
   private onChunk(chunk: Buffer): void {
-    // Node resumes the stream of a child that has exited, even if it was paused.
+    // A chunk can arrive while `reading` is pending, because Node resumes the stream of a child that has exited even if
+    // it was paused. Queue such a chunk behind the earlier one.
     const rest = this.reading || !this.ports.hasRoom() ? chunk : this.take(chunk);
     if (rest.length === 0) return;
     this.stream.pause();

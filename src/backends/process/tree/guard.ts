@@ -9,8 +9,8 @@ import { packageFolder, runsFromSource } from '../../package-files.js';
 const SCRIPT = 'trap "" HUP INT TERM; while read -r line; do groups=$line; done; exec "$@" $groups';
 
 /**
- * A shell that outlives the harness, however the harness ends, and then starts the reaper. It notices the end when the
- * pipe from the harness closes.
+ * A shell that outlives the harness and then starts the reaper, which kills the nodes that are left. The shell notices
+ * that the harness has ended, in whatever way, because the pipe from it closes.
  */
 export class Guard {
   private readonly groups = new Set<number>();
@@ -21,7 +21,8 @@ export class Guard {
     const reaper = runsFromSource() ? ['--import', 'tsx', here('reaper.ts')] : [here('reaper.js')];
     this.shell = execa('/bin/sh', ['-c', SCRIPT, 'assay-guard', process.execPath, ...reaper, folder], {
       cwd: packageFolder(),
-      // Inherited options may name files relative to the harness's working folder, or wait for a debugger.
+      // Clear the inherited Node options: they may name files relative to the harness's working folder, or wait for a
+      // debugger.
       env: { NODE_OPTIONS: '' },
       stdio: ['pipe', 'ignore', 'ignore'],
       detached: true,

@@ -22,14 +22,15 @@ export function entryOf(pid: number): ProcessEntry | undefined {
   const stat = procText(pid, 'stat');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state = '', parent, group] = fields;
-  // A process whose first thread has ended looks like a zombie, although other threads run.
+  // A zombie counts as ended only if it has no other threads (`num_threads`). A process whose first thread has ended
+  // looks like a zombie while its other threads still run.
   if (state === '' || ('ZX'.includes(state) && Number(fields[17]) <= 1)) return undefined;
   return { pid, parent: Number(parent), group: Number(group), state: stateOf(state), startTicks: Number(fields[19]) };
 }
 
 function stateOf(letter: string): ProcessEntry['state'] {
   if (/^[Tt]/.test(letter)) return 'stopped';
-  // The state letter of a zombie says nothing about its other threads.
+  // Treat a zombie as blocked: its state letter says nothing about its other threads.
   return /^[DUZ]/.test(letter) ? 'blocked' : 'running';
 }
 

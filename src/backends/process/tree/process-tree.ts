@@ -11,7 +11,7 @@ const SIGNAL_MS = 10_000;
 export interface TreeMarks {
   /** The process groups that the harness started. */
   readonly groups: readonly number[];
-  /** A folder that holds their data folders and the pipes of their logs. */
+  /** The folder that contains the nodes' data folders and their stderr pipes. */
   readonly folder: string;
   /** Processes that started before this time do not belong to the tree. */
   readonly sinceTicks?: number | undefined;
@@ -40,8 +40,8 @@ export interface Signalled {
 
 export function stopTree(marks: TreeMarks): Promise<Signalled> {
   for (const group of marks.groups) send(-group, 'SIGSTOP');
-  // A blocked process counts as stopped, since it will stop before it runs again. It may be waiting for a stopped
-  // child.
+  // A blocked process counts as stopped once it has been signalled, since it will stop before it runs again. Waiting
+  // longer could hang: it may be blocked on a stopped child.
   return signalUntil(marks, 'SIGSTOP', ({ state }, wasSent) => state === 'stopped' || (state === 'blocked' && wasSent));
 }
 

@@ -24,7 +24,10 @@ export function turnNodes(machines: Machines, ids: readonly NodeId[], plan: Trai
   };
 }
 
-/** What the node reports; if it is down or paused, what it will do afterwards. */
+/**
+ * Checks the behaviour that the node reports. A node that is down or paused counts as confirmed, because it adopts the
+ * behaviour afterwards.
+ */
 async function probeBehaviour(machines: Machines, { node, faults }: Machine): Promise<ProbeResult> {
   for (let attempt = 1; ; attempt++) {
     const status = await machines.askStatus(node);
@@ -32,13 +35,14 @@ async function probeBehaviour(machines: Machines, { node, faults }: Machine): Pr
     if (status.kind === 'answered') {
       const result = checkBehaviour(status, wanted);
       if (result.confirmed || attempt === ATTEMPTS) return result;
-      // The answer may predate the change of behaviour: at the end of a pause, requests can overtake that change.
+      // Ask again, because the answer may predate the change of behaviour: at the end of a pause, requests can overtake
+      // that change.
       continue;
     }
     const will = wanted === undefined ? 'be honest' : `be a traitor (${wanted})`;
     if (node.isPaused) return { confirmed: true, detail: `is paused; will ${will} afterwards` };
     if (!node.alive) return { confirmed: true, detail: `is down; will ${will} after its restart` };
-    // The node was killed during the request and has restarted.
+    // There was no answer although the node runs, so it was killed during the request and has restarted. Ask again.
     if (attempt === ATTEMPTS) return { confirmed: false, detail: describeReply(status) };
   }
 }

@@ -11,7 +11,10 @@ import { probeServing, release } from './process-faults.js';
 const LOOK_AGAIN_US = 1000;
 /** Time in which a node that restarts on a damaged disk must answer. */
 const ANSWER_WITHIN_US = 2_000_000;
-/** Number of writes with which a disk's speed is measured: some of them wait for writes of the node. */
+/**
+ * Number of writes with which a disk's speed is measured. The fastest counts, because some queue behind the node's own
+ * writes.
+ */
 const TIMED_WRITES = 3;
 
 /** Fills the disks. A node must stop when it cannot write, so the undo restarts all these nodes. */
@@ -43,7 +46,7 @@ export function slowDisks(machines: Machines, ids: readonly NodeId[], byUs: Micr
       for (let count = 0; count < TIMED_WRITES; count++) {
         fastestUs = Math.min(fastestUs, (await write(machines, disk)).tookUs);
       }
-      // Other faults may slow the disk, too.
+      // Compare with the total delay of all faults, because other faults may slow the disk too.
       const confirmed = fastestUs >= disk.faults.slowUs && (disk.faults.slowUs > 0 || isFast(fastestUs));
       return { confirmed, detail: `a sync takes ${formatDuration(fastestUs)}` };
     });
@@ -93,7 +96,7 @@ function restartOnBadDisk(
         return { confirmed: true, detail: `${damage.detail}; ${await reaction(machines, machine)}` };
       }),
     undo: () => {
-      // A node that refuses to serve has written nothing since, so the old content is still up to date.
+      // Restoring the old content is safe: a node that refuses to serve has written nothing since the damage.
       for (const machine of machines.of(ids)) {
         machine.faults.spoilt--;
         restartWith(machines, machine, () => damages.get(machine.node.id)?.restore());
@@ -111,7 +114,7 @@ function restartWith(machines: Machines, machine: Machine, change: (disk: SimDis
   release(machines, machine);
 }
 
-/** What the restarted node says about its disk. */
+/** Describes how the restarted node reacts to its damaged disk, from its answer to a status request. */
 async function reaction(machines: Machines, { node, faults }: Machine): Promise<string> {
   const { clock } = machines;
   const untilUs = clock.nowUs() + ANSWER_WITHIN_US;

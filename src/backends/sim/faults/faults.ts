@@ -44,7 +44,8 @@ export class SimFaults implements Faults {
   async inject(fault: Fault): Promise<InjectedFault> {
     const ability = this.abilities[fault.kind];
     if (!ability.able) throw new AssayError('unsupported', `sim cannot do ${fault.kind}: ${ability.reason}`);
-    // One more `await` would move the harness's next step behind other events, and so change the runs of known seeds.
+    // Do not add an `await` here: it would move the harness's next step behind other events, and so change the runs of
+    // known seeds.
     const active = await this.begin(fault);
     return injected(active, await active.confirm());
   }

@@ -79,7 +79,7 @@ export function pauseNodes(machines: Machines, ids: readonly NodeId[], requestsF
   };
 }
 
-/** Resumes or restarts a node unless another fault holds it. */
+/** Resumes or restarts a node, unless another fault still keeps it paused or down. */
 export function release({ world }: Machines, { node, faults }: Machine): void {
   if (faults.paused > 0) return;
   node.resume();
@@ -93,7 +93,7 @@ export function release({ world }: Machines, { node, faults }: Machine): void {
   });
 }
 
-/** Waits until these nodes answer, unless another fault holds them. */
+/** Waits until these nodes answer, unless another fault keeps them down or paused. */
 export function probeServing(machines: Machines, ids: readonly NodeId[]): Promise<ProbeResult> {
   return machines.probe(ids, (machine) => servesAgain(machines, machine));
 }

@@ -27,7 +27,10 @@ export function upgradeNodes(machines: Machines, ids: readonly NodeId[], options
   };
 }
 
-/** What the node reports; if another fault holds it, what it will do afterwards. */
+/**
+ * Checks the options that the node reports. A node that another fault keeps from answering counts as confirmed, because
+ * it has the new options at its next start.
+ */
 async function probeOptions(
   machines: Machines,
   { node, faults }: Machine,
@@ -39,7 +42,7 @@ async function probeOptions(
     if (reply.kind === 'answered' && reply.status === 200) return checkOptions(reply.body, wanted);
     if (node.isPaused || !node.alive || faults.spoilt > 0)
       return { confirmed: true, detail: 'is held by another fault; its next start counts' };
-    // The node was killed during the request and has restarted.
+    // There was no answer although the node runs, so it was killed during the request and has restarted. Ask again.
     if (attempt === ATTEMPTS) return { confirmed: false, detail: describeReply(reply) };
   }
 }

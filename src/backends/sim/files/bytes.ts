@@ -5,7 +5,7 @@ export class Bytes {
   private length = 0;
   /** All bytes from this offset on are zero and need not be in the buffer: a log may start as 64 MiB of zeros. */
   private filled = 0;
-  /** Zero from {@link filled} on. */
+  /** The stored bytes. They are all zero from {@link filled} on. */
   private buffer = new Uint8Array(0);
   /** Appended writes that follow the buffer. They are encoded lazily, when their bytes are needed. */
   private appended: Write[] = [];

@@ -21,7 +21,7 @@ export class FileSystem {
   private readonly root = new Folder(1, 0);
   private lastNumber = 1;
 
-  /** A number for a change or an inode, higher than all before. */
+  /** Returns the next sequence number. Changes and inodes share one counter. */
   nextNumber(): number {
     return ++this.lastNumber;
   }
@@ -72,7 +72,7 @@ export class FileSystem {
     }, this.root);
   }
 
-  /** A synced file that has no name yet. */
+  /** Creates a file with durable content that is not yet linked into any folder. */
   newFile(content: Write, nowUs: Micros): File {
     const file = new File(this.nextNumber(), nowUs);
     if (!(content instanceof Uint8Array) || content.length > 0) file.append(file.inode, content);

@@ -82,7 +82,8 @@ export class File {
 
   /** Flips one of the durable bits. Undefined if there is none. */
   flipBit(path: string, random: Random): FlippedBit | undefined {
-    // Linux programs preallocate their logs, and would never read a bit flipped in the unwritten part.
+    // For a Linux program's file, flip only within the written part. These programs preallocate their logs, and would
+    // never read a bit in the rest.
     const size = this.mode === undefined ? this.durable.size : this.durable.written.length;
     if (size === 0) return undefined;
     const [at, bit] = [random.int(0, size - 1), random.int(0, 7)];
@@ -127,7 +128,8 @@ export class File {
         this.tear(offset, bytes, random, lose);
         lost.hasGap ||= lost.bytes > 0;
       } else if (bytes) {
-        // Only an append can be torn at any byte, because the file's length is stored separately from its data.
+        // Keep a random prefix if this is the torn change and it is an append. Only an append can be torn at any byte,
+        // because the file's length is stored separately from its data.
         const length = isNext && offset >= durable.size ? random.int(0, Math.max(0, bytes.length - 1)) : 0;
         durable.write(offset, bytes.subarray(0, length));
         lose(offset + length, offset + bytes.length);

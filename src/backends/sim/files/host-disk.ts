@@ -14,9 +14,9 @@ export interface DiskOwner {
 
 /** A file that the process has written to. */
 interface Opened {
-  /** Where appends go: the file itself, or its latest replacement. */
+  /** Where appends go: the file itself, or the new file of the latest `replace` call. */
   file: File;
-  /** The contents of replacements in progress, in their order. */
+  /** The contents of the `replace` calls that have not completed yet, oldest first. */
   readonly replacements: Write[];
   /** The error of a write that found the disk full. It is sticky: every later sync of this process reports it. */
   failure?: DiskFull;
@@ -91,8 +91,8 @@ export class HostDisk implements Disk {
   }
 
   /**
-   * Call after the process has died. Each replacement in progress may or may not have taken effect, and data appended
-   * to a replacement is lost.
+   * Settles the `replace` calls that were in progress when the process died. Each may or may not have taken effect, and
+   * data appended to its new file is lost.
    */
   close(): void {
     const { system, random } = this.disk;
@@ -143,7 +143,8 @@ class Completion implements TimedEvent {
 
   happen(): void {
     if (this.incarnation !== this.owner.incarnation) return;
-    // The disk keeps working while the process is paused.
+    // Apply the effect now, even if the process is paused: the disk keeps working. Only the callback waits for the
+    // process.
     if (!this.failure) this.effect();
     this.owner.deliver(this);
   }

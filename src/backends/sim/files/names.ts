@@ -29,7 +29,7 @@ export interface Naming {
 interface NameChange {
   readonly number: number;
   readonly namings: readonly Naming[];
-  /** The process's call. Absent for what the simulator itself puts on the disk. */
+  /** The call with which a process made the change. Absent for files that the simulator itself puts on the disk. */
   readonly call?: { readonly step: NameStep; readonly path: string; readonly timeUs: Micros };
 }
 
@@ -54,7 +54,10 @@ export class UnsyncedNames {
     };
   }
 
-  /** A journal stores changes in order, so any sync also commits all earlier changes. POSIX does not promise this. */
+  /**
+   * Records that a sync has committed the journal up to this change. A journal stores changes in order, so any sync
+   * also commits all earlier changes. POSIX does not promise this.
+   */
   commit(upTo: number): void {
     this.journaled = Math.max(this.journaled, upTo);
   }

@@ -10,8 +10,9 @@ import { asFolder } from './file-system.js';
 import { Folder, type Inode, type Naming } from './names.js';
 
 /**
- * Syncs are slow only until a process's clock is this far ahead of the simulator's. The fault cannot end during the process's turn,
- * so without this limit a process that syncs on a timer would never finish its turn.
+ * A slow-disk fault stops delaying a process's syncs once the process's clock is this far ahead of the simulator's. The
+ * fault cannot end during the process's turn, so without this limit a process that syncs on a timer would never finish
+ * its turn.
  */
 const SLOW_AHEAD_US = 1_000_000;
 
@@ -234,7 +235,7 @@ export class Opened implements OpenFile {
     time.defer(() => onStep(step, this.path), file.change({ ...change, number: disk.system.nextNumber() }));
   }
 
-  /** On a full disk, a file can still fill its last block. */
+  /** The size up to which a file may grow. On a full disk, a file can still fill its last block. */
   private mostBytes(size: number): number {
     return this.context.disk.faults.full > 0 ? Math.ceil(size / 4096) * 4096 : MAX_FILE_BYTES;
   }

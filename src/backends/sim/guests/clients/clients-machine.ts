@@ -28,7 +28,7 @@ interface Context {
   readonly env: Readonly<Record<string, string>>;
   start(machine: Machine): Guest;
   onOutput(to: 'stdout' | 'stderr', bytes: Buffer): void;
-  /** Until this returns true, the simulation waits for the process. */
+  /** Whether the process has finished starting. Until then, simulated time does not advance while it runs. */
   hasStarted(): boolean;
   onEnd(halt: Exclude<Halt, { kind: 'waits' }>): void;
 }
@@ -50,7 +50,7 @@ export class ClientsMachine implements Machine {
   private readonly input: Uint8Array[] = [];
   private readonly time: ProcessTime;
   private guest: Guest | undefined;
-  /** How far its clock is ahead of the world's. It grows only while the process starts. */
+  /** How far this machine's clock is ahead of the simulator's. The lead grows only while the process starts. */
   private aheadUs: Micros = UPTIME_US;
   /** The time that the process has reached, by its own clock. */
   private reachedUs: Micros = 0;

@@ -34,7 +34,10 @@ export interface Adapter {
   readonly supervisor: Build;
 }
 
-/** Keyed by each cluster's `address` function, which is passed to every adapter function that may open a connection. */
+/**
+ * The clients' process of each cluster. The key is the cluster's `address` function, because every adapter function
+ * that may open a connection receives it.
+ */
 const processes = new WeakMap<AddressOf, ClientsProcess>();
 
 /**
@@ -104,7 +107,7 @@ export class ClientsProcess {
         unsent = undefined;
         return this.call('invoke', via, number, settings, operation);
       },
-      // The run may be over, and then no answer comes.
+      // Do not wait for the answer: if the run is over, none comes.
       close: () => void this.call('close', number).catch(() => {}),
     };
   }
@@ -131,7 +134,8 @@ export class ClientsProcess {
     };
     const { NODE_OPTIONS: _, ...env } = process.env as Record<string, string>;
     const loader = runsFromSource() ? ['--import', fileURLToPath(import.meta.resolve('tsx'))] : [];
-    // Without a fixed seed, `Math.random` depends on how many objects Node has hashed before, and so on file locations.
+    // Give V8 a fixed seed. Otherwise `Math.random` depends on how many objects Node has hashed before, and so on file
+    // locations.
     const seed = `--random-seed=${options.random.fork('Math.random').int(1, 2 ** 31 - 1)}`;
     // The last argument is there only to make the adapter's folder visible to the process.
     const args = ['--single-threaded', seed, ...loader, `${packageFolder()}/${MAIN}`, file.path];
@@ -161,7 +165,7 @@ export class ClientsProcess {
     });
   }
 
-  /** Ends the run. */
+  /** Ends the run with this error, by throwing it from a simulation event. */
   private fail(error: AssayError): void {
     const { world } = this.context;
     world.at(world.nowUs, {

@@ -17,10 +17,16 @@ export type ClientSettings = Pick<ClientContext<unknown>, 'id' | 'nodes' | 'time
   readonly seed: number;
 };
 
-/** What the simulator asks of the clients' process. `via` is the number of the `Requests` that the call may use. */
+/**
+ * The functions that the simulator calls in the clients' process. `via` identifies the `Requests` object that the call
+ * may use.
+ */
 export type OfClients = {
   load(file: AdapterFile, options: unknown, nodes: ReadonlyMap<NodeId, NodePorts>): Promise<void>;
-  /** Creates the client at its first operation. */
+  /**
+   * Invokes an operation on the client with this `number`. `settings` comes only with the first operation, and creates
+   * the client.
+   */
   invoke(via: number, number: number, settings: ClientSettings | undefined, operation: Operation): Promise<Answer>;
   close(number: number): Promise<void>;
   status(via: number, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus>;
@@ -29,10 +35,10 @@ export type OfClients = {
   changeMembership(via: number, leader: NodeId, change: MembershipChange): Promise<MembershipReply>;
 };
 
-/** What the clients' process asks of the simulator. */
+/** The functions that the clients' process calls in the simulator. */
 export type OfSimulator = {
   request(via: number, node: NodeId, request: RequestOptions): Promise<Reply>;
   execute(node: NodeId, command: readonly string[]): Promise<Executed>;
-  /** The adapter has left an error unhandled. */
+  /** Reports an error that the adapter left unhandled. */
   stray(text: string): void;
 };

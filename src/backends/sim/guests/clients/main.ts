@@ -18,12 +18,12 @@ let options: never;
 let nodes: ReadonlyMap<NodeId, NodePorts>;
 const clients = new Map<number, Client>();
 
-/** The run's time at the last message, and this process's time then. */
+/** The run's time in the simulator's last message, and this process's own time when that message arrived. */
 let told = { timeUs: 0, ownMs: 0 };
 
 /**
- * Advances in whole milliseconds since the last message, so that the time does not depend on how many system calls this
- * process has made.
+ * The run's time as the adapter sees it. Between messages it advances in whole milliseconds, so that it does not depend
+ * on how many system calls this process has made.
  */
 const clock: Clock = {
   nowUs: () => told.timeUs + 1000 * Math.floor(performance.now() - told.ownMs),

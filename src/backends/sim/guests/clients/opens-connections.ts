@@ -3,15 +3,21 @@ import { Random } from '../../../../core/kernel/random.js';
 import type { Clock } from '../../../../core/ports/clock.js';
 import type { AddressOf, Requests } from '../../../../core/ports/requests.js';
 
-/** Real time in which a client must have loaded its library, and asked for an address or sent a request. */
+/**
+ * How long, in real time, a trial client gets to load its library and then ask for an address or send a request. After
+ * that, it is assumed to open connections.
+ */
 const PATIENCE_MS = 10_000;
 
 const STANDING: Clock = { nowUs: () => 0, wallMs: () => 0, setTimer: () => undefined, clearTimer: () => {} };
 
-/** Cached by the system's `client` function, which copies of a system share. */
+/** Caches {@link asksForAddress}. The key is the system's `client` function, which copies of a system share. */
 const known = new WeakMap<object, Promise<boolean>>();
 
-/** Whether the adapter's code opens connections of its own. If it only sends `requests`, it needs no process. */
+/**
+ * Whether the adapter's code opens connections of its own. An adapter that only uses `requests` does not need the
+ * separate clients' process.
+ */
 export function opensConnections(system: System, container: ContainerNode, options: unknown): Promise<boolean> {
   const { status, transferLeadership, changeMembership, client } = system;
   const takesAddress = [status, transferLeadership, changeMembership].some((each) => (each?.length ?? 0) > 3);

@@ -10,7 +10,7 @@ import { opensConnections } from './opens-connections.js';
  * Returns the system itself if its code can run on the simulator's thread, otherwise a proxy. A system with `setUp`
  * always gets a proxy, because `setUp` may sleep in real time.
  *
- * @throws AssayError `unsupported` if it opens connections, but has no file
+ * @throws AssayError `unsupported` if the system opens connections but was not loaded from a file
  */
 export async function standInFor(
   system: System,
@@ -28,7 +28,7 @@ export async function standInFor(
   );
 }
 
-/** A proxy for the system, whose functions forward each call to the cluster's clients' process. */
+/** A proxy for the system. Its functions forward each call to the process that runs the cluster's clients. */
 function remote(system: System, adapter: Adapter): System {
   const processOf = (address: AddressOf) => ClientsProcess.of(address, adapter);
   const functions: Required<Pick<System, 'client' | 'status' | 'setUp' | 'transferLeadership' | 'changeMembership'>> = {

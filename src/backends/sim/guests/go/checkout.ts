@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import type { Checkout } from '../../../../core/contracts/program.js';
 import { AssayError } from '../../../../core/kernel/errors.js';
 
-/** A copy of a program that uses a checkout of its library. */
+/** A temporary copy of a Go program, set up to build against a local checkout of its library. */
 export interface Staged {
   readonly folder: string;
   /** Flags of `go build`. */
@@ -63,7 +63,7 @@ export function stage(program: string, checkout: Checkout, scratch: string): Sta
   return { folder, flags, workspace };
 }
 
-/** The first of the library's layouts that the checkout has. */
+/** Finds the first of the library's known layouts that matches the checkout. */
 function identify({ folder, layouts }: Checkout) {
   const top = resolve(folder);
   const wayOut = `Name the top folder of a checkout of ${[...new Set(layouts.map(({ module }) => module))].join(' or ')}.`;

@@ -9,7 +9,10 @@ import { findLibraries } from './libraries.js';
 import { deriveOverlay, LIST_FILES, writeOverlay } from './overlay.js';
 import { Toolchain } from './toolchain.js';
 
-/** With these flags the module does not depend on the location or the repository of its sources. */
+/**
+ * These flags keep paths and version-control data out of the module, so that it depends only on the content of its
+ * sources.
+ */
 const FLAGS = ['-trimpath', '-buildvcs=false'];
 
 const filesIn = (list: string) => `{{range .${list}}}{{$.ImportPath}}\t{{$.Dir}}\t{{.}}\n{{end}}`;

@@ -7,7 +7,7 @@ const LINES_SHOWN = 20;
 
 const BY_TAG = 'Put that code behind `//go:build !wasip1`, and a plain version behind `//go:build wasip1`.';
 
-/** The first hint that matches Go's output is the advice shown. */
+/** Advice for errors of the Go compiler. The first entry that matches Go's output is shown. */
 const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
   {
     says: /go\.mod file not found|cannot find main module/,

@@ -14,6 +14,8 @@ export interface Lookup {
 }
 
 /**
+ * Decides where Go finds a program's libraries.
+ *
  * A `go.mod` may name Debian's package of each library, in a comment: `// Debian: golang-etcd-server-dev 3.4.23`. If all are
  * installed in those versions, the build needs no network. Otherwise Go loads modules as usual.
  *

@@ -11,12 +11,15 @@ interface Edit {
   readonly name: string;
   /** Parameters and body of our version. If absent, our version is in the package's file in `overlay/`. */
   readonly by?: string;
-  /** The minor versions of Go 1 that have it. Default: all. */
+  /** The first and last minor version of Go 1 that have this function. Default: all versions. */
   readonly since?: number;
   readonly until?: number;
 }
 
-/** These socket options are ignored: the simulator always sends at once, and its buffers have a fixed size. */
+/**
+ * The signature and body of a function that ignores a socket option. Those options have no effect here: the simulator
+ * always sends at once, and its buffers have a fixed size.
+ */
 const ignored = (type: string) => `(*netFD, ${type}) error { return nil }`;
 const SET_IDLE = '(fd *netFD, idle time.Duration) error { return assaySetIdle(fd, idle) }';
 
