@@ -29,8 +29,8 @@ export default defineWorkload({
       finalReads: () => generator.finalReads(),
       checkers() {
         const isolated = transactions({ model: 'list-append', isolation });
-        // Weaker levels allow stale reads, so they do not rule out losing an acknowledged append. A second check covers
-        // that.
+        // Below strict serializability, add a check for lost appends. Weaker levels allow stale reads, so the first
+        // check would accept a history that loses an acknowledged append.
         if (isolation === 'strict-serializable') return [isolated];
         return [isolated, afterFinalReads(guarantee('set-full', { transactions: 'steps' }))];
       },

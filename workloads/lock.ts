@@ -31,7 +31,7 @@ export default defineWorkload({
   ignores: ({ hold }) => ({ renewals: hold > 0 && 'with hold, no lock is renewed' }),
   create({ options, random }) {
     const locks = Array.from({ length: Math.ceil(options.locks) }, (_, index) => `lock${index + 1}`);
-    /** A queue: the holder that acted last is at the end. */
+    /** The locks that clients hold, as a queue: the holder that acted last is at the end. */
     const held: Holding[] = [];
     const acquire = (): Operation => ({ f: 'acquire', key: random.pick(locks), value: { ttlMs: options.ttl } });
     return {
@@ -41,7 +41,7 @@ export default defineWorkload({
         const { lock: key, lease } = holding;
         const value = { lease };
         if (options.hold > 0 && !holding.hasStood) {
-          // `learn` puts the holding back in the queue once the client resumes.
+          // Do not requeue the holding here: `learn` does that once the client's stall is over.
           return { f: 'hold', key, value: { ...value, forMs: options.hold } };
         }
         if (options.hold === 0 && !random.chance(1 / options.renewals)) {

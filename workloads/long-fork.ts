@@ -15,7 +15,7 @@ import {
 
 const FORKS_ALLOWED: readonly IsolationLevel[] = ['read-uncommitted', 'read-committed'];
 
-/** While a burst's writes are still pending, its group is used for up to this many times the usual `uses`. */
+/** While a burst's writes are still pending, its group stays in use for up to this many times the option `uses`. */
 const PATIENCE = 10;
 
 export default defineWorkload({
@@ -57,7 +57,8 @@ export default defineWorkload({
         const group = bursts ? groupOfBurst() : groups.next();
         const left = unwritten.get(group) ?? registers(group);
         unwritten.set(group, left);
-        // At first, half of a group's transactions are writes, so that its writes run concurrently.
+        // Until all of a group's registers are written, make half of its transactions writes (in a burst, all), so that
+        // the writes run concurrently.
         const key = bursts || random.chance(0.5) ? left.pop() : undefined;
         return key === undefined ? read(group) : { f: 'txn', value: [['w', key, 1]] };
       },

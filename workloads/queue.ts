@@ -32,7 +32,7 @@ export default defineWorkload({
         if (f === 'dequeue' && outcome.type === 'ok' && (outcome.value ?? null) !== null) change(key, -1);
       },
       renewKeys: () => keys.renew(),
-      // The last dequeue of each queue must find it empty.
+      // Dequeue once more than a queue can still hold values, so that the last dequeue must find it empty.
       finalReads: () =>
         keys.all().flatMap((key) => Array.from({ length: (held.get(key) ?? 0) + 1 }, () => ({ f: 'dequeue', key }))),
       checkers() {

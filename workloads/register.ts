@@ -31,7 +31,7 @@ export default defineWorkload({
   create({ options, random, offers, promise = 'linearizable' }) {
     const cas = offers?.includes('cas') === false ? 0 : options.cas;
     const keys = new RotatingKeys(random.fork('keys'), options.keys, options.uses);
-    /** The last known value of each register. A compare-and-set that expects it often succeeds. */
+    /** The last known value of each register. Compare-and-sets use it as their expected value, so that many succeed. */
     const seen = new Map<string, Value>();
     let written = 0;
     const boundaries = options.values === 'boundary' ? new BoundaryValues(random.fork('boundaries')) : undefined;

@@ -27,7 +27,7 @@ export default defineWorkload({
   onlyTogether: true,
   create({ options, random }) {
     const services = Array.from({ length: Math.ceil(options.services) }, (_, index) => `service${index + 1}`);
-    /** A queue: the instance that was renewed last is at the end. */
+    /** The instances that are kept alive, as a queue: the one renewed last is at the end. */
     const alive: Instance[] = [];
     /** For each service: the number of pending registrations, plus the instances whose lease is kept alive. */
     const used = new Map(services.map((service) => [service, 0]));
@@ -65,7 +65,7 @@ export default defineWorkload({
             return;
           }
           const answer = leaseSchema.parse(outcome.value);
-          // A server may choose a longer time to live.
+          // Remember the longest time to live for `quietMs`: a server may grant a longer one than requested.
           ttlMs = Math.max(ttlMs, answer.ttlMs);
           alive.push({ service, instance: instanceSchema.parse(value).instance, lease: answer.lease });
         }
@@ -77,7 +77,7 @@ export default defineWorkload({
         alive.splice(place, 1);
         use(service, -1);
       },
-      // All leases end before the last discoveries, which must not find any instance.
+      // Wait until all leases have expired before the final discoveries, which must then find no instance.
       quietMs: () => goneAfterMs(ttlMs) + 500,
       finalReads: () => services.map((service) => ({ f: 'discover', key: service })),
       checkers: () => [registrations()],

@@ -31,7 +31,8 @@ export default defineWorkload({
         const isolated = transactions({
           model: 'rw-register',
           isolation,
-          // These isolation levels justify assumptions that let the checker infer the order of more writes.
+          // Tell the checker what the isolation level promises for each key, so that it can infer the order of more
+          // writes.
           linearizableKeys: strict,
           sequentialKeys: strict || isolation === 'strong-session-serializable',
         });

@@ -46,7 +46,7 @@ export default defineWorkload({
     });
     const items = Array.from({ length: Math.ceil(options.items) }, (_, index) => `item${index + 1}`);
     let written = 0;
-    /** The history before this revision may be deleted. */
+    /** The highest revision for which a compaction was requested. The history before it may be gone. */
     let compacted = 1;
     const compact = ({ name, revisions }: Topic) => {
       const revision = random.pick(revisions);

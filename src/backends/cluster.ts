@@ -138,7 +138,7 @@ export interface Backend {
   /**
    * The faults that it can inject into this system. The runner rejects a run that asks for others.
    *
-   * @param wanted faults that will be injected; if one needs support from the machine, the backend tests for that support
+   * @param wanted faults that will be injected; the backend tests any that depend on this machine
    * @param systemOptions the system's parsed options, if they are known: a fault may not work on the program that they name
    */
   abilities(system: System, wanted?: readonly FaultKind[], systemOptions?: unknown): Promise<Abilities>;

@@ -7,7 +7,7 @@ import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 export class Owner {
   /** Number of its callbacks that Node has not called yet. */
   pending = 0;
-  /** Whether it has called `setTimeout` or `setInterval`. Known only with `onAsync`. */
+  /** Whether the code has called `setTimeout` or `setInterval`. This is tracked only if `onAsync` is given. */
   hasSetTimer = false;
 
   /** @param onAsync called when the code makes or settles a promise, or leaves a callback with Node */
@@ -16,7 +16,10 @@ export class Owner {
     readonly onAsync?: () => void,
   ) {}
 
-  /** With `onAsync`, all promises of this thread are slower from the first call on. */
+  /**
+   * Runs `call` as this owner's code. With `onAsync`, the first call installs an async hook, which slows all promises
+   * of this thread from then on.
+   */
   run<T>(call: () => T): T {
     if (!isListening) listen();
     if (!isFollowing && this.onAsync) followCallbacks();
@@ -37,7 +40,7 @@ const CALLBACKS = new Set(['Timeout', 'Immediate', 'TickObject', 'Microtask', 'F
  */
 let ofMicrotask: Owner | undefined;
 
-/** In a listener of `uncaughtException`: the owner of the error. */
+/** The owner of the current error. Call it in a listener of `uncaughtException`. */
 export function ownerOfError(): Owner | undefined {
   return owners.getStore() ?? ofMicrotask;
 }

@@ -8,7 +8,7 @@ import { LineSplitter } from './lines/line-splitter.js';
 
 const MOST_LINE_BYTES = 32 * 2 ** 20;
 
-/** Whether the nodes get a file for their steps. Those in Assay's own host need none. */
+/** Whether the nodes get a file to which they write their protocol steps. Nodes in Assay's own host need none. */
 export function writesSteps(system: System): boolean {
   return system.hasSpecification === true && !nodeTraitsOf(system).hosted;
 }

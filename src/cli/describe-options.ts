@@ -35,12 +35,12 @@ export function describeOptions(schema: OptionsSchema): OptionDescription[] {
 /** An option with more choices than this lists them separately. */
 export const MANY_CHOICES = 12;
 
-/** "any|halves|ring", "DURATION": what an option takes. */
+/** The values that an option takes, for the help: "any|halves|ring", "DURATION". */
 export function formatValue({ choices, type }: OptionDescription): string {
   return choices && choices.length <= MANY_CHOICES ? choices.join('|') : PLACEHOLDERS[type];
 }
 
-/** "shape=any|halves|ring", "interval=DURATION": an option's name and what it takes. */
+/** An option's name and the values that it takes: "shape=any|halves|ring", "interval=DURATION". */
 export function formatOption(option: OptionDescription): string {
   return `${option.name}=${formatValue(option)}`;
 }
@@ -57,7 +57,8 @@ type JsonSchema = z.core.JSONSchema.BaseSchema;
 
 function typeOf(json: JsonSchema): OptionDescription['type'] {
   if (json.enum) return 'choice';
-  // A union of plain types comes as a list in `type`, any other as `anyOf`.
+  // Collect the types from both places: JSON Schema lists a union of plain types in `type`, and any other union in
+  // `anyOf`.
   const types = new Set([json, ...(json.anyOf ?? [])].flatMap(({ type }) => type ?? []).map(String));
   if (types.has('boolean')) return 'flag';
   if (types.has('number') || types.has('integer')) return types.has('string') ? 'duration' : 'number';

@@ -52,7 +52,8 @@ export function exitCodeOfError(error: unknown): ExitCode {
 }
 
 /**
- * The precedence is: a violation, then a harness failure, then the verdict. A spinning guest is not a harness failure.
+ * The exit code of a run. A violation takes precedence over a harness failure, and a harness failure over the other
+ * verdicts. A spinning guest is not a harness failure.
  */
 export function exitCodeOfRun(run: {
   readonly verdict: Verdict;
@@ -65,7 +66,10 @@ export function exitCodeOfRun(run: {
   return hasFailed ? EXIT.harnessFailure : EXIT[run.verdict];
 }
 
-/** A hunt continues after a harness failure in one of its runs, and its verdict is then unknown. */
+/**
+ * The exit code of a campaign. A harness failure in one run makes it `harnessFailure`, except in a hunt: a hunt
+ * continues after such a failure, and its verdict is then `unknown`.
+ */
 export function exitCodeOfCampaign(campaign: CampaignRecord): ExitCode {
   const { finished, tally = [], hunt } = campaign;
   const verdict = decisiveVerdict(campaign);

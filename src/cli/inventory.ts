@@ -114,7 +114,7 @@ export async function takeInventory(catalogue: Catalogue): Promise<Inventory> {
       ...entryOf('nemeses', nemesis),
       options: describeOptions(nemesis.options),
       support: places
-        // What a nemesis needs is unknown if one of its options has no default.
+        // Skip a nemesis that has an option without a default, because the faults that it needs are then unknown.
         .filter(({ excluded }) => excluded === undefined && nemesis.options.safeParse({}).success)
         .map(({ system, backend, abilities }) => {
           const byDefault = nemesis.options.parse({});

@@ -2,5 +2,5 @@
 import { runCommandLine } from './program.js';
 
 const exitCode = await runCommandLine(process.argv.slice(2));
-// An open connection would keep the process alive, so it exits explicitly, once the output is written.
+// Exit explicitly once the output is flushed, because an open connection would keep the process alive.
 process.stdout.write('', () => process.exit(exitCode));

@@ -14,7 +14,10 @@ import { shortPath } from './output/print-checks.js';
 
 export const CAMPAIGNS: ResultKind = { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' };
 
-/** Hunts and explorations of older versions have no campaign record, only their own file. */
+/**
+ * The files by which a campaign's folder is recognised. Hunts and explorations of older versions have no campaign
+ * record, only their own file.
+ */
 const RECORDS = [
   { file: CAMPAIGN_FILES.json, what: (file: string) => phraseOf(readCampaign(file)) },
   { file: HUNT_FILE, what: () => 'a hunt' },

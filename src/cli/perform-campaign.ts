@@ -24,7 +24,10 @@ import type { Session } from './session.js';
 
 const WORTH_A_FORECAST_MS = 5000;
 
-/** Performs a campaign with its progress, names each cause when it is found, prints the result and sets the exit code. */
+/**
+ * Runs a campaign with a progress line. It announces each new cause of failure as it is found, then prints the result
+ * and sets the exit code.
+ */
 export async function performCampaign(
   {
     session,

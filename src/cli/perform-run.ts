@@ -34,7 +34,7 @@ export async function showRun(
       ...environment,
       signal,
       onProgress: (progress) => {
-        // Printed at the first progress, because rejected options start no run.
+        // Announce the run only at its first progress report, so that nothing is announced if its options are rejected.
         if (!announced) session.note(announcement(options, progress.nemeses));
         announced = true;
         view.update(progress);

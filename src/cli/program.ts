@@ -20,9 +20,9 @@ const EXAMPLES = `Examples:
 
 /** Executes one command line and returns its exit code. Never throws. */
 export async function runCommandLine(args: readonly string[]): Promise<ExitCode> {
-  // What follows `--` is not for Assay.
+  // Look for `--json` only before `--`, because the words after it are not for Assay.
   const session = new Session(args.slice(0, args.includes('--') ? args.indexOf('--') : undefined).includes('--json'));
-  // Without this, Node would exit with 1, which means that a violation was found.
+  // Handle uncaught errors here. Otherwise Node would exit with 1, which is the code for a violation.
   process.on('uncaughtException', (error) => {
     if (ownerOfError()) return;
     session.fail(error);
@@ -31,7 +31,8 @@ export async function runCommandLine(args: readonly string[]): Promise<ExitCode>
   const words = withHelpAsFlag(args);
   let program: Command | undefined;
   try {
-    // Checked before a command is loaded: an old Node lacks functions that the commands import. `doctor` reports it itself.
+    // Check Node's version before a command is loaded, because an old Node lacks functions that the commands import.
+    // `doctor` is exempt: it reports the version itself.
     const shortcoming = nodeShortcoming(process.versions.node);
     if (shortcoming && words[0] !== 'doctor') throw shortcoming;
     program = await buildProgram(words, session);
@@ -65,7 +66,7 @@ async function buildProgram(words: readonly string[], session: Session): Promise
     else program.command(name);
     program.commands.at(-1)?.description(description).summary(summary).helpGroup(group);
   }
-  // Set last, so that the commands do not inherit it.
+  // Configure the help last, so that the commands do not inherit the setting.
   return program.configureHelp({ subcommandTerm: (command) => command.name() });
 }
 

@@ -1,6 +1,9 @@
 import { AssayError } from '../core/kernel/errors.js';
 
-/** The same as `engines` in package.json. These versions have `zlib.crc32`; Node 21 never got it. */
+/**
+ * The supported Node versions, the same as `engines` in package.json. Assay needs `zlib.crc32`, which Node 21 never
+ * got.
+ */
 export const REQUIRED_NODE = '^20.15.0 || >=22.2.0';
 
 const WAY_OUT = 'Install Node 24, Node 22 from 22.2 on, or Node 20 from 20.15 on.';

@@ -33,7 +33,7 @@ export function writeNewFiles(folder: string, files: readonly NewFile[]): void {
   }
 }
 
-/** A link counts, even a dangling one. */
+/** Whether anything exists at the path. A symbolic link counts, even a dangling one. */
 function isTaken(path: string): boolean {
   try {
     lstatSync(path);

@@ -64,7 +64,8 @@ export class HostedSimNode extends SimNode {
 
   override get bugEffects(): number | undefined {
     const own = bugEffectsOf(this.protocol);
-    // Earlier processes may have had the bug enabled, even if the current options do not.
+    // Report the earlier processes' count even if this one has none: they may have had the bug enabled, although the
+    // current options do not.
     return own === undefined && this.bugEffectsBefore === 0 ? undefined : this.bugEffectsBefore + (own ?? 0);
   }
 
@@ -82,7 +83,8 @@ export class HostedSimNode extends SimNode {
     const isCurrent = () => this.incarnation === incarnation;
     this.protocol = this.createProtocol(incarnation, this.options, (error) => {
       if (this.isStopped) return;
-      // A real timer may fire after its process was killed in virtual time.
+      // If the process is already dead, only report the crash: a real timer may fire after its process was killed in
+      // virtual time.
       if (isCurrent()) this.host?.die(error);
       else crash(asError(error));
     });
@@ -99,7 +101,7 @@ export class HostedSimNode extends SimNode {
       },
       fatal: (error) => {
         if (!isCurrent()) return;
-        // A node must stop if its disk fails.
+        // A full disk is not a crash: a correct node must stop if its disk fails.
         if (error instanceof DiskFull) events.note(`${id} stopped: ${error.message}`);
         else crash(error);
         this.kill();
@@ -120,12 +122,13 @@ export class HostedSimNode extends SimNode {
   }
 
   override losePower(damage?: readonly PowerDamage[]): number {
-    // Closing draws a random number even if no process runs. Stored schedules depend on that draw.
+    // Close the files even if no process runs, because closing draws a random number and stored schedules depend on
+    // that draw.
     if (!this.alive) this.files.close();
     return super.losePower(damage);
   }
 
-  /** The host knows its files by their names alone. */
+  /** Writes the file under its base name, because a hosted node's files have no folders. */
   override putFile(path: string, text: string): void {
     super.putFile(path.slice(path.lastIndexOf('/') + 1), text);
   }
@@ -173,7 +176,10 @@ export class HostedSimNode extends SimNode {
   }
 }
 
-/** If `status` throws, the node crashes when the host calls it. Here the error just means that there is no count. */
+/**
+ * The protocol's count of bug effects. An error from `status` is ignored here, because the node crashes on it when the
+ * host calls `status`.
+ */
 function bugEffectsOf(protocol: Protocol<unknown> | undefined): number | undefined {
   try {
     return protocol?.status().bugEffects;

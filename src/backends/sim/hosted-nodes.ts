@@ -40,8 +40,8 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
     note: options.onNote,
     storms: new StormWatch(world, nodes.length),
   };
-  // Use real signatures if there may be traitors: a malformed message is recorded whole, so its signatures are part of
-  // the stored event hashes.
+  // Use real signatures if there may be traitors. A malformed message is recorded whole, so its signatures affect the
+  // stored event hashes.
   const signing = node.hidesSignatures && options.kinds?.includes('byzantine') === false ? 'simulated' : 'real';
   const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes, signing) : undefined;
   const peers = new Map<NodeId, HostedSimNode>();

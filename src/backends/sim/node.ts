@@ -119,7 +119,7 @@ export abstract class SimNode {
    */
   leave(): void {}
 
-  /** Ends what {@link leave} began. @returns whether the process has ended by itself since */
+  /** Called when the node is a member again. Returns whether its process has ended by itself since {@link leave}. */
   rejoin(): boolean {
     return false;
   }

@@ -30,11 +30,11 @@ export interface Population {
   requests(direct: SimRequests): { readonly ofClients: Requests; readonly ofHarness: Requests };
   /** Waits until the nodes can be used. */
   start?(): Promise<void>;
-  /** If this returns undefined, the adapter is asked instead. */
+  /** A node's status. If this returns undefined, the adapter's `status` is called instead. */
   status?(node: NodeId): Promise<NodeStatus> | undefined;
   systemCalls?(): string | undefined;
   checks?(): CheckResult[];
-  /** Called when the run has ended. */
+  /** Delivers and saves the nodes' logs when the run has ended. */
   handOverLogs?(): void;
   /** Stops anything else that was started along with the nodes. */
   stop?(): void;

@@ -30,7 +30,8 @@ export function createWatchedProtocol(
   onStray: Owner['onStray'],
   onOwner: (owner: Owner) => void,
 ): Protocol<unknown> {
-  // Without the pause, Node would report an error thousands of events later, and at a different event in each replay.
+  // Whenever the code starts asynchronous work, pause the simulation and let Node's event loop run. Otherwise Node
+  // would report an error thousands of events later, and at a different event in each replay.
   const isBusy = () => owner.pending > 0;
   const owner = new Owner(onStray, () => world.pause(isBusy));
   onOwner(owner);

@@ -19,7 +19,10 @@ const CLIENT_DELAY_US: readonly [Micros, Micros] = [300, 1000];
 /** Requests to nodes. Faults between nodes do not affect them. */
 export class SimRequests implements Requests {
   readonly late: LateRequests;
-  /** For clients. The harness's own requests, such as those for a status, are never late. */
+  /**
+   * Sends the clients' requests, which a `late-requests` fault may delay. The harness's own requests, such as those for
+   * a status, are never delayed.
+   */
   readonly ofClients: Requests = { request: (id, request) => this.send(id, request, this.late.drawUs(id)) };
   private readonly deadlines = new Map<Micros, Deadlines>();
 

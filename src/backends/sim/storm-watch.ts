@@ -4,8 +4,8 @@ import type { Micros } from '../../core/kernel/units.js';
 const SECOND_US = 1_000_000;
 
 /**
- * Answers per second that are always allowed, whatever the number of causes. Sending a state in small chunks takes
- * thousands of round trips.
+ * How many answers per second a node may always send, whatever the number of {@link StormWatch.causes}. It is high
+ * because sending a snapshot in small chunks takes thousands of round trips.
  */
 const FREE_ANSWERS = 50_000;
 
@@ -28,7 +28,7 @@ export class StormWatch {
     private readonly clock: { readonly nowUs: Micros },
     nodes: number,
   ) {
-    // In PBFT, one message makes each node send two to all others.
+    // Allow as many answers per cause as PBFT needs: there, one message makes each node send two to all others.
     this.answersPerCause = 2 * nodes;
   }
 

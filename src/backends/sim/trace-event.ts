@@ -12,7 +12,7 @@ export function traceEvent(timeUs: Micros, node: NodeId, step: TraceStep): Trace
   return event !== undefined && hasAllFields(event, step) ? event : eventOfStep(timeUs, node, step);
 }
 
-/** A user's step may have a built-in name and other fields. */
+/** Whether the fast copy has lost no field. A user's step may have the name of a built-in step but other fields. */
 function hasAllFields(event: TraceEvent, step: TraceStep): boolean {
   for (const field in step) if (!(field in event)) return false;
   return true;

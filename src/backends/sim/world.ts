@@ -3,9 +3,11 @@ import type { Micros } from '../../core/kernel/units.js';
 import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-queue.js';
 
 /**
- * Microtask turns between an event that resumed the harness's code and the next event. That code (clients, nemeses, the
- * runner) is async; the turns let it reach its next request or sleep. The language fixes the order of microtasks, so
- * any number of turns is deterministic. Code that needs more turns continues a few events later.
+ * How many microtask turns pass between an event that resumed the harness's code and the next event.
+ *
+ * That code (clients, nemeses, the runner) is async, and the turns let it reach its next request or sleep. The language
+ * fixes the order of microtasks, so any number of turns is deterministic. Code that needs more turns continues a few
+ * events later.
  */
 const TURNS = 5;
 
@@ -16,12 +18,12 @@ const LINGERING_TURNS = 30;
 const EVENTS_PER_PAUSE = 20_000;
 
 /**
- * Events between two calls of `onBusy`. Real time must not trigger a pause instead, because a pause changes the order
- * of events.
+ * Events between two calls of `onBusy`. The callback exists so that real time never has to trigger a yield to the event
+ * loop, which would change the order of events.
  */
 const EVENTS_PER_CALL = 16;
 
-/** Real time for which the harness's code may run without waiting for the simulation. */
+/** If the harness's code goes this long in real time without waiting for an event, the simulation counts as stuck. */
 const STALLED_MS = 10_000;
 
 /** The total real time that one simulation waits for its nodes' real timers and file I/O. */
@@ -33,7 +35,7 @@ const SETTLED = Promise.resolve();
 export class World implements Scheduler {
   nowUs: Micros = 0;
   readonly queue = new EventQueue();
-  /** How many of the harness's promises only an event can resolve: sleeps and requests. */
+  /** How many sleeps and requests the harness is waiting for. Only an event can resolve these promises. */
   private awaited = 0;
   private woken = false;
   private extraTurns = 0;
@@ -88,7 +90,7 @@ export class World implements Scheduler {
       const result = main().finally(() => {
         ended = true;
       });
-      // The `return` below reports a rejection, possibly a few turns later.
+      // Avoid an unhandled rejection: the `return` below awaits the result, but possibly a few turns later.
       result.catch(() => {});
       const isEnded = () => ended;
       while (!isEnded()) {

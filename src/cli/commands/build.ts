@@ -6,7 +6,9 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { showingProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
-/** Flags of `go build` that Assay sets itself, or with which it writes no module. */
+/**
+ * Flags of `go build` that the user may not pass: Assay sets them itself, or they would keep Go from writing a module.
+ */
 const TAKEN = /^--?(o|overlay|C|n)(=|$)/;
 
 /** `assay build go FOLDER`: a server as a module whose `net` uses the simulator's streams. */

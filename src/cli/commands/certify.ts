@@ -61,7 +61,7 @@ interface CertifyFlags extends LoadFlags, CampaignFlags {
 export function addCertify(program: Command, session: Session): void {
   const command = program
     .command('certify [system]')
-    // The system is required, except with `--resume`.
+    // Show the system as required in the usage line: it is optional only with `--resume`.
     .usage('[options] <system>')
     .optionsGroup('Runs:')
     .addOption(choiceFlag('profile', 'how many runs, and what they must reach', PROFILES).default('quick'))

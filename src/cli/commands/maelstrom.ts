@@ -48,7 +48,7 @@ export function addMaelstrom(program: Command, session: Session): void {
 
 async function runTests(command: TestCommand, session: Session): Promise<void> {
   const flags = command.opts<TestFlags>();
-  // Without the user's plugins, so that every name means what it means to Maelstrom.
+  // Load only built-in plugins, so that a user's plugin cannot change what one of Maelstrom's names means.
   const catalogue = await loadCatalogue(undefined);
   const first = translate(command, catalogue, session);
   const store = new ResultsStore(flags.results);
@@ -65,8 +65,8 @@ async function runTests(command: TestCommand, session: Session): Promise<void> {
 }
 
 /**
- * The replay command. It avoids `assay run`, which would demand more evidence and could resolve to a user's system of
- * the same name.
+ * The replay command, as `assay maelstrom test`. `assay run` would demand more evidence, and could resolve to a user's
+ * system of the same name.
  */
 function replayOf({ given, args }: TestCommand, seed: number): string {
   const ofOneRun = [...given].filter(([flag]) => !['--seed', '--test-count', '--results', '--json'].includes(flag));

@@ -25,7 +25,7 @@ interface ProveFixFlags extends CampaignFlags {
 export function addProveFix(program: Command, session: Session): void {
   const command = program
     .command('prove-fix [failed]')
-    // The failure is required, except with `--resume`.
+    // Show the failure as required in the usage line: it is optional only with `--resume`.
     .usage('[options] <failed>')
     .optionsGroup('Runs:')
     .addOption(failureRateFlag())
@@ -47,8 +47,8 @@ Examples:
     )
     .action(async (name: string | undefined, flags: ProveFixFlags) => {
       const store = new ResultsStore(flags.results);
-      // `--resume` still accepts the failure as an argument, because a proof finds it by itself only in the same
-      // folder.
+      // Unlike other arguments, the failure may be given with `--resume`: a resumed proof finds it by itself only if
+      // both are in the same results folder.
       if (flags.resume !== undefined) refuseOtherFlags(command, undefined);
       const earlier = flags.resume === undefined ? undefined : await openCampaign(store, flags.resume, 'prove-fix');
       const plan = earlier ? await earlierPlan(earlier, name) : await newPlan(store, name, flags);
@@ -100,7 +100,10 @@ async function earlierPlan(
   );
 }
 
-/** What is known about the failure's rate, what is assumed, and what follows. */
+/**
+ * Explains the proof's plan to the user: the measured or assumed failure rate, and how many clean runs are therefore
+ * needed.
+ */
 function explain({ failure, rate, needed }: ProofPlan): string {
   const what = failure.causes.join(', ');
   const conclusion = `${count(needed, 'clean run')} in a row would then be luck in less than 1 % of all cases.`;

@@ -43,7 +43,10 @@ export function addReplay(program: Command, session: Session): void {
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: { results: string; times?: number; backend?: string }) => {
       const store = new ResultsStore(flags.results);
-      /** Replays the run several times if that is called for. Returns false if a single replay will do. */
+      /**
+       * Replays the run several times if it runs in real time or moves to another backend. Returns false, having done
+       * nothing, if a single replay will do.
+       */
       const replayedOften = async (options: RunOptions, failure: Failure | undefined, catalogue: Catalogue) => {
         if (flags.backend !== undefined && flags.backend !== options.backend) {
           const { backend, times = TIMES_ELSEWHERE } = flags;
@@ -134,8 +137,9 @@ function failureToMove(
 }
 
 /**
- * Where to cut off the replay. A run that was cut off is replayed to the same point if it still has a violation by
- * then. Otherwise it is replayed in full, because only a whole run can be valid after a fix.
+ * Where to cut off the replay of a run that was cut off. A trial run checks whether a violation still occurs by that
+ * point; if so, the replay stops there too. Otherwise it runs in full, because only a whole run can be valid after a
+ * fix.
  */
 async function cutToRepeat(
   { cutOff }: RunRecord,

@@ -64,7 +64,7 @@ export function addShrink(program: Command, session: Session): void {
       );
       const steps: { name: string; runs: number; left: string }[] = [];
       const waits = mostlyWaits(traitsOf(record.options.backend, catalogue));
-      // Throws the reason if the program of the nodes is missing.
+      // Plan the run only to fail early, with the reason, if the nodes' program is missing.
       if (waits) await planRun(found.scheduled, catalogue);
       const trials: RunRecord[] = [];
       const cameBack = { failed: 0, runs: 0 };
@@ -84,6 +84,7 @@ export function addShrink(program: Command, session: Session): void {
             cameBack.failed += failed;
             cameBack.runs += runs;
           },
+          // Keep the system options of the failed run, because the user chose them.
           keptOptions: Object.keys(record.options.systemOptions),
           onStep({ name: step, runs, options }) {
             const left = sizeOf(options);
@@ -99,10 +100,10 @@ export function addShrink(program: Command, session: Session): void {
         };
         divergence = await whyNotShrinkable(found, environment);
         if (divergence) return undefined;
-        // The user chose the options of this run, so they stay.
         const told = await stored(await shrinkSchedule(found, environment), { ...environment, limits: {} });
         if (told && waits && steps.length > 1) {
-          // This run was chosen because it failed, so only fresh runs give a fair failure rate.
+          // Measure the failure rate with fresh runs. The smallest run was chosen because it failed, so counting it
+          // would bias the rate.
           const { failing, runs } = await attemptAll(
             Array<RunOptions>(MOST_AT_ONCE).fill(told.options),
             told.failure,
@@ -111,7 +112,7 @@ export function addShrink(program: Command, session: Session): void {
           Object.assign(cameBack, { failed: failing.length, runs });
         }
         if (told) return told.record;
-        // Throws the reason if the run is not possible at all.
+        // Nothing was shrunk. Plan the run only to throw the reason if it is not possible at all.
         await planRun(found.scheduled, catalogue);
         if (signal.aborted) throw new AssayError('harness', 'interrupted before anything was shrunk');
         return undefined;

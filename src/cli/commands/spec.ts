@@ -41,7 +41,7 @@ interface SimulateFlags extends ModelFlags {
   readonly timeout?: number;
 }
 
-/** Fields of the progress line that have no meaning here: only runs of a cluster have them. */
+/** Dummy values for the fields of the progress line that only runs of a cluster have. */
 const CALM = { phase: 'checking', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
 const MAX_SEED = 2 ** 32 - 1;
 /** Largest number of nodes for `--symmetry`, which compares all permutations of the nodes. */
@@ -180,7 +180,10 @@ function addSimulate(spec: Command, session: Session): void {
     );
 }
 
-/** The action of a command that searches a model. What a user's specification throws is an error in its file. */
+/**
+ * Wraps the action of a command that searches a model. If a user's specification throws, the error is reported against
+ * its file.
+ */
 function withModel<Flags extends ModelFlags>(search: (model: Model, flags: Flags) => Promise<void>) {
   return (protocol: string, flags: Flags): Promise<void> => {
     const run = async (): Promise<void> => {

@@ -100,7 +100,8 @@ function certificateFile(name: string, store: ResultsStore, session: Session): s
     return Object.hasOwn(CERTIFICATE_PAGES, basename(name)) ? join(dirname(name), CERTIFICATE_FILES.json) : name;
   }
   const named = namedCampaign(store, name);
-  // Do not skip a damaged record, or an older certificate would be verified instead.
+  // A campaign with a damaged record may have a certificate too. Skipping it would silently verify an older certificate
+  // instead.
   const mayHaveCertificate = ({ path, id }: RunFolder): boolean => {
     if (existsSync(join(path, CERTIFICATE_FILES.json))) return true;
     if (!existsSync(join(path, CAMPAIGN_FILES.json))) return false;

@@ -58,7 +58,10 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   };
 }
 
-/** A service with the host name `n2` must be the node n2, or that name would stand for two nodes. */
+/**
+ * Orders the members so that a service with the host name `n2` becomes the node n2, and so on. Otherwise that name
+ * would stand for two nodes.
+ */
 function inOrderOfIds(members: readonly Member[]): Member[] {
   const fixed = nodeIds(members.length).map((id) => members.find(({ hostNames }) => hostNames.includes(id)));
   const free = members.filter((member) => !fixed.includes(member));

@@ -14,7 +14,7 @@ export interface Member extends Mounts {
   readonly healthCheck: readonly string[] | undefined;
   readonly published: readonly number[];
   readonly exposed: readonly number[];
-  /** Its command, environment and files: where it may name ports and other hosts. */
+  /** Its command, environment and files as one text, which is searched for ports and other hosts' names. */
   readonly settings: string;
 }
 
@@ -70,7 +70,8 @@ export function membersOf(name: string, project: Project): Member[] {
   const replicas = service.deploy?.replicas ?? service.scale ?? 1;
   const names = hostNamesOf(name, project);
   return Array.from({ length: replicas }, (_, index) => {
-    // The container name that Compose generates becomes a host name only if something may refer to it.
+    // Add the container name that Compose generates as a host name only if the service has replicas or the project
+    // mentions that name.
     const given = `${project.name}-${name}-${index + 1}`;
     const isUsed = JSON.stringify([...project.services.values()], (_key, value) =>
       typeof value === 'bigint' ? 0 : value,
@@ -92,7 +93,8 @@ function hostNamesOf(name: string, { services }: Project): string[] {
 
 function imageOf(name: string, { services, folder, name: project }: Project): NamedImage | undefined {
   const { image, entrypoint, user, working_dir, build: own } = services.get(name) ?? {};
-  // Often one service builds the image that the others refer to by name.
+  // Without a `build` of its own, use that of a service with the same image name: often one service builds the image
+  // for all.
   const build = own ?? [...services.values()].find((other) => other.build && image && other.image === image)?.build;
   const start = {
     ...(entrypoint && { skipsEntrypoint: true }),

@@ -98,9 +98,9 @@ interface Group {
   /** The base folder for relative paths. */
   readonly folder: string;
   readonly envFiles?: readonly string[] | undefined;
-  /** The variables of the including file. They override `envFiles`. */
+  /** The variables of the file that includes this group. They override those of `envFiles`. */
   readonly outer?: Variables;
-  /** The files that include these. */
+  /** The chain of files that include this group, to detect a cycle. */
   readonly above?: readonly string[];
 }
 
@@ -190,7 +190,9 @@ function readFile(path: string, folder: string, variables: Variables) {
       const given = Object.entries(top.services?.[name] ?? {}).filter(([, value]) => value !== null);
       return parse(serviceSchema(folder), Object.fromEntries(given), ['services', name]);
     },
-    /** An earlier definition of the service, without what this file resets. */
+    /**
+     * Copies an earlier definition of the service, leaving out the keys that this file tags `!reset` or `!override`.
+     */
     without(name: string, earlier: Service): Service {
       const left = structuredClone(earlier);
       for (const [, , ...keys] of cleared.filter(([part, service]) => part === 'services' && service === name)) {

@@ -26,7 +26,10 @@ const isScalar = (value: unknown) => typeof value !== 'object';
 const oneOrList = <Item extends z.ZodType>(item: Item) =>
   z.preprocess((value) => (Array.isArray(value) ? value : [value]), z.array(item));
 
-/** `[A=1, B]` or `{ A: 1, B: }`. Null means that the value is inherited from outside. */
+/**
+ * Variables as a list (`[A=1, B]`) or a mapping (`{ A: 1, B: }`). A name without a value becomes null, and inherits its
+ * value from outside.
+ */
 const mapping = forms(
   Array.isArray,
   z.array(text).transform((pairs) => {

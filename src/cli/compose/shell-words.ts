@@ -17,7 +17,7 @@ export function shellWords(text: string): Words | undefined {
     const [whole, escaped, single, double, plain] = PART.exec(text) ?? [];
     if (whole === undefined) {
       if (/^['"\\]/.test(text.slice(at))) return undefined;
-      // The 2 of `2>&1`.
+      // A number directly before `>` belongs to the redirection, like the 2 of `2>&1`, so it is dropped too.
       const descriptor = isOpen && text[at] === '>' && /^\d+$/.test(words.at(-1) ?? '') ? words.pop() : '';
       return { words, dropped: `${descriptor}${text.slice(at).trim()}` };
     }

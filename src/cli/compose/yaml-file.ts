@@ -13,7 +13,10 @@ export interface YamlFile {
   parse<Schema extends z.ZodType>(schema: Schema, value: unknown, keys?: readonly string[]): z.output<Schema>;
 }
 
-/** Enough for any real file, but stops one that expands exponentially through nested aliases. */
+/**
+ * The limit on YAML aliases. It is enough for any real file, but stops one that expands exponentially through nested
+ * aliases.
+ */
 const MOST_ALIASES = 10_000;
 
 /** @throws AssayError `bad-file` */
@@ -38,7 +41,7 @@ export function readYaml(path: string, variables: Variables): YamlFile {
       return value.tag === '!reset' ? visit.REMOVE : undefined;
     },
     Scalar(role, scalar) {
-      // Compose reads YAML 1.1's octal numbers.
+      // Read a number with a leading zero as octal, because Compose follows YAML 1.1 in this.
       if (typeof scalar.value === 'bigint' && /^0[0-7]+$/.test(scalar.source ?? ''))
         scalar.value = BigInt(`0o${scalar.source}`);
       if (role === 'key' || typeof scalar.value !== 'string') return;

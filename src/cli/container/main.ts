@@ -1,4 +1,4 @@
-// Runs in a container, and tries the supervisor there.
+// The trial command for a container: it tests whether the supervisor works there, and prints the result.
 import { examineSupervisor } from '../../backends/sim/guests/native/doctor.js';
 
 const { ok, detail } = await examineSupervisor();

@@ -6,7 +6,7 @@ import { packageFolder } from '../../backends/package-files.js';
 export interface Topic {
   readonly names: readonly string[];
   readonly kind: 'chapter' | 'section' | 'entry';
-  /** The file, from the package's folder. */
+  /** The Markdown file, relative to the package's folder. */
   readonly source: string;
   /** Markdown. */
   readonly text: string;

@@ -2,7 +2,7 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import type { ErrorCode } from '../../core/kernel/errors.js';
 import { findTopics, readManual } from './manual.js';
 
-/** The message of these errors already names the choices, or `--help`. */
+/** Errors that get no pointer to the manual, because their message already names the choices or `--help`. */
 const SELF_EXPLAINING: readonly ErrorCode[] = ['bad-argument', 'bad-option', 'unknown-name', 'not-found'];
 
 /** The line that points from an error to its entry in the manual. */

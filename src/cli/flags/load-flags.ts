@@ -56,7 +56,7 @@ export function seedFlag(): Option {
   return integerFlag('seed', 'the same seed repeats the same choices (default: random)', { min: 0, max: MAX_SEED });
 }
 
-/** At most nine digits, so that a person can read it out. */
+/** Draws a seed of at most nine digits, so that a person can read it out. */
 export function randomSeed(): number {
   return randomInt(1, 1_000_000_000);
 }

@@ -22,7 +22,7 @@ class SystemFlag extends Option {
     const [type] = types;
     const value = types.size === 1 && type !== undefined ? PLACEHOLDERS[type] : '<value>';
     super(`--${isShared ? 'of-the-system:' : ''}${flagName(optionName)} ${value}`);
-    // Only the parser's messages use this text.
+    // Show the name without the internal prefix. Only the parser's error messages use this text.
     this.flags = `${flagOf(optionName)} ${value}`;
     this.preset('true').hideHelp();
   }
@@ -38,8 +38,10 @@ class SystemFlag extends Option {
 }
 
 /**
- * Names that no system's option may have, because the commands in stored results use them. This list must never grow:
- * any other flag yields to a system's option of the same name, so that a new flag breaks no adapter.
+ * Flags whose names no system's option may have, because the replay commands in stored results use them.
+ *
+ * Never add to this list. For any other flag, a system's option of the same name wins, so adding a flag to Assay breaks
+ * no adapter.
  */
 const RESERVED: ReadonlySet<string> = new Set([
   '--backend',
@@ -78,7 +80,8 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
   const described = new Map<string, Map<string, OptionDescription>>();
   for (const system of all) {
     for (const option of system.options) {
-      // Another system's option must not change how a flag of the command or of the chosen system is parsed.
+      // Skip another system's option if its name is taken. It must not change how a flag of the command or of the
+      // chosen system is parsed.
       if (system !== chosen && isTaken(flagOf(option.name))) continue;
       const descriptions = described.get(option.name) ?? new Map<string, OptionDescription>();
       described.set(option.name, descriptions.set(system.name, option));

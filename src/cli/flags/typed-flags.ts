@@ -30,7 +30,7 @@ export function integerFlag(flag: string, description: string, bounds: { min: nu
   });
 }
 
-/** Operations a second. */
+/** The highest rate that a flag accepts, in operations per second. */
 const MAX_RATE = 1_000_000;
 
 /** A flag whose value is a rate above zero, not necessarily a whole number. */

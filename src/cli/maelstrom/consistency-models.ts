@@ -2,7 +2,8 @@ import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import type { Session } from '../session.js';
 
 /**
- * Elle's models that Assay cannot check (`consistency_model.clj`), keyed by the strongest Assay level that they imply.
+ * Elle's consistency models (`consistency_model.clj`) that Assay cannot check. Each is listed under the strongest Assay
+ * level that it implies, which is checked instead.
  */
 const IMPLYING: Readonly<Partial<Record<IsolationLevel, string>>> = {
   'read-uncommitted': 'strong-read-uncommitted strong-session-read-uncommitted strong-PL-1 strong-session-PL-1',

@@ -36,8 +36,8 @@ function stderrLog(print: (line: string) => void): Listeners {
 
 function messageLog(flags: Pick<TestFlags, 'logNetSend' | 'logNetRecv'>, print: (line: string) => void): Listeners {
   /**
-   * Remember sent messages, because the journal records only the id of an arriving one. The journal's own limit bounds
-   * this map.
+   * Remember sent messages by id, because the journal records only the id when a message arrives. The journal's own
+   * size limit also bounds this map.
    */
   const sent = new Map<number, string>();
   return {

@@ -5,8 +5,8 @@ import { narrate } from '../../run/judge/narrative.js';
 type Check = RunRecord['checks'][number];
 
 /**
- * Maelstrom passes a run however little it tested, as long as requests succeed or none is sent. To match that, too
- * little evidence becomes a warning if it is the only reason for an unknown verdict.
+ * Turns an `unknown` verdict into `valid` with a warning if too little evidence is its only reason. This matches
+ * Maelstrom, which passes a run however little it tested, as long as some requests succeed or none is sent.
  */
 export function excuseThinEvidence(record: RunRecord): RunRecord {
   const { ok, fail, info } = record.counts;

@@ -13,10 +13,13 @@ import type { TestCommand, TestFlags } from './test-flags.js';
 const SYSTEM = 'maelstrom';
 const MOST_CLIENTS = 10_000;
 
-/** A run needs a rate above zero. This is one request in thirty years. */
+/** Stands in for `--rate 0`, because a run needs a rate above zero. It is one request in thirty years. */
 const NO_RATE = 1e-9;
 
-/** Elections of 2 to 4 s are common, and several may fail in a row. */
+/**
+ * The least time that a cluster gets to recover. It is long because elections of 2 to 4 s are common, and several may
+ * fail in a row.
+ */
 const RECOVERY_MS = 30_000;
 /** The recovery time must allow for this many requests, so that they include a read and an update. */
 const RECOVERY_REQUESTS = 30;
@@ -57,8 +60,8 @@ export function translate(command: TestCommand, catalogue: Catalogue, session: C
     workloadOptions: { ...workloadOptions(workload, context), ...spec.options },
     nemeses: nemeses(nodes, context),
     timeLimitMs: flags.timeLimit,
-    // The run waits for requests that prove the recovery. At rate 0 there are none, so it would wait out the whole
-    // time.
+    // Skip the recovery phase at rate 0. It waits for requests that prove the recovery, and without any it would use up
+    // its whole time.
     recoveryMs: flags.rate === 0 ? 1 : Math.max(RECOVERY_MS, Math.round((1000 * RECOVERY_REQUESTS) / flags.rate)),
     concurrency: clients(flags.concurrency, nodes),
     rate: flags.rate || NO_RATE,
@@ -105,12 +108,14 @@ function workloadOptions({ name, options }: Workload, { flags, session, unused }
 function nemeses(nodes: number, { flags, session, unused }: Context): RunOptions['nemeses'] {
   const specs = flags.nemesis === undefined ? [] : parsePluginSpecs('nemesis', flags.nemesis);
   if (specs.length === 0) unused('--nemesis-interval', 'there is no --nemesis');
-  // Assay's first fault comes after a pause, Maelstrom's at once. Cap the pause, so that a short run gets a fault too.
+  // Cap the interval between faults at the time limit, so that a short run gets a fault too. Assay waits one interval
+  // before its first fault, whereas Maelstrom starts at once.
   const pace = {
     interval: `${Math.min(flags.nemesisInterval, flags.timeLimit)}ms`,
     duration: `${flags.nemesisInterval}ms`,
   };
-  // The default target spares a majority, which with one or two nodes is all of them.
+  // With one or two nodes, target one node explicitly. The default target spares a majority, which would be all of
+  // them.
   const victim = nodes <= 2 ? { target: 'one' } : {};
   const distinct = new Map(specs.map((spec) => [JSON.stringify(spec), spec]));
   return [...distinct.values()].flatMap(({ name, options }) => {

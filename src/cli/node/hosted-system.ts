@@ -15,10 +15,10 @@ export async function hostedSystem(name: string): Promise<System> {
 
 async function load(name: string): Promise<System | undefined> {
   try {
-    // The compiled program loads the system's own file. The bundler cannot know this path and leaves the import as it is.
+    // When compiled, import the system's own file. The path is computed, so that the bundler leaves this import alone.
     const compiled = new URL(`../../systems/${name}.js`, import.meta.url).href;
     if (import.meta.url.endsWith('.js')) return (await import(compiled)).default;
-    // Here the bundler includes every system that matches the pattern.
+    // Otherwise import the source. For this template, the bundler includes every system that matches it.
     return (await import(`../../systems/${name}.ts`)).default;
   } catch (error) {
     const isMissing = error instanceof Error && /^(Module not found in bundle|Cannot find module)/.test(error.message);

@@ -35,11 +35,13 @@ import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
 
-/** How many of each the terminal shows at most, so that everything fits on about one screen. */
+/** The most causes and failures that the terminal shows, so that everything fits on about one screen. */
 const MOST = { causes: 4, failures: 6 } as const;
 
 interface Style {
-  /** Needed because the system's options may shadow the command's flags. */
+  /**
+   * The tested system. Its options may shadow the command's flags, which changes how printed commands must spell them.
+   */
   readonly system?: System | undefined;
   /** Whether to also print details that need no action. The report has them either way. */
   readonly verbose?: boolean | undefined;
@@ -68,7 +70,8 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const changes = record.since && describeChanges(record.since);
   const certificate = `${folder}/${CERTIFICATE_FILES.json}`;
   const resume = resumeCommand(record, system);
-  // A resumed search gets a new folder. For a shard, `assay merge` must find it next to the earlier one.
+  // Repeat `--results` in the command that resumes a search's shard: the resumed search gets a new folder, which `assay
+  // merge` must find next to the earlier one.
   const keepsResults = record.search && shard ? ` --results ${pathWord(results)}` : '';
   const untested = record.leftOut.filter((text) => verbose || namesWayToTest(text));
   const unsaid = record.leftOut.length - untested.length;
@@ -102,28 +105,34 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
         `To look past these: write reasons into a copy of ${shortPath(offer)}, and give it to --${ownFlagName('known', system)}`,
       ),
     verbose && record.hunt && `Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`,
-    // The folder, not the id: the command must also find a campaign that `--results` put elsewhere.
+    // Name the campaign by its folder, not its id, so that the command also finds one that `--results` put elsewhere.
     resume && `Continue: ${resume} ${pathWord(folder)}${keepsResults}`,
     verbose && `Repeat: ${record.command}`,
   ];
   for (const line of lines) if (typeof line === 'string') session.print(line);
 }
 
-/** Whether the reason names a flag with which this backend would test it, such as `--durable`. */
+/**
+ * Whether an entry of `leftOut` names a flag, such as `--durable`, with which this backend would test the omitted
+ * thing.
+ */
 function namesWayToTest(leftOut: string): boolean {
   return /--(?!backend)[a-z]/.test(leftOut);
 }
 
 /**
- * Whether the summary of the evidence is worth printing: it states a result, explains the verdict or limits it, and is
- * not just figures.
+ * Whether the summary of the evidence is worth printing. It is if it states a result, explains the verdict or limits
+ * it; plain figures are not.
  */
 function isEvidenceNews({ evidence, proof, exploration, hunt, budget }: CampaignRecord): boolean {
   const isLimited = hunt?.changedAfter !== undefined || (budget?.leftOut.length ?? 0) > 0;
   return evidence?.verdict !== 'valid' || proof !== undefined || exploration !== undefined || isLimited;
 }
 
-/** Warnings, and the checks that judged no run at all. A check that judged only some runs is normal. */
+/**
+ * Lines for warnings, and for checks that judged no run at all. A check that judged only some runs is normal, so only
+ * `--verbose` shows it.
+ */
 function caveatLines({ runs, search }: CampaignRecord, { results, verbose }: Place): Line[] {
   return [
     ...caveatsOf(runs.filter((run) => !isInterrupted(run))).map(
@@ -138,7 +147,10 @@ function caveatLines({ runs, search }: CampaignRecord, { results, verbose }: Pla
   ];
 }
 
-/** Names the stored run or its schedule. The whole command also works on other machines, but can fill several lines. */
+/**
+ * The line with a run's replay command. By default it names the stored run or its schedule. `--verbose` prints the full
+ * command, which also works on other machines but can fill several lines.
+ */
 function replayLine(run: { readonly replay: string; readonly runId?: string | undefined }, place: Place): string {
   const { replay, runId } = run;
   if (place.verbose || replay.startsWith('npx assay replay ')) return `  Replay: ${replay}`;
@@ -238,7 +250,7 @@ function doubtLines(record: CampaignRecord, place: Place): Line[] {
   });
 }
 
-/** Undefined if nothing is left to do. */
+/** The command that continues the campaign. Undefined if nothing is left to do. */
 function resumeCommand(record: CampaignRecord, system: System | undefined): string | undefined {
   const { profile, search, exploration, proof, finished, budget, runs } = record;
   if (proof) return hasRunsLeft(record) ? 'npx assay prove-fix --resume' : undefined;

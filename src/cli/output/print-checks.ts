@@ -17,7 +17,7 @@ export function printChecks(checks: readonly CheckResult[], session: Session): v
     session.print(`  ${verdictWord(markOf(check))} ${check.checker}: ${check.summary}`);
     for (const anomaly of check.anomalies) {
       session.print(`    ${pc.red(anomaly.kind)}: ${anomaly.title}`);
-      // A step may quote the lines of a server's log.
+      // Indent continuation lines too, because a step may quote several lines of a server's log.
       for (const step of anomaly.brief ?? anomaly.story) session.print(`      ${step.replaceAll('\n', '\n        ')}`);
     }
   }

@@ -7,7 +7,10 @@ import type { Model } from '../../conformance/model-checker/model.js';
 import type { SimulatedSpecification } from '../../conformance/model-checker/simulate-specification.js';
 import { count, grouped } from '../../core/kernel/count.js';
 
-/** "raft with 3 nodes, terms up to 2, 1 value, no restarts, features reads + leases, 2 reads, defect double-vote" */
+/**
+ * Describes a model: "raft with 3 nodes, terms up to 2, 1 value, no restarts, features reads + leases, 2 reads, defect
+ * double-vote".
+ */
 export function modelInWords({ protocol, bounds, defect, file }: Model): string {
   if (file !== undefined) {
     const { nodes, ...others } = bounds;

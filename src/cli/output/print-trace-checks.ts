@@ -4,7 +4,7 @@ import { count } from '../../core/kernel/count.js';
 import type { Session } from '../session.js';
 import { printChecks } from './print-checks.js';
 
-/** How many needs are named at most. `--json` has all. */
+/** How many kinds of event that a partial trace lacks are named at most. `--json` has all. */
 const MOST_NEEDS = 4;
 
 /** Prints the checks of a trace. For a partial trace, the verdict and the violations come first, and then its limits. */
@@ -20,7 +20,7 @@ export function printTraceChecks(
   session.print(`  Needed most: ${neededMost(parts.needs)}. --json says what each rule needs.`);
 }
 
-/** "starts (20 rules), all commits (8 rules)" */
+/** Lists what the most rules need from the trace: "starts (20 rules), all commits (8 rules)". */
 function neededMost(needs: readonly string[]): string {
   const rules = new Map<string, number>();
   for (const need of needs) rules.set(need, (rules.get(need) ?? 0) + 1);

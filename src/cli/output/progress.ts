@@ -96,7 +96,7 @@ export function describeLeft(ms: number): string {
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
-/** "load 12 s of 60 s · 2401 ok, 12 failed, 3 unknown · partition, kill · leader n3" */
+/** Formats the progress line: "load 12 s of 60 s · 2401 ok, 12 failed, 3 unknown · partition, kill · leader n3". */
 export function describe(progress: Progress): string {
   const parts = [describeTime(progress)];
   if (progress.ok + progress.fail + progress.info > 0) {
@@ -108,7 +108,10 @@ export function describe(progress: Progress): string {
   return parts.join(' · ');
 }
 
-/** Only the load phase has a planned length. It may overrun while a fault or an operation is still in progress. */
+/**
+ * Describes the phase and its time. Only the load phase has a planned length, and it may overrun that while a fault or
+ * an operation is still in progress.
+ */
 function describeTime({ phase, elapsedUs, totalUs, steps }: Progress): string {
   if (totalUs === 0 || elapsedUs === 0) return phase;
   if (phase !== 'load') return `${phase} at ${seconds(elapsedUs)}`;

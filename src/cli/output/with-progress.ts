@@ -2,7 +2,10 @@ import type { Session } from '../session.js';
 import { Heartbeat } from './heartbeat.js';
 import { ERASE_LINE, isLive, type ProgressView, progressView } from './progress.js';
 
-/** The longest time without output: before a command's first output, in a log, and on a terminal. */
+/**
+ * The longest time without output before the heartbeat prints a line. `first` applies before a command's first output,
+ * `plain` in a log, and `live` on a terminal.
+ */
 const QUIET_MS = { first: 1000, plain: 4500, live: 1000 } as const;
 
 /** Room for what the heartbeat adds to a line. */
@@ -21,7 +24,7 @@ export function withProgress<T>(
   return showingProgress(session, doing, (view) => session.interruptible((signal) => work(signal, view)));
 }
 
-/** Like {@link withProgress}, for work that Ctrl-C may end at once. */
+/** Like {@link withProgress}, but it does not catch Ctrl-C. Use it for work that needs no cleanup. */
 export async function showingProgress<T>(
   session: Session,
   doing: string,

@@ -10,7 +10,10 @@ export interface Arguments {
   readonly dataDir: string | undefined;
 }
 
-/** These are options of Assay's own clients and their sessions, which a node of this protocol does not have. */
+/**
+ * Options of the system `raft` that get no flag here. They configure Assay's own clients and their sessions, which a
+ * Maelstrom node does not have.
+ */
 const OF_CLIENTS = ['retries', 'roaming', 'lateDuplicates', 'maxSessions'];
 const WAY_OUT = '`assay-raft-node --help` lists the options.';
 

@@ -6,7 +6,7 @@ import { usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { Body } from '../../systems/maelstrom/message.js';
 
-/** The longest timeout of any of Maelstrom's clients. */
+/** How long to wait for the answer to a forwarded request. No Maelstrom client waits longer. */
 const PATIENCE_US = usFromMs(5000);
 
 type Session = NonNullable<ClientRequest['session']>;
@@ -30,7 +30,7 @@ export class Forwarder {
     private readonly send: (to: NodeId, body: Body) => void,
   ) {}
 
-  /** `fail` means that the operation is never executed. */
+  /** Executes an operation, here or at the leader. It returns `fail` only if the operation is never executed. */
   async execute(operation: Operation): Promise<Outcome> {
     const session = operation.f === 'read' ? undefined : (this.idle.pop() ?? { client: this.newName(), serial: 1 });
     const request = { operation, ...(session && { session }) };
@@ -42,9 +42,10 @@ export class Forwarder {
       }
       response = await this.forward(response.leader, request);
     }
-    // The outcome is unknown: that node refused one copy of the request, but may have accepted a duplicate.
+    // A redirect from the supposed leader gives `info`, not `fail`: that node refused one copy of the request, but may
+    // have accepted a duplicate.
     if (response.type === 'redirect') return { type: 'info', error: 'the leader has changed' };
-    // A session whose last outcome is unknown is not used again.
+    // Reuse the session only if the outcome is known.
     if (session && response.type !== 'info') this.idle.push({ ...session, serial: session.serial + 1 });
     return response;
   }

@@ -20,9 +20,15 @@ export function errorBody(error: keyof typeof CODES, text: string): Body {
 type Execute = (operation: Operation) => Promise<Outcome>;
 type Handler = (body: Body, execute: Execute) => Promise<Body>;
 
-/** Clients' keys are stored as JSON. These two internal keys are not valid JSON, so they cannot collide. */
+/**
+ * The key of the id generator. It and {@link SHARED} are not valid JSON, so they cannot collide with clients' keys,
+ * which are stored as JSON.
+ */
 const IDS = 'ids';
-/** The one set or counter. A set's items are `[field, item]`, with the field in which `read_ok` returns them. */
+/**
+ * The key of the workload's single set or counter. A set's items are stored as `[field, item]`, where `field` names the
+ * field in which `read_ok` returns them.
+ */
 const SHARED = 'shared';
 
 const ANY = z.custom<Value>((value) => value !== undefined, 'is missing');
@@ -98,8 +104,8 @@ function answer(outcome: Outcome, success: (value: Value) => Body): Body {
 }
 
 /**
- * Three workloads send the same `read` and expect different answers. Only the stored value shows which workload is
- * running.
+ * The answer to a `read` without a key. Three workloads send this same request and expect different answers, so the
+ * shape of the stored value decides.
  */
 function sharedBody(held: Value): Body {
   if (held === null) return errorBody('temporarily-unavailable', 'nothing was added yet');

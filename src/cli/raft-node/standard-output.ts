@@ -3,8 +3,8 @@ import { writeSync } from 'node:fs';
 const NEVER_SIGNALLED = new Int32Array(new SharedArrayBuffer(4));
 
 /**
- * Batches the lines of one turn of the event loop. Unlike `process.stdout`, it buffers nothing when the pipe is full:
- * after `flush`, a SIGKILL loses no step of the trace.
+ * Writes lines to stdout, batched per turn of the event loop. Unlike `process.stdout`, it blocks instead of buffering
+ * when the pipe is full. So after `flush`, a SIGKILL loses no step of the trace.
  */
 export class StandardOutput {
   private lines: string[] = [];

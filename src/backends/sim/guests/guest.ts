@@ -5,7 +5,7 @@ import type { Streams } from '../../../core/ports/streams.js';
 import type { ProcessFiles } from '../files/process-files.js';
 import type { ProcessStreams } from '../streams/process-streams.js';
 
-/** A user's program, ready to run in the simulator. One instance serves all nodes and runs on a thread. */
+/** A user's program, ready to run in the simulator. On each thread, one instance serves all nodes and all runs. */
 export interface GuestProgram {
   /** SHA-256 of the code, in hexadecimal digits. */
   readonly hash: string;
@@ -13,7 +13,7 @@ export interface GuestProgram {
   readonly way: string;
   /** The paths of the user's own files, if there are several. A change to one makes Assay load the program again. */
   readonly sources?: readonly string[];
-  /** What else a replay depends on, for the run's facts. */
+  /** Other things that a replay depends on, such as the CPU model. They are recorded in the run's facts. */
   readonly facts?: Readonly<Record<string, string>>;
   /** Present if the program definitely cannot use {@link Machine.streams}, and so cannot be a server. */
   readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
@@ -24,9 +24,9 @@ export interface GuestProgram {
 /** One process. What it does depends only on its code and on its {@link Machine}. */
 export interface Guest {
   /**
-   * Runs the process until it blocks or ends. It gets a turn at the time that it asked for, and whenever its input, a
-   * stream or a sync has changed. A turn may find nothing to do. Whatever the process does, this returns within seconds
-   * and does not throw.
+   * Runs the process until it blocks or ends. The process gets a turn when its timer is due, and whenever its stdin, a
+   * stream or a sync has news. A turn may find nothing to do. Whatever the process does, this method returns within
+   * seconds and does not throw.
    */
   turn(): Halt;
   /**
@@ -40,7 +40,10 @@ export interface Guest {
   spawn?(spawned: Spawned): void;
   /** The id of the thread that is held back. */
   readonly heldThread?: number | undefined;
-  /** Releases its memory and its thread. Called once, between turns, also after it has ended. It may still change files. */
+  /**
+   * Releases the process's memory and thread. It is called once, between turns, even if the process has already ended.
+   * It may still change files.
+   */
   dispose(): void;
 }
 
@@ -51,7 +54,8 @@ export interface Spawned {
   /** Receives stdout and stderr. It must not keep a reference to `bytes`. */
   onOutput(bytes: Uint8Array): void;
   /**
-   * The code is as in a shell: 127 if the program does not exist, and 128 plus the signal number if a signal killed it.
+   * Called when the program ends. As in a shell, the code is 127 if the program does not exist, and 128 plus the signal
+   * number if a signal killed it.
    */
   onEnd(exitCode: number): void;
 }
@@ -68,7 +72,10 @@ export type Halt =
   | { readonly kind: 'exited'; readonly code: number }
   /** It trapped, threw or ran out of memory. `reason` completes the sentence "n1 …", as in "trapped: unreachable". */
   | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] }
-  /** It has used up the limits of a turn (`limits.ts`). On a real machine it may be correct, so the run ends as unknown. */
+  /**
+   * The process exceeded the limits of one turn (`limits.ts`). It might be correct on a real machine, so the verdict is
+   * `unknown`.
+   */
   | { readonly kind: 'spun'; readonly stack: readonly string[] }
   /** It needed something that the simulator lacks, which is not the program's bug. The run ends with this message. */
   | {
@@ -82,12 +89,12 @@ export type Halt =
 export interface Machine {
   /** The node's host name: its id, unless the adapter gives another. */
   readonly name: string;
-  /** With the program's name first. */
+  /** The command line, with the program's name first. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** The working directory in {@link files}. It exists. */
   readonly folder: string;
-  /** The monotonic clock. Each reading takes a little time, so that a loop on the clock ends. */
+  /** Reads the monotonic clock. Each reading advances it a little, so that a busy-wait on the clock ends. */
   nowUs(): Micros;
   /** The wall clock, since 1970. Faults make it jump. */
   wallUs(): Micros;
@@ -98,7 +105,7 @@ export interface Machine {
   readonly inputBytes: number;
   /** Reads from stdin, which never closes. Undefined if nothing has arrived. */
   readInput(most: number): Uint8Array | undefined;
-  /** Keeps no reference to `bytes`. */
+  /** Writes to stdout or stderr. It copies `bytes`, so the caller may reuse them. */
   writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
   readonly files: Files;
   readonly streams: Streams;
@@ -112,7 +119,10 @@ export interface Kernel {
   readonly files: ProcessFiles;
   /** The network, including UDP. */
   readonly streams: ProcessStreams;
-  /** Reports that the process, which keeps time itself, has reached `timeUs` on the clock {@link Machine.nowUs}. */
+  /**
+   * Advances the process's time to `timeUs` on the clock {@link Machine.nowUs}. A Linux program keeps time itself, and
+   * reports its progress through this method.
+   */
   passUntil(timeUs: Micros): void;
   /** Reports the count and the hash of the process's system calls so far. */
   countCalls(count: number, hash: number): void;

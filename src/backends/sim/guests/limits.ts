@@ -6,7 +6,7 @@ export interface Limits {
   readonly cpuMs: number;
   /** Calls that reach the machine. Each KiB that they move counts as one more. */
   readonly calls: number;
-  /** Roughly, jumps and calls of functions. Only WebAssembly's are counted. */
+  /** A count of executed jumps and function calls, roughly. It applies only to WebAssembly. */
   readonly fuel: number;
   readonly memoryMiB: number;
 }

@@ -40,7 +40,7 @@ const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest:
 /** @throws AssayError `bad-file` or `unsupported` if the simulator cannot run the program */
 export async function loadGuest(program: Program): Promise<GuestProgram> {
   const { file, args, lockStep } = program;
-  // A plain word may be a command in PATH.
+  // Reject a missing file only if its name looks like a path: a plain word may be a command in PATH.
   if (!isThere(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
     throw new AssayError(
       'bad-file',

@@ -73,7 +73,7 @@ class Call {
         this.received = Buffer.concat([this.received, bytes]);
       }
     } catch {
-      // The socket keeps its error.
+      // Ignore the error here: the socket keeps it, and it is read below.
     }
     this.look(hasEnded, socket.error?.code ?? (hasEnded ? 'the answer broke off' : undefined));
   }

@@ -71,7 +71,7 @@ export class ProcessStreams implements Streams {
     return () => mailboxes.delete(port);
   }
 
-  /** Copies the bytes. */
+  /** Sends a UDP datagram from `port`. It copies the bytes. */
   sendDatagram(port: number, to: Address, bytes: Uint8Array): void {
     const host = this.addressOf(to.host);
     if (host === undefined) throw new SystemError('EHOSTUNREACH');

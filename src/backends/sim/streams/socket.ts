@@ -225,7 +225,8 @@ export class Socket implements Stream {
   }
 
   private take(number: number, payload: Payload): void {
-    // Any segment from the peer shows that it has accepted the connection.
+    // Treat our connection request as acknowledged: any segment from the peer shows that it has accepted the
+    // connection.
     if (this.isConnecting) this.acknowledged(1);
     if (number >= this.received) this.early.set(number, payload);
     for (let next = this.early.get(this.received); next !== undefined; next = this.early.get(this.received)) {

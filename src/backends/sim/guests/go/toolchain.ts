@@ -3,7 +3,7 @@ import { join, sep } from 'node:path';
 import { execa } from 'execa';
 import { AssayError } from '../../../../core/kernel/errors.js';
 
-/** The first version that compiles for WASI. */
+/** Go 1.21 is the first version that compiles for WASI. */
 const LEAST_MINOR = 21;
 
 const HOW_TO_GET = `Install Go 1.${LEAST_MINOR} or newer from https://go.dev/dl, or with \`micromamba install -c conda-forge go-nocgo\`.`;
@@ -51,7 +51,7 @@ export class Toolchain {
     return new Toolchain(version, minor, link, true);
   }
 
-  /** Does not throw if the command fails. */
+  /** Runs `go` with these arguments. It does not throw if the command fails, but sets `failed`. */
   async run(
     args: readonly string[],
     { cwd, env, signal }: Place,

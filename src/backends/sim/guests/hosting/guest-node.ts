@@ -24,10 +24,15 @@ export const START_US: Micros = 30_000_000;
 
 const MOST_LINE_BYTES = 32 * 2 ** 20;
 
-/** Enough lines for a panic with the stacks of all goroutines. */
+/**
+ * How many of the last log lines are searched for the cause of a crash. It is enough for a panic with the stacks of all
+ * goroutines.
+ */
 const LAST_WORDS = 2000;
 
-/** A stall hits a random one of the next this many preemption points. Handling a request passes a few dozen. */
+/**
+ * A stall begins at a preemption point drawn from the next this many. Handling one request passes a few dozen of them.
+ */
 const STALL_POINTS = 100;
 
 /** What a node's next process is started with. */
@@ -41,18 +46,23 @@ export interface Launch {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** How the rest of the cluster talks to a guest: through lines on stdin and stdout, or as to a server. */
+/**
+ * How the rest of the cluster talks to a guest: through lines on stdin and stdout, or over the network as to a server.
+ */
 export interface Role {
   launch(node: NodeId, options: OptionValues): Launch;
   started?(node: NodeId): void;
   ended?(node: NodeId): void;
-  /** The node's next process shall first get the messages that it has missed. */
+  /** Makes the node's next process first receive the messages that the node has missed. */
   keepBacklog?(node: NodeId): void;
-  /** Takes a line of stdout. Absent: stdout is part of the log. */
+  /** Receives each line of stdout. If this method is absent, stdout goes to the log. */
   read?(node: NodeId, line: string): void;
   /** Whether the running process is ready for clients. */
   isReady(node: GuestNode): boolean;
-  /** The simulator limit that ended a process, if its last log lines point to one. */
+  /**
+   * Checks the last log lines of an ended process for signs that it hit a limit of the simulator, and describes that
+   * limit.
+   */
   limitIn?(lastWords: readonly string[]): { readonly what: string; readonly wayOut: string } | undefined;
   readonly checksummedFiles?: string | undefined;
 }
@@ -157,7 +167,7 @@ export class GuestNode extends SimNode {
     else respond(503, { error: 'the node is not ready' });
   }
 
-  /** Call it when the node has answered anything. */
+  /** Records that the node has answered a request. A later exit then counts as a crash, not as a failure to start. */
   served(): void {
     this.hasServed = true;
   }
@@ -229,7 +239,8 @@ export class GuestNode extends SimNode {
     const limit = this.role.limitIn?.(lastWords);
     if (limit) throw limitMetBy(id, { kind: 'unsupported', ...limit });
     const crash = crashOf(ending, lastWords, this.hasServed);
-    // A node may rightly stop if its disk fails, or once it has been removed from the cluster.
+    // Only note the exit if the node's disk has failed or it has been removed from the cluster: a correct node may stop
+    // then.
     const excuse = disk.faults.full > 0 || disk.isDamaged ? 'on a bad disk' : this.mayLeave ? 'after its removal' : '';
     if (excuse) options.onNote(`${id} stopped ${excuse}${crash.reason === undefined ? '' : `: ${crash.reason}`}`);
     else options.onCrash?.({ kind: 'crash', timeUs: world.nowUs, node: id, ...crash });

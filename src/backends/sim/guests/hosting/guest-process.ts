@@ -15,8 +15,8 @@ export const DATA_FOLDER = '/assay/data';
 const UPTIME_US = 60_000_000;
 
 /**
- * The virtual time that operations take. The turns of a process that never sleeps cost more and more, so that virtual
- * time passes.
+ * The virtual time that each operation takes. If a process never sleeps, the cost of its turns rises from `turn` to
+ * `restlessTurn`, so that virtual time passes.
  */
 const COST_US = { reading: 1, output: 2, turn: 20, restlessTurn: 1000 } as const;
 
@@ -24,8 +24,8 @@ const COST_US = { reading: 1, output: 2, turn: 20, restlessTurn: 1000 } as const
 const MOST = { effects: 500_000, bytes: 64 * 2 ** 20 } as const;
 
 /**
- * How long the run continues after a process is found spinning, so that its last lines reach the log. It is short,
- * because the loop's calls may add up to seconds, during which the node would look unavailable.
+ * How long the run continues after a process is found spinning, so that its last lines reach the log. The run does not
+ * wait for all of the loop's calls: they may add up to seconds, during which the node would look unavailable.
  */
 const SPIN_US = 10_000;
 
@@ -44,7 +44,7 @@ export interface ProcessContext {
   readonly random: Random;
   readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
   readonly onDiskStep: (step: DiskStep, path: string) => void;
-  /** The file for its steps, if it has one. */
+  /** The file to which the process writes its protocol steps, if it has one. */
   readonly outlet?: Outlet | undefined;
   readonly onCalls: Kernel['countCalls'];
   readonly onCall: ((timeUs: Micros, text: string) => void) | undefined;
@@ -63,7 +63,10 @@ export class GuestProcess implements Machine {
   inputBytes = 0;
   readonly kernel: Kernel;
   private readonly time: ProcessTime;
-  /** Nodes that start at the same moment must not read the same time: some seed their election timeouts with it. */
+  /**
+   * A small random offset of the wall clock, so that nodes that start together read different times. Some seed their
+   * election timeouts with the time.
+   */
   private readonly wallAheadUs: Micros;
   private guest: Guest | undefined;
   private hasEnded = false;

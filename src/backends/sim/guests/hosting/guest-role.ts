@@ -14,7 +14,7 @@ export interface GuestRole extends Role {
   readonly requests: Requests;
   /** Whether the first processes of all nodes are ready. Polled until they are. */
   haveStarted(): Promise<boolean>;
-  /** If absent, the adapter is asked, without a timeout. */
+  /** A node's status. If this method is absent, the adapter's `status` is called, without a timeout. */
   status?(node: NodeId): Promise<NodeStatus>;
   checks?(): CheckResult[];
   /** The data files that the adapter reads. */

@@ -9,9 +9,10 @@ interface Effect {
 }
 
 /**
- * The time of a guest's process. The simulator cannot stop a guest in the middle of a turn, so the guest runs ahead of
- * the world, and its actions take effect when the world catches up. If the process is killed before then, the remaining
- * actions never happened. So a crash can fall between any two writes, or during a sync.
+ * The time of a guest's process. The simulator cannot stop a guest in the middle of a turn. So the guest runs ahead of
+ * the simulator's time (the world), and its actions are deferred until the world catches up. If the process is killed
+ * before then, the remaining actions are dropped or undone. This lets a crash fall between any two writes, or during a
+ * sync.
  */
 export class ProcessTime {
   /** The world's time that the process has reached. */
@@ -47,9 +48,10 @@ export class ProcessTime {
   }
 
   /**
-   * @param happen called when the world has reached the process's present time, in the order of these calls; later if the
-   * process is paused
-   * @param undo called instead if the process dies before that, in reverse order
+   * Defers an effect until the world has reached the process's present time, or longer if the process is paused.
+   *
+   * @param happen applies the effect; effects happen in the order of these calls
+   * @param undo called instead if the process dies first; effects are undone in reverse order
    */
   defer(happen: () => void, undo?: () => void): void {
     if (this.isOver) return;

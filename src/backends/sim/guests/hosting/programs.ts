@@ -9,7 +9,7 @@ import { isForLinux, loadGuest } from '../load.js';
 
 interface Loaded {
   readonly program: GuestProgram;
-  /** Without its folder, so that a seed gives the same events on every machine. */
+  /** The program's file name. The folder is left out, so that a seed gives the same events on every machine. */
   readonly name: string;
 }
 
@@ -59,7 +59,7 @@ export function mayHaveThreads(system: System, options: unknown): boolean {
   try {
     return isForLinux(program?.program(options) ?? programOfServer(guest as GuestServer, options));
   } catch {
-    // The options are invalid. The error is reported when the nodes start.
+    // The options are invalid, so assume threads. The error is reported when the nodes start.
     return true;
   }
 }

@@ -26,7 +26,7 @@ export interface CachedImage extends ImageSettings {
 
 const SETTINGS = 'settings.json';
 
-/** An empty file in an image's folder, for each process that has used it. */
+/** The name of a marker file in an image's folder. Each process that has used the image leaves one, with its PID. */
 const USER = /^used-by-(\d+)$/;
 
 /**

@@ -28,7 +28,10 @@ import { startUp, TRY_DOCKER, within } from './start-up.js';
 const DOCKERS_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const MOST_LINE_BYTES = 2 ** 20;
 const LAST_WORDS = 16;
-/** Longer than any process runs ahead of the world. */
+/**
+ * How long to wait after the start-up, so that deferred effects happen. No process runs further ahead of the simulator
+ * than this.
+ */
 const SETTLE_US = 2000;
 
 /** The nodes of a container adapter in the simulator. Each runs its image under the supervisor. */
@@ -102,8 +105,8 @@ export class ContainerGuests implements GuestRole {
     const line = lastWords.slice(-LAST_WORDS).findLast((each) => READ_ONLY.pattern.test(each));
     if (line !== undefined) return { ...READ_ONLY, what: `${READ_ONLY.what}:\n${line}` };
     if (this.isUp) return undefined;
-    // An exit before the cluster is up may be due to a difference between the simulator and a container, whatever the
-    // log says.
+    // Treat any exit before the cluster is up as a limit of the simulator, not as a crash. Whatever the log says, the
+    // cause may be a difference between the simulator and a container.
     const panic = findPanics(lastWords).at(-1);
     const lines = panic ? lastWords.slice(panic.line, panic.line + LAST_WORDS) : lastWords.slice(-LAST_WORDS);
     return { what: ['ended before the cluster was up', ...lines].join('\n'), wayOut: TRY_DOCKER };
@@ -115,7 +118,7 @@ export class ContainerGuests implements GuestRole {
 
   status(id: NodeId): Promise<NodeStatus> {
     const { options, clock, address } = this.context;
-    // A client library may wait for ever for a paused server.
+    // Apply a timeout, because a client library may wait forever for a paused server.
     const status = options.system.status(this.requests, id, options.nodes, address);
     return within(clock, usFromMs(STATUS_TIMEOUT_MS), status, () => ({ up: false }));
   }
@@ -131,8 +134,8 @@ export class ContainerGuests implements GuestRole {
       execute: (id, command) => this.execute(id, command),
     };
     await startUp({ options, clock, nodes, setUpContext, status: (id) => this.status(id) });
-    // Install scripts rarely fsync a server's configuration, but a real machine would have flushed it long before a
-    // power loss.
+    // Flush the servers' disks before any fault. Install scripts rarely fsync a server's configuration, but a real
+    // machine would have flushed it long before a power loss.
     for (const { disk } of nodes.values()) disk.system.syncAll(clock.nowUs());
     await sleep(clock, SETTLE_US);
     this.isUp = true;

@@ -47,7 +47,11 @@ export async function findRoot(wanted: Wanted): Promise<Root> {
   return root;
 }
 
-/** @throws AssayError as {@link findRoot} does, but leaves it to a run to build the image */
+/**
+ * Checks early that a root can be found, without building the image.
+ *
+ * @throws AssayError as {@link findRoot} does
+ */
 export async function requireFindable(wanted: Wanted): Promise<void> {
   if (found.has(keyOf(wanted))) return;
   await workingSupervisor();

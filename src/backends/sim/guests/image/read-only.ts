@@ -1,6 +1,6 @@
 /**
- * A container may change its image's files, but a node in the simulator may not. The pattern finds such an attempt in
- * the node's log.
+ * Recognises in a node's log that it tried to change a file of its image. A container may do that, but in the simulator
+ * the image is read-only.
  */
 export const READ_ONLY = {
   pattern: /read-only file system|\bEROFS\b/i,

@@ -10,7 +10,7 @@ import type { ImageSettings } from './cache.js';
 export interface Root extends Omit<ImageSettings, 'name' | 'digest'> {
   /** A program that runs its arguments as the command line. */
   readonly program: GuestProgram;
-  /** For the report. */
+  /** The name of the image or program, for the report. */
   readonly name: string;
   /** Undefined if this machine's own files are used. */
   readonly folder: string | undefined;
@@ -22,7 +22,10 @@ const FILE = 0o100000;
 const LINK = 0o120777;
 const MOST_LINKS = 40;
 
-/** Where an image's non-root users keep variable data. What they own elsewhere is programs. */
+/**
+ * The folders under which an image's non-root users keep data. Folders that they own elsewhere hold programs, and stay
+ * read-only unless they are empty.
+ */
 const VARIABLE = /^\/(var|run|home|tmp|data|assay)(\/|$)/;
 /** Folders to which entry points write when they run as root. */
 const OF_ROOT = ['/etc', '/root', '/run', '/var/lib', '/var/log'];
@@ -50,7 +53,7 @@ export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowU
   const { dataFolder, workingFolder, files } = furniture;
   const isRoot = root.folder !== undefined && /^(root|0|)(:|$)/.test(root.user);
   const open = root.openFolders.filter((path) => VARIABLE.test(path) || isEmpty(root, path));
-  // A member that rejoins already has some of its files.
+  // Do not overwrite existing files: a member that rejoins the cluster has already been given some.
   const there = new Set(disk.files().map(([path]) => path));
   const put = (path: string, content: Uint8Array, mode: number) => {
     if (!there.has(path)) disk.putFile(path, content, nowUs).mode = mode;

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { extract, type Headers } from 'tar-stream';
 
-/** The engine adds these to every container. */
+/** Paths that are not unpacked, because the engine adds them to every container. */
 const NOT_OF_THE_IMAGE = /^\/(\.dockerenv$|(dev|proc|sys)\/)/;
 
 /**

@@ -6,8 +6,9 @@ import { type Pipes, readNow, takePipes, writeNow } from './pipes.js';
 import { Watch } from './watch.js';
 
 /**
- * Runs its arguments and reports their exit code, which Node would learn only in its event loop. Descriptor 3 closes when the
- * harness ends, however that happens, and the whole group is killed.
+ * The shell script that wraps a child. It runs its arguments and prints their exit code, because Node would learn that
+ * code only in its event loop. It also kills the whole process group when descriptor 3 closes, which happens however
+ * the harness ends.
  */
 const SHELL = `ulimit -c 0; (trap '' ABRT; read -r _ <&3; kill -9 0) <&- >&- 2>&- & "$@" 3<&-; printf '\\n{"exited":%d}\\n' $?`;
 
@@ -113,7 +114,7 @@ export class Child {
     try {
       if (pid !== undefined) process.kill(-pid, name);
     } catch {
-      // All of its processes have ended.
+      // The process group is gone: all of its processes have ended.
     }
   }
 }

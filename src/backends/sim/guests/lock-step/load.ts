@@ -18,7 +18,10 @@ const ENV = { ASSAY_LOCK_STEP: '1', PYTHONHASHSEED: '0', PYTHONFAULTHANDLER: '1'
 /** Matches a control line for the simulator, which is recognised by its first field. */
 const CONTROL = /^\s*\{\s*"(idle|wake_us|store|sync|exited)"\s*:/;
 
-/** A plain Maelstrom node fails on the first line of input, which is not a message. */
+/**
+ * A hint for a program that exits in its first step. A plain Maelstrom node does that, because the first line of input
+ * is not a message.
+ */
 const NEVER_IDLE =
   '\n(Assay: it ended in its first step. With --lock-step, it must read the lines of `assay docs lock-step`.)\n';
 

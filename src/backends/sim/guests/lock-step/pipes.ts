@@ -35,7 +35,8 @@ function makePipes(): Pipes[] {
     const paths = Array.from({ length: BATCH }, (_, at) => [0, 1, 2].map((end) => join(folder, `${at}-${end}`)));
     execFileSync('mkfifo', paths.flat());
     return paths.map(([input = '', ...outputs]) => {
-      // Opening a FIFO for reading and writing never blocks, and lets the two real ends open without blocking.
+      // Hold the FIFO open for reading and writing, which never blocks, so that the two real ends can be opened without
+      // blocking.
       const opener = openSync(input, 'r+');
       const [ours, childs] = [[openSync(input, O_WRONLY | O_NONBLOCK)], [openSync(input, O_RDONLY)]];
       closeSync(opener);

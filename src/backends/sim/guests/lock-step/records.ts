@@ -11,11 +11,12 @@ export class Records {
   constructor(files: Files, folder: string) {
     this.file = files.open(`${folder}/records`, { create: true });
     const lines = Buffer.from(this.file.read(0, this.file.stat().size)).toString().split('\n').slice(0, -1);
-    // A power failure leaves zeros where it has lost a write.
+    // Drop everything from the first line with a zero byte on: a power failure leaves zeros where it has lost a write.
     const damaged = lines.findIndex((line) => line.includes('\0'));
     this.recovered = damaged < 0 ? lines : lines.slice(0, damaged);
     this.size = this.recovered.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0);
-    // The child may act on what it recovers, so that must be durable.
+    // Cut off the damaged tail and sync, because the child may act on the recovered records and they must then be
+    // durable.
     this.file.truncate(this.size);
     this.file.sync();
     files.open(folder).sync();

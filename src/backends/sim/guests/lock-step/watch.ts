@@ -3,9 +3,9 @@ import type { Halt } from '../guest.js';
 import { TURN_LIMITS } from '../limits.js';
 
 /**
- * The limits of one step, apart from its CPU time. A busy machine can delay any process, so elapsed time proves
- * nothing: only CPU time shows a loop, and only all threads sleeping shows that no answer will come. `waitMs` is the
- * fallback on systems that report neither.
+ * The limits of one step, apart from its CPU time. Elapsed time is not limited, because a busy machine can delay any
+ * process. Instead, CPU time detects a loop, and `sleepMs` of all threads sleeping detects that no answer will come.
+ * `waitMs` is the fallback on systems that report neither.
  */
 const MOST = {
   sleepMs: 10_000,
@@ -57,7 +57,7 @@ function usageBelow(pid: number | string | undefined, usage = { cpuMs: 0, memory
   try {
     for (const child of readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)) {
       const fields = statusOf(`/proc/${child}`).map(Number);
-      // Its own time, and that of its children that have ended.
+      // Add the process's own CPU time and that of its ended children, in ticks of 10 ms.
       usage.cpuMs += 10 * fields.slice(11, 15).reduce((sum, ticks) => sum + ticks);
       usage.memoryBytes += 4096 * (fields[21] ?? 0);
       for (const thread of readdirSync(`/proc/${child}/task`)) {
@@ -72,7 +72,7 @@ function usageBelow(pid: number | string | undefined, usage = { cpuMs: 0, memory
   return usage;
 }
 
-/** The fields after the name: see proc_pid_stat(5). */
+/** The fields of a /proc `stat` file that follow the process's name; see proc_pid_stat(5). */
 function statusOf(folder: string): string[] {
   return readFileSync(`${folder}/stat`, 'utf8')
     .replace(/^.*\) /s, '')

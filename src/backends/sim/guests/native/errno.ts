@@ -1,6 +1,6 @@
 import { type Errno, SystemError } from '../../../../core/ports/system-error.js';
 
-/** The results of failed calls on Linux for x64. */
+/** The results of failed system calls on Linux for x64: negated errno values. */
 export const ERROR = {
   ENOENT: -2,
   EIO: -5,

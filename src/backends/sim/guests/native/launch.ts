@@ -7,12 +7,12 @@ import { isFile } from '../lock-step/sources.js';
 /** How the supervisor starts a program. */
 export interface Launch {
   readonly file: string;
-  /** With its own name first. */
+  /** The command line, with the program's name first. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /**
-   * Host files and folders that the program may read, although they lie under folders that the node has its own version
-   * of, such as /tmp.
+   * Host files and folders that the program may read. They must be listed because they lie under a folder, such as
+   * /tmp, that the node's own version hides.
    */
   readonly shared: readonly string[];
   /** More host files and folders, keyed by the path at which the program sees them. */
@@ -47,7 +47,10 @@ export function launchOf(command: Command, machine: Machine): Launch {
   return { file, args: [name === basename(file) ? file : name, ...args], env, shared: [...new Set(shared)].sort() };
 }
 
-/** The user's `PATH` varies between shells, which would change a seed's events. So only shell scripts inherit it. */
+/**
+ * The `PATH` of a program. Only shell scripts inherit the user's, because it varies between shells and would change a
+ * seed's events.
+ */
 function pathFor(binary: string): string {
   const own = isShell(binary) ? (process.env.PATH ?? '').split(':') : [dirname(binary)];
   const folders = own.filter((folder) => folder.startsWith('/') && !folder.includes('node_modules'));
@@ -59,8 +62,8 @@ function isShell(binary: string): boolean {
 }
 
 /**
- * What to share for a file under /tmp or /run: its top folder there or, if it lies directly in /tmp or /run, all files
- * there with its extension.
+ * The paths to share so that a program can use a file under /tmp or /run. For /tmp/app/bin/server that is /tmp/app. For
+ * a file directly in /tmp or /run, it is all files there with the same extension.
  */
 function surroundingsOf(path: string): string[] {
   const top = /^\/(tmp|run)\/[^/]+/.exec(path)?.[0];

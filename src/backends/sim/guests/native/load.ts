@@ -10,13 +10,14 @@ import { filesNamedBy, launchOf } from './launch.js';
 import { NativeProcess } from './process.js';
 import { workingSupervisor } from './supervisor.js';
 
-/** By `e_machine` of ELF. */
+/** Processor names, keyed by the `e_machine` field of an ELF header. */
 const PROCESSORS: Readonly<Record<number, string>> = { 3: 'x86 with 32 bits', 40: 'Arm', 183: 'Arm', 243: 'RISC-V' };
 const X64 = 62;
 
 /** @throws AssayError `bad-file` if the program cannot start, `unsupported` if this machine cannot supervise it */
 export async function loadNative(program: Program): Promise<GuestProgram> {
-  // Check this first: if Assay must relaunch in a container, that has different programs than this machine.
+  // Check the supervisor before looking for the program: if Assay must relaunch in a container, the programs there
+  // differ from this machine's.
   const build = await workingSupervisor();
   const isJavaScript = program.native && /\.[cm]?js$/.test(program.file);
   const script = isJavaScript ? [program.file] : [];
@@ -33,7 +34,7 @@ export async function loadNative(program: Program): Promise<GuestProgram> {
     sources,
     facts: { librariesHash: hashOf(libraries), processor: describeProcessor() },
     start(machine) {
-      // A server's arguments are known only now.
+      // Append a server's arguments here, because they are not known until its node starts.
       const args = [...command.args, ...machine.args.slice(1 + program.args.length)];
       return new NativeProcess(build, launchOf({ ...command, args }, machine), machine);
     },

@@ -19,13 +19,16 @@ export class Mirror {
     private readonly wire: Wire,
   ) {}
 
-  /** Sends a folder with all that is below it. */
+  /**
+   * Sends a file, or a folder with everything below it, to the supervisor. `paths` holds the inodes already sent, so
+   * that hard links stay links.
+   */
   restore(path = '/', paths = new Map<number, string>()): void {
     const { inode } = this.files.open(path);
     const earlier = paths.get(inode.inode);
     paths.set(inode.inode, path);
     if (inode.kind === 'folder') {
-      // After a power failure, a moved folder may exist under both its old and its new name.
+      // Send a folder only once: after a power failure, a moved folder may exist under both its old and its new name.
       if (earlier !== undefined) return;
       this.wire.send('PUT_FOLDER', { a: inode.mode ?? 0o755, b: inode.modifiedUs, bytes: joined(path, '') });
       for (const name of this.files.list(path)) this.restore(posix.join(path, name), paths);

@@ -12,7 +12,7 @@ import { joined, type Message, textsOf } from './wire.js';
 /** The most bytes of stdin sent to the supervisor at once. */
 const INPUT_BYTES = 2 ** 20;
 
-/** The outputs of spawned programs are numbered from here, after stderr. */
+/** The output number of the first spawned program. Numbers 1 and 2 are the main program's stdout and stderr. */
 const FIRST_SPAWNED = 3;
 
 const OUTGROWN: Halt = {
@@ -22,8 +22,8 @@ const OUTGROWN: Halt = {
 };
 
 /**
- * A Linux program with its threads and children. The supervisor provides the mechanism, and asks this class for each
- * decision.
+ * A Linux program with its threads and children. The supervisor runs the program, and asks this class for the outcome
+ * of its file and network calls.
  */
 export class NativeProcess implements Guest {
   heldThread: number | undefined;
@@ -92,7 +92,10 @@ export class NativeProcess implements Guest {
     if (points === undefined) this.heldThread = undefined;
   }
 
-  /** What a killed process wrote to its memory mappings is kept. */
+  /**
+   * Ends the supervisor, after a last look at the memory mappings: what a killed process wrote to them must reach its
+   * files.
+   */
   dispose(): void {
     try {
       if (!this.isSupervised) return;

@@ -20,7 +20,7 @@ export class Supervisor {
 
   constructor({ supervisor, vdso }: Build) {
     const { ours, childs } = takePipes();
-    // Reopening the pipes puts them in blocking mode.
+    // Reopen our ends through /proc to get blocking descriptors; the originals are non-blocking.
     this.wire = new Wire(openSync(`/proc/self/fd/${ours[0]}`, 'w'), openSync(`/proc/self/fd/${ours[1]}`, 'r'));
     this.stderr = ours[2];
     // The supervisor exits when its stdin closes, however Assay ends. A spawn error is ignored here: the first message

@@ -1,4 +1,7 @@
-/** Files with which a program learns about its machine, by path. The real ones differ between machines, or from moment to moment. */
+/**
+ * Fixed contents for the files from which a program learns about its machine, by path. The real files differ between
+ * machines and over time, which would break replays.
+ */
 export function systemFiles(name: string, addresses: ReadonlyMap<string, string>): Record<string, string> {
   const hosts = [...addresses].map(([host, address]) => `${address} ${host}\n`);
   return {

@@ -21,7 +21,7 @@ export type Event = { readonly id: number } & (
 
 export const STDIN = 0;
 
-/** The most that one read of stdin or a stream gives, as in Node. */
+/** The most bytes that one read of stdin or a stream returns, as in Node. */
 const CHUNK_BYTES = 64 * 1024;
 
 /** The most streams read at once, so that their events fit into one reply. */
@@ -33,7 +33,7 @@ export class Calls {
   private readonly files = new Map<number, OpenFile>();
   private readonly listeners = new Map<number, Listener>();
   private readonly streams = new Map<number, Stream>();
-  /** The events that the guest is waiting for. It is notified once for each. */
+  /** The ids of the streams that the guest waits to read or write. Each wait yields one event, and is then removed. */
   private readonly wanted = { read: new Set<number>(), write: new Set<number>() };
   private readonly syncs: Event[] = [];
 

@@ -15,7 +15,7 @@ export interface CodeFile {
   readonly lines?: readonly number[];
   /** Why the file is not valid TypeScript. Loading the file throws this error. */
   readonly flaw?: string;
-  /** For each specifier in the text, the index of its file; null if there is none. */
+  /** For each specifier in the text, the index of its file in {@link Code.files}; null if it resolves to no file. */
   readonly links: Readonly<Record<LinkKind, ReadonlyMap<string, number | null>>>;
 }
 

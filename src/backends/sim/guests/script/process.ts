@@ -50,7 +50,10 @@ export class ScriptProcess implements Guest {
     return { value };
   }
 
-  /** Undefined if there is nothing for the guest to do in this turn, which saves two thread switches. */
+  /**
+   * The answer that wakes the waiting guest. Undefined if the guest has nothing to do in this turn, which saves two
+   * thread switches.
+   */
   private wake(): Answer | undefined {
     const { untilUs, onlyInput } = this.waits ?? {};
     const events = this.calls.poll(onlyInput);

@@ -48,7 +48,7 @@ export async function readCode(main: string): Promise<{ code: Code; sources: str
 }
 
 /**
- * Follows Node's rules, and TypeScript's, where one writes `./log.js` or `./log` for `./log.ts`.
+ * Makes a resolver that follows Node's rules and TypeScript's, in which `./log.js` or `./log` means `./log.ts`.
  *
  * @param tsconfig a file whose `paths` and `baseUrl` count too
  */
@@ -63,11 +63,12 @@ function resolverOf(kind: LinkKind, tsconfig?: string): (folder: string, specifi
   return (folder, specifier) => {
     try {
       const found = resolve(folder, specifier) || '';
-      // The resolver escapes a `#` in a path.
+      // Undo the resolver's escaping of `#` in a path.
       const path = found.replaceAll('\0#', '#');
       return fs.statSync(path).isFile() ? path : undefined;
     } catch {
-      // The module may be optional. If it is not, the program gets Node's error when it tries to load it.
+      // Do not fail yet, because the module may be optional. If it is not, the program gets Node's error when it tries
+      // to load it.
       return undefined;
     }
   };
@@ -115,7 +116,10 @@ function nearest(name: string, folder: string): string | undefined {
   return dirname(folder) === folder ? undefined : nearest(name, dirname(folder));
 }
 
-/** Names that are the same wherever the program and its packages are installed. */
+/**
+ * Names the files without host paths, so that the names are the same wherever the program and its packages are
+ * installed.
+ */
 function namesOf(paths: readonly string[]): string[] {
   const main = paths[0] as string;
   let root = dirname(main);
@@ -127,7 +131,7 @@ function namesOf(paths: readonly string[]): string[] {
   const taken = new Set<string>();
   return paths.map((path) => {
     let name = own.has(path) ? relative(root, path) : path.slice(path.lastIndexOf(PACKAGES) + 1);
-    // Two versions of a package would otherwise get the same name.
+    // Make the name unique: two versions of a package would otherwise get the same one.
     while (taken.has(name)) name = join('node_modules', name);
     taken.add(name);
     return name.replaceAll(sep, '/');

@@ -20,9 +20,10 @@ const MANIFEST = /['"`]((?:\.{1,2}\/)*package\.json)['"`]/g;
 export function mentionsIn(text: string): Mentions {
   const all = (pattern: RegExp, group = 1) => [...text.matchAll(pattern)].map((match) => match[group] as string);
   const computed = all(COMPUTED, 2);
-  // The name may be in a variable or a table.
+  // If the file loads a computed name, treat every string that looks like a module name as a candidate: the name may
+  // come from a variable or a table.
   const names = computed.length > 0 ? all(NAME_LIKE) : [];
-  // Many programs read their version with `fs`.
+  // Include any `package.json` that the file names, because many programs read their version from it with `fs`.
   const manifests = all(MANIFEST).map((path) => `./${path}`);
   return {
     specifiers: {
@@ -41,7 +42,10 @@ function foldersOf(argument: string): string[] {
   return [path, first].flatMap((each) => [posix.join('.', each), posix.dirname(posix.join('.', `${each}x`))]);
 }
 
-/** The packages in the imports with which an ES module begins. Unlike mentions, these are certain. */
+/**
+ * The packages that the leading `import` statements of an ES module name. Unlike {@link mentionsIn}, this has no false
+ * positives.
+ */
 export function packagesImportedBy(text: string): string[] {
   const imports = text.matchAll(/\s+|(?:\/\/|#!).*|\/\*[\s\S]*?\*\/|import\s[\w\s{},*$]*['"]([^'"]+)['"];?/gy);
   return [...imports].flatMap(([, specifier]) => (specifier && /^@?\w/.test(specifier) ? [specifier] : []));

@@ -75,7 +75,8 @@ export class Channel {
   /** @returns whether that side ended its turn before the timeout */
   waitWhile(side: Side, timeoutMs?: number): boolean {
     for (let look = 0; look < LOOKS; look++) if (this.side !== side) return true;
-    // Loop, because the notification may be a late one for the previous message, which the spin above had already seen.
+    // Wait in a loop, because a wake-up may be spurious: it can be the late notification for the previous message,
+    // which the spin above had already seen.
     while (this.side === side) if (wait(this.slots, SLOT.side, side, timeoutMs) === 'timed-out') return false;
     return true;
   }

@@ -1,6 +1,6 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 
-/** Linux counts in hundredths of a second. */
+/** The unit of CPU time in /proc: a hundredth of a second. */
 const TICK_MS = 10;
 
 /** The Linux thread id of the calling thread. 0 on other systems. */

@@ -1,4 +1,7 @@
-/** Sampling is retried, because a worker that spins in promises is often between two of them and has no stack frame. */
+/**
+ * The most attempts to sample a stack. A worker that spins in promises is often between two callbacks, where it has no
+ * stack frame.
+ */
 const TRIES = 30;
 
 const QUESTION = JSON.stringify({ id: 1, method: 'Runtime.evaluate', params: { expression: 'new Error().stack' } });
@@ -18,7 +21,8 @@ export async function sampleStack(threadId: number): Promise<string> {
       const ask = (sessionId: string) =>
         session.post('NodeWorker.sendMessageToWorker', { sessionId, message: QUESTION }).catch(reject);
       session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
-        // The title, such as "[worker 2]", has the thread id. `workerId` is a different number.
+        // Find the worker by its title, such as "[worker 2]", which contains the thread id. `workerId` is a different
+        // number.
         if (/\d+/.exec(workerInfo.title)?.[0] === String(threadId)) void ask(sessionId);
       });
       session.on('NodeWorker.receivedMessageFromWorker', ({ params: { sessionId, message } }) => {

@@ -1,5 +1,5 @@
-// The parent thread of the guests' workers. Only a parent's event loop learns that a worker has died, and the
-// simulator's own loop is blocked while it waits for a worker.
+// The thread that starts the guests' workers and reports their deaths. It is needed because only a parent's event loop
+// learns that a worker has died, and the simulator's own loop is blocked while it waits for a worker.
 import { parentPort, type Worker } from 'node:worker_threads';
 import { Channel, SIDE } from './channel.js';
 import type { Launch, Order } from './orders.js';

@@ -8,7 +8,10 @@ import { startWorker } from './start-worker.js';
 const SLICE_MS = 50;
 /** Timeout for a worker that is not running guest code, but starting or copying bytes. */
 const SILENCE_MS = 120_000;
-/** A turn has exceeded its memory if, during it, this process grows by this multiple of the worker's heap limit. */
+/**
+ * A turn counts as out of memory if this process's resident memory grows during it by this multiple of the worker's
+ * heap limit.
+ */
 const MOST_GROWTH = 4;
 
 /** Timeout for sampling the stack of a spinning worker, which normally takes a few milliseconds. */
@@ -29,7 +32,7 @@ export class Thread {
   private readonly id = started++;
   private readonly heapMiB: number;
   private leftMs = 0;
-  /** This process's resident memory at the moment when the turn started to count as long. */
+  /** This process's resident memory when the current turn first outlasted {@link SLICE_MS}. */
   private rssBefore: number | undefined;
 
   /** Returns when the worker is ready. */
@@ -39,7 +42,7 @@ export class Thread {
     this.awaitWorker();
   }
 
-  /** Returns the answer to a message that runs none of a guest's code. */
+  /** Sends a message that runs no guest code, such as a read of memory, and returns the worker's answer. */
   ask(message: unknown): unknown {
     this.channel.add(message);
     this.channel.handTo(SIDE.worker);
@@ -81,8 +84,8 @@ export class Thread {
   }
 
   /**
-   * Only time in which the worker had a CPU counts, so that a busy or suspended machine does not make a guest look like
-   * it is spinning.
+   * Sends a message, and waits for the worker within the turn's limits. Only the worker's CPU time is charged, so that
+   * a busy or suspended machine does not make a guest look like it is spinning.
    */
   private send(message: unknown): Failure | undefined {
     const { channel } = this;
@@ -92,10 +95,11 @@ export class Thread {
     while (!channel.waitWhile(SIDE.worker, SLICE_MS)) {
       const beforeMs = usedMs;
       usedMs = cpuMsOf(channel.systemId);
-      // A guest that sleeps in WebAssembly's `memory.atomic.wait` uses no CPU, and must end too.
+      // Charge a minimum for every slice, so that the turn also ends for a guest that sleeps in WebAssembly's
+      // `memory.atomic.wait` and uses no CPU.
       this.leftMs -= Math.max(SLICE_MS / 50, Math.min(SLICE_MS, usedMs - (beforeMs ?? usedMs)));
       if (this.leftMs <= 0) return 'spun';
-      // The limit of the heap does not cover buffers.
+      // Watch the resident memory too, because the heap limit does not cover buffers.
       const rss = process.memoryUsage.rss();
       this.rssBefore ??= rss;
       const isWorking = usedMs > (beforeMs ?? usedMs);

@@ -33,7 +33,7 @@ export const METER = {
   scratch: 'assay.scratch',
 } as const;
 
-/** How a guest's code ended, other than by a call. */
+/** How a guest's code ended, unless it called `proc_exit`. */
 export type Ending =
   | { readonly kind: 'returned' }
   | {

@@ -55,7 +55,8 @@ export async function loadWasi(bytes: Uint8Array, file: string, options: WasiOpt
     };
   } catch (error) {
     if (error instanceof AssayError) throw error;
-    // The error is ours only if the engine accepts the unmodified module.
+    // Find out whose fault the error is. If the engine also rejects the unmodified module, the user's file is invalid;
+    // otherwise rethrow our own error.
     await engine.compile(bytes).catch((cause: unknown) => {
       const reason = messageOf(cause).replace('WebAssembly.compile(): ', '');
       const wayOut = `Build it again, or try a newer Node. ${HOW_TO_COMPILE}`;

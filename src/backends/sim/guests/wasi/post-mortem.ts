@@ -6,7 +6,10 @@ import type { Ending } from './engine.js';
 /** How many recent writes are kept: the Rust and C++ libraries may split one message over this many. */
 const KEPT_WRITES = 32;
 const KEPT_BYTES = 512;
-/** Go yields only while it waits for a signal or profiles. */
+/**
+ * A Go guest that spins after this many `sched_yield` calls in one turn is in a known busy loop: Go yields only while
+ * it waits for a signal or profiles.
+ */
 const MANY_YIELDS = 1000;
 
 /** Messages that libraries print before they abort because WASI lacks a feature. That is not the guest's bug. */
@@ -23,7 +26,10 @@ const LACKS = [
   },
 ] as const;
 
-/** Says why a process ended. The simulator itself finds the message of a panic in the log. */
+/**
+ * Works out why a process ended. It does not extract the message of a panic, because the simulator finds that in the
+ * log.
+ */
 export class PostMortem {
   private lastWords: string[] = [];
   private yields = 0;

@@ -20,7 +20,10 @@ import { PostMortem } from './post-mortem.js';
  */
 const POLLING = { calls: 2000, pauseUs: 2000 } as const;
 
-/** A guest that is a WASI command. It makes the guest's calls, and does not know how the executor suspends it. */
+/**
+ * A guest that is a WASI command. This class executes the guest's calls; how the guest is suspended in a call is up to
+ * the {@link Executor}.
+ */
 export class WasiProcess implements Guest {
   private readonly descriptors = new Descriptors();
   private readonly postMortem: PostMortem;
@@ -31,8 +34,8 @@ export class WasiProcess implements Guest {
   private end: Halt | undefined;
   private callsLeft = 0;
   /**
-   * How many calls have found nothing since the guest last blocked voluntarily, and whether the current call is one of
-   * them.
+   * `emptyCalls` counts the polls that found nothing since the guest last blocked by itself. `isCallEmpty` says whether
+   * the current call is such a poll.
    */
   private emptyCalls = 0;
   private isCallEmpty = false;

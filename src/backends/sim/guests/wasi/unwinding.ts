@@ -16,7 +16,7 @@ import {
 import { type Answer, type Executor, STOPS } from './executor.js';
 import { GO, PAUSE } from './module/go.js';
 
-/** Memory cannot shrink, so an instance that has grown beyond this is not kept. */
+/** An instance whose memory has grown beyond this is not reused, because WebAssembly memory cannot shrink. */
 const LARGEST_KEPT_BYTES = 128 * 2 ** 20;
 
 /**
@@ -34,7 +34,7 @@ interface Pool {
   image: Uint8Array | undefined;
 }
 
-/** Thrown through the guest's code, which cannot catch it. */
+/** Thrown to abandon a guest that has exited or is spinning. It unwinds the guest's code, which cannot catch it. */
 class Abandoned extends Error {
   constructor(readonly hasSpun: boolean) {
     super();
@@ -127,7 +127,9 @@ class GoInstance extends Memory implements Executor {
     return 0;
   }
 
-  /** Growing the memory empties the old view. */
+  /**
+   * A view of the guest's memory. It is recreated after the memory has grown, because growing detaches the old view.
+   */
   private get bytes(): Uint8Array {
     if (this.whole.length === 0) this.whole = new Uint8Array(this.exports.memory.buffer);
     return this.whole;

@@ -39,7 +39,10 @@ export class Listeners {
     this.ports.delete(port);
   }
 
-  /** Hands out new connections. A server that listens only on 127.0.0.1 gets all of them. */
+  /**
+   * Gives each new connection to the socket that listens on its address, or else to the port's first socket. So a
+   * server that listens only on 127.0.0.1 gets all connections.
+   */
   distribute(): void {
     for (const { listener, backlogs } of this.ports.values()) {
       for (let stream = listener.accept(); stream; stream = listener.accept()) {

@@ -51,7 +51,7 @@ export abstract class LinuxSocket {
   abstract shutdown(how: number): number;
   abstract close(): void;
 
-  /** Most options have no effect, and are only remembered. */
+  /** Stores an option so that it can be read back. Most options have no other effect. */
   setOption(level: number, name: number, value: number): void {
     this.options.set(`${level} ${name}`, value);
   }

@@ -110,7 +110,7 @@ export class Sockets {
     if (readiness !== socket.told || socket.hasNews) this.wire.send('SOCKET_STATE', { a: number, b: readiness });
     socket.told = readiness;
     socket.hasNews = false;
-    // The supervisor cannot see when the program closes a broken socket.
+    // Close a broken socket now, because the supervisor cannot see when the program closes one.
     if (readiness & READINESS.broken && this.alive.delete(number)) socket.close();
   }
 }

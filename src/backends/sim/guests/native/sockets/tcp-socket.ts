@@ -9,8 +9,8 @@ import { ANY, LEVEL, LinuxSocket, OPTION, type Reply } from './socket.js';
 const { readable, writable, peerHasEnded, broken } = READINESS;
 
 /**
- * The receive buffer: this much is taken from the stream before the program reads. Anything more fills the sender's
- * window.
+ * The size of the receive buffer. This much is taken from the stream before the program reads; further bytes stay in
+ * the stream and fill the sender's window.
  */
 const BUFFER_BYTES = 2 ** 16;
 
@@ -27,7 +27,7 @@ export class TcpSocket extends LinuxSocket {
   private wasConnected = false;
   /** Set until a call of `connect` has returned its outcome. */
   private connecting: { readonly waits: boolean } | undefined;
-  /** Linux reports an error once. */
+  /** Whether the stream's error has been returned to the program. Linux reports a socket's error only once. */
   private hasReportedError = false;
 
   constructor(
@@ -77,7 +77,7 @@ export class TcpSocket extends LinuxSocket {
     return 0;
   }
 
-  /** Call only while the socket is readable. */
+  /** Moves the oldest waiting connection into the socket `into`. Call it only while this socket is readable. */
   accept(into: TcpSocket): Reply {
     const stream = this.backlog?.waiting.shift() as Stream;
     into.attach(stream);
@@ -180,7 +180,7 @@ export class TcpSocket extends LinuxSocket {
         room -= bytes.length;
       }
     } catch {
-      // The stream keeps its error.
+      // Ignore the error here: the stream keeps it, and `takeError` reports it later.
     }
     if (pieces.length > 1) this.buffer = Buffer.concat(pieces);
   }

@@ -6,7 +6,7 @@ import { READINESS } from '../wire.js';
 import { ANY, LEVEL, LinuxSocket, OPTION, type Reply } from './socket.js';
 
 const MOST_BYTES = 65_507;
-/** Further datagrams are dropped until the program reads. */
+/** The most datagrams that can be queued. Further ones are dropped until the program reads. */
 const MOST_WAITING = 256;
 const UDP = 17;
 

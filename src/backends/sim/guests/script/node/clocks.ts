@@ -53,7 +53,7 @@ function showUtc(now: () => number): void {
   Object.assign(Intl, { DateTimeFormat: Object.assign(SimulatedFormat, { prototype, supportedLocalesOf }) });
 }
 
-/** `performance`. It keeps marks, and no other entries. */
+/** The guest's `performance` object. It stores marks, but no other kind of entry. */
 export function createPerformance(system: System) {
   const now = () => (system.nowUs() - system.startedUs) / 1000;
   const marks = new Map<unknown, number>();

@@ -31,7 +31,12 @@ export class Compiled {
     return wrapper;
   }
 
-  /** An ES module can be evaluated only once, so each process gets its own, from the same bytecode. @throws SyntaxError */
+  /**
+   * Creates a new instance of an ES module from cached bytecode. Each process needs its own, because a module can be
+   * evaluated only once.
+   *
+   * @throws SyntaxError
+   */
   module(file: CodeFile, identifier: string, meta: () => object): vm.Module {
     const cachedData = this.bytecode.get(file);
     const options = {

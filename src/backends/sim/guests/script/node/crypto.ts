@@ -6,7 +6,7 @@ import { nodeModule } from './realm.js';
 import { partOf, withRefusals } from './refusals.js';
 import type { System } from './system.js';
 
-/** The functions that need neither randomness nor threads. */
+/** The members of `node:crypto` that guests get unchanged, because they need neither randomness nor threads. */
 const PURE =
   /^(create(Hash|Hmac|Cipheriv|Decipheriv|(Secret|Public|Private)Key|Verify)|hash|Hash|Hmac|KeyObject|timingSafeEqual|get(Hashes|Ciphers|Curves|Fips)|(pbkdf2|scrypt|hkdf)Sync)$/;
 

@@ -1,4 +1,4 @@
-/** An error with a `code`, as Node's have. */
+/** Adds a `code` to an error, as on Node's own errors. */
 export function coded<E extends Error>(error: E, code: string, details: object = {}): E {
   return Object.assign(error, { code }, details);
 }

@@ -18,7 +18,7 @@ const REFUSED = [
   'PerformanceObserver',
 ];
 
-/** Includes room for Assay's own frames, which are filtered out later. */
+/** The stack trace limit. It leaves room for Assay's own frames, which are filtered out later. */
 const STACK_FRAMES = 24;
 
 interface Engine {

@@ -8,8 +8,8 @@ export function createHttp(net: Net): object {
   const real = nodeModule<typeof Http>('http');
 
   /**
-   * Node's own server never listens here, since that would start a real timer. Only its settings and its handler are
-   * used.
+   * An HTTP server over simulated sockets. It borrows the settings and the connection handler of a real `http.Server`.
+   * That server never listens, since listening would start a real timer.
    */
   class Server extends net.Server {
     timeout = 0;
@@ -33,7 +33,7 @@ export function createHttp(net: Net): object {
       const [request, response] = args as [Http.IncomingMessage, unknown];
       if (event === 'upgrade' || event === 'connect') this.#count(request.socket, 1);
       if (response instanceof real.ServerResponse) {
-        // Node would take the date from the real clock.
+        // Omit the `Date` header, which Node would take from the real clock.
         response.sendDate = false;
         const { socket } = request;
         this.#count(socket, 1);
@@ -66,7 +66,8 @@ export function createHttp(net: Net): object {
     }
   }
 
-  // All agents, including those of libraries, connect through this function. `Realm` restores the original.
+  // Make all agents, including those of libraries, connect over simulated sockets. `Realm` restores the original
+  // function.
   Object.assign(real.Agent.prototype, { createConnection: net.connect });
   real.globalAgent = new real.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
   const { Agent, ClientRequest, request, get, globalAgent } = real;

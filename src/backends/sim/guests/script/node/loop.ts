@@ -15,9 +15,9 @@ const ROUNDS_PER_TURN = 16;
 
 /** The guest's event loop, with the phases of Node's: timers, input and output, immediates. */
 export class Loop {
-  /** What keeps the process alive. */
+  /** The timers, sockets and other objects that keep the process alive. */
   readonly holders = new Set<object>();
-  /** By the id of a stream, a listener or a sync. */
+  /** Event handlers, by the id of a stream, a listener or a sync. */
   readonly handlers = new Map<number, (event: Event) => void>();
   readonly immediates = new Set<Task>();
   /** Sorted so that the earliest alarm is last. */

@@ -22,7 +22,7 @@ export class Modules {
   private readonly files: readonly CodeFile[];
   private readonly cache: Record<string, CommonJs> = Object.create(null);
   private readonly modules = new Map<CodeFile, vm.Module>();
-  /** Node crashes if one of these is collected as garbage before it is evaluated. */
+  /** Keeps the wrapper modules referenced, because Node crashes if one is garbage-collected before it is evaluated. */
   private readonly wrapped: vm.Module[] = [];
   private readonly linkErrors = new Map<CodeFile, unknown>();
   /** Serializes linking: Node cannot concurrently link two graphs that share a module. */
@@ -161,7 +161,8 @@ export class Modules {
     const file = this.resolve(specifier, from, 'import');
     if (typeof file !== 'string' && file.format === 'module') return this.moduleOf(file);
     const { names = [], members = [], isExported } = importedNames(from).get(specifier) ?? {};
-    // With `export * from`, no stand-in is possible, because the names that it would need are unknown.
+    // Load the real module for `export * from`: a stand-in for a native package would need export names that are
+    // unknown.
     if (isExported) return this.moduleOf(file);
     const load = () => this.natives.load(file, from, specifier, () => this.require(file));
     return this.wrap(load, names.includes('*') && this.natives.isStandIn(load()) ? [...names, ...members] : names);
@@ -180,7 +181,7 @@ export class Modules {
       const [dirname, main] = [posix.dirname(filename), file === this.files[0]];
       const module = { filename, exports: {} };
       const require = Object.assign(this.requireOf(file), main && { main: module });
-      // For TypeScript: see `withCommonJs`.
+      // TypeScript files get their CommonJS variables from this object; see `withCommonJs`.
       const commonJs = { require, module, __filename: filename, __dirname: dirname };
       return { url, filename, dirname, main, resolve, commonJs };
     };
@@ -220,7 +221,7 @@ interface Imported {
 
 const importedByFile = new WeakMap<CodeFile, Map<string, Imported>>();
 
-/** By specifier. */
+/** What a file imports from each specifier. */
 function importedNames(file: CodeFile): Map<string, Imported> {
   let all = importedByFile.get(file);
   if (all) return all;

@@ -39,8 +39,8 @@ export class NativePackages {
     const { system, isTried } = this;
     const { throwsRefusals } = system;
     const name = packageOf(file);
-    // Errors thrown by an ES module cannot be caught here, so each file that it loads is treated like a separate
-    // package.
+    // Whether this import enters a package from outside. Every import by an ES module counts, even within one package,
+    // because errors thrown by an ES module cannot be caught here.
     const isEntered = name !== packageOf(from) || from.format === 'module';
     const isNative = this.native.has(name) && isEntered;
     this.isTried ||= isInsideTry(from, specifier);

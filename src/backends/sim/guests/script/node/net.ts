@@ -127,7 +127,7 @@ export function createNet(system: System, loop: Loop): Net {
   };
 }
 
-/** Node's classes can be called without `new`. */
+/** Lets a class be called without `new`, as Node's own classes can be. */
 export function callable<T extends new (...args: never[]) => object>(made: T): T {
   return new Proxy(made, { apply: (target, _this, args) => Reflect.construct(target, args) });
 }

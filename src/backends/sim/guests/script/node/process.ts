@@ -95,7 +95,10 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
   return process;
 }
 
-/** Libraries such as lodash try Node's internals, and do without them if that throws. */
+/**
+ * Makes a stub for one of Node's internal functions. It throws instead of ending the run, because libraries such as
+ * lodash try the internals and do without them if that throws.
+ */
 function internal(name: string): () => never {
   return () => {
     throw new Refused(`uses process.${name}, which the simulator does not offer`);

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from 'node:stream';
 import { inspect } from 'node:util';
 
-/** Node's own modules. They are loaded when a guest first needs them. */
+/** Loads Node's own modules, when a guest first needs them. */
 const load = createRequire(import.meta.url);
 
 // Captured now, because a guest may replace them.
@@ -25,9 +25,9 @@ export function nodeModule<T = Record<string, unknown>>(name: string): T {
 }
 
 /**
- * The global objects of a worker, which its processes use one after another. A `vm` context per process would be
- * simpler, but the errors, arrays and promises from Node's modules would then belong to another context, and
- * `instanceof` would fail.
+ * Saves and restores the global objects of a worker, which its processes use one after another. A `vm` context per
+ * process would be simpler, but the errors, arrays and promises from Node's modules would then belong to another
+ * context, and `instanceof` would fail.
  */
 export class Realm {
   private readonly settings = {

@@ -23,7 +23,10 @@ export function withRefusals<T extends object>(system: System, name: string, rea
   return offered;
 }
 
-/** Node's module of this name, with only the members that are offered or `kept`. */
+/**
+ * A restricted version of one of Node's modules. It has the members in `offered` and the real members that match
+ * `kept`; its other functions are refusals.
+ */
 export function partOf<T extends object>(system: System, name: string, offered: T, kept?: RegExp): T {
   const real = nodeModule(name);
   const keys = Object.keys(real).filter((key) => kept?.test(key) && !(key in offered));

@@ -37,7 +37,8 @@ export class Runtime {
   }
 
   /**
-   * Each task runs as an immediate on the worker's own event loop, which drains the tick and microtask queues after it.
+   * Runs the process to its end. Each task runs as an immediate on the worker's own event loop, which drains the tick
+   * and microtask queues after it.
    */
   run(done: () => void): void {
     const tasks = this.tasks();
@@ -107,7 +108,8 @@ export class Runtime {
       const how = origin === 'unhandledRejection' ? 'left a rejection unhandled:' : 'threw';
       system.end({ kind: 'crashed', reason: `${how} ${text.slice(0, 2000)}`, stack });
     } catch {
-      // Either the process has ended normally, or even printing the error has thrown.
+      // Ending the process throws, which lands here. If the process has not ended, printing the error has thrown, so
+      // report only the error's type.
       if (!system.isOver) this.crash(typeof error, origin);
     }
   }

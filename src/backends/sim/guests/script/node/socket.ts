@@ -18,7 +18,10 @@ export interface SocketOptions {
 
 type Done = (error?: Error | null) => void;
 
-/** The arguments of `connect` and `listen`: options, a port and a host, or a path; then perhaps a callback. */
+/**
+ * Parses the arguments of `connect` and `listen`. They are an options object, a port and a host, or a path, optionally
+ * followed by a callback.
+ */
 export function endpointOf(system: System, args: readonly unknown[]): [SocketOptions, (() => void) | undefined] {
   const [first, second] = args;
   const isPath = typeof first === 'string' && Number.isNaN(Number(first));

@@ -4,7 +4,8 @@ import type { CodeFile } from '../code.js';
 const FRAMES_SHOWN = 16;
 
 /**
- * Formats stacks with only the guest's own frames. Ours would name folders of the machine, and Node's differ by version.
+ * Formats stacks with only the guest's own frames. Assay's frames would contain host paths, and Node's frames differ
+ * between its versions.
  *
  * @param fileAt the program's file at a path
  */

@@ -9,7 +9,7 @@ import type { Calls, Event } from '../calls.js';
 import type { Answer, Start, Wish } from '../worker/messages.js';
 import { framesOf } from './stacks.js';
 
-/** This many clock readings count as one call. */
+/** For the limit on calls per turn, this many clock readings count as one call. */
 const READINGS_PER_CALL = 20;
 
 /** Memory is checked only once in this many waits, because a check costs as much as a short turn. */
@@ -26,7 +26,10 @@ export class Failed {
   constructor(readonly code: string) {}
 }
 
-/** A refusal that the guest may catch. If it does not, the run ends with it. */
+/**
+ * The error for a feature that the simulator does not offer. The guest may catch it; if it does not, the run ends with
+ * this error.
+ */
 export class Refused extends Error {
   constructor(
     what: string,
@@ -48,7 +51,7 @@ export class System {
   /** The working directory. */
   folder: string;
   isOver = false;
-  /** While it is true, a refusal is thrown, and does not end the run at once. */
+  /** While this is true, an unsupported feature throws {@link Refused} instead of ending the run at once. */
   throwsRefusals = false;
   private shownUs: Micros = 0;
   private wallAheadUs: Micros = 0;
@@ -67,7 +70,10 @@ export class System {
     this.folder = this.start.folder;
   }
 
-  /** Each reading takes a microsecond. The simulator learns the number of readings with the next request. */
+  /**
+   * Reads the monotonic clock, which advances by a microsecond. The simulator learns the number of readings with the
+   * next request.
+   */
   nowUs(): Micros {
     this.readings++;
     this.count(1 / READINGS_PER_CALL);
@@ -101,7 +107,7 @@ export class System {
     return this.exchange() as Event[];
   }
 
-  /** Ends the process here, whatever its code catches. */
+  /** Ends the process at once, even if the guest's code catches what this throws. */
   end(halt: Halt): never {
     if (this.isOver) throw OVER;
     this.channel.add({ kind: 'end', halt, readings: this.readings });

@@ -5,7 +5,9 @@ import type { Alarm, Loop, Task } from './loop.js';
 
 const LONGEST_MS = 2 ** 31 - 1;
 
-/** What timers and immediates share: while one is pending, it keeps the process alive unless it is told not to. */
+/**
+ * The base class of timers and immediates. While one is pending, it keeps the process alive, unless `unref` was called.
+ */
 abstract class Pending {
   #isHeld = true;
   #isPending = false;

@@ -22,14 +22,17 @@ export type Wish =
   | { readonly kind: 'wait'; readonly untilUs: Micros | undefined; readonly onlyInput: boolean }
   | { readonly kind: 'end'; readonly halt: Halt };
 
-/** `readings`: how often the guest has read its clock since its last request. Each reading takes time. */
+/**
+ * A request from the guest. `readings` counts its clock readings since its last request, so that the simulator can
+ * advance its time by them.
+ */
 export type Request = Wish & { readonly readings: number };
 
 export interface Answer {
   readonly value?: unknown;
   readonly errno?: Errno;
   readonly nowUs?: Micros;
-  /** The wall clock minus the monotonic one. It comes at the beginning of each turn. */
+  /** The wall clock minus the monotonic clock. Only the first answer of each turn has it. */
   readonly wallAheadUs?: Micros;
   /** The process is dead. */
   readonly isOver?: boolean;

@@ -15,7 +15,7 @@ export class ScriptWorker {
   private readonly port: MessagePort;
   private hash: string | undefined;
 
-  /** A worker that waits for the start of a process. */
+  /** Takes an idle worker, preferably one that already has this code, or starts a new one. */
   static take(code: Code, { memoryMiB }: Limits): ScriptWorker {
     const fitting = idle.filter((worker) => worker.memoryMiB === memoryMiB);
     const known = fitting.findLast(({ hash }) => hash === code.hash) ?? fitting.at(-1);

@@ -12,8 +12,8 @@ import type { Answer, Setup } from './messages.js';
 
 const { port } = workerData as Setup;
 const channel = joinChannel();
-// Load this now. Node loads it lazily and reads the clock while doing so, which would advance a guest's time on a fresh
-// worker but not on a reused one.
+// Touch `Response` so that Node loads it now. Node loads it lazily and reads the clock while doing so, which would
+// advance a guest's time on a fresh worker but not on a reused one.
 void globalThis.Response;
 const realm = new Realm();
 let compiled: Compiled;

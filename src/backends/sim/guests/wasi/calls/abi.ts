@@ -2,7 +2,10 @@ import type { Errno } from '../../../../../core/ports/system-error.js';
 
 export const WASI = 'wasi_snapshot_preview1';
 
-/** Every call of WASI preview 1 with its parameters: `i` has 32 bits, `I` has 64. All but `proc_exit` return an errno. */
+/**
+ * Every call of WASI preview 1 with its parameter types: `i` is a 32-bit integer, `I` a 64-bit one. All but `proc_exit`
+ * return an errno.
+ */
 export const PARAMETERS = {
   args_get: 'ii',
   args_sizes_get: 'ii',
@@ -112,7 +115,7 @@ export const FILE_TYPE = { pipe: 0, folder: 3, file: 4, socket: 6 } as const;
 export const FLAG = { append: 1, dataSync: 2, nonBlocking: 4, sync: 16 } as const;
 export const RIGHT = { read: 1 << 1, write: 1 << 6, all: 2 ** 30 - 1 } as const;
 export const WALL_CLOCK = 0;
-/** The monotonic clock also stands in for the two clocks of CPU time. */
+/** The highest valid clock id. Ids 2 and 3, the clocks of CPU time, read the monotonic clock. */
 export const LAST_CLOCK = 3;
 
 /** Converts arguments in place to the form that the calls take: unsigned for 32 bits, signed for 64 bits. */

@@ -9,7 +9,7 @@ export abstract class Descriptor {
   flags = 0;
   rights: number = RIGHT.all;
 
-  /** Whether `poll_oneoff` reports it. */
+  /** Whether `poll_oneoff` reports it as readable. */
   get isReadable(): boolean {
     return true;
   }
@@ -23,7 +23,7 @@ export abstract class Descriptor {
     return true;
   }
 
-  /** Undefined if nothing has arrived. Empty at the end. */
+  /** Reads up to `most` bytes. Returns undefined if nothing has arrived, and no bytes at the end of the stream. */
   read(_most: number): Uint8Array | undefined {
     throw new CallError('EBADF');
   }

@@ -80,7 +80,8 @@ export function fileCalls({ memory, descriptors, moved }: Context) {
       memory.write32(resultAt, written);
     },
     fd_seek(fd, offset, whence, resultAt) {
-      // Go rewinds a folder this way. Its position is the cookie of `fd_readdir`.
+      // Accept a seek on a folder, because Go rewinds folders this way. There is nothing to do: a folder's position is
+      // the cookie passed to `fd_readdir`.
       if (descriptors.get(fd).type === FILE_TYPE.folder) return memory.write64(resultAt, 0n);
       const open = fileOf(fd);
       const from = [0, open.position, open.file.stat().size][whence];
@@ -128,7 +129,7 @@ export function encodeStatus(type: number, status: FileStatus | undefined, links
   return bytes;
 }
 
-/** Never 0, which libraries take for a deleted entry. */
+/** The inode number that the guest sees. It is never 0, which libraries take for a deleted entry. */
 export function inodeOf({ inode }: FileStatus): bigint {
   return BigInt(inode + 1);
 }

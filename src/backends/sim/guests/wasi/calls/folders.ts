@@ -30,8 +30,10 @@ class Folder extends Stored {
 }
 
 /**
- * The preopened folders of a process. Go takes its working directory from `PWD`. The C library, which Rust also uses,
- * always starts in `/` and makes the same call for `log` and `/log`. So for those programs the working directory is
+ * The preopened folders of a process.
+ *
+ * Go takes its working directory from `PWD`, so it gets just the root. The C library, which Rust also uses, always
+ * starts in `/` and makes the same call for `log` and `/log`. For those programs the working directory is therefore
  * mounted as `/`, and the real root's folders are mounted inside it.
  */
 export function preopenedFolders({ files, folder }: Machine, readsPwd: boolean): Descriptor[] {
@@ -80,7 +82,7 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
 
   const pathAt = (fd: number, at: number, length: number) => resolve(fd, textAt(at, length));
 
-  /** The path of something that exists. A slash at its end demands a folder. */
+  /** Resolves the path of something that must already exist. A path that ends in a slash must be a folder. */
   function existingAt(fd: number, at: number, length: number): string {
     const text = textAt(at, length);
     const path = resolve(fd, text);
@@ -158,7 +160,7 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
   } satisfies Partial<Calls>;
 }
 
-/** A `dirent` with its name for each entry. A removed folder has no path, and no entries. */
+/** Encodes each entry of a folder as a `dirent` followed by its name. A removed folder has no path, and no entries. */
 function list(files: Files, path: string | undefined): Uint8Array[] {
   if (path === undefined) return [];
   return ['.', '..', ...files.list(path)].map((name, index) => {

@@ -6,7 +6,7 @@ const SUBSCRIPTION_BYTES = 48;
 const EVENT_BYTES = 32;
 const KIND = { clock: 0, read: 1, write: 2 } as const;
 const IS_ABSOLUTE = 1;
-/** A timeout of over a hundred years means none. */
+/** A deadline beyond this, over a hundred years away, counts as no timeout. */
 const NEVER_US = 2 ** 52;
 
 /** `poll_oneoff`, in which a guest sleeps and waits for its descriptors. */

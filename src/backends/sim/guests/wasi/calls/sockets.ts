@@ -155,7 +155,7 @@ export function socketCalls(context: Context) {
     },
     sock_recv(fd, spansAt, count, flags, resultAt, resultFlagsAt) {
       streamOf(descriptors.get(fd));
-      // MSG_PEEK and MSG_WAITALL
+      // The only flags are MSG_PEEK and MSG_WAITALL, and neither is supported.
       if (flags !== 0) return ERRNO.ENOTSUP;
       const errno = fd_read(fd, spansAt, count, resultAt);
       if (errno !== WAITS) memory.write(resultFlagsAt, new Uint8Array(2));

@@ -27,7 +27,7 @@ export class Reader {
     return byte;
   }
 
-  /** Unsigned LEB128. It also skips a signed number. */
+  /** Reads an unsigned LEB128 number. It can also be used to skip a signed one. */
   number(): number {
     let value = 0;
     for (let weight = 1; ; weight *= 128) {

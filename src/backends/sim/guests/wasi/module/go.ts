@@ -9,7 +9,10 @@ import { functionsByName, type Outline } from './outline.js';
 /** The minor versions of Go 1 that the fast path was tried with. */
 const KNOWN = { oldest: 21, newest: 26 } as const;
 const STACK_POINTER = 0;
-/** Go's last global. While it is not 0, the loop that resumes goroutines returns to its caller. */
+/**
+ * The index of Go's last global, its pause flag. While the flag is not 0, the loop that resumes goroutines returns to
+ * its caller.
+ */
 export const PAUSE = 7;
 
 /** The names of what the fast path exports. */
@@ -24,7 +27,10 @@ export const GO = {
  * these two functions emptied, `signal.Notify` and `signal.Stop` just return.
  */
 const SIGNAL_LOOPS = ['os_signal.loop', 'os_signal.signalWaitUntilIdle'];
-/** No locals; pop the return address; do not unwind. */
+/**
+ * A Go function body that does nothing: it declares no locals, pops the return address, and returns 0 for "do not
+ * unwind".
+ */
 const EMPTY_BODY = Uint8Array.of(
   0,
   ...get(STACK_POINTER),
@@ -34,7 +40,10 @@ const EMPTY_BODY = Uint8Array.of(
   ...constant(0),
   OP.end,
 );
-/** An import's wrapper is short, because it only moves the arguments and the result. */
+/**
+ * The largest size of an import's wrapper, in bytes. A wrapper only moves the arguments and the result, so a longer
+ * function is not one.
+ */
 const LONGEST_WRAPPER = 200;
 
 /** @returns the patch, and the reason if the fast path cannot be used */
@@ -46,7 +55,11 @@ export function patchGo(outline: Outline, wantsFastPath: boolean): { patch: Patc
   return { patch: { ...unwinding, bodies: new Map([...bodies, ...unwinding.bodies]) }, obstacle: undefined };
 }
 
-/** After a call that may wait, its wrapper unwinds if `PAUSE` is set, and leaves its own index in the scratch global. */
+/**
+ * Patches the wrapper of each call that may wait, so that the guest can be suspended there. After the call, the wrapper
+ * checks `PAUSE`. If that is set, it stores its own index in the scratch global and unwinds. Returns the reason if the
+ * module cannot be patched.
+ */
 function unwindingPatch(outline: Outline): Patch | string {
   const { imports, goVersion, globalCount } = outline;
   const minor = Number(goVersion?.split('.')[1]);
@@ -55,7 +68,7 @@ function unwindingPatch(outline: Outline): Patch | string {
   const strange = 'its code is not as the Go compiler leaves it';
   const ownBodies = bodiesOf(outline);
   const bodyOf = (index = -1) => ownBodies[index - imports.length];
-  // `_start` ends with a call of `wasm_pc_f_loop`. The module may have no names.
+  // Find `wasm_pc_f_loop` as the last call in `_start`, because the module's names may have been stripped.
   const loop = callsIn(bodyOf(outline.exports.get('_start')?.index)).at(-1)?.callee;
   if (globalCount !== PAUSE + 1 || loop === undefined || !beginsWithPause(bodyOf(loop))) return strange;
 

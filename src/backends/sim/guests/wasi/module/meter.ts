@@ -102,7 +102,7 @@ function snippetsFor({ fuel, pages, outgrew, scratch }: MeterGlobals, mostPages:
   return {
     step: Uint8Array.from(burn(constant(1))),
     stretch: Uint8Array.from(burn(constant(STRETCH_FUEL))),
-    // The length is on top of the stack.
+    // Charges a bulk copy or fill by its length, which is on top of the stack.
     bulk: Uint8Array.from([
       ...set(scratch),
       ...burn([...get(scratch), ...constant(BYTES_PER_FUEL_LOG2), OP.shiftRight]),
@@ -129,7 +129,7 @@ function beginsWithLoop(code: Uint8Array): boolean {
   return op === OP.loop;
 }
 
-/** The new body in parts, with its length first. */
+/** Inserts the metering code into a function's body. Returns the new body in parts, with its length first. */
 function meterBody(body: Uint8Array, snippets: Snippets): Uint8Array[] {
   const reader = new Reader(body);
   const parts: Uint8Array[] = [];

@@ -14,14 +14,15 @@ export type Order =
   /** Makes a new instance and runs it. */
   | readonly [kind: typeof ORDER.start]
   | readonly [kind: typeof ORDER.answer, errno: number, beginsTurn: boolean]
-  /** Its answer is the bytes. */
+  /** Reads the guest's memory; the worker answers with the bytes. */
   | readonly [kind: typeof ORDER.load, at: number, length: number]
   | readonly [kind: typeof ORDER.store, at: number, bytes: Uint8Array]
   /** Ends the guest where it is. */
   | readonly [kind: typeof ORDER.stop];
 
 /**
- * A call carries this many bytes of memory from the address in each of its first two arguments, which saves most loads.
+ * Each call message includes this many bytes of memory from the addresses in its first two arguments. That saves most
+ * `load` round trips.
  */
 export const PREVIEW_BYTES = 384;
 export const PREVIEWS = 2;

@@ -7,8 +7,8 @@ import { ORDER, type Order, type Report, type Setup } from './messages.js';
 import { WorkerMemory } from './worker-memory.js';
 
 /**
- * The most guests that one worker runs. Each instance reserves gigabytes of address space, and small instances never
- * trigger the worker's garbage collection.
+ * A worker is replaced after running this many guests. Each instance reserves gigabytes of address space, and small
+ * instances never trigger the garbage collection that would free it.
  */
 const MOST_GUESTS = 200;
 

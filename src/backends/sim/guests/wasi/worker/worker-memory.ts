@@ -7,7 +7,7 @@ import { type Call, ORDER, type Order } from './messages.js';
 export class WorkerMemory extends Memory {
   protected size = 0;
   private args: readonly number[] = [];
-  /** Empty once the guest's memory has changed. */
+  /** The memory that came with the call; see `PREVIEW_BYTES`. It is dropped once the guest's memory has changed. */
   private previews: readonly Uint8Array[] = [];
 
   constructor(private readonly thread: Thread) {

@@ -51,7 +51,7 @@ function run(): Ending {
 
 function relay(index: number, ...raw: (number | bigint)[]): number {
   if (stop !== undefined) throw stop;
-  // A module's start function runs before its memory is exported.
+  // Use an empty memory if the call comes from the module's start function, which runs before the memory is exported.
   const memory = exports === undefined ? new Uint8Array() : new Uint8Array(exports.memory.buffer);
   const args = toArguments(raw);
   const previews = args.slice(0, PREVIEWS).map((at) => memory.subarray(at, at < 0 ? at : at + PREVIEW_BYTES));

@@ -22,7 +22,7 @@ export function fileError(code: string, syscall: string, path?: string, dest?: s
   return coded(new Error(message), code, { errno, syscall, ...(path && { path }), ...(dest && { dest }) });
 }
 
-/** Turns a failed call into Node's error. */
+/** Runs `work`, and converts a `Failed` into the error that Node would throw. */
 export function attempt<T>(work: () => T, syscall: string, path?: string, dest?: string): T {
   try {
     return work();
@@ -144,7 +144,7 @@ export class Descriptors {
     return file;
   }
 
-  /** Blocks the whole process. */
+  /** Reads from stdin, blocking the whole process until input arrives. */
   private readInput(into: Uint8Array): number {
     while (this.input.length === 0) {
       this.system.post('want', STDIN, 'read');

@@ -36,7 +36,7 @@ export function createFs({ system, loop, modules, process }: Context): object {
     checkCallback(done);
     descriptors.syncInBackground(fd, done);
   };
-  // Node's file streams accept the `fs` implementation to use as an option.
+  // Reuse Node's file streams on the simulated disk: they accept the `fs` implementation as an option.
   const streamOptions = (options?: FileOptions | BufferEncoding) => ({ fs, ...optionsOf(options) }) as object;
   function ReadStream(this: unknown, path: Path, options?: FileOptions & { fd?: number }): Readable {
     if (path === '/dev/stdin' || options?.fd === 0) return process.stdin;
@@ -97,7 +97,10 @@ export function createFs({ system, loop, modules, process }: Context): object {
   return partOf(system, 'fs', fs);
 }
 
-/** Node's file streams are plain functions, and libraries subclass them by calling them on their own `this`. */
+/**
+ * Calls one of Node's stream constructors on `self`. These constructors are plain functions, and libraries subclass
+ * them by calling them on their own `this`.
+ */
 function construct<T>(stream: abstract new () => T, self: unknown, args: unknown[]): T {
   return Reflect.apply(stream, self, args) ?? self;
 }

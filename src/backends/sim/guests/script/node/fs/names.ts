@@ -69,7 +69,10 @@ export function nameCalls(system: System, loop: Loop, copyFile: (from: Path, to:
       for (const name of list(from)) cp(posix.join(pathOf(from), name), posix.join(pathOf(to), name), options);
     else if (options?.force !== false || !kindOf(to)) copyFile(from, to);
   };
-  /** Simulated files have no owners or permissions, and only a write changes their timestamp. */
+  /**
+   * Makes a call such as `chmod` that only checks that the path exists. Simulated files have no owners or permissions,
+   * and only a write changes their timestamp.
+   */
   const ignored = (syscall: string) => (path: Path) => void statusOf(path, syscall);
   return {
     stat,

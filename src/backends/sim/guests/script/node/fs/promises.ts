@@ -38,7 +38,8 @@ export function handleCalls({
   const writer = (usualFlag: string) => async (file: unknown, data: unknown, given?: FileOptions | BufferEncoding) => {
     const { encoding, flag = usualFlag, flush } = optionsOf(given);
     const isWhole = typeof data !== 'object' || data === null || ArrayBuffer.isView(data);
-    // As in Node, other readers see an empty file between these steps.
+    // Open and write in separate asynchronous steps, so that other readers can see an empty file in between, as in
+    // Node.
     const fd = (file instanceof FileHandle ? file.fd : await later(calls.open, file, flag)) as number;
     try {
       for await (const part of isWhole ? [data] : (data as AsyncIterable<unknown>))
@@ -94,7 +95,7 @@ export function handleCalls({
       return this.close();
     }
 
-    /** The stream closes the descriptor. */
+    /** Marks this handle as closed when the stream closes, because the stream closes the descriptor itself. */
     private closing<T extends Readable | Writable>(stream: T): T {
       stream.once('close', () => (this.fd = -1));
       return stream;
