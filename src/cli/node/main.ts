@@ -3,7 +3,7 @@ import { readConfig } from '../../consensus/node/config.js';
 import { crash, EXIT } from '../../consensus/node/exit.js';
 import { type Log, stderrLog } from '../../consensus/node/log.js';
 import { type RunningNode, startNode } from '../../consensus/node/start.js';
-/** One node as a process. See README.md beside this file. */
+/** One node as a process. See src/consensus/node/README.md. */
 import { AssayError, type ErrorCode } from '../../core/kernel/errors.js';
 import { hostedSystem } from './hosted-system.js';
 

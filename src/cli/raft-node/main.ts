@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** `assay-raft-node`: the reference Raft as a node of Maelstrom's protocol. See ../README.md. */
+/** `assay-raft-node`: the reference Raft as a node of Maelstrom's protocol. See src/consensus/node/README.md. */
 import { randomInt, randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
