@@ -49,13 +49,13 @@ import {
 } from '../unit/checkers/linearizability-checker/object-histories.js';
 import { streamed } from '../unit/checkers/linearizability-checker/streamed.js';
 
-// Goal: no mismatch.
+// Goal: all algorithms give the same verdict.
 
 interface Family {
   readonly name: string;
   /**
-   * Checks one history with every algorithm. Returns the verdict of the search through all orders, and the algorithms
-   * that disagree.
+   * Checks one history with every algorithm. Returns the verdict of the brute-force search, which tries every order,
+   * and the algorithms that disagree with it.
    */
   readonly judge: (seed: number) => Judged;
 }

@@ -3,9 +3,9 @@ import { MeasuringProgram } from './checker/child.js';
 import { FOOTNOTE, formatCells, HEADER, type Line, lineOf } from './checker/line.js';
 import { rows } from './checker/rows.js';
 
-// Goal: limits of time and memory for each row.
+// Goal: each row stays within its limits of time and memory.
 
-/** Rows of medium size from each family. */
+/** Selects the rows for `--quick`: those of medium size from each family. */
 const QUICK =
   /^register [us]-H 10k c20(?!.*subtle)|^(kv|set|counter|mutex|append).* (20k|100k) c20(?!.*dead)|^(fifo|stack).* 10k|^etcd/;
 

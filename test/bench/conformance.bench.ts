@@ -77,7 +77,7 @@ export default async function conformanceBench(args: readonly string[]): Promise
   }
 }
 
-/** The lines of a trace with at least this many events. */
+/** Records a trace with at least this many events, and returns its lines. */
 async function traceOf(folder: string, events: number): Promise<string[]> {
   const run = await record(folder, events);
   return readRecorded(join(folder, run, TRACE_FILE))

@@ -1,6 +1,6 @@
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 
-// Goal: always the same.
+// Goal: every run of a seed has the same hash.
 
 /**
  * Runs one seed many times and prints the SHA-256 of its event stream. All runs must print the same, also under

@@ -7,7 +7,7 @@ import { campaign } from './seeds/campaign.js';
 
 // Goal: every verdict is valid.
 
-/** Workloads that find real bugs of the packaged server: see src/systems/finds.md. */
+/** Workloads to skip, because they find real bugs of the packaged server: see src/systems/finds.md. */
 const FINDS_BUGS: Readonly<Record<string, readonly string[]>> = { etcd: ['registry', 'watch'] };
 
 /**
@@ -28,7 +28,7 @@ export default async function dockerSeeds(args: readonly string[]): Promise<void
     const nemeses = [...catalogue.nemeses.values()].flatMap((nemesis): RunOptions['nemeses'][number][] => {
       const isWhole = unsupportedFaults(nemesis, nemesis.options.parse({}), abilities).length === 0;
       if (isWhole) return [{ name: nemesis.name, options: {} }];
-      // Each supported kind gets its own nemesis, so that chance leaves none out.
+      // Give each supported kind of fault its own nemesis. A single nemesis picks kinds at random, and might skip one.
       return supportedKinds(nemesis, abilities).map((kind) => ({ name: nemesis.name, options: { kind } }));
     });
     const workloads = [...catalogue.workloads.values()].filter(

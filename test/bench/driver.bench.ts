@@ -66,7 +66,7 @@ const idle = defineSystem({
   traceCheckers: () => [],
 });
 
-/** Returns operations per second of real time, because virtual time costs nothing by itself. */
+/** Returns operations per second of real time. A rate in virtual time would say nothing about the driver's cost. */
 async function inSimulator(): Promise<number> {
   const cluster = await simBackend.start({
     system: idle,
@@ -80,7 +80,7 @@ async function inSimulator(): Promise<number> {
   const start = performance.now();
   let ok = 0;
   await cluster.run(async () => {
-    await sleep(cluster.clock, 100_000); // The node starts.
+    await sleep(cluster.clock, 100_000); // Wait for the node to start.
     ok = await drive(cluster.clock, cluster.requests, { concurrency: 100, ratePerSecond: 30_000, forMs: 4000 });
   });
   const seconds = (performance.now() - start) / 1000;

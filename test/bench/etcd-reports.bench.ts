@@ -28,7 +28,8 @@ export default async function etcdReportsBench([seed = '1']: readonly string[]):
         const fitting = Object.entries(CORRUPTIONS).filter(
           ([name]) => watches > 0 || !/event|creation|previous/.test(name),
         );
-        // Without many of its writes, a report looks like a part of one, and is rightly unknown.
+        // Skip the corruption `missing timeouts`: a report that lacks many writes looks incomplete, so its verdict is
+        // rightly unknown.
         const [name, corrupt] = random.pick(fitting.filter(([each]) => each !== 'missing timeouts'));
         for (const corrupted of [false, true]) {
           if (corrupted) corrupt(report, random);

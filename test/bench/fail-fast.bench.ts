@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { measureProgram, measureValid } from './measure-program.js';
 
 /**
- * Measures how soon a quick certification of Raft with a known bug ends with `--fail-fast`, as a share of the time of the valid one.
+ * Measures how soon a quick certification of Raft with a known bug ends with `--fail-fast`, as a share of the time that
+ * the correct Raft's certification takes.
  *
  * `npm run bench -- fail-fast [MUTANT] [SEED…]`
  */

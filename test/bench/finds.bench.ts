@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { certify, loadCatalogue, ResultsStore, RUN_DEFAULTS, type RunRecord } from 'assay';
 import { LOAD_OPTIONS } from '../../src/results/store/campaign-record.js';
 
-// Goal: 15 minutes for each.
+// Goal: each server's bug is found within 15 minutes.
 
 /** Servers whose packaged version has a known bug. */
 const SERVERS = 'nats,pysyncobj,redis';

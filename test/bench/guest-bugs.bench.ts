@@ -11,7 +11,10 @@ import { DURABLE_RAFT, DURABLE_RAFT_BUGS } from '../support/durable-raft.js';
 const GOAL_SECONDS = 120;
 /** The node without a bug. */
 const NONE = 'none';
-/** Each of the bugs breaks safety, so a slow cluster or a crashed node does not count as finding it. */
+/**
+ * The checkers whose violations count as a find. Each bug breaks safety, so a slow cluster or a crashed node does not
+ * count.
+ */
 const OF_SAFETY = ['raft-messages', 'linearizability'];
 
 /**

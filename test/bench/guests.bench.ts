@@ -19,8 +19,9 @@ const RUN = {
 };
 
 /**
- * A real library beside the reference Raft: 3 nodes, 10 virtual seconds, about 30 operations, a partition and a kill, all checked.
- * Their runs alternate, after a warm-up in which the code is compiled. Each round ends with the memory in use.
+ * Compares the speed of a real Raft library with that of the reference Raft. Each run has 3 nodes, 10 virtual seconds,
+ * about 30 operations, a partition and a kill, and is fully checked. Runs of the two systems alternate, after a warm-up
+ * in which the code is compiled. The memory in use is printed after each round.
  *
  * `npm run bench -- guests [runs] [system]`
  */

@@ -3,7 +3,7 @@ import { Hunter } from '../mutants/catalogue/hunter.js';
 
 // Goal: no violation in the correct system.
 
-/** The correct system, which must survive. */
+/** Names the correct system, in which the hunt must find nothing. */
 const NONE = 'none';
 
 /**

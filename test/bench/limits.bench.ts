@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { measureMemory } from './limits/memory.js';
 import { PATHS, type Path } from './limits/paths.js';
 
-// Goal: at most 5 % or 3 ms late.
+// Goal: a check overruns its time limit by at most 5 % or 3 ms.
 
 const LIMITS_MS = [20, 50, 100, 500, 2000];
 /** A check may exceed its limit by this share or by this many milliseconds, whichever is more. */
@@ -18,7 +18,7 @@ interface Measured {
   readonly wallMs: number;
   /** Time of garbage collection. */
   readonly collectedMs: number;
-  /** The longest time between two checks of the time limit, and the place of the second one. */
+  /** The longest time between two checks of the time limit, and the code location of the second check. */
   readonly gapMs: number;
   readonly gapBefore: string;
 }
@@ -26,7 +26,8 @@ interface Measured {
 /**
  * Measures how well each algorithm keeps its time limit, on histories that take longer; with `--memory`, how well
  * searches keep their memory limit. If a checker accepts a clock, the clock is the processor time of this process. With
- * `--gaps`, each line is followed by the longest time without a check of the limit, and by the place of the next check.
+ * `--gaps`, each line is followed by the longest time without a check of the limit, and by the code location of the
+ * check that ended that gap.
  *
  * `npm run bench -- limits [PATTERN…] [--gaps] [--memory]`
  */
@@ -108,7 +109,7 @@ async function measure(
     gapMs = end - last;
     gapBefore = 'the end';
   }
-  // Entries arrive after a short delay.
+  // Wait for the observer, which receives the entries about garbage collection after a short delay.
   await setTimeout(5);
   observer.disconnect();
   const collectedMs = pauses

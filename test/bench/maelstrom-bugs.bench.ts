@@ -14,7 +14,10 @@ import { PYTHON_RAFT, PYTHON_RAFT_BUGS } from '../support/python-raft.js';
 const PROGRAM = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
 /** The node without a bug. */
 const NONE = 'none';
-/** Each of the bugs breaks safety, so a slow cluster or a crashed node does not count as finding it. */
+/**
+ * The checkers whose violations do not count as a find. Each bug breaks safety, so a slow cluster or a crashed node is
+ * not enough.
+ */
 const NOT_ABOUT_SAFETY = ['availability', 'crashes', 'protocol', 'figures'];
 
 /** What `assay hunt --json` prints. */
@@ -73,7 +76,7 @@ export default async function maelstromBugs(args: readonly string[]): Promise<vo
   if (missed.length > 0) process.exitCode = 1;
 }
 
-/** Interrupts the hunt at the first violation of safety, which it would go on to shrink. */
+/** Runs a hunt, and interrupts it at the first safety violation, before it spends time on shrinking. */
 async function hunt(nodeArguments: string, parent: string, flags: readonly string[]): Promise<Hunted> {
   const store = new ResultsStore(mkdtempSync(join(parent, 'hunt-')));
   const node = ['--bin', PYTHON_RAFT, ...(nodeArguments ? [`--args=${nodeArguments.trim()}`] : [])];
@@ -102,7 +105,7 @@ async function hunt(nodeArguments: string, parent: string, flags: readonly strin
   return JSON.parse(stdout);
 }
 
-/** Returns whether the bug was found in time. */
+/** Prints the result of a bug's hunt. Returns whether the bug was found in time. */
 function tellFind(bug: string, { failures, runs, wallMs }: Hunted, budgetMs: number): boolean {
   const inOrder = [...failures].sort((left, right) => left.afterMs - right.afterMs);
   const found = inOrder.find(isAboutSafety);
@@ -112,7 +115,7 @@ function tellFind(bug: string, { failures, runs, wallMs }: Hunted, budgetMs: num
   return found !== undefined && found.afterMs <= budgetMs;
 }
 
-/** Returns whether all runs were made, and none was invalid. */
+/** Prints the result of the correct node's hunt. Returns whether all runs were completed, and none was invalid. */
 function tellAlarms({ failures, runs, wallMs }: Hunted, wantedRuns: number): boolean {
   console.log(
     `${NONE.padEnd(18)} ${seconds(wallMs)}  ${runs.valid} valid, ${runs.unknown} unknown, ${runs.invalid} invalid`,

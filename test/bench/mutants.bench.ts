@@ -2,7 +2,7 @@ import { loadCatalogue, type RunRecord } from 'assay';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
 import { effectsOf, rulesBroken, runHint, violated } from '../support/mutants.js';
 
-// Goal: step conformance finds each, in every run in which it took effect.
+// Goal: step conformance finds each bug, in every run in which the bug took effect.
 
 const STEPS = 'raft-steps';
 const SAFETY = 'raft-safety';

@@ -52,7 +52,7 @@ export default async function native([what, ...args]: readonly string[]): Promis
     for (let seed = 0; seed <= 5; seed++) {
       const [before, own] = [allCpuSeconds(), cpuSeconds()];
       const { verdict, facts, durationUs } = await performTrial(etcdRun(seed, 10, []), environment);
-      // The supervisors' times count once they have ended.
+      // Wait for the supervisors to exit: only then is their CPU time added to that of this process.
       await setTimeout(1000);
       const times = `${(allCpuSeconds() - before).toFixed(2)} s, ${(cpuSeconds() - own).toFixed(2)} of them in Assay`;
       console.log(
@@ -62,7 +62,7 @@ export default async function native([what, ...args]: readonly string[]): Promis
   }
 }
 
-/** With the children that have ended. */
+/** CPU time of this process and of its children that have exited. */
 function allCpuSeconds(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8')
     .replace(/^.*\) /s, '')

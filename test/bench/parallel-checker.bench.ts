@@ -3,7 +3,7 @@ import type { CheckResult, Operation, RegisterInput } from '../../src/checkers/l
 import { registers } from '../support/history-families/cells.js';
 import { generate } from '../support/history-families/generate.js';
 
-/** The built package, because its workers start at once. Workers of a checkout must first compile their sources. */
+/** Uses the built package, whose workers start at once. Workers of a checkout must first compile their sources. */
 const BUILT = new URL('../../dist/src/checkers/', import.meta.url);
 
 const SIZES = [8, 32];

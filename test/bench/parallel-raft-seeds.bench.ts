@@ -10,9 +10,9 @@ const WORKLOADS = ['append', 'register', 'transfer', 'list-append'];
 const SIZES = [3, 5, 4];
 
 /**
- * Looks for false alarms: runs the reference ParallelRaft under all nemeses in the simulator, one run for each seed. Seeds
- * take turns with the workloads, 3 to 5 nodes, short and long look-behind windows, and rare and frequent snapshots. Prints
- * every seed whose verdict is not valid, and exits with 1 if there is any.
+ * Looks for false alarms: runs the reference ParallelRaft under all nemeses in the simulator, one run for each seed.
+ * Seeds cycle through the workloads, 3 to 5 nodes, short and long look-behind windows, and rare and frequent snapshots.
+ * Prints every seed whose verdict is not valid, and exits with 1 if there is any.
  *
  * `npm run bench -- parallel-raft-seeds [count] [first seed]`
  */
@@ -36,7 +36,7 @@ function optionsOf(seed: number) {
     },
     nodes: SIZES[seed % SIZES.length] ?? 5,
     workload: WORKLOADS[Math.floor(seed / 2) % WORKLOADS.length] ?? 'append',
-    // With the default pauses, a clock sometimes never jumps in such a short run.
+    // Shorten the interval of clock faults: with the default, such a short run sometimes has no clock jump.
     nemeses: NEMESES.map((name) => ({ name, options: name === 'clock' ? { interval: '2s' } : {} })),
     timeLimitMs: SECONDS * 1000,
     seed,

@@ -1,10 +1,12 @@
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 import { rulesBroken, violated } from '../support/mutants.js';
 
-// Goal: none by f, some by f+1.
+// Goal: f traitors cause no violation, and f+1 cause some.
 
 const SIZES = [4, 5, 6, 7];
-/** Behaviours of the traitors: two with which f+1 traitors can break PBFT together, and `random`, which uses all. */
+/**
+ * Behaviours of the traitors. With the first two, f+1 traitors can break PBFT together. `random` mixes all behaviours.
+ */
 const BEHAVIOURS = ['collude', 'equivocate', 'random'];
 /**
  * The rules that are violated if correct replicas disagree, and the checkers that fail if a client got a wrong answer.

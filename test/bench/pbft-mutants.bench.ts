@@ -2,7 +2,7 @@ import { loadCatalogue, type RunRecord } from 'assay';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
 import { checkerOf, effectsOf, rulesBroken, runHint, violated } from '../support/mutants.js';
 
-// Goal: the expected checker finds each.
+// Goal: each bug is found by the checker that its hint names.
 
 /**
  * Runs each known bug of PBFT with its hint and several seeds. Prints in how many runs the nodes report an effect of

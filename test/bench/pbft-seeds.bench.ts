@@ -12,8 +12,8 @@ type Backend = keyof typeof SECONDS;
 
 /**
  * Looks for false alarms: runs the reference PBFT with f traitors of random behaviour under all other nemeses, one run
- * for each seed. Seeds take turns with 4, 5, 6 and 7 replicas, signatures and MACs, and all workloads. Prints every
- * seed whose verdict is not valid, and exits with 1 if there is any.
+ * for each seed. Seeds cycle through 4, 5, 6 and 7 replicas, signatures and MACs, and all workloads. Prints every seed
+ * whose verdict is not valid, and exits with 1 if there is any.
  *
  * `npm run bench -- pbft-seeds [count] [first seed] [sim|docker] [nemesis,…]`
  */
@@ -34,9 +34,10 @@ export default async function pbftSeeds(args: readonly string[]): Promise<void> 
 
 function optionsOf(seed: number, backend: Backend, nemeses: readonly string[]) {
   const sizes = SIZES[backend];
-  // Between containers, TCP hides duplicated and reordered packets.
+  // In Docker, only delay or drop packets: TCP hides duplicated and reordered ones.
   const packet = backend === 'sim' ? {} : { kind: seed % 2 === 0 ? 'delay' : 'loss' };
-  // Seven kinds of faults and a traitor at the same time need pauses, or a small machine makes no progress.
+  // In Docker, leave quiet time between faults: under seven kinds of faults and a traitor, a small machine would make
+  // no progress.
   const pace = backend === 'sim' ? {} : { duration: '3s', interval: '8s' };
   return runOptions({
     system: 'pbft',

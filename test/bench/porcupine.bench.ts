@@ -10,7 +10,7 @@ import type { Measured } from './porcupine/measure.js';
 
 const MODULE = 'github.com/anishathalye/porcupine';
 
-/** Short, because a search of Porcupine that gets lost takes hundreds of megabytes a second. */
+/** Short, because a Porcupine search that blows up allocates hundreds of megabytes a second. */
 const TIMEOUT_MS = 2000;
 
 /**

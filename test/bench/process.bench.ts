@@ -10,7 +10,7 @@ import { cpuSeconds } from './cpu-seconds.js';
 
 const MESSAGES_A_SECOND = 10_000;
 const BROADCAST_RATE = 100;
-/** Arrivals are random, and timers are late. */
+/** The share of the target rate that is enough, because operations arrive at random and timers fire late. */
 const TOLERANCE = 0.9;
 
 /**
@@ -48,7 +48,10 @@ export default async function processBench([seconds = '20']: readonly string[]):
   );
 }
 
-/** Messages between nodes, acknowledged operations and processor time, each for one second of the load. */
+/**
+ * Performs a run. Returns the messages between nodes, acknowledged operations and processor time, each per second of
+ * load.
+ */
 async function measure(options: Partial<RunOptions>) {
   const folder = mkdtempSync(join(tmpdir(), 'assay-bench-'));
   const counts = { messages: 0, operations: 0 };

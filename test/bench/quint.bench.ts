@@ -5,7 +5,10 @@ import { checkQuintTrace } from '../../src/conformance/quint/check-quint-trace.j
 import { grouped } from '../../src/core/kernel/count.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
-/** Its set of messages grows with the trace, and `answer` has a choice that only the next event shows. */
+/**
+ * A specification that is costly to check: its set of messages grows with the trace, and `answer` makes a
+ * nondeterministic choice that only the next event reveals.
+ */
 const SPECIFICATION = `module echo {
   type Message = Request(int) | Answer({ id: int, ok: bool })
   var sent: Set[Message]
@@ -35,7 +38,7 @@ export default async function bench(): Promise<void> {
   try {
     const spec = write('echo.qnt', SPECIFICATION);
     for (const nodes of [[['ask', 'answer', 'hear']], [['ask', 'hear'], ['answer']]]) {
-      // The first length warms up.
+      // The first length is only a warm-up.
       for (const [place, rounds] of [1000, 4000, 40_000].entries()) {
         const files = nodes.map((actions, node) => {
           const lines = (id: number) => actions.map((action) => `${JSON.stringify({ action, args: [id] })}\n`).join('');

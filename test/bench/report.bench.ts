@@ -8,7 +8,7 @@ import { findChromium } from '../support/requirements.js';
 import { addMessages } from '../unit/results/report/sample-messages.js';
 import { writeSampleRun } from '../unit/results/report/sample-run.js';
 
-// Goal: 15 MB, 2 s until it answers, 50 ms a frame.
+// Goal: a report of at most 15 MB, which responds after 2 s and draws a frame in 50 ms.
 
 const OPERATIONS = 150_000;
 const RATE = 2500;
@@ -27,7 +27,7 @@ export default async function reportBench(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'assay-report-'));
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
   try {
-    // While faults keep the clients busy, operations are dropped.
+    // Run 20 % longer, because operations are dropped while faults keep all clients busy.
     const seconds = Math.ceil((OPERATIONS * 1.2) / RATE);
     const { invoked } = writeSampleRun(folder, { verdict: 'invalid', seconds, rate: RATE, concurrency: 50 });
     addMessages(folder, seconds);
@@ -69,7 +69,7 @@ function report(what: string, figure: number, atMost: number, unit: string): voi
   if (figure > atMost) process.exitCode = 1;
 }
 
-/** What a reader does, ten times each. */
+/** User actions on the timeline. Each is measured ten times. */
 const ACTIONS = {
   'the whole run': `press('0')`,
   zoom: `press('+')`,

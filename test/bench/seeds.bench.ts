@@ -40,9 +40,9 @@ export default async function seeds(args: readonly string[]): Promise<void> {
 }
 
 function optionsOf(seed: number, backend: Backend, systemOptions: Readonly<Record<string, string | number>>) {
-  // Between containers, TCP hides duplicated and reordered packets.
+  // In Docker, only delay or drop packets: TCP hides duplicated and reordered ones.
   const packet = backend === 'sim' ? {} : { kind: seed % 2 === 0 ? 'delay' : 'loss' };
-  // Ten nemeses at the same time need pauses, or a small machine makes no progress.
+  // In Docker, leave quiet time between faults: under ten nemeses at once, a small machine would make no progress.
   const pace = backend === 'sim' ? {} : { duration: '3s', interval: '10s' };
   return runOptions({
     system: 'raft',

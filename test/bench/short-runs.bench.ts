@@ -4,7 +4,8 @@ import { performHunted } from '../support/campaign-runs.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
 /**
- * Runs of Raft with 3 nodes, at least 20 operations and 3 faults, with all checks. The first round includes compiling the code.
+ * Measures short runs of Raft: 3 nodes, at least 20 operations and 3 faults, with all checks. The first round includes
+ * compiling the code.
  *
  * `npm run bench -- short-runs [runs in a round]`
  */

@@ -3,8 +3,8 @@ import { checkSpecification } from '../../src/conformance/model-checker/check-sp
 const [SMALL, LARGE] = [1, 2].map((log) => ({ nodes: 3, terms: 2, log, restarts: 0 }));
 
 /**
- * Measures how many states of Raft's specification the model checker explores per second, with one worker and with two
- * in turns. On a busy machine, processor time is more reliable than real time.
+ * Measures how many states of Raft's specification the model checker explores per second, alternately with one worker
+ * and with two. On a busy machine, processor time is more reliable than real time.
  *
  * `npm run bench -- spec [large] [small]`
  */

@@ -7,15 +7,15 @@ import { performTrial } from '../../src/run/trial.js';
 import { performHunted } from '../support/campaign-runs.js';
 import { cpuSeconds } from './cpu-seconds.js';
 
-// Goal: median of 12 events and 30 s; 100 equal replays; no false alarm.
+// Goal: the median story has 12 events and takes 30 s to shrink; 100 replays are equal; no false alarm.
 
-/** A bug that does not show in so many drawn runs is left out. */
+/** A bug is skipped if this many random runs do not show it. */
 const SEARCH_RUNS = 100;
 const REPLAYS = 100;
 
 /**
- * Shrinks the first failing run of known bugs and prints their stories. Each schedule must give the same events again and
- * again, and must not make the correct system fail.
+ * Shrinks the first failing run of known bugs and prints their stories. Each schedule must give the same events in
+ * every replay, and must not make the correct system fail.
  *
  * `npm run bench -- stories [system] [take every nth bug]`
  */

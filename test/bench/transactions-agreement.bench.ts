@@ -2,7 +2,7 @@ import { grouped } from '../../src/core/kernel/count.js';
 import { compare } from '../unit/checkers/transactions/agreement.js';
 import { tinyHistory } from '../unit/checkers/transactions/tiny-histories.js';
 
-// Goal: no mismatch.
+// Goal: the checker and the brute-force search give the same verdicts.
 
 const FAMILIES = [
   ['list-append', 'unique'],

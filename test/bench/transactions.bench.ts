@@ -69,7 +69,7 @@ export default async function transactions(args: readonly string[]): Promise<voi
       const input = transactionsHistory(model, most, keys, stale);
       const before = process.cpuUsage();
       const start = performance.now();
-      // Only an assumption about the order of each key's values shows that a register's value is old.
+      // To detect a stale read of a register, the checker must assume that each key is linearizable.
       const result = checkTransactions(input, { model, linearizableKeys: stale > 0 });
       const elapsedMs = performance.now() - start;
       const { user, system } = process.cpuUsage(before);

@@ -10,7 +10,7 @@ import { WITNESS_SCRIPT, witnessOf } from './witness/systems.js';
 describe.skipIf(await lacksSupervisor())('a Linux program', () => {
   const folder = buildFolder();
 
-  // The witness in C costs least.
+  // Except at night, test only the witness in C, which is the cheapest.
   for (const tool of TOOLS.slice(0, sized(1, TOOLS.length))) {
     describe.skipIf(lacksTool(tool))(`made with ${tool}`, () => {
       let program: Program = { file: process.execPath, args: [WITNESS_SCRIPT, '--sync'] };

@@ -8,7 +8,7 @@ import { witnessProgram } from './witness/systems.js';
 
 const temporary = ownTemporaryFolder();
 
-/** The folders of nodes, and the processes that have inherited this file's TMPDIR. */
+/** Lists what clusters left behind: folders of nodes, and processes that inherited this test file's TMPDIR. */
 async function leftovers(): Promise<string[]> {
   const processes = processTable().filter(({ pid }) => procText(pid, 'environ').includes(`TMPDIR=${temporary}`));
   const folders = readdirSync(temporary).filter((name) => name.startsWith('assay-nodes-'));

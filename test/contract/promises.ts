@@ -18,7 +18,7 @@ const PROMISES = new Map(
   ),
 );
 
-/** Faults that end the process of their nodes, which starts again at the latest after the undo. */
+/** Faults that end a node's process. The process restarts when the fault is undone, or earlier. */
 const RESTARTS: readonly FaultKind[] = ['kill', 'power', 'disk-full', 'disk-unreadable', 'bit-flip'];
 
 /** Checks that a backend keeps these promises. The nodes of `witness` observe their environment and report problems. */
@@ -36,7 +36,7 @@ export function describePromises(backend: Backend, witness: System): void {
     });
 
     for (const kind of FAULT_KINDS) {
-      // These act on the protocol, not on its environment.
+      // Skip faults that act on the protocol: a witness only observes its environment.
       if (kind === 'byzantine' || kind === 'transfer-leadership' || kind === 'remove-member') continue;
       it(`${kind}: ${PROMISES.get(kind)}`, async (context) => {
         expect(PROMISES.get(kind)).toBeDefined();
@@ -60,9 +60,9 @@ export function startWitnesses(backend: Backend, witness: System): Promise<Clust
   });
 }
 
-/** Injects and undoes the fault. Judges by what the nodes have noticed, whatever the backend's own probes say. */
+/** Injects and undoes the fault, and checks what the nodes noticed. The backend's own probes are ignored. */
 export async function expectPromisesKept(cluster: Cluster, witness: System, fault: Fault): Promise<void> {
-  /** Asks a node for its testimony, repeatedly, because it may still be starting. */
+  /** Asks a node for its testimony. Retries, because the node may still be starting. */
   async function testify(node: NodeId): Promise<Testimony> {
     const client = witness.client({
       options: {},
@@ -104,7 +104,7 @@ export async function expectPromisesKept(cluster: Cluster, witness: System, faul
   const restarted = RESTARTS.includes(fault.kind) ? nodesOf(fault) : [];
   await cluster.run(async () => {
     const all = allLinks(cluster.nodes);
-    // In real time, a busy node may read a message long after it has arrived.
+    // Only hosted nodes are checked for silence. In real time, a busy node may read a message long after it arrived.
     const mute = witness.node.kind === 'hosted' ? mutedBy(fault, all) : [];
     await untilHeard(all);
     const before = new Map(await Promise.all(cluster.nodes.map(async (node) => [node, await testify(node)] as const)));
@@ -129,7 +129,7 @@ export async function expectPromisesKept(cluster: Cluster, witness: System, faul
   });
 }
 
-/** Links over which nothing may arrive under the fault, and whose receivers can say so. */
+/** Links on which nothing may arrive during the fault, and whose receivers are still running to report it. */
 function mutedBy(fault: Fault, all: readonly Link[]): readonly Link[] {
   if (fault.kind === 'cut') return fault.links;
   if (fault.kind !== 'kill' && fault.kind !== 'pause' && fault.kind !== 'power') return [];

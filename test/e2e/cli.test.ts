@@ -141,7 +141,7 @@ describe('a plugin that throws during a run', () => {
       );
       writeFileSync(file, broken);
       const { exitCode, stdout } = await assay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
-      // The terminal breaks lines anywhere.
+      // Match any whitespace, because the output may be wrapped between any two words.
       expect(stdout).toMatch(/The\s+harness\s+stopped:\s+bang/);
       expect(exitCode).toBe(255);
     },
@@ -260,7 +260,7 @@ describe('commands over recorded runs', () => {
   it('check accepts a history whose harness was killed while it wrote a line', async () => {
     const folder = temporaryFolder();
     await recordedRun(folder);
-    // While a run is going on, its history is not compressed.
+    // Store the history uncompressed, as it is while a run is in progress.
     const history = join(folder, 'results/latest/history.ndjson');
     writeFileSync(history, readRecorded(history).slice(0, -20));
     rmSync(`${history}.gz`);
@@ -430,7 +430,7 @@ describe('assay certify', () => {
       expect(done).toBeLessThan(of);
       const valid = record.runs.filter(({ verdict }: { verdict: string }) => verdict === 'valid');
       expect(valid.length + record.varied.length).toBe(done);
-      // The runs that were made are counted once.
+      // The output states the number of completed runs exactly once.
       expect(stdout.match(/\d+ of \d+ runs? of raft|\d+ runs? (were|was) made|after \d+ of/g)).toEqual([
         expect.stringContaining(` of ${record.runs.length + record.varied.length} run`),
       ]);

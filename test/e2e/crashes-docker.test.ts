@@ -100,7 +100,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'exit', exitCode: 4 }]);
   });
 
-  // `docker.test.ts` has the simple case.
+  // Nightly only, because `docker.test.ts` covers the simple case.
   nightly(
     it.each([
       ['kills', 137, (n2: Docker.Container) => n2.kill()],

@@ -69,14 +69,14 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
   const { docker } = new Engine();
   let before: string[];
 
-  // The first build may have to pull a base image, which must not count as a test's time.
+  // Build the images first. A build may have to pull a base image, which must not count against a test's timeout.
   beforeAll(async () => {
     for (const system of [etcd, raft]) await imagesOf(new Engine(), system, () => undefined);
   });
   beforeEach(async () => {
     before = await listEverything(docker);
   });
-  /** However a test ended. */
+  /** No test may leave anything behind in the engine, whether it passed or failed. */
   afterEach(async () => {
     expect(await listEverything(docker)).toEqual(before);
   });
@@ -119,7 +119,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
   });
 
   it('runs servers without privileges, and publishes ports only on the loopback address', async () => {
-    // For faults of disks, the first process of a container has the right to mount.
+    // Ask for no disk faults: with them, the container's first process would have the right to mount.
     await using _ = await dockerBackend.start(optionsFor(raft, { kinds: ['kill', 'cut'] }));
     const containers = await containersOf(docker, process.pid);
     const server = containers.find(({ Names }) => Names[0]?.endsWith('-n1'));
@@ -169,7 +169,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       const kill = await cluster.faults.inject({ kind: 'kill', nodes: ['n1'] });
       expect(await kill.undo()).toMatchObject({ confirmed: true });
       await sleep(cluster.clock, SECOND_US);
-      // By now it would have heard of the leader through an election or a heartbeat.
+      // Without the cut, n1 would have learned the leader by now, through an election or a heartbeat.
       expect((await raft.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).leader).toBeUndefined();
       expect(await cut.undo()).toMatchObject({ confirmed: true });
       await until(
@@ -247,7 +247,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     ]);
     const cut = await cluster.faults.inject({ kind: 'cut', links });
     const back = killed.undo();
-    // Longer than an undisturbed server may take to start.
+    // Keep the cut for longer than the start timeout of an undisturbed server.
     await wait(17_000);
     await cut.undo();
     expect(await back).toMatchObject({ confirmed: true });
@@ -375,7 +375,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
         for (const socket of open) socket.destroy();
       }, 200);
       await expect(main).rejects.toMatchObject({ code: 'engine-lost' });
-      // A busy machine needs longer than a second, but not the minute that the run would sleep.
+      // A busy machine may need more than a second to notice, but far less than the minute that the run would sleep.
       expect(performance.now() - lostAt).toBeLessThan(sized(30_000, 1000));
       await expect(cluster.faults.inject({ kind: 'kill', nodes: ['n1'] })).rejects.toMatchObject({
         code: 'engine-lost',

@@ -10,7 +10,7 @@ describe("Fly.io's challenges at full length", () => {
     const line = ['maelstrom', 'test', ...words.map((word) => (word.startsWith('~/') ? node : word)), '--seed', '1'];
     const run = (...args: string[]) => assay(temporaryFolder(), [...line, '--', ...args]);
     const running = run();
-    // Limits on latencies need a machine that keeps up.
+    // With latency limits, run the two nodes one after the other, so that the machine keeps up.
     if (challenge.limits) await running;
     const [correct, wrong] = await Promise.all([running, run('--wrong')]);
     expect(correct.exitCode, correct.all).toBe(0);

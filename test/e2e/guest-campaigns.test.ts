@@ -18,7 +18,7 @@ const GUEST = [
 ];
 const SHORT = ['--nemesis', 'none', '--time-limit', '1s'];
 
-/** A folder with a node in lock-step whose ids are this expression. */
+/** Creates a folder with a lock-step node that generates its ids with this Python expression. */
 function folderWith(id: string): string {
   const folder = temporaryFolder();
   const node = `#!/usr/bin/env python3

@@ -14,10 +14,10 @@ describe.skipIf(await lacksDocker())('a hunt of a server', () => {
       '7',
       '--json',
     ]);
-    // One short run may be too little evidence.
+    // Allow unknown (exit code 2): one short run may be too little evidence.
     expect([0, 2], stderr).toContain(exitCode);
     const { backend, runs, faults, operations, error, doubts } = huntFileSchema.parse(JSON.parse(stdout));
-    // These name every other reason for an unknown verdict, such as a node that did not come back.
+    // Any other reason for an unknown verdict, such as a node that did not come back, would show in these fields.
     expect({ error, doubts }).toEqual({ error: undefined, doubts: undefined });
     expect({ backend, runs: runs.valid + runs.unknown }).toEqual({ backend: 'docker', runs: 1 });
     expect(faults).toBeGreaterThan(0);

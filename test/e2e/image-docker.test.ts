@@ -32,7 +32,8 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter 
     const log = readFileSync(join(folder, 'results', id, 'nodes/n1.log'), 'utf8');
     expect(log).toMatch(/^hello from n1\nhelper: set up: true 4 GREETING="hello from n1"\n/);
 
-    // From another folder, the clients' Node makes other calls.
+    // Replay from another folder. The clients' Node process then makes other system calls, which must not change the
+    // run.
     const elsewhere = join(temporaryFolder(), 'a/longer/path');
     cpSync(folder, elsewhere, { recursive: true });
     const again = await assay(elsewhere, ['replay', id, '--json'], { ...cache, ...NO_ENGINE });
@@ -48,7 +49,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter 
 
     const hunt = ['hunt', 'forgetful', '--backend', 'sim', '--trouble', 'crash', '--runs=50', '--jobs=1', '--seed=1'];
     const { all } = await assay(folder, hunt, cache);
-    // One more may have begun when the third is counted.
+    // A fourth run may already have started when the third is counted.
     expect(all).toMatch(/^unknown: no violation in [34] runs/m);
     expect(all).toMatch(/n\d ended before the cluster was up/);
     const wrote = await run(['--trouble', 'write']);

@@ -30,7 +30,7 @@ describe.each(['histories', 'hard-cases'])('the inputs in test/inputs/%s', (name
     const { exitCode, stdout, stderr } = await (stdin
       ? withInput(path, [...command, '-', ...args])
       : quickAssay(temporaryFolder(), [...command, path, ...args]));
-    // Without the path, because the name of a file may have the word that the result should say.
+    // Remove the path from the output, because the file's name may contain the very word that is expected.
     const output = `${stdout}\n${stderr}`.replaceAll(path, 'INPUT');
     expect(exit, `${why}\n${output}`).toContain(exitCode);
     expect(output, why).toMatch(new RegExp(says));

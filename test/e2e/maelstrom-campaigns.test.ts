@@ -5,7 +5,7 @@ import { nightly } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { PYTHON_RAFT } from '../support/python-raft.js';
 
-/** Each process counts from 1 by itself. */
+/** A node whose ids collide: each process counts from 1 by itself. */
 const COUNTER = `#!/usr/bin/env python3
 import json, sys
 for number, line in enumerate(sys.stdin):

@@ -8,7 +8,7 @@ import { quickAssay } from '../support/quick-assay.js';
 
 const node = (name: string) => join(PACKAGE_ROOT, 'test/nodes/python', `${name}.py`);
 
-/** `assay maelstrom test` for half a second, with the node of the workload. */
+/** Runs `assay maelstrom test` for half a second, with the test node that implements the workload. */
 function test(folder: string, workload: string, flags: string) {
   const bin = node(workload.replace(/:.*/, ''));
   return quickAssay(folder, [

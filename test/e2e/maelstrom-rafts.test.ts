@@ -49,7 +49,10 @@ describe('a Raft as a process that speaks in lines', () => {
 });
 
 describe('assay run maelstrom --bin assay-raft-node', () => {
-  /** A run waits until the cluster serves, so a follower always acknowledges an entry. */
+  /**
+   * Runs the Raft node with tracing, and returns the result of `raft-partial`. A run waits until the cluster serves, so
+   * every trace has a follower's acknowledgement of an entry.
+   */
   async function checkOfTrace(args: string, flags: string) {
     const node = ['--bin', RAFT_NODE, `--args=--trace ${args}`];
     const words = `--workload lin-kv --json ${flags}`.split(' ');

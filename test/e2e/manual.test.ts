@@ -9,7 +9,7 @@ import { followTutorial } from '../support/tutorial.js';
 
 const FOLDER = join(PACKAGE_ROOT, 'src/manual');
 const chapter = (file: string) => readFileSync(join(FOLDER, file), 'utf8');
-/** `tutorial-*.test.ts` follow these. */
+/** Chapters whose commands `tutorial-*.test.ts` run. */
 const FOLLOWED_ELSEWHERE = ['01-binary.md', '02-image.md', '05-specification.md'];
 const HISTORY = '04-history.md';
 const INSTALL = '```sh\nnpm install ../assay/assay-*.tgz\n```\n';

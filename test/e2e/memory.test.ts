@@ -16,7 +16,10 @@ function hardQueue(key: string, firstProcess: number): object[] {
   return [...enqueues('invoke'), ...enqueues('ok'), ...dequeues.flat()];
 }
 
-/** With several threads, the moments of V8's collections decide how near the limit the heap comes. So that runs at night. */
+/**
+ * The case with several threads runs only at night: how near the heap comes to its limit depends on when V8 collects
+ * garbage.
+ */
 const CASES = [
   ['one thread', hardQueue('a', 0)],
   ['several threads', [...hardQueue('a', 0), ...hardQueue('b', 100)]],
@@ -45,7 +48,7 @@ describe('assay spec trace with a small heap', () => {
   it('refuses a trace that does not fit, and names the way out', async () => {
     const folder = temporaryFolder();
     const megabytes = sized(40, 64);
-    // The checker remembers the term and the digest of every applied entry.
+    // Many applied entries fill the heap, because the checker remembers the term and the digest of each.
     const entries = Array.from({ length: 1000 }, () => ({ term: 1, digest: 7 }));
     const lines = Array.from({ length: 600 }, (_, at) =>
       JSON.stringify({ kind: 'trace', node: 'a', name: 'Apply', from: 1000 * at + 1, entries }),

@@ -29,7 +29,9 @@ require('node:http').createServer(({ url }, response) => {
 }).listen(8080);
 `;
 
-/** As the official images of databases: root takes over the volume, and then becomes the server's user. */
+/**
+ * An image like the official ones of databases: root takes ownership of the volume, then switches to the server's user.
+ */
 const DATABASE = `FROM $BASE
 COPY server.js entrypoint /
 RUN useradd -u 999 db && mkdir /data && printf 'from the image' >/data/log
@@ -44,7 +46,7 @@ chown -R db /data
 chmod 700 /data
 exec setpriv --reuid=db --regid=db --clear-groups "$@"`;
 
-/** As the official image of etcd, without a shell. It also has a user of its own, and its server is not on the PATH. */
+/** An image like etcd's official one, without a shell. It also has its own user, and its server is not on the PATH. */
 const DISTROLESS = `FROM $BASE AS debian
 RUN command -v etcd || { apt-get update -q && apt-get install -q -y --no-install-recommends etcd-server; }
 RUN mkdir -p /image/etc && cp /usr/bin/etcd /image && ldd /usr/bin/etcd | grep -o '/[^ ]*' | xargs cp --parents -t /image \\

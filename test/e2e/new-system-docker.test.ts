@@ -34,7 +34,7 @@ describe.skipIf(await lacksDocker())('assay new system', () => {
     const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args, folder));
     expect(verdict, narrative.join(' ')).toBe('valid');
 
-    // The test that it wrote makes a whole run under faults.
+    // Run the generated test only at night, because it performs a whole run under faults.
     if (!IS_NIGHTLY) return;
     const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
       cwd: folder,

@@ -37,7 +37,7 @@ async function clusterOf(count: number): Promise<void> {
 const perform = (id: string, operation: Operation): Promise<Reply> =>
   cluster.ask(id, 'POST', '/operation', { operation });
 
-/** Repeats the operation at the leader until it succeeds: on a busy machine, a leader may lose its office at any time. */
+/** Retries the operation at the leader until it succeeds: on a busy machine, a leader may be deposed at any time. */
 async function atLeader(operation: Operation, among = cluster.ids): Promise<unknown> {
   let body: { type?: string; value?: unknown } = {};
   await until(async () => {
@@ -83,7 +83,7 @@ describe('three node processes on the loopback address', () => {
   test('elect a leader that serves clients; the others redirect to it without executing the request', async () => {
     await clusterOf(3);
     let key = 0;
-    // An attempt in which the leader changed shows nothing. The next one has another key.
+    // Retry with a new key if the leader changed during an attempt, because that attempt shows nothing.
     await until(async () => {
       await write(`x${++key}`, 1);
       const leader = await cluster.leader();
@@ -133,7 +133,7 @@ describe('three node processes on the loopback address', () => {
     try {
       const others = cluster.ids.filter((id) => id !== paused);
       await write('x', 'while it stood still', others);
-      // Longer than the time limit of its connections.
+      // Keep the node paused for longer than the timeout of its connections.
       await new Promise((resolve) => setTimeout(resolve, 2000));
     } finally {
       await cluster.signal(paused, 'SIGCONT');
@@ -150,7 +150,7 @@ describe('three node processes on the loopback address', () => {
     await clusterOf(3);
     const values = [...Array(300).keys()];
     let open = values;
-    // A busy machine may cost the leader its office. The sessions make it safe to send a write again.
+    // Retry, because a busy machine may depose the leader. Client sessions make it safe to send a write again.
     for (let round = 0; round < 50 && open.length > 0; round++) {
       const leader = await cluster.leader();
       const acknowledged = await Promise.all(

@@ -165,7 +165,7 @@ describe('a node', () => {
   test('exits with 1 if its disk is full, and has every acknowledged write after a restart', async () => {
     cluster = await NodeProcesses.of(1);
     const { traceFile: _, ...untraced } = cluster.config('n1');
-    // A file of this process may not grow beyond 4 KiB: writing fails as it does on a full disk.
+    // Limit the process's files to 4 KiB, so that writing fails as it does on a full disk.
     const limited = execa('sh', ['-c', `trap '' XFSZ; ulimit -f 8; exec "$0" "$1"`, process.execPath, NODE_PROGRAM], {
       env: { ASSAY_NODE: JSON.stringify(untraced) },
       reject: false,
@@ -201,7 +201,7 @@ describe('a node', () => {
     expect(await cluster.ask('n1', 'POST', '/operation', write)).toMatchObject({ body: { type: 'ok' } });
     await cluster.signal('n1', 'SIGKILL');
     const wal = readFileSync(cluster.file('n1', 'wal'));
-    // The first part of a record, as an interrupted write leaves it.
+    // Append the first part of a record, as an interrupted write leaves it.
     writeFileSync(cluster.file('n1', 'wal'), Buffer.concat([wal, wal.subarray(0, 17)]));
     await cluster.startAll();
     expect(cluster.log('n1')).toContain('cut 17 bytes of an unfinished write');

@@ -9,7 +9,10 @@ import fragileServer from '../scenarios/plugins/fragile-server.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksDocker } from '../support/requirements.js';
 
-/** The main thread is nearly always within a sync, where no signal reaches it. Another thread panics if a write fails. */
+/**
+ * A server whose main thread is nearly always inside an fsync, where no signal reaches it. Another thread panics if a
+ * write fails.
+ */
 const SERVER = `
 import { fsyncSync, openSync, writeSync } from 'node:fs';
 import { createServer } from 'node:http';

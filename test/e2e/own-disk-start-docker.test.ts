@@ -7,11 +7,11 @@ import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { sized } from '../support/nightly.js';
 import { lacksDocker } from '../support/requirements.js';
 
-/** At night, the first start is killed before each of its commands. */
+/** The first start is killed before every nth of its commands: every seventh, or at night each one. */
 const STRIDE = sized(7, 1);
 const TEXT = 'the first file of the server';
 
-/** A mount namespace stands for one life of the container: its mounts end with it. */
+/** Each `start` runs in a new mount namespace, which simulates one life of the container: its mounts end with it. */
 const PRELUDE = `set -e
 echo '${TEXT}' >/assay/data/file
 start() { timeout 20 unshare --mount /assay/own-disk start /assay/data "$@"; }

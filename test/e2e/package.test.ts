@@ -27,13 +27,13 @@ describe('installing Assay', () => {
   it('runs no install script, so it compiles nothing', () => {
     expect(installed.filter((path) => lock.packages[path]?.hasInstallScript)).toEqual([]);
     const { scripts } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
-    // npm warns of these scripts in a package that is installed from a file.
+    // npm warns about these scripts when a package is installed from a file.
     expect(Object.keys(scripts).filter((name) => /^((pre|post)?install|prepare)$/.test(name))).toEqual([]);
   });
 
   it('adds fewer than 60 packages', () => {
     expect(installed).toContain('node_modules/zod');
-    // The lock file lists a binary for each platform, and npm installs only that of this one.
+    // The lock file lists a binary for each platform. Count only the one that npm installed here.
     const here = installed.filter((path) => !lock.packages[path]?.os || existsSync(join(PACKAGE_ROOT, path)));
     expect(here.length).toBeLessThan(60);
   });
@@ -90,7 +90,7 @@ describe('the CI templates and workflows', () => {
     for (const field of ['backoffLimitPerIndex: 0', 'completionMode: Indexed', 'restartPolicy: Never']) {
       expect(job).toMatch(new RegExp(`^ +${field}$`, 'm'));
     }
-    // Either limit would end the whole job.
+    // With either of these limits, a failed shard would end the whole job.
     expect(job).not.toMatch(/^ +(backoffLimit|maxFailedIndexes):/m);
   });
 
@@ -100,7 +100,9 @@ describe('the CI templates and workflows', () => {
   });
 });
 
-/** Packing takes seconds, so except at night the package's folders are copied. */
+/**
+ * Installs Assay into the folder. Packing takes seconds, so except at night the package's folders are copied instead.
+ */
 async function install(folder: string): Promise<void> {
   if (IS_NIGHTLY) {
     await packInto(folder);
@@ -115,12 +117,12 @@ async function install(folder: string): Promise<void> {
   linkInstalled(folder);
 }
 
-/** Room that a file takes: file systems give out blocks of 4 KiB. */
+/** Disk space that a file takes: file systems allocate blocks of 4 KiB. */
 function onDisk(size: number): number {
   return Math.ceil(size / 4096) * 4096;
 }
 
-/** Optional packages for other platforms are not installed. */
+/** Size of a package's folder; 0 if it is missing, as optional packages for other platforms are. */
 function sizeOf(folder: string): number {
   if (!existsSync(folder)) return 0;
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());

@@ -45,7 +45,7 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
 });
 
 it('a protocol that waits for real timers is not invalid, and is pointed to guests', async () => {
-  // It never gets to an election.
+  // The node waits for a real timer of ten minutes, so it never starts an election.
   const node = `{ kind: 'hosted', create(context) {
     const protocol = own.node.create(context);
     const step = protocol.step.bind(protocol);

@@ -15,7 +15,7 @@ const kindsOf = ({ checks }: RunRecord, name: string) =>
 
 describe.skipIf(await lacksDocker())('servers that others wrote', () => {
   it('finds from their status alone that nodes of PySyncObj forget their term in a restart', async () => {
-    // Elections raise the term, and a restart of all nodes at once leaves none that remembers it.
+    // Killing leaders raises the term. After all nodes restart at once, none remembers that term.
     const nemesis = 'kill:target=leader,interval=1s,duration=500ms,kill:target=all,interval=4s,duration=500ms';
     const record = await searchFor(
       (each) => kindsOf(each, 'reported-status').includes('term-fell'),
@@ -45,7 +45,7 @@ describe.skipIf(await lacksDocker())('servers that others wrote', () => {
     });
     const { nodes, requests, address, clock } = cluster;
     const context = { nodes, requests, address, clock, random: new Random(1), timeoutMs: 10_000 };
-    // Each client begins with a node of its own.
+    // Each of the two clients connects to a different node.
     const clients = nodes
       .slice(0, 2)
       .map((node) => (mariadb as System).client({ ...context, nodes: [node], id: node, options: systemOptions }));

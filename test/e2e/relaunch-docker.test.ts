@@ -18,7 +18,7 @@ const [MAIN = '', TRIAL = ''] = ['main.js', 'container/main.js'].map((file) =>
 const ECHO = ['run', 'maelstrom', '--backend', 'sim', '--workload', 'echo', '--nemesis', 'none', '--seed', '1'];
 const NODE = ['--bin', join(PACKAGE_ROOT, 'test/nodes/python/echo.py'), '--nodes', '1'];
 
-/** In a user namespace of its own, which allows no further one. */
+/** Runs Assay in a user namespace in which no further user namespace can be created. */
 function assayWithoutNamespaces(cwd: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
   const forbid = ['sh', '-c', 'echo 0 >/proc/sys/user/max_user_namespaces && exec "$@"', 'sh'];
   const words = ['--map-current-user', '--keep-caps', ...forbid, process.execPath, MAIN, ...args];

@@ -83,13 +83,13 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
 
   const timelineOf = (page: Page) => page.getByRole('application');
   const shown = async (timeline: Locator) => {
-    // Drawing happens in the next frame.
+    // Wait for the next frame, in which the timeline is drawn.
     await timeline.page().evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
     const [fromUs, toUs] = [await timeline.getAttribute('data-from-us'), await timeline.getAttribute('data-to-us')];
     return { fromUs: Number(fromUs), toUs: Number(toUs), spanUs: Number(toUs) - Number(fromUs) };
   };
 
-  /** Looks for a place of the timeline whose tooltip says `text`, and moves the pointer there. */
+  /** Looks for a point on the timeline whose tooltip matches `text`, and moves the pointer there. */
   async function findOnTimeline(page: Page, text: RegExp): Promise<{ x: number; y: number }> {
     await page.evaluate('document.querySelector("#instrument").scrollIntoView({ behavior: "instant" })');
     const place = (await page.evaluate(`(${SCAN})(${text})`)) as { x: number; y: number } | null;
@@ -114,7 +114,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const top = (await story.first().boundingBox())?.y ?? Number.POSITIVE_INFINITY;
     expect(top).toBeLessThan(900);
     expect(await page.locator('#anomaly svg text', { hasText: 'read k9 → 41 (n5)' }).count()).toBe(1);
-    // 11 s is where the sample's stale read stands.
+    // The sample's stale read is at 11 s.
     const { fromUs, toUs } = await shown(timelineOf(page));
     expect(fromUs).toBeGreaterThan(10_800_000);
     expect(toUs).toBeLessThan(11_300_000);
@@ -167,7 +167,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const after = await shown(timeline);
     expect(Math.abs(after.spanUs - before.spanUs)).toBeLessThanOrEqual(1);
     expect(after.fromUs).toBeGreaterThan(before.fromUs);
-    // A drag pins nothing.
+    // Dragging does not pin any details, unlike a click.
     expect(await page.locator('.pinned').textContent()).toContain('Click anything');
   });
 
@@ -237,7 +237,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     writeFileSync(file, await renderHtml(folder));
     const { page, complaints } = await openUrl(pathToFileURL(file).href, { reducedMotion: 'reduce' });
     const logs = page.getByRole('group', { name: 'Logs' });
-    // 2.2 s is where the sample's stale read stands.
+    // The sample's stale read is at 2.2 s.
     await logs.locator('.visible', { hasText: `tick 221 ${text}` }).waitFor();
     await page.getByRole('button', { name: 'Explore the messages' }).click();
     await findOnTimeline(page, /Ping<img.* from n1 to n5.*arrivedno.*"round"/);
@@ -367,7 +367,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const { page } = await openRun({ verdict: 'valid', seconds: 60 });
     const drawsMs = (await page.evaluate(DRAW_TIMES)) as number[];
     expect(drawsMs).toHaveLength(12);
-    // The fastest frame counts: slower ones show other work on the machine.
+    // Judge only the fastest frame: slower ones reflect other work on the machine.
     expect(Math.min(...drawsMs)).toBeLessThan(80);
   });
 
@@ -404,7 +404,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   });
 });
 
-/** Goes over the timeline with made-up pointer moves, much faster than a real pointer could. */
+/** Scans the timeline with synthetic pointer events, much faster than a real pointer could. */
 const SCAN = `(text) => {
   const canvas = document.querySelector('[role="application"]');
   const tip = document.querySelector('.tip');

@@ -15,7 +15,7 @@ import { lacksDocker } from '../support/requirements.js';
 import { runInDocker } from '../support/run-in-docker.js';
 
 describe.skipIf(await lacksDocker())('a real server', () => {
-  // All at once, because a build mostly waits for its packages.
+  // Build all images in parallel, because a build mostly waits for downloads.
   beforeAll(async () => {
     const systems = [mariadb, nats, pysyncobj, redis, zookeeper] as System[];
     await Promise.all(systems.map((system) => imagesOf(new Engine(), system, () => undefined)));

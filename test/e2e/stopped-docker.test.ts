@@ -20,7 +20,7 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
   it.each(STOPS.slice(0, sized(1, undefined)))('exits with 255 on %s, and leaves no container', async (_, signals) => {
     const running = assay(temporaryFolder(), ['run', 'raft', '--backend', 'docker', '--nodes', '3']);
     await untilOutput(running, /load \d+ s/);
-    // Including containers that a fault has stopped.
+    // `all` includes containers that a fault has stopped.
     const containers = () =>
       new Docker().listContainers({ all: true, filters: { label: [`${LABEL.pid}=${running.pid}`] } });
     expect(await containers()).toHaveLength(6);

@@ -17,7 +17,7 @@ async function stored(): Promise<string> {
   return folder;
 }
 
-/** A file of the newest folder that has it. */
+/** Finds the file with this name in the newest results folder that has one. */
 function newest(results: string, name: string) {
   const id = readdirSync(results).findLast(
     (each) => each !== 'latest' && readdirSync(join(results, each)).includes(name),
@@ -90,7 +90,7 @@ describe('what 0b95538 stored', () => {
     );
     expect(changes).toEqual([]);
     expect(proved).toContain('campaign.json, campaign.html and junit.xml are unchanged.');
-    // The archive has no folders of these runs.
+    // The archive does not include the folders of these runs, so they cannot be checked.
     expect(unchecked).toEqual([expect.stringContaining('The results of 44 runs are not next to')]);
   });
 

@@ -17,7 +17,8 @@ describe("the manual's path from a specification", () => {
       execa(program, args, { cwd: folder, reject: false, all: true });
     const assay = (...args: string[]) => inFolder('node_modules/.bin/assay', ...args);
 
-    // The first run was refused. Its report says so, and its stored trace still is, although the node is mended.
+    // The specification refused the first run. The report says so, and the stored trace is still refused after the node
+    // is fixed.
     const [first = ''] = readdirSync(join(folder, 'results'))
       .filter((name) => name.endsWith('-propose-1'))
       .sort();

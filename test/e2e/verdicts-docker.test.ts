@@ -17,7 +17,7 @@ const untilFound = (checker: string, args: readonly string[], folder?: string) =
   );
 
 describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
-  // For every commit, `.ci/run` certifies the reference Raft under all faults.
+  // Nightly only, because `.ci/run` already certifies the reference Raft under all faults for every commit.
   nightly(it)('finds the reference Raft valid, with a confirmed fault of each kind and a leader change', async () => {
     const args = ['raft', '--nemesis', 'partition,kill,pause,clock', '--time-limit', '25'];
     const { verdict, narrative, counts } = await repeatIfUnlucky((seed) => runInDocker(seed, args));
@@ -57,7 +57,7 @@ describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
     expect(narrative.join(' ')).toContain('No violation was found');
     expect(verdict).toBe('valid');
     expect(checks.map(({ checker }) => checker)).toContain('steady-service');
-    // Without this measurement, steady-service judges nothing.
+    // The history must record sync times (`syncUs`): without them, steady-service judges nothing.
     const history = gunzipSync(readFileSync(join(folder, 'results', id, 'history.ndjson.gz')));
     expect(history.includes('"syncUs":')).toBe(true);
   });

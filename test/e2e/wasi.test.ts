@@ -33,7 +33,7 @@ describe.each(['go', 'rust', 'c'] as const)('a node in %s', (language) => {
       const module = await compileWasi(language, NODES[language]);
       const first = await runNode(module, [...UNDER_FAULTS, '--seed', '1']);
       expect(first.record.verdict).toBe('valid');
-      // An id names the node and the number of its starts.
+      // An id has the node's name and its number of starts. So `n1-2-…` shows that the node's file survived a restart.
       expect(first.read('history.ndjson.gz')).toMatch(/"n\d-2-/);
       expect(first.events().messages).toContain('gossip');
       for (let run = 1; run < sized(2, 20); run++)

@@ -27,7 +27,7 @@ function record(given: Partial<Simulated>, mutant?: string): Promise<TraceEvent[
   });
 }
 
-/** Both checkers as one, with the verdict of the steps. */
+/** Feeds every event to both trace checkers, and returns the verdict of the step checker. */
 function checker(specification = parallelRaft(SETTING), inOrder = true): Checker {
   const mapping = { ...parallelRaftMapping(SETTING, OPTIONS.trailingEntries), specification };
   const both = parallelRaftCheckers({ nodes: NODES, inOrder }, OPTIONS, mapping);

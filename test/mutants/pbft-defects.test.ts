@@ -30,7 +30,7 @@ const MUTANTS: Partial<Record<Defect, string>> = {
   'view-goes-back': 'pbft-view-goes-backwards',
 };
 
-/** Why the others have no mutant whose step the specification refuses. */
+/** For each remaining defect, why there is no mutant whose step the specification refuses. */
 const WITHOUT: Partial<Record<Defect, string>> = {
   'accepts-unsigned-requests': 'a trace does not show who signed a request',
   'executes-requests-twice': 'the specification does not follow the requests in a batch; `pbft-safety` does',
@@ -40,7 +40,7 @@ const WITHOUT: Partial<Record<Defect, string>> = {
   'new-view-of-few': 'no mutant has this bug',
 };
 
-/** The mutant believes one replica, which is f of four. */
+/** Overrides of the mutants' hints. This mutant believes a single replica, which equals f only in a cluster of four. */
 const HINTS: Partial<Record<Defect, Partial<KillHint>>> = {
   'believes-f-decisions': { nodes: 4, nemesis: 'partition:shape=isolate-one,duration=3s,interval=1s' },
 };

@@ -30,7 +30,7 @@ async function record(simulated: Simulated): Promise<Recorded> {
   return { events: await simulatedTrace(simulated), context };
 }
 
-/** Both checkers as one, with the verdict of the steps. */
+/** Feeds every event to both trace checkers, and returns the verdict of the step checker. */
 function checker(context: RaftStepsContext): Checker {
   const both = withSecondOpinion(raftSafety(context), (secondOpinion) => raftSteps({ ...context, secondOpinion }));
   return {
@@ -66,9 +66,12 @@ const correct = await Promise.all(
 );
 const TRACED = tracedRaft({ servers: 3, preVote: true });
 
-/** The reference adds a server as a learner first. `steps/configurations.test.ts` has traces with this step. */
+/**
+ * Steps that the reference Raft never takes: it adds a server as a learner first. `steps/configurations.test.ts` has
+ * traces with this step.
+ */
 const NOT_BY_THE_REFERENCE = ['AddServer'];
-/** These effects change nothing that a trace must show, so only their guards matter. */
+/** Steps of which only the guards are tested, because their effects change nothing that a trace must show. */
 const ONLY_GUARDS = ['TakeSnapshot', 'FollowerRead', 'LeaseRead', 'Compact', 'ReadIndex', 'ResumeLeadership'];
 
 describe('correct runs of Raft', () => {
@@ -129,7 +132,10 @@ describe('correct runs of Raft', () => {
   });
 });
 
-/** Each defect that a mutant has too. The first five are tested by day. */
+/**
+ * Pairs each defect of the specification with a mutant that has the same bug. Only the first five are tested outside
+ * the nightly run.
+ */
 const MATCHES: readonly (readonly [mutant: string, defect: Defect])[] = [
   ['elect-no-uptodate-check', 'no-up-to-date-check'],
   ['commit-self-majority-odd', 'half-is-a-quorum'],
@@ -157,7 +163,10 @@ const MATCHES: readonly (readonly [mutant: string, defect: Defect])[] = [
   ['persist-leader-counts-unsynced-self', 'counts-unsynced-self'],
 ];
 
-/** The steps alone: with the defect, an invariant may notice the same step. */
+/**
+ * Removes the invariants, so that only the steps are checked. Otherwise an invariant might refuse the step that the
+ * defect allows.
+ */
 function withoutInvariants(specification: RaftSpecification): RaftSpecification {
   const stepInvariants = specification.stepInvariants.map((rule) => ({ ...rule, violation: () => undefined }));
   return { ...specification, invariants: [], stepInvariants };

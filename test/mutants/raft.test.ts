@@ -11,10 +11,15 @@ const SEEDS_AT_LEAST = sized(1, 3);
 
 const SNAPSHOT_LOOP = 'snap-compacts-during-transfer';
 
-/** Mutants whose entry explains why they are not noticed. They are repeated here, so that nobody adds one by mistake. */
+/**
+ * Mutants that no checker notices, for a reason that their entry gives. They are listed here again, so that nobody adds
+ * one by mistake.
+ */
 const EXCUSED = ['repl-reply-from-old-leadership-counted', SNAPSHOT_LOOP, 'lease-stickiness-to-later-terms-only'];
 
-/** An invariant of the specification may notice a bug whose steps are all allowed. */
+/**
+ * Names of the invariants. Step checks ignore them, because an invariant may notice a bug whose steps are all allowed.
+ */
 const INVARIANTS = tracedRaft({ servers: 1, preVote: true }).invariants.map(({ name }) => name);
 
 const catalogue = await loadCatalogue(process.cwd());

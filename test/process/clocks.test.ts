@@ -43,7 +43,7 @@ describe.skipIf(await lacksCompiler()).concurrent("a jump of a process's wall cl
 
   it('is reported by the program that reads its clock', async (context) => {
     const { cluster } = await lineCluster(context, 'while :; do date >/dev/null; sleep 0.02; done', { kinds });
-    // A busy machine may keep it from its clock during one probe.
+    // Retry, because on a busy machine the program may not read its clock during one probe.
     while (!(await cluster.faults.inject(JUMP)).probe.detail.includes('it has read its wall clock'));
   });
 

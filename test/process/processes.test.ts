@@ -12,7 +12,9 @@ const temporary = ownTemporaryFolder();
 const KILL = { kind: 'kill', nodes: ['n1'] } as const;
 const PAUSE = { kind: 'pause', nodes: ['n1'] } as const;
 
-/** A node with every kind of descendant. Each process writes its id once it is where it stays. */
+/**
+ * A node with every kind of descendant. Each process prints its id once it is in its final session and process group.
+ */
 const FAMILY = `
   child='echo $$; exec sleep 600'
   sh -c "$child" &

@@ -2,9 +2,12 @@ import type { Addressed, Rule, Specification } from '../../spec/specification.js
 import type { Checker, CheckResult } from '../../src/core/contracts/checker.js';
 import type { RunEvent } from '../../src/core/history/events.js';
 
-/** One way to break one rule. A check that executes the specification no longer accepts a correct run that needs it. */
+/**
+ * One way to break one rule of a specification. A check that really executes the specification then rejects a correct
+ * run that uses the rule.
+ */
 export interface Breakage {
-  /** "Timeout is never enabled" */
+  /** For example, "Timeout is never enabled". */
   readonly title: string;
   /** A copy of the specification with the broken rule. */
   applyTo<Node, Message extends Addressed, Shared>(
@@ -56,14 +59,14 @@ function breakages(rules: readonly Rule[], ways: Readonly<Record<string, object>
   );
 }
 
-/** The result of a new checker for a recorded run. */
+/** Feeds a recorded run to a fresh checker, and returns its result. */
 export async function judged(checker: Checker, events: readonly RunEvent[]): Promise<CheckResult> {
   for (const event of events) checker.observe(event);
   return checker.conclude(10_000);
 }
 
 /**
- * Whether the check no longer accepts one of these correct runs. It stops at the first, so give the shortest first.
+ * Whether the broken specification rejects one of these correct runs. Stops at the first, so list short runs first.
  *
  * @param checkerFor makes the check of a run with the broken specification
  */

@@ -10,13 +10,13 @@ import type { RunOptions } from '../../src/results/store/run-record.js';
 import type { Failure } from '../../src/results/verdict/failure.js';
 import type { Catalogue } from '../../src/run/catalogue/catalogue.js';
 
-/** What a run needs that leaves no files. */
+/** The environment for a run that writes no files. */
 export function inMemory(catalogue: Catalogue): RequestEnvironment {
   const { signal } = new AbortController();
   return { catalogue, signal, store: new ResultsStore('/nowhere'), onProgress: () => {} };
 }
 
-/** The request of a hunt for a run that leaves no files. */
+/** A run request like those of a hunt, for a run that writes no files. */
 export function huntedRequest(options: RunOptions, traces = true): RunRequest {
   return { title: 'run', options, traces, keeps: 'never', observes: 'situations' };
 }
@@ -26,13 +26,13 @@ export function performHunted(options: RunOptions, catalogue: Catalogue, traces 
   return performRequest(huntedRequest(options, traces), inMemory(catalogue));
 }
 
-/** How an imaginary run ends. */
+/** How a run of {@link imaginaryPool} ends. */
 export type Ending = 'valid' | Doubt['reason'] | Failure;
 
 /**
- * Performs no run: `decide` says how each ends. They end in an order of their own, as on threads.
+ * A fake pool that performs no runs: `decide` says how each ends. Runs finish out of order, as they do on threads.
  *
- * @param decide gets a number that follows from the run's options
+ * @param decide gets a hash of the run's options
  */
 export function imaginaryPool(
   width: number,

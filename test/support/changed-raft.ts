@@ -7,7 +7,7 @@ import { runHint } from './mutants.js';
 
 const catalogue = await loadCatalogue(process.cwd());
 
-/** A file of `src/consensus/raft` without its ending, one of its lines with its indentation, and what takes its place. */
+/** A file of `src/consensus/raft` without its extension, one of its lines with its indentation, and the replacement. */
 export type ChangedLine = readonly [file: string, before: string, after: string];
 
 /** Runs the reference Raft with one line changed, or without a change. */
@@ -20,7 +20,7 @@ export function runChanged(
   return runHint(change ? withChange(change) : catalogue, 'raft', mutant, seed, 'correct');
 }
 
-/** The catalogue with that Raft as its only system. */
+/** A catalogue whose only system is the reference Raft with one line changed. */
 export function withChange([file, before, after]: ChangedLine, more: Partial<System> = {}): Catalogue {
   const patch = `--- src/consensus/raft/${file}.ts\n@@\n-${before}\n+${after}\n`;
   const core = patched({ createRaft }, 'src/consensus/raft/index.ts', patch);

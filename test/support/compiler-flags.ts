@@ -1,8 +1,8 @@
 import { IS_NIGHTLY } from './nightly.js';
 
 /**
- * Flags of Node for the processes of tests. V8's optimizing compiler takes a third of a short run, and with less inlining it
- * is done sooner. The night's runs are long, and have the flags that users have.
+ * Node flags for test processes. V8's optimizing compiler takes a third of the time of a short run, and finishes sooner
+ * with less inlining. Nightly runs are long, so they use the same flags as users.
  */
 export const COMPILER_FLAGS: readonly string[] = IS_NIGHTLY
   ? []

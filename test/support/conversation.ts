@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 
-/** The part of one side of a connection: it writes `bytes`, waits for `restMs`, and so on; then it closes. */
+/** The script of one side of a connection: in each step it writes `bytes` and waits for `restMs`. Then it closes. */
 export interface Part {
   readonly steps: readonly { readonly bytes: number; readonly restMs: number }[];
   /** `end`: it stops writing and continues to read. `reset`: it resets the connection. */

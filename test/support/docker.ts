@@ -40,7 +40,7 @@ export async function removeImagesOf(docker: Docker, system: string): Promise<vo
   for (const { Id } of images) await docker.getImage(Id).remove({ force: true });
 }
 
-/** The image of a system with this name and image, and what Assay said while it got it. */
+/** Gets the image for a system with this name and `image` setting. Also returns Assay's progress messages. */
 export async function imageFor(engine: Engine, name: string, image: ContainerNode['image']) {
   const progress: string[] = [];
   const command = () => ({ command: [] });
@@ -49,7 +49,7 @@ export async function imageFor(engine: Engine, name: string, image: ContainerNod
   return { tag: server.tag, progress };
 }
 
-/** What a command prints in a new container of this image, as its user. */
+/** Runs a command in a new container of this image, as the image's user, and returns its output. */
 export async function outputIn(engine: Engine, image: string, command: string): Promise<string> {
   const settings = { Image: image, Cmd: ['sh', '-c', command], Tty: true, NetworkDisabled: true };
   const container = await engine.docker.createContainer(settings);

@@ -8,7 +8,10 @@ interface Entry {
 
 type Fields = { readonly [field: string]: unknown };
 
-/** What happens to a request on its way. `lost-…` and `timed-out-…`: before or after etcd executed it. */
+/**
+ * What happens to a request. The suffix of `lost-…` and `timed-out-…` says whether that was before or after etcd
+ * executed it.
+ */
 export type Fate =
   | 'served'
   | 'refused'
@@ -26,7 +29,7 @@ export class FakeEtcd implements Requests {
   private readonly entries = new Map<string, Entry>();
   private revision = 1;
 
-  /** @param fate decides about each request, and may take time for it */
+  /** @param fate decides what happens to each request, and may delay it */
   constructor(private readonly fate: () => Fate | Promise<Fate> = () => 'served') {}
 
   async request(_: string, { path, body }: Request): Promise<Reply> {

@@ -3,9 +3,9 @@ import type { Fault, FaultKind } from '../../src/core/ports/faults.js';
 
 export interface FaultSpan {
   readonly kind: FaultKind;
-  /** Of links: the node that all of them have in common. */
+  /** The affected nodes. For a fault of links, the node that all the links have in common. */
   readonly nodes: readonly string[];
-  /** When its injection began, and when a probe had confirmed it. */
+  /** `beganUs` is when the injection began, and `fromUs` when a probe confirmed it. */
   readonly beganUs: number;
   readonly fromUs: number;
   readonly untilUs: number;

@@ -12,7 +12,7 @@ const TXN = '-w txn-rw-register --bin ~/go/bin/maelstrom-txn';
 const EFFICIENT = `${BROADCAST} --node-count 25 --time-limit 20 --rate 100 --latency 100`;
 const TWO_NODES = '--node-count 2 --concurrency 2n --time-limit 20 --rate 1000';
 
-/** The command lines of Fly.io's challenges, https://fly.io/dist-sys. The dash in 6c is theirs. */
+/** The command lines of Fly.io's challenges, https://fly.io/dist-sys. The odd dash in 6c is copied from their page. */
 export const CHALLENGES: readonly Challenge[] = [
   { name: '1', line: '-w echo --bin ~/go/bin/maelstrom-echo --node-count 1 --time-limit 10' },
   {

@@ -17,7 +17,7 @@ import { witnessProgram } from '../contract/witness/systems.js';
 
 interface Setup extends Partial<ClusterOptions> {
   readonly limits?: Partial<Limits>;
-  /** Stands in for parts of the protocol. */
+  /** Overrides parts of the line protocol's exchange. */
   readonly exchange?: (wires: Wires) => Partial<Exchange>;
 }
 
@@ -64,7 +64,7 @@ export async function lineCluster(context: TestContext, program: string | Progra
     crashes,
     wires: wires as Wires,
     linesOf,
-    /** Waits until the node has written so many lines, and returns all. */
+    /** Waits until the node has written `count` lines, and returns all its lines. */
     async heard(count: number, node = 'n1'): Promise<string[]> {
       await eventually(() => linesOf(node).length >= count);
       return [...linesOf(node)];
@@ -82,7 +82,7 @@ export async function eventually(holds: () => boolean): Promise<void> {
   while (!holds()) await wait(10);
 }
 
-/** Only on Linux. */
+/** The state of a process. Works only on Linux. */
 export function stateOf(pid: string | number): 'running' | 'stopped' | 'gone' {
   const entry = entryOf(Number(pid));
   if (!entry) return 'gone';
@@ -96,7 +96,7 @@ export async function compiled(file: string, source: string, flags: readonly str
   return file;
 }
 
-/** Gives the tests of a file their own TMPDIR, in which they see what is left behind. */
+/** Gives the tests of a file their own TMPDIR, so that they can check it for leftovers. */
 export function ownTemporaryFolder(): string {
   const before = tmpdir();
   const folder = realpathSync(mkdtempSync(join(before, 'assay-test-')));

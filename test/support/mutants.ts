@@ -47,7 +47,10 @@ export function runHint(
   return executeRun(options, { catalogue, signal: new AbortController().signal, onProgress: () => {} });
 }
 
-/** All mutants at night. Otherwise the first for each part of the protocol, which begins the name, and each way of noticing. */
+/**
+ * The mutants to test: all of them at night. Otherwise the first for each name prefix (a part of the protocol, such as
+ * `elect`), and the first for each value of `noticedBy`.
+ */
 export function sampleOf<M extends Mutant>(mutants: readonly M[]): readonly M[] {
   const firsts = (kindOf: (mutant: M) => unknown) =>
     mutants.filter((mutant) => mutant === mutants.find((other) => kindOf(other) === kindOf(mutant)));

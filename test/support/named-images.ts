@@ -9,7 +9,7 @@ import { Random } from '../../src/core/kernel/random.js';
 import type { Fault } from '../../src/core/ports/faults.js';
 import fragileServer from '../scenarios/plugins/fragile-server.js';
 
-/** The name for `removeImagesOf`. */
+/** The system name to pass to `removeImagesOf` for the images built here. */
 export const THEIRS = 'theirs';
 
 /** Builds an image as its authors would, without Assay's tools. The Dockerfile may begin with `FROM $BASE`, a Debian with Node. */

@@ -39,7 +39,7 @@ export function lacksTool(tool: Tool): boolean {
   return lack(tool, findInPath(tool) ? undefined : `there is no command \`${tool}\``);
 }
 
-/** Builds a program that exists in each language into the folder. */
+/** Builds a test program, which exists in every language, with this tool into the folder. */
 export async function buildWith(tool: Tool, name: 'workers' | 'witness', folder: string): Promise<Program> {
   const cwd = resolve(NATIVE_GUESTS, name);
   const file = join(folder, `${name}-${tool}`);
@@ -70,7 +70,7 @@ export function takeLog({ log }: GuestNode): string[] {
   return log.lines.splice(0).map(({ text }) => text);
 }
 
-/** Plays with two machines, and ends their processes. */
+/** Runs `main` with two simulated machines, and stops their processes afterwards. */
 export async function withGuests<T>(seed: number, main: (guests: ScriptedGuests) => Promise<T>): Promise<T> {
   const guests = new ScriptedGuests(seed);
   try {
@@ -81,7 +81,7 @@ export async function withGuests<T>(seed: number, main: (guests: ScriptedGuests)
   }
 }
 
-/** All that a program shows in a minute. */
+/** Runs a program for a virtual minute, and returns its log, its system calls and how it ended. */
 export function outcomeOf(program: GuestProgram, seed: number) {
   return withGuests(seed, async (guests) => {
     await guests.start(guests.n1, program, 60_000);

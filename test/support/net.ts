@@ -2,8 +2,8 @@ import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 
 /**
- * A port of the loopback address that was free just before. It lies below the ports that the system gives to outgoing
- * connections, so that none takes it while its server restarts.
+ * A loopback port that was free a moment ago. It is below the range of ephemeral ports, so that no outgoing connection
+ * takes it while its server restarts.
  */
 export async function freePort(): Promise<number> {
   for (;;) {
@@ -23,7 +23,7 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** Waits until `condition` holds. @throws Error if it does not within `withinMs`, which by default only a hang reaches */
+/** Waits until `condition` holds. @throws Error if it does not within `withinMs`, whose default only catches hangs */
 export async function until(condition: () => boolean | Promise<boolean>, withinMs = 120_000): Promise<void> {
   const deadline = performance.now() + withinMs;
   while (!(await condition())) {

@@ -1,7 +1,10 @@
 /** Set by `npm run test:nightly`, which also runs the files `*.nightly.test.ts`. */
 export const IS_NIGHTLY = process.env.ASSAY_NIGHTLY === '1';
 
-/** How much a test tries: seeds, cases, seconds. The small size must still show a break of what is tested. */
+/**
+ * Chooses the size of a test, such as its number of seeds, cases or seconds: `full` at night, otherwise `small`. The
+ * small size must still be enough to catch a regression.
+ */
 export function sized<Size>(small: Size, full: Size): Size {
   return IS_NIGHTLY ? full : small;
 }

@@ -9,12 +9,12 @@ export async function packInto(folder: string): Promise<void> {
   const shared = join(inject('sharedFolder'), 'package');
   if (!existsSync(shared)) {
     const aside = mkdtempSync(`${shared}-`);
-    // The global set-up has built the program already.
+    // Skip the scripts, because the global set-up has already built the program.
     await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', aside], { cwd: PACKAGE_ROOT });
     try {
       renameSync(aside, shared);
     } catch (error) {
-      // Another test may have been faster.
+      // Ignore the error if another test created the shared folder first.
       if (!existsSync(shared)) throw error;
     }
   }

@@ -76,7 +76,7 @@ export function sampled(events: readonly TraceEvent[], every: number, kept: read
       Object.assign(state, { lastIndex: index + log.length, commitIndex: index, applied: index });
     }
     if (kept.includes(name)) lines.push({ ...event });
-    // Each state has other fields. None is recorded between a candidacy and the candidate's vote for itself.
+    // Vary which fields each `State` has. Record no `State` between a candidacy and the candidate's vote for itself.
     const recorded = Object.entries(state).filter((_, field) => (place / every + field) % 3 < 2);
     const between = state.role === 'candidate' && state.votedFor === null;
     if (place % every === 0 && !between)

@@ -50,7 +50,7 @@ export function temporaryFolder(): string {
   return folder;
 }
 
-/** As `npm install assay` would. */
+/** Links this checkout into the folder's `node_modules`, in place of `npm install assay`. */
 export function installAssay(folder: string): void {
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(PACKAGE_ROOT, join(folder, 'node_modules/assay'));

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 
 export const PYTHON_RAFT = fileURLToPath(new URL('../nodes/python/raft.py', import.meta.url));
 
-/** The values of its `--bug`, each with a seed of raft_trial.py in which the bug does harm. */
+/** The values of the Python Raft's `--bug`, each with a seed of raft_trial.py in which the bug does harm. */
 export const PYTHON_RAFT_BUGS = {
   'stale-vote': 91,
   'duplicate-vote': 22,

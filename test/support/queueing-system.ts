@@ -17,17 +17,20 @@ import {
 export interface Queueing {
   /** Time that one operation takes. */
   readonly workMs: number;
-  /** Once more than two operations have been waiting, the primary never executes these again. */
+  /** Selects operations that the primary never executes again once its queue has held more than two operations. */
   readonly wedges?: (operation: Operation) => boolean;
-  /** Whether it then refuses them at once. Otherwise it does not answer. */
+  /** Whether the primary refuses wedged operations at once. Otherwise it does not answer them. */
   readonly refuses?: boolean;
-  /** Until then, n3 ignores the primary's progress. */
+  /** Until this time, n3 ignores the primary's progress. */
   readonly deafUntilMs?: number;
-  /** The primary throws when it has executed so many operations. */
+  /** The primary throws after it has executed this many operations. */
   readonly crashesAfter?: number;
 }
 
-/** n1 executes the operations one after the other, also those that nobody waits for, and tells the others how far it is. */
+/**
+ * n1 executes the operations one after the other, even those whose client has given up, and reports its progress to the
+ * others.
+ */
 class Node implements Protocol<number> {
   private readonly values = new Map<string, Value>();
   private readonly queue: { readonly id: number; readonly operation: Operation }[] = [];

@@ -11,8 +11,9 @@ interface Ended {
 }
 
 /**
- * Runs a command of the built program in this process, which saves the second that a new one takes to load its modules. At
- * night it starts a process. For one command at a time, without signals, standard input or a user's plugins.
+ * Runs a command of the built program in this process, which saves the second that a new process takes to load its
+ * modules. At night it starts a process instead. Use it only for one command at a time, and without signals, standard
+ * input or a user's plugins.
  */
 export async function quickAssay(folder: string, args: readonly string[]): Promise<Ended> {
   if (IS_NIGHTLY) return await assay(folder, args);
@@ -47,7 +48,10 @@ function captured(stream: NodeJS.WriteStream): Disposable & { text(): string } {
   };
 }
 
-/** The program expects its process to end, so it removes none of its listeners. */
+/**
+ * On disposal, removes the listeners that were added since the call. The program never removes its own, because it
+ * expects its process to exit.
+ */
 function listenersRestored(emitter: EventEmitter, event: string): Disposable {
   const before = emitter.listeners(event);
   return {

@@ -12,8 +12,8 @@ const MANIFEST = 'application/vnd.docker.distribution.manifest.v2+json';
 const digestOf = (bytes: Buffer) => `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
 
 /**
- * A private registry on the loopback address, with a service for tokens as Docker Hub has one. Each repository has an image
- * with the file `/from-registry`. The layer of the repository `damaged` has other bytes than its digest says.
+ * A private registry on the loopback address, with a token service like Docker Hub's. Each repository has an image with
+ * the file `/from-registry`. In the repository `damaged`, the layer does not match its digest.
  */
 export class Registry {
   private readonly server = createServer((request, response) => void this.answer(request, response));
@@ -62,7 +62,7 @@ export class Registry {
   private manifestOf(repository: string): Buffer {
     const known = this.manifests.get(repository);
     if (known) return known;
-    // No engine has this layer already.
+    // The content is random, so that no engine has this layer cached.
     const tar = packTar([{ name: 'from-registry', content: `private ${randomUUID()}\n` }]);
     const layer = gzipSync(tar);
     const architecture = process.arch === 'x64' ? 'amd64' : process.arch;

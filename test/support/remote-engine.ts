@@ -15,11 +15,11 @@ const NETWORKS = 2 ** 15;
 export interface RemoteEngine {
   /** The address of its machine. */
   readonly address: string;
-  /** Its socket, for its own containers. */
+  /** The path of the engine's Unix socket, for use by its own containers. */
   readonly socket: string;
   /** Folder with ca.pem, cert.pem and key.pem for a client. */
   readonly certificates: string;
-  /** Folder with an `ssh` that has the key for its machine. */
+  /** Folder with an `ssh` command that has the key for the engine's machine. */
   readonly bin: string;
   stop(): Promise<void>;
 }

@@ -9,7 +9,7 @@ import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
 import raft from '../../src/systems/raft.js';
 
-/** A process. Each `yield` ends a turn. */
+/** A guest process, written as a generator. Each `yield` ends a turn. */
 export type Script = (machine: Machine) => Generator<undefined, void> | undefined;
 
 /** Two simulated machines, n1 and n2, whose processes are functions of the test. */

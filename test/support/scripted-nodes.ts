@@ -16,7 +16,10 @@ interface Setting {
   readonly options?: Readonly<Record<string, unknown>>;
 }
 
-/** Maelstrom's exchange in virtual time. The test writes the nodes' lines, and sees what they get. */
+/**
+ * Runs Maelstrom's exchange in virtual time. The test writes the nodes' output lines, and sees the lines that they
+ * receive.
+ */
 export class ScriptedNodes {
   private readonly world = new World();
   readonly clock = new HarnessClock(this.world);
@@ -26,9 +29,9 @@ export class ScriptedNodes {
   readonly saved: string[] = [];
   readonly stops: Error[] = [];
   readonly notes: string[] = [];
-  /** How often a message arrives on a link. */
+  /** How many copies of a message arrive over a link. */
   copies: (from: NodeId, to: NodeId) => number = () => 1;
-  /** The answer of a node to a message, if any. Default: it answers its greeting. */
+  /** A node's answer to a message, if any. By default it answers only `init` and `topology`. */
   script: (message: Message) => Body | undefined = ({ body }) =>
     body.type === 'init' || body.type === 'topology' ? { type: `${body.type}_ok` } : undefined;
 

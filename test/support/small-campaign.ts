@@ -45,7 +45,10 @@ export async function smallEnvironment(overrides: Partial<CampaignEnvironment> =
   };
 }
 
-/** What two campaigns have in common if they performed the same runs: all but names of folders and real time. */
+/**
+ * The parts of a record that are equal if two campaigns performed the same runs: everything except folder names and
+ * real time.
+ */
 export function outcomeOf({ runs, varied, verdict, evidence, reach, finished }: CampaignRecord) {
   return {
     verdict,

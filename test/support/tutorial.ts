@@ -6,7 +6,7 @@ import { IS_NIGHTLY } from './nightly.js';
 import { packInto } from './packed-assay.js';
 import { PACKAGE_ROOT, temporaryFolder } from './program.js';
 
-/** What a tutorial tells its reader to do, and what it announces. */
+/** Matches a tutorial's code blocks, the names of files to save or change, and the verdicts that it announces. */
 const STEPS =
   /^```(?<language>\w+)\n(?<code>.*?)^```$|(?:Save\sthis\sas|The bug is in|Change)\s`(?<path>\S+)`|The verdict is _(?<verdict>\w+)_/gms;
 
@@ -45,7 +45,7 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
   return { folder, verdicts };
 }
 
-/** Runs one command on each line. None may end without a verdict. Returns the output of the last. */
+/** Runs each line as a command, and expects none to end without a verdict. Returns the output of the last. */
 async function commands(folder: string, lines: string): Promise<string> {
   let output = '';
   for (const line of lines.trim().split('\n')) {
@@ -57,7 +57,7 @@ async function commands(folder: string, lines: string): Promise<string> {
   return output;
 }
 
-/** Times, nodes and ballots depend on how far a run was shrunk. */
+/** Masks all numbers, because times, nodes and ballots depend on how far a run was shrunk. */
 function withoutNumbers(text: string): string {
   return text.replace(/\d+/g, '0').replace(/\s+/g, ' ').trim();
 }
@@ -90,7 +90,7 @@ export function linkInstalled(folder: string): void {
   }
 }
 
-/** Runs the commands as a user would. npm takes from its cache what it can. */
+/** Runs the commands as a user would. npm prefers its cache to the network. */
 export async function shell(folder: string, commands: string): Promise<string> {
   const running = execa('sh', ['-c', commands], {
     cwd: folder,

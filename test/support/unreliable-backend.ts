@@ -2,7 +2,7 @@ import type { Backend } from '../../src/backends/cluster.js';
 import { simBackend } from '../../src/backends/sim/backend.js';
 import { REAL_TIME_TRAITS } from '../../src/core/contracts/traits.js';
 
-/** The simulator with the traits of real time. The probes of some runs fail. */
+/** The simulator, posing as a real-time backend. Probes fail in the runs that `isSpoilt` selects. */
 export function unreliable(isSpoilt: (run: number) => boolean, which: 'probe' | 'undo' = 'probe'): Backend {
   let runs = 0;
   return {

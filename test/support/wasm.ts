@@ -11,7 +11,7 @@ export type Language = 'go' | 'c' | 'rust';
 const GUESTS = fileURLToPath(new URL('../guests/', import.meta.url));
 const CACHE = join(tmpdir(), `assay-test-wasm-${process.getuid?.()}`);
 
-/** A command that compiles for WASI, and what tells it from its other versions. */
+/** A command that compiles for WASI, and a text that identifies its version. */
 interface Compiler {
   readonly command: string;
   readonly version: string;
@@ -33,7 +33,7 @@ const FINDERS: Record<Language, () => Promise<Compiler | undefined>> = {
     const flags = ['--target=wasm32-wasi', '-O1', '-Wall', '-Wextra', ...strict('-Werror'), '-Wno-unused-value'];
     return { command: 'clang', version: library, args: (source, output) => [...flags, source, '-o', output] };
   },
-  // The first rustc in PATH may be rustup's, while the library for WASI is the system's.
+  // Also try /usr/bin/rustc: the first rustc in PATH may be rustup's, while only the system's has the WASI library.
   async rust() {
     for (const command of ['rustc', '/usr/bin/rustc'])
       for (const target of ['wasm32-wasip1', 'wasm32-wasi']) {
@@ -78,7 +78,7 @@ export async function compileWasi(language: Language, file: string): Promise<str
     .digest('hex');
   const module = join(CACHE, hash.slice(0, 16), 'node.wasm');
   if (existsSync(module)) return module;
-  // Other test files may compile the same at the same time.
+  // Compile to a unique name first, because other test files may compile the same module concurrently.
   const unfinished = join(dirname(module), `${randomUUID()}.wasm`);
   mkdirSync(dirname(module), { recursive: true });
   const env = { GOOS: 'wasip1', GOARCH: 'wasm' };
@@ -87,7 +87,7 @@ export async function compileWasi(language: Language, file: string): Promise<str
   return module;
 }
 
-/** A module of Go as a much later version would label it. Its code stays the same. */
+/** Relabels a Go module as built by a much later version of Go. Its code stays the same. */
 export function fromFutureGo(module: Uint8Array): Uint8Array {
   const bytes = Buffer.from(module);
   bytes.write('go1.99', bytes.indexOf('go1.', bytes.lastIndexOf('\x09producers')));

@@ -10,7 +10,10 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const HEAP_MEGABYTES = 2048;
 /** Time for a child process to load, warm up and generate its history. */
 const PREPARE_MS = 60_000;
-/** A checker exceeds its time limit by at most 5 %. The rest of this factor is for a busy machine. */
+/**
+ * Multiplies the time limit before a child is given up. A checker overruns its limit by at most 5 %; the rest allows
+ * for a busy machine.
+ */
 const PATIENCE = 1.25;
 
 /** The result of a child process. */

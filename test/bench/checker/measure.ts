@@ -24,7 +24,7 @@ export interface Measured {
   readonly algorithms: CheckResult['effort']['algorithms'];
 }
 
-/** The program of a child process. Each row has its own, so that its memory is measured separately. */
+/** The entry point of a child process. Each row runs in its own process, so that its memory is measured separately. */
 function main({ row: name, seed, timeoutMs, warmUpMs }: Task): void {
   const row = rows().find((candidate) => candidate.name === name);
   if (row === undefined) throw new Error(`no row "${name}"`);
@@ -33,7 +33,8 @@ function main({ row: name, seed, timeoutMs, warmUpMs }: Task): void {
   tell({ kind: 'ready', operations: prepared.operations });
   const checked = measure(prepared, { timeoutMs, explain: 0 });
   tell({ kind: 'checked', measured: checked });
-  // A legal history has nothing to explain, and an undecided one has used up its time.
+  // Only an illegal history is explained: a legal one has nothing to explain, and an undecided one has used up its
+  // time.
   if (checked.verdict === 'illegal') {
     tell({ kind: 'explained', measured: measure(prepared, { timeoutMs, explain: 1 }) });
   }

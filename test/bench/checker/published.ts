@@ -68,7 +68,7 @@ function porcupineLog(name: string): Row {
   };
 }
 
-/** Reads a log. */
+/** Reads a published log, and prepares it for checking. */
 function prepared(file: string, expected: Omit<Expected, 'valid'>): Prepared {
   return withPublished(file, expected, (model, history) => ({
     operations: history.length,

@@ -23,7 +23,7 @@ const OVERLAPS = ['light', 'heavy'] as const;
 
 /** Limit for a register with a million unique values. */
 const UNIQUE_MILLION: Limit = { ms: 800, megabytes: 600 };
-/** Porcupine's times for key-value stores, by number of keys, as limits. */
+/** Time limits for key-value stores, by number of keys. They are the times that Porcupine takes. */
 const KEY_VALUE_MS = { 10: 260, 100: 151, 1000: 210 };
 
 /** Limit for other histories with a million operations. */
@@ -54,8 +54,8 @@ function fewValuedRegister(): Row[] {
 }
 
 /**
- * A value is never `dead` if a crashed operation may still write it, so histories with few values have the fault
- * `never`.
+ * Rows with crashed operations. Histories with few values get only the fault `never`: the fault `dead` needs a value
+ * that no crashed operation may still write.
  */
 function crashed(): Row[] {
   const sizes = [

@@ -18,7 +18,7 @@ import { NODES } from './record.js';
 const MEBIBYTE = 2 ** 20;
 const EVERY = 1_000_000;
 
-/** Memory that the checkers may need at the end, in addition to that after the first million events. */
+/** How much the checkers' memory may grow between the first million events and the end of the trace. */
 const GROWTH_MEBIBYTES = 8;
 
 /**

@@ -12,15 +12,19 @@ import { generate } from '../../support/history-families/generate.js';
 import { hardQueue } from '../../unit/checkers/parallel-checker/hard-queue.js';
 
 const MEBIBYTE = 2 ** 20;
-/** A limit so low that almost only the memory outside the searches is measured. */
+/** The baseline: a memory limit so low that the searches use almost nothing. */
 const NOTHING = MEBIBYTE;
 const LIMITS = [32, 64, 128];
-/** Garbage collection takes long, so it does not run at every check of the time limit. */
+/**
+ * Interval between memory samples. Each forces a garbage collection, which is too slow for every check of the time
+ * limit.
+ */
 const EVERY_MS = 20;
 
 /**
- * Measures how much memory searches use with the option `memoryBytes`: the growth of the process without garbage,
- * compared with a check that may use almost none. Samples are taken when the checker checks its time limit.
+ * Measures how much memory searches use with the option `memoryBytes`. The figure is the growth of the process after
+ * garbage collection, minus that of a check with a tiny limit. Samples are taken when the checker checks its time
+ * limit.
  */
 export function measureMemory(): void {
   setFlagsFromString('--expose-gc');

@@ -27,25 +27,28 @@ import type { Subject } from '../../support/history-families/subject.js';
 import { transactionsHistory } from '../transactions.bench.js';
 import { growingStrings, withProcesses } from './histories.js';
 
-/** Limits of a run. Paths without a clock of their own ignore `now`. */
+/** Limits of a run. Only paths with `ownClock` use `now`. */
 export interface Limits {
   readonly timeoutMs: number;
   readonly now: () => number;
 }
 
-/** An algorithm with a history that takes it long. */
+/** An algorithm, with a history on which it is slow. */
 export interface Path {
   readonly name: string;
   /** Whether it uses the clock that it is given. */
   readonly ownClock?: boolean;
-  /** Generates a history. The result prepares one run, and the function that it returns is measured. */
+  /**
+   * Generates a history, and returns a function that sets up one run. Only the function returned by that setup is
+   * timed.
+   */
   prepare(): () => (limits: Limits) => string | Promise<string>;
 }
 
 const HEAVY = { clients: 20, overlap: 'heavy' } as const;
 const MILLION = { ...HEAVY, operations: 1_000_000 } as const;
 
-/** All algorithms, each on a history that takes it long. */
+/** All algorithms, each with a history on which it is slow. */
 export const PATHS: readonly Path[] = [
   checked('unique register 1M', registers, casRegister(), { ...MILLION, values: 'unique' }),
   checked('search: register 10k, 500 crashed', registers, casRegister(), {

@@ -9,7 +9,7 @@ const WORK_TIMER = 'work';
  */
 export class BusyNode<Message> implements Protocol<Message> {
   private readonly queue: Input<Message>[] = [];
-  /** Next item of the queue. */
+  /** Index of the next item in the queue. */
   private head = 0;
 
   /** @param costUs how long the node works on an input */

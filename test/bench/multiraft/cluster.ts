@@ -74,7 +74,7 @@ export async function measure({ nodes, groups, clients, workUs, settleMs, measur
         if (type === 'ok') writes++;
       }
     });
-    // The first writes find the leaders.
+    // Do not count the first writes, with which the clients discover the leaders.
     if (clients > 0) await sleep(clock, usFromMs(500));
     writes = 0;
     messages = 0;

@@ -17,7 +17,7 @@ function family<Input, Output>(model: ModelName, subject: Subject<Input, Output>
 const STORE: Shape = { operations: 100_000, clients: 20, overlap: 'heavy', values: 'unique' };
 const REGISTER: Shape = { operations: 10_000, clients: 5, overlap: 'heavy', values: 'few' };
 
-/** Mostly those that suit Porcupine: few operations on a key overlap. */
+/** The families of histories to compare on. Most of them suit Porcupine: few operations on a key overlap. */
 export const FAMILIES = [
   ...[10, 100, 1000].map((keys) => family('keyValue', keyValues, { ...STORE, keys })),
   family('keyValue', keyValues, { ...STORE, keys: 100, fault: 'dead' }),

@@ -24,7 +24,7 @@ export interface Measured {
 const [name, file = '', timeoutMs] = process.argv.slice(2);
 const model = MODELS[name as ModelName]() as Model<unknown, unknown, unknown>;
 const history = JSON.parse(readFileSync(file, 'utf8'));
-// The garbage of reading is no cost of the check.
+// Collect the garbage from reading the file now, so that it does not count towards the check.
 globalThis.gc?.();
 const beganMs = cpuSeconds() * 1000;
 const { verdict } = check(model, history, { timeoutMs: Number(timeoutMs), explain: 0 });

@@ -13,8 +13,8 @@ export interface Campaign {
 }
 
 /**
- * Makes one run for each seed. Prints every run whose verdict is not valid, and a summary. Exits with 1 if any is not
- * valid.
+ * Performs one run for each seed. Prints every run whose verdict is not valid, and a summary. Exits with 1 if any is
+ * not valid.
  */
 export async function campaign({ count, first, seconds, every, where, optionsOf }: Campaign): Promise<void> {
   const catalogue = await loadCatalogue(process.cwd());

@@ -6,7 +6,7 @@ export interface TimedRun {
   readonly wallUs: number;
 }
 
-/** Makes a run and measures its time in this process, without the time to load the catalogue. */
+/** Performs a run and measures its time in this process, without the time to load the catalogue. */
 export async function timedRun(options: RunOptions): Promise<TimedRun> {
   const catalogue = await loadCatalogue(process.cwd());
   const start = process.cpuUsage();

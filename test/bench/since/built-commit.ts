@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 
 /**
- * Puts the files of a commit into an empty folder, and builds them there. It shares the packages of the working tree if it
- * needs the same.
+ * Puts the files of a commit into an empty folder, and builds them there. Reuses the working tree's packages if the
+ * commit has the same dependencies.
  */
 export async function buildCommit(commit: string, workingTree: string, folder: string): Promise<void> {
   const found = await execa('git', ['rev-parse', '--verify', '--quiet', '--end-of-options', `${commit}^{commit}`], {

@@ -12,7 +12,7 @@ export interface Cost {
 /** Measures the checkout in `root`. It may write into `folder`, which is empty. */
 type Task = (root: string, folder: string) => Promise<Cost>;
 
-/** Bugs of Raft in ten parts of the protocol, which a hunt finds within seconds. */
+/** Raft bugs from ten parts of the protocol. A hunt finds each within seconds. */
 const KNOWN_BUGS = [
   'elect-double-vote',
   'commit-quorum-peers-half',
@@ -38,7 +38,7 @@ export const TASKS: Readonly<Record<string, Task>> = {
     writeFileSync(join(folder, 'history.edn'), lines.join(''));
     return start(root, folder, 'check history.edn');
   },
-  /** For a virtual minute. */
+  /** Processor time that the simulator needs for one virtual minute. */
   async sim(root) {
     const { all } = await execa('npm', ['run', 'bench', '--', 'sim'], { cwd: root, reject: false, all: true });
     const [, speed] = /^simulator: (\d+) virtual seconds/m.exec(all) ?? [];
@@ -59,7 +59,7 @@ export const TASKS: Readonly<Record<string, Task>> = {
   },
 };
 
-/** @throws Error for another exit code: the time of a command that failed says nothing */
+/** @throws Error if the exit code is not `expected`, because the time of a failed command is meaningless */
 async function command(root: string, folder: string, line: string, expected = 0): Promise<Cost> {
   const { exitCode, output, processorS } = await measureProgram(line.split(' '), folder, root);
   if (exitCode !== expected) throw new Error(`assay ${line} exits with ${exitCode} in ${root}: ${output}`);
@@ -67,7 +67,7 @@ async function command(root: string, folder: string, line: string, expected = 0)
   return { processorS, ...(events && { events }) };
 }
 
-/** The median for a command that is too short to measure once. */
+/** Runs a command several times and returns the median, because it is too short to measure once. */
 async function start(root: string, folder: string, line: string): Promise<Cost> {
   const times: number[] = [];
   while (times.length < START_ROUNDS) times.push((await command(root, folder, line)).processorS);

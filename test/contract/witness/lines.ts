@@ -8,9 +8,9 @@ type Line = { readonly to: string; readonly number: number } | Answer;
 type Answer = Testimony & { readonly answers: number; readonly value: unknown };
 
 /**
- * The lines of `program.mjs` and of its ports in test/guests/native/witness, for the nodes n1 to n3. They write JSON: numbers
- * for other nodes, and answers. They read words, which any language can parse: `hear SENDER NUMBER`, `ask NODE REQUEST` and
- * `write NODE REQUEST VALUE`.
+ * The line protocol of `program.mjs` and of its ports to other languages in test/guests/native/witness, for the nodes
+ * n1 to n3. The nodes write JSON: numbers for other nodes, and answers. They read plain words, which any language can
+ * parse: `hear SENDER NUMBER`, `ask NODE REQUEST` and `write NODE REQUEST VALUE`.
  */
 export const witnessLines: LineProtocol = { connect };
 
@@ -55,7 +55,7 @@ function connect({ clock, write, carry }: Wires): Exchange {
   };
 }
 
-/** A request without an operation gets the status, and a read without a key the testimony. */
+/** A request without an operation is answered with the status, and a read without a key with the testimony. */
 function bodyFor(node: string, operation: Operation | undefined, answer: Answer): unknown {
   if (!operation) return { up: true, role: node === 'n1' ? 'leader' : 'follower', leader: 'n1', term: 1 };
   return { type: 'ok', value: operation.key === undefined ? answer : answer.value };

@@ -9,7 +9,7 @@ interface Message {
   readonly text: string;
 }
 
-/** The witness as a protocol. It checks what Assay's own nodes may rely on. */
+/** The witness as a hosted protocol. It checks the guarantees that Assay's own nodes may rely on. */
 export class WitnessProtocol implements Protocol<Message> {
   private starts = 1;
   private written = 0;

@@ -55,7 +55,7 @@ export const witnessServer = witness('witness-server', {
 
 export const WITNESS_SCRIPT = fileURLToPath(new URL('./program.mjs', import.meta.url));
 
-/** A witness that speaks the lines of `lines.ts`. */
+/** A witness program that uses the line protocol of `lines.ts`. */
 export function witnessOf(name: string, program: () => Program): System {
   return witness(name, { kind: 'program', program, protocol: () => witnessLines });
 }

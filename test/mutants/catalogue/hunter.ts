@@ -31,11 +31,11 @@ export interface Kill {
   readonly showsWithoutTraces: boolean;
   /** Whether the same run is invalid without the bug, too. */
   readonly isFalseAlarm: boolean;
-  /** Absent in older journals, whose kills get no story. */
+  /** Absent in older journals. Their kills cannot be shrunk to a story. */
   readonly run?: { readonly options: RunOptions };
 }
 
-/** What shrinking a kill gave, and what it took. */
+/** The result and the cost of shrinking the run that killed a mutant. */
 export interface Story {
   /** Absent if no schedule repeated the violation in time. */
   readonly events?: number;
@@ -52,13 +52,16 @@ export interface Effort {
   readonly cutOff?: string;
 }
 
-/** CPU time beyond the budget after which a run that has not ended is given up. */
+/** How much CPU time a run may use beyond the budget before it is aborted. */
 export const OVERTIME_S = 10;
 
-/** CPU time for a story. */
+/** CPU time for shrinking one kill to a story. */
 const STORY_S = 30;
 
-/** Makes the runs of `assay hunt`, one at a time, until the first violation. Counts the CPU time of the whole process. */
+/**
+ * Performs the runs of `assay hunt`, one at a time, until the first violation. Counts the CPU time of the whole
+ * process.
+ */
 export class Hunter {
   private pool: Pool;
   private readonly warm = new Set<string>();
@@ -120,7 +123,7 @@ export class Hunter {
     return this.pool.close();
   }
 
-  /** Repeats an invalid run without traces, and without the options that make the bug. */
+  /** Repeats an invalid run twice: once without traces, and once without the options that enable the bug. */
   private async examine(
     run: RunOptions,
     traces: boolean,
@@ -134,7 +137,7 @@ export class Hunter {
     };
   }
 
-  /** The first run of a system loads and compiles the program, which does not count. */
+  /** Performs an unmeasured first run of a system, which loads and compiles the code. */
   private async warmUp(system: string): Promise<void> {
     if (!this.warm.has(system)) await this.perform(huntedRequest(runOptions({ system, timeLimitMs: 3000, seed: 1 })));
     this.warm.add(system);
@@ -144,7 +147,7 @@ export class Hunter {
     return this.pool.perform(request, inMemory(this.catalogue));
   }
 
-  /** Gives the run up at the deadline: faulty nodes may send each other messages without end. */
+  /** Performs a run, but aborts it at the deadline: faulty nodes may send each other messages forever. */
   private async runUntil(deadlineS: number, request: RunRequest): Promise<RunSummary> {
     if (this.threads === 0) return this.perform(request);
     let watch: NodeJS.Timeout | undefined;

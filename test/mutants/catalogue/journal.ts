@@ -5,7 +5,7 @@ import type { ServerEffort, ServerSearch } from './servers.js';
 export type Entry = Search & Effort & { readonly story?: Story };
 export type ServerEntry = ServerSearch & ServerEffort;
 
-/** The searches that have ended. With a file, a later call goes on where an earlier one stopped. */
+/** Records the finished searches. If it has a file, a later invocation resumes where an earlier one stopped. */
 export class Journal {
   private readonly entries = new Map<string, Entry>();
   private readonly servers = new Map<string, ServerEntry>();
@@ -17,7 +17,7 @@ export class Journal {
     }
   }
 
-  /** Whether the search could show nothing new: it has found its bug, or has used up as large a budget. */
+  /** Whether the search can be skipped: an earlier one has found the bug, was cut off, or used at least this budget. */
   settles(search: Search): boolean {
     const known = this.entries.get(keyOf(search));
     if (known === undefined) return false;

@@ -87,7 +87,7 @@ function* searches(targets: readonly Target[]): Generator<[id: string, search: S
   const modes = { on: [true], off: [false], both: [true, false] }[flags.traces];
   for (const seed of seeds) {
     for (const { id, system, options, difficulty } of targets) {
-      // A correct system always meets all checkers.
+      // A correct system (no `difficulty`) always runs with traces, so that all checkers judge it.
       for (const traces of difficulty ? modes : [true]) {
         const budgetS = flags.budget ?? (traces && difficulty ? BUDGETS_S[difficulty] : LONGEST_S);
         yield [id, { system, options, seed, traces, budgetS, ...(flags.runs && { mostRuns: flags.runs }) }];
@@ -124,7 +124,7 @@ async function huntSimulated(): Promise<void> {
 async function runServers(): Promise<void> {
   for (const seed of seeds) {
     for (const target of targets) {
-      // A control takes as long as the search, so one that was valid is enough.
+      // Skip the control run once one was valid, because it takes as long as the search.
       const withControl = !journal.ofServer(target.id).some(({ control }) => control?.verdict === 'valid');
       const search = { row: target.id, seed, withControl, mostRuns: Math.min(flags.runs ?? SERVER_RUNS, SERVER_RUNS) };
       if (target.kind !== 'server' || journal.settlesServer(search)) continue;

@@ -10,7 +10,9 @@ export interface Simulated {
   readonly options: Options;
 }
 
-/** A server needs Docker, where a hunt would take too long, so it comes with a workload and faults. */
+/**
+ * A bug of a real server. It needs Docker, where a hunt would take too long, so the row names a workload and faults.
+ */
 export interface Server {
   readonly kind: 'server';
   readonly system: string;
@@ -31,14 +33,17 @@ export type Expression = Simulated | Server | { readonly kind: 'impossible'; rea
 /** One documented bug. `difficulty` and `clients` are model-labelled, from the bug's description. */
 export interface Row {
   readonly id: string;
-  /** For random faults. `hard` needs the right kind of fault and luck, `very-hard` a certain schedule. */
+  /**
+   * How hard the bug is to hit with random faults. `hard` needs the right kind of fault and luck, `very-hard` a
+   * specific schedule.
+   */
   readonly difficulty: Difficulty;
   /** Whether clients see the bug itself, or only what may follow from it. */
   readonly clients: 'direct' | 'indirect';
   readonly expression: Expression;
 }
 
-/** @param how the name of a system stands for its mutant with the name `id` */
+/** @param how an expression, or the name of a system, which means that system's mutant called `id` */
 function row(id: string, difficulty: Difficulty, clients: Row['clients'], how: Expression | string): Row {
   return { id, difficulty, clients, expression: typeof how === 'string' ? mutant(how, id) : how };
 }
@@ -52,8 +57,8 @@ function server(system: string, run: Pick<Server, 'workload' | 'nemesis' | 'show
 }
 
 /**
- * One partition, after the replicas' first sync and long enough for a failover. Without reads during it, only lost writes make a
- * run invalid.
+ * One partition, which starts after the replicas' first sync and lasts long enough for a failover. There are no reads
+ * during it, so only lost writes make a run invalid.
  */
 function failover(shape: string) {
   const nemesis = `partition:shape=${shape},interval=14s,duration=8s,rounds=1`;
@@ -127,7 +132,7 @@ export const ROWS: readonly Row[] = [
   row('storage-no-checksum', 'easy', 'direct', 'raft'),
   row('storage-fsync-error-swallowed', 'very-hard', 'direct', mutant('raft', 'persist-ignores-failed-write')),
   row('storage-write-error-acked', 'hard', 'direct', mutant('raft', 'persist-ignores-failed-write')),
-  // Unlike in the original, any overwritten tail returns, not only one near a snapshot.
+  // Unlike in the original bug, any overwritten tail of the log comes back, not only one near a snapshot.
   row('storage-wal-resurrects-truncated', 'very-hard', 'direct', 'raft'),
   row('storage-wiped-node-votes', 'easy', 'direct', 'raft'),
   row(
@@ -158,7 +163,7 @@ export const ROWS: readonly Row[] = [
   row('member-promote-lagging-learner', 'easy', 'direct', 'raft'),
   row('member-learner-campaigns', 'easy', 'direct', 'raft'),
   row('member-remove-deletes-raft-state', 'hard', 'direct', 'raft'),
-  // This only resembles the original, whose cause is not known.
+  // The mutant only resembles the original bug, whose cause is not known.
   row('member-partition-kill-remove-combo', 'hard', 'direct', 'raft'),
   row('read-from-follower', 'easy', 'direct', { kind: 'simulated', system: 'raft', options: { reads: 'follower' } }),
   row('read-leader-local', 'easy', 'direct', 'raft'),
@@ -178,7 +183,7 @@ export const ROWS: readonly Row[] = [
   row('session-highest-seq-with-pipelining', 'hard', 'direct', impossible('a client has only one open request')),
   row('session-expiry-local-clock', 'hard', 'direct', 'raft'),
   row('session-forwarding-loop', 'easy', 'direct', impossible('followers redirect clients and forward nothing')),
-  // Sending cannot fail here, so a silent peer stands for the error.
+  // Sending cannot fail here, so a peer that does not answer stands in for the send error.
   row('transport-broadcast-aborts-on-error', 'easy', 'direct', 'raft'),
   row('transport-response-correlation-by-peer', 'hard', 'direct', 'raft'),
   row('shard-ownership-not-checked-at-apply', 'hard', 'direct', mutant('multiraft', 'multi-ignores-map-version')),
@@ -228,7 +233,7 @@ export const ROWS: readonly Row[] = [
   row('pbft-signer-differs-from-body-id', 'easy', 'indirect', 'pbft'),
   row('pbft-vote-type-not-signed', 'hard', 'indirect', 'pbft'),
   row('pbft-certificate-duplicate-signers', 'easy', 'indirect', 'pbft'),
-  // Unlike in the original, faulty clients spoil their MACs for only f replicas.
+  // Unlike in the original attack, faulty clients corrupt their MACs for only f replicas.
   row('pbft-mac-attack', 'easy', 'direct', 'pbft'),
   row('pbft-type-confusion-crash', 'easy', 'direct', 'pbft'),
   row(
@@ -238,7 +243,7 @@ export const ROWS: readonly Row[] = [
     server('redis', {
       ...failover('isolate-all'),
       options: { failover: 'watchdog' },
-      // Watchdogs need no synced replica.
+      // The partition can start earlier, because a watchdog fails over without a synced replica.
       nemesis: 'partition:shape=isolate-all,interval=6s,duration=8s,rounds=1',
       timeLimitS: 20,
       safe: { options: { failover: 'none' } },
@@ -252,7 +257,8 @@ export const ROWS: readonly Row[] = [
       ...failover('leader-minority'),
       nodes: 5,
       options: { wait: '0' },
-      // `--wait 2` is not safe: after the heal, replicas may follow the old master again and confirm its writes.
+      // `--wait 2` would not do as the control: after the heal, replicas may follow the old master again and confirm
+      // its writes.
       safe: { options: { failover: 'none' } },
     }),
   ),
@@ -287,14 +293,16 @@ export const ROWS: readonly Row[] = [
     'hard',
     'direct',
     server('nats', {
-      // Conditional writes, which also confirm reads, have a bug of their own.
+      // Avoid conditional writes, also as a way to confirm reads: they have a separate bug.
       options: { reads: 'leader' },
       workload: 'register:cas=0,uses=20',
-      // In its first half minute, a power failure takes the whole bucket away, and no read can show what is lost.
+      // Fail late. In the first half minute, a power failure loses the whole bucket, and then no read can show a lost
+      // value.
       nemesis: 'power:target=all,interval=50s,rounds=1',
       timeLimitS: 80,
       shows: 'lost-value',
-      // This version has no option to sync each write. A killed process loses nothing that the kernel has.
+      // The control kills instead, because this version has no option to fsync each write. A kill loses nothing that
+      // the kernel has buffered.
       safe: { nemesis: 'kill:target=all,interval=50s,rounds=1' },
     }),
   ),

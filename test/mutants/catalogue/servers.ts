@@ -9,7 +9,7 @@ import { performTrial } from '../../../src/run/trial.js';
 import type { Kill } from './hunter.js';
 import type { Server } from './rows.js';
 
-/** Default for the most runs of a search. */
+/** Default limit on the number of runs in a search. */
 export const SERVER_RUNS = 3;
 
 /** Runs of the search with seed 2 have the seeds 2001, 2002 and so on, so that no two searches share a run. */
@@ -28,10 +28,10 @@ export interface ServerSearch {
 export interface ServerEffort {
   /** 0 if this machine cannot run the row. */
   readonly runs: number;
-  /** Real time with the start of the containers, but without the control. */
+  /** Real time, including the start of the containers but not the control run. */
   readonly wallS: number;
   readonly kill?: Omit<Kill, 'showsWithoutTraces' | 'run'> & Pick<RunRecord, 'narrative'>;
-  /** The invalid run again, with the safe configuration. */
+  /** The control: the invalid run, repeated with the safe configuration. */
   readonly control?: Pick<RunRecord, 'verdict' | 'replay'>;
   /** The first run that failed or showed only other violations, or why there was no run. */
   readonly error?: string;
@@ -63,13 +63,19 @@ function runOf({ system, options, nodes, workload, nemesis, timeLimitS }: Server
   });
 }
 
-/** Valid if nothing is violated and this checker is sure. The run itself may be unknown, for example without a failover. */
+/**
+ * Judges a control run. It is valid if no checker found a violation and `checker` says valid. The run's own verdict may
+ * be unknown, for example if there was no failover.
+ */
 function controlOf({ verdict, checks, error, replay }: RunRecord, checker: string): ServerEffort['control'] {
   const own = error ? undefined : checks.find((check) => check.checker === checker);
   return { verdict: verdict === 'invalid' ? verdict : (own?.verdict ?? 'unknown'), replay };
 }
 
-/** Runs a server until it breaks the row's rule. Other violations are no kill, because real servers have other bugs too. */
+/**
+ * Runs a server until it breaks the row's rule. Other violations do not count as a kill, because real servers have
+ * other bugs too.
+ */
 export async function searchServer(server: Server, search: ServerSearch, perform: Perform): Promise<ServerEffort> {
   let effort: ServerEffort = { runs: 0, wallS: 0 };
   try {

@@ -5,7 +5,10 @@ import { DIFFICULTIES, type Row, type Server } from './rows.js';
 
 type Cells = readonly (string | number)[];
 
-/** Markdown: sums for each difficulty, the correct systems, one line for each bug, and one for each bug of a server. */
+/**
+ * Renders Markdown tables: totals for each difficulty, the correct systems, one line for each bug, and one for each bug
+ * of a server.
+ */
 export function tablesOf(rows: readonly Row[], journal: Journal): string {
   const groups = DIFFICULTIES.map((name) =>
     sums(
@@ -71,7 +74,10 @@ export function isKill({ kill }: Entry | ServerEntry): boolean {
   return kill !== undefined && !kill.isFalseAlarm;
 }
 
-/** A search that found nothing is slower than all that did. Of two in the middle, the slower one counts. */
+/**
+ * The search with the median time. Searches that found nothing sort last. With an even count, the slower of the middle
+ * two is taken.
+ */
 function median<Each extends Entry | ServerEntry>(entries: readonly Each[]): Each | undefined {
   const timeS = (entry: Entry | ServerEntry) => ('row' in entry ? entry.wallS : entry.cpuS);
   const sorted = entries.toSorted(
@@ -80,7 +86,7 @@ function median<Each extends Entry | ServerEntry>(entries: readonly Each[]): Eac
   return sorted[Math.floor(sorted.length / 2)];
 }
 
-/** The kill that stands for a row: that of the median seed, or else the first one. */
+/** The kill to show for a row: that of the median seed, or the first kill if that seed found nothing. */
 export function typicalKill(entries: readonly Entry[]): Entry | undefined {
   const middle = median(entries);
   return middle && isKill(middle) ? middle : entries.find(isKill);
@@ -90,7 +96,10 @@ function storyOf(row: Row, journal: Journal): Entry['story'] {
   return entriesOf(row, journal, true).find(({ story }) => story)?.story;
 }
 
-/** A kill without a story counts as longer than all others. */
+/**
+ * Cells for the number of stories, their median length and their median CPU time. A kill without a story counts as the
+ * longest.
+ */
 function storySums(rows: readonly Row[], journal: Journal): Cells {
   const stories = rows.flatMap((row) => storyOf(row, journal) ?? []);
   if (stories.length === 0) return ['', '', ''];
@@ -121,7 +130,8 @@ function share(entries: readonly (Entry | ServerEntry)[]): string {
 }
 
 function sums(name: string, rows: readonly Row[], journal: Journal): Cells {
-  // Servers count as killed or not, but their times are real ones and stay out of the medians.
+  // Servers count towards the share of kills, but not towards the medians, because their times are real time and not
+  // CPU time.
   const servers = rows.flatMap(({ id }) => median(journal.ofServer(id).filter(({ runs }) => runs > 0)) ?? []);
   const hunts = [true, false].flatMap((traces) => {
     const medians = rows.flatMap((row) => median(entriesOf(row, journal, traces)) ?? []);

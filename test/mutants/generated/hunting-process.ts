@@ -25,7 +25,8 @@ function reportRun({ verdict }: RunSummary, effort: Effort): void {
 }
 
 const [planted] = (await once(process, 'message')) as [Planted];
-// The systems read these lists when they are loaded. So a generated mutant runs exactly as a known bug does.
+// Add the generated mutants to the lists of known bugs before the systems load them, so that both kinds run in the same
+// way.
 for (const { id, system, change, patch } of planted) {
   const known: readonly Mutant[] = { raft: RAFT_MUTANTS, pbft: PBFT_MUTANTS }[system];
   const kill = { nemesis: 'none', noticedBy: 'history' } as const;

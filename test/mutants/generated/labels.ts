@@ -9,7 +9,7 @@ export type Label = { readonly harmless: string } | { readonly miss: string };
 
 /** By the id of the mutant. */
 export const LABELS: Readonly<Record<string, Label>> = {
-  // Seeds 1 and 2, with which the hunt was mended.
+  // Survivors of seeds 1 and 2, which were used to improve the hunt.
   'raft/conflict-hint.MESSAGE_VERSIONS-b085f3': { harmless: 'Nothing reads `first`.' },
   'raft/leadership-transfer.transferTimerFired-661fde': {
     harmless: 'The next acknowledgement begins the waiting change of the members.',
@@ -105,7 +105,7 @@ export const LABELS: Readonly<Record<string, Label>> = {
     miss: 'A replica forgets a later proven checkpoint, so its watermarks go back. That needs one that lags by two checkpoints.',
   },
 
-  // Seed 3, after its hunts.
+  // Survivors of seed 3, labelled after its hunts.
   'raft/follower.handleAppendEntries-3d3335': {
     harmless: 'The sender steps down because of the term, and never reads the hint.',
   },

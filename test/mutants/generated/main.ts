@@ -60,7 +60,7 @@ async function huntAll(mutants: readonly Generated[]): Promise<void> {
   try {
     for (const mutant of mutants) {
       const { id, system } = mutant;
-      // With one seed for all, one costly run among the first would take the time of every hunt.
+      // Give each mutant its own seed. With a shared seed, one costly early run would use up the budget of every hunt.
       const seed = hash32(id, flags.seed);
       const search = { system, options: { mutant: id }, seed, traces: true, budgetS: flags.budget };
       const label = LABELS[id];

@@ -7,9 +7,12 @@ import { hash53 } from '../../../src/core/kernel/hash.js';
 export const CORES = ['raft', 'pbft'] as const;
 export type Core = (typeof CORES)[number];
 
-/** One small change of a core that nobody chose. */
+/** One small, mechanically generated change to the source of a protocol core. */
 export interface Generated extends Pick<Mutant, 'line' | 'kind' | 'change'> {
-  /** Such as `raft/election.isUpToDate-3fa2c1`. It stays the same while the changed lines do, wherever they move. */
+  /**
+   * Such as `raft/election.isUpToDate-3fa2c1`. The id depends on the text of the changed lines, not on their line
+   * numbers.
+   */
   readonly id: string;
   readonly system: Core;
   readonly file: string;
@@ -18,7 +21,9 @@ export interface Generated extends Pick<Mutant, 'line' | 'kind' | 'change'> {
 
 const ROOT = new URL('../../../', import.meta.url);
 
-/** Every mutant of a core. Its options are no part of it, because any value of theirs is correct. */
+/**
+ * Every mutant of a core. `options.ts` is not mutated, because the protocol is correct with any value of its options.
+ */
 export function mutantsOf(system: Core): Generated[] {
   const folder = `src/consensus/${system}`;
   return readdirSync(new URL(folder, ROOT))
@@ -29,7 +34,7 @@ export function mutantsOf(system: Core): Generated[] {
     );
 }
 
-/** Each change of a comparison, a constant or a condition in this source, and each statement left out. */
+/** Generates the mutants of one file: each changes a comparison, a constant or a condition, or deletes a statement. */
 export function mutantsIn(system: Core, file: string, source: string): Generated[] {
   const text = source.replaceAll('\r\n', '\n');
   const lines = text.split('\n');
@@ -54,13 +59,19 @@ export function mutantsIn(system: Core, file: string, source: string): Generated
     });
 }
 
-/** A smaller sample of a seed is part of a larger one, and a change elsewhere in the core leaves the others in it. */
+/**
+ * Samples mutants by a hash of seed and id. So a smaller sample is a subset of a larger one with the same seed, and
+ * editing one part of the core does not reshuffle the other mutants.
+ */
 export function sample(mutants: readonly Generated[], seed: number, size: number): Generated[] {
   const rank = ({ id }: Generated) => hash53(`${seed} ${id}`);
   return mutants.toSorted((left, right) => rank(left) - rank(right)).slice(0, size);
 }
 
-/** Traces, assertions and metrics decide nothing. A wrong trace would be an easy kill, and a wrong metric a sure survivor. */
+/**
+ * Whether the code only records traces, assertions or metrics. It is not mutated: a wrong trace would be an easy kill,
+ * and a wrong metric would always survive.
+ */
 function onlyReports(node: ts.Node): boolean {
   if (ts.isVariableDeclaration(node) || ts.isPropertyAssignment(node) || ts.isPropertyDeclaration(node)) {
     return ['metrics', 'counters'].includes(node.name.getText());
@@ -71,7 +82,10 @@ function onlyReports(node: ts.Node): boolean {
   );
 }
 
-/** The lines from `from` to before `to` become `added`. There are as many lines around them as make the place unique. */
+/**
+ * Builds a hunk that replaces the lines from `from` up to, but not including, `to` with `added`. It has just enough
+ * context lines to match only once.
+ */
 function hunkOf(text: string, lines: readonly string[], from: number, to: number, added: readonly string[]): string[] {
   for (let around = 1; ; around++) {
     const [before, after] = [lines.slice(Math.max(0, from - around), from), lines.slice(to, to + around)];

@@ -4,14 +4,14 @@ import { type Effort, OVERTIME_S, type Search } from '../catalogue/hunter.js';
 import type { Planted, Report } from './hunting-process.js';
 
 interface Limits {
-  /** CPU time beyond the budget after which a run that has not ended is given up. */
+  /** How much CPU time a run may use beyond the budget before it is aborted. */
   readonly overtimeS: number;
   readonly heapMb: number;
 }
 
 /**
- * Hunts in another process, because a mutant may loop for ever, or fill an array until V8 ends the whole process. That process
- * serves one hunt after the other, so that its code is compiled once.
+ * Hunts in a child process, because a mutant may loop forever, or fill an array until V8 ends the whole process. The
+ * child is reused for the next hunt, so that its code is compiled once.
  */
 export class SupervisedHunter {
   private child: ChildProcess | undefined;
@@ -38,7 +38,7 @@ export class SupervisedHunter {
         if (report.kind === 'end') resolve(report.effort);
         if (report.kind !== 'run') return;
         effort = report.effort;
-        // An invalid run is made twice more, which is no part of the budget.
+        // After an invalid run, extend the deadline: the hunter repeats that run twice, outside the budget.
         const leftS = report.isInvalid ? 2 * (search.budgetS + this.limits.overtimeS) : search.budgetS - effort.cpuS;
         deadlineS = clockS() + leftS + this.limits.overtimeS;
       });
@@ -63,7 +63,8 @@ export class SupervisedHunter {
   }
 
   private start(): Promise<ChildProcess> {
-    // With one thread, the CPU time does not depend on the number of cores. The young generation is that of a hunt's threads.
+    // Run V8 on one thread, so that CPU time does not depend on the number of cores. The young generation has the same
+    // size as in a hunt's threads.
     const v8 = ['--single-threaded', '--max-semi-space-size=22', `--max-old-space-size=${this.limits.heapMb}`];
     const child = fork(new URL('hunting-process.ts', import.meta.url), {
       execArgv: ['--import', 'tsx', ...v8],

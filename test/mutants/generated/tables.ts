@@ -12,14 +12,14 @@ export interface Hunted {
 
 type Fate = 'killed' | 'harmless' | 'miss' | 'no label';
 
-/** A run that does not end kills nothing, because a hunt would only call it inconclusive. */
+/** Classifies a mutant. A run that never ends is not a kill, because a hunt would only call it inconclusive. */
 function fateOf({ entry, label }: Hunted): Fate {
   if (entry && isKill(entry) && entry.cpuS <= entry.budgetS) return 'killed';
   if (label === undefined) return entry?.cutOff ? 'miss' : 'no label';
   return 'harmless' in label ? 'harmless' : 'miss';
 }
 
-/** What the hunt saw. */
+/** Describes the result of a hunt in a few words. */
 export function outcomeOf({ kill, cutOff, error, runs, cpuS, budgetS }: Entry): string {
   if (kill) {
     const caveat = kill.isFalseAlarm ? 'FALSE ALARM, ' : cpuS > budgetS ? 'too late, ' : '';

@@ -23,7 +23,7 @@ const splitBrainOf = (system: System): Partial<System> => ({
     const clients = context.nodes.map((id) => system.client({ ...context, nodes: [id] }));
     return {
       async invoke(operation) {
-        // Accounts exist everywhere, so that their balances can differ.
+        // Open accounts on every node, so that their balances can diverge.
         const asked = operation.f === 'open' ? clients : [context.random.pick(clients)];
         return context.random.pick(await Promise.all(asked.map((client) => client.invoke(operation))));
       },
@@ -120,7 +120,10 @@ const MUTANTS: Readonly<Record<string, Mutation>> = {
   'reads the other stream': ({ reads }) => ({ reads: reads === 'trace' ? 'history' : 'trace' }),
 };
 
-/** Expects that the checker accepts the first run and rejects the second, and that none of its mutants does. */
+/**
+ * Expects that the checker accepts the first run and rejects the second, and that no mutant of the checker gets both
+ * right.
+ */
 async function expectToTellApart(
   create: () => Checker,
   runs: readonly (readonly RunEvent[])[],
@@ -141,11 +144,14 @@ async function expectToTellApart(
   for (const [mutant, mutate] of Object.entries(MUTANTS)) {
     expect(await verdicts(mutate), `${name}, ${mutant}`).not.toEqual(['valid', 'invalid']);
   }
-  // A checker of a workload that has seen nothing must say so, which makes the run unknown.
+  // A workload's checker that has seen no events must say unknown, which makes the run unknown.
   if (isOfWorkload) expect.soft(await verdicts(MUTANTS.deaf), `${name}, deaf`).toEqual(['unknown', 'unknown']);
 }
 
-/** The same for the named checkers of a run, by default those of its workload. There are no faults, so no schedule matters. */
+/**
+ * Applies {@link expectToTellApart} to the named checkers of a run, by default those of its workload. The runs have no
+ * faults, so the result does not depend on a lucky schedule.
+ */
 async function expectContract(
   given: Partial<RunOptions>,
   broken: Partial<System>,
@@ -190,7 +196,7 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
     expectContract({ ...given, rate: 10 }, splitBrainOf(find('system', given.system, catalogue.systems)), names),
   );
 
-  // Four of seven are too few for any certificate.
+  // The mutant's quorum, four of seven replicas, is too small for any certificate.
   it('those of the traces of PBFT', () =>
     expectContract(
       { system: 'pbft', nodes: 7, rate: 5 },

@@ -9,7 +9,7 @@ import { startWitnesses } from '../../contract/promises.js';
 import { witnessServer } from '../../contract/witness/systems.js';
 import { lacksDocker } from '../../support/requirements.js';
 
-// A probe that can never confirm its fault would be repeated for 10 s.
+// Do not retry probes: one that can never confirm its fault would be retried for 10 s.
 vi.mock(import('../../../src/backends/patience.js'), async (original) => {
   const patience = await original();
   return { ...patience, PATIENCE_MS: { ...patience.PATIENCE_MS, probe: 0 } };

@@ -25,7 +25,7 @@ function idle<Name extends string>(
   return () => vi.spyOn(prototype as Record<string, () => void>, method as string).mockImplementation(() => {});
 }
 
-/** Spoils the faults of a link after each of their changes. */
+/** A mutation that calls `spoil` on a link's faults whenever they change. */
 function onLinks(spoil: (faults: LinkFaults) => unknown): Mutation {
   const { changed } = NetworkLink.prototype;
   return () =>
@@ -41,7 +41,7 @@ const neverHeals: Mutation = () =>
     this.transmit = () => {};
   });
 
-/** Injects nothing, and says that it was confirmed. */
+/** Injects nothing, but reports the fault as confirmed. */
 const pretends: Mutation = () => {
   const probe = { confirmed: true, detail: '' };
   vi.spyOn(SimFaults.prototype, 'inject').mockResolvedValue({ probe, undo: async () => probe });
@@ -102,7 +102,7 @@ describe('the evidence of a run notices', () => {
     mutate();
     const { verdict, checks, narrative } = await runUnder(nemesis);
     expect(checks.find(({ checker }) => checker === 'evidence')?.summary).toMatch(doubt);
-    // Not invalid: the system is not to blame.
+    // Unknown and not invalid, because the harness is broken, not the system.
     expect(verdict, narrative.join(' ')).toBe('unknown');
   });
 });

@@ -45,13 +45,14 @@ it('a certificate shows every change of a byte in the options, histories, verdic
     writeFileSync(path, bytes);
   }
 
-  // A report may be written again from the certified files, or be deleted.
+  // Regenerating a report from the certified files, or deleting it, leaves the certificate intact.
   writeFileSync(report, await renderHtml(dirname(report), { aroundUs: 2_000_000 }));
   expect(await verify({ depth: 'files' })).toMatchObject({ intact: 'valid', leftOut: [] });
   rmSync(report);
   expect((await verify({ depth: 'files' })).leftOut).toEqual([expect.stringContaining('1 report was deleted')]);
 
-  // An added page is named. Added evidence is a change, also behind a link.
+  // An added page is only listed as uncovered. An added evidence file counts as a change, even if it is a symbolic
+  // link.
   const [page, trace] = [join(folder, 'summary.html'), join(store.path, run.id, 'trace.ndjson')];
   writeFileSync(page, 'All is well.');
   symlinkSync(page, trace);
@@ -61,7 +62,7 @@ it('a certificate shows every change of a byte in the options, histories, verdic
   });
   for (const path of [page, trace]) rmSync(path);
 
-  // A page cannot show another digest, or a signer whose signature was taken away.
+  // It counts as a change if a page shows another digest, or a signer although the signature was removed.
   const text = join(folder, 'certificate.txt');
   const honest = readFileSync(text, 'utf8');
   writeFileSync(text, honest.replace(untouched.certificate.digest, '0'.repeat(64)));
@@ -72,7 +73,7 @@ it('a certificate shows every change of a byte in the options, histories, verdic
   expect((await verify({ depth: 'seal', publicKey: undefined })).changes).toHaveLength(2);
   writeFileSync(file, certificateText(untouched.certificate));
 
-  // Another key does not fit, and without a key in question anyone's would.
+  // Verification fails with another public key. If no key is given, anyone's signature is accepted.
   const stranger = generateKeyPairSync('ed25519').publicKey;
   expect((await verify({ depth: 'seal', publicKey: stranger })).changes.join()).toMatch(/not the expected SHA256/);
 
@@ -92,7 +93,7 @@ it('a certificate shows every change of a byte in the options, histories, verdic
   expect(existsSync(file)).toBe(true);
   expect(await verify({ depth: 'files', publicKey: undefined })).toMatchObject({ intact: 'unknown', changes: [] });
 
-  // A certificate that does not mention a run hides nothing.
+  // Leaving a run out of the certificate is detected, because campaign.json still lists it.
   const { digest: _, signature: __, ...content } = forged.certificate;
   for (const name of ['certificate.html', 'certificate.txt']) rmSync(join(folder, name));
   writeFileSync(file, certificateText(seal({ ...content, runs: content.runs.slice(1) })));

@@ -12,7 +12,7 @@ const catalogue = await loadCatalogue('.');
 const systemOptions = { bin: PYTHON_RAFT, args: '--election-ms 300 --bug majority-of-three' };
 const QUARRY = { system: 'maelstrom', backend: 'sim', systemOptions, nodes: 5, seed: 1 };
 
-/** Without a fault, a leader that commits with two of five nodes breaks a rule, but loses nothing. */
+/** A run without faults. A leader that commits with two of five nodes then breaks a rule, but loses no data. */
 const CALM = runOptions({ ...QUARRY, workload: 'lin-kv', nemeses: [], timeLimitMs: 2000, rate: 15, concurrency: 10 });
 
 it.skipIf(await lacksSupervisor())('a hunt goes on from the step at which a checker warned', async () => {
@@ -36,6 +36,6 @@ it.skipIf(await lacksSupervisor())('a hunt goes on from the step at which a chec
     fault: { kind: 'cut' },
   });
   expect(continued.counts.faults.cut?.injected, continued.headline).toBeGreaterThan(0);
-  // The step comes again, and may now be harmful.
+  // The continuation repeats the step that caused the warning. With the new fault, that step may now cause a violation.
   expect(continued.verdict === 'invalid' || continued.warned?.atUs === calm.warned?.atUs).toBe(true);
 });

@@ -22,7 +22,7 @@ describe('a campaign in parts', () => {
     const stopped = await certify(VARIED, first);
     expect(stopped.record).toMatchObject({ finished: false, verdict: 'unknown', progress: { done: 4, of: 7 } });
     const rest: string[] = [];
-    // By its folder, from a place with other results.
+    // Resume the campaign by the path of its folder, from an environment with a different results folder.
     const elsewhere = await smallEnvironment({ onRun: (_, title) => rest.push(title) });
     const resumed = await resumeCampaign(stopped.folder, elsewhere);
     expect(rest).toHaveLength(3);
@@ -80,7 +80,7 @@ describe('a campaign in parts', () => {
     expect(record.finished).toBe(true);
     const remove = () => deleteWithRuns(environment.store, record.id, Date.now());
     const resumed = resumeCampaign(record.id, environment);
-    // Lets it read its record.
+    // Yield once, so that the resumed campaign reads its record.
     await Promise.resolve();
     expect.soft(remove).toThrow('may still be running');
     await resumed;

@@ -26,7 +26,7 @@ it('a fix is proved by clean runs with new seeds, and refuted by the failure', a
   expect(still.record.runs).toHaveLength(1);
   expect(still.record.evidence?.summary).toMatch(/^The failure is still there: stale-read\./);
 
-  // Measured before the fix, the rate needs no assumption.
+  // Running the proof before the fix measures the failure rate, so that no rate has to be assumed later.
   const measured = await proveFix(planProof(failure, { seed: 1, runs: 3 }), environment);
   expect(measured.record.runs).toHaveLength(4);
   expect(measured.record.command).toBe(`npx assay prove-fix ${broken.id} --runs 3 --seed 1`);
@@ -42,7 +42,7 @@ it('a fix is proved by clean runs with new seeds, and refuted by the failure', a
 }, 300_000);
 
 it('a run that tested too little is replaced by another one', async () => {
-  // So short that in some runs no leader changes.
+  // The runs are so short that some have no leader change.
   const options = runOptions({
     system: 'raft',
     nodes: 3,

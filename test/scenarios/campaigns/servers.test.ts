@@ -19,7 +19,7 @@ import { unreliable } from '../../support/unreliable-backend.js';
 const all = await loadCatalogue('.');
 const SERVERS: CertifyOptions = { ...SMALL, backends: ['real'], rate: 40, nodeClients: 2, drawnLoad: ['recoveryMs'] };
 
-/** The simulator in the place of Docker, with kills and partitions. */
+/** An environment in which the simulator stands in for Docker, with kills and partitions. */
 async function environmentWith(more: Partial<CampaignEnvironment> = {}, backend: Backend = unreliable(() => false)) {
   const small = await smallEnvironment(more);
   const nemeses = new Map([...all.nemeses].filter(([name]) => name === 'kill' || name === 'partition'));
@@ -123,7 +123,7 @@ describe('a certification of servers', () => {
       spans.flatMap((one) => spans.filter((other) => meet(one, other)).map(({ kind }) => `${one.kind} ${kind}`)),
     );
     const kinds = faults[0]?.kinds ?? [];
-    // A cut and a slow disk meet those that take a node away in the classic sequences.
+    // Leave out cuts and slow disks here: the classic sequences combine them with the faults that take a node down.
     const others = kinds.filter((kind) => kind !== 'cut' && kind !== 'disk-slow');
     expect(others.length).toBeGreaterThan(11);
     expect(others.flatMap((one) => others.map((other) => `${one} ${other}`)).filter((pair) => !met.has(pair))).toEqual(

@@ -112,7 +112,7 @@ describe('runs side by side', () => {
   it('of a hunt that compute without end do not outlast its budget for long, and are counted', async () => {
     const loaded = await withNemesis('for (;;)');
     const catalogue = { ...loaded, nemeses: new Map([...loaded.nemeses].filter(([name]) => name === 'mine')) };
-    // The time stands still until the run has begun, and then races.
+    // A fake clock: it stands still until the run has begun, and then advances 5 s at each reading.
     let nowMs = 0;
     const threads = new RunPool(1, catalogue);
     const pool: Pool = {

@@ -4,7 +4,10 @@ import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { type Queueing, queueingSystem } from '../../support/queueing-system.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
 
-/** The three clients of the matrix never fill the queue. Varied runs draw more, and the adapter has no `intolerable`. */
+/**
+ * Certifies the queueing system. The three clients of the matrix runs never fill its queue. Varied runs draw more
+ * clients, and the adapter does not rule that out with `intolerable`.
+ */
 async function certified(queueing: Queueing) {
   const systems = new Map([['queueing', queueingSystem(queueing)]]);
   const catalogue = { ...(await smallCatalogue()), nemeses: new Map(), systems };

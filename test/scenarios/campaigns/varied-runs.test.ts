@@ -15,7 +15,7 @@ import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-cam
 const catalogue = await smallCatalogue();
 const raft = find('system', 'raft', catalogue.systems);
 
-/** Raft with a checker of this name, which gives this verdict whenever `isBroken` says so. */
+/** Raft with a checker called `name`, which gives the verdict `broken` whenever `isBroken` returns true. */
 function brokenWhen(name: string, isBroken: (nodes: number) => boolean, broken: Verdict = 'invalid') {
   const traceCheckers: typeof raft.traceCheckers = ({ nodes }) => {
     const verdict = isBroken(nodes.length) ? broken : 'valid';
@@ -55,7 +55,7 @@ describe('a varied run', () => {
 
   it('that a checker could not decide is named, with its replay command', async () => {
     let runs = 0;
-    // The first varied run and the matrix pass.
+    // The first varied run and the matrix runs pass. The other two varied runs are unknown.
     const environment = await brokenWhen('slow', () => [2, 3].includes(++runs), 'unknown');
     const { record } = await certify({ ...SMALL, variedRuns: 3 }, environment);
     expect(record.verdict).toBe('valid');
@@ -74,7 +74,8 @@ describe('a varied run', () => {
 
   it('that does not judge slow service does not refute a fix by it', async () => {
     let runs = 0;
-    // The first varied run and the matrix pass. The user's recovery is shorter than the drawn one.
+    // The first varied run and the matrix runs pass. The user's recovery time is shorter than the one that the varied
+    // run draws.
     const broken = await brokenWhen('safety', () => runs === 1 || runs > 2);
     const { record } = await certify({ ...SMALL, variedRuns: 2 }, { ...broken, onCounted: () => runs++ });
     const failure = await findFailure(broken.store, record.runs[1]?.runId ?? '');

@@ -164,7 +164,7 @@ describe.skipIf(await lacksGo())('a Raft in Go', () => {
         rate: 5,
         seed,
       });
-    // Another version of Go makes other runs of a seed. About two of three have such a vote.
+    // Try several seeds, because a seed's run depends on the version of Go. About two of three seeds show the bad vote.
     let seed = 1;
     let found = await buggy('raft', seed);
     while (found.record.verdict !== 'invalid' && seed < 20) found = await buggy('raft', ++seed);

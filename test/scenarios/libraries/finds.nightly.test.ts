@@ -9,7 +9,10 @@ import { lacksRaftLibraries } from '../../support/libraries.js';
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };
 const folder = fileURLToPath(new URL('../../../src/systems/libraries/finds/', import.meta.url));
 
-/** Another version of Go draws other timeouts from a seed. The same faults then show the bug with another seed. */
+/**
+ * How many seeds to try. With another version of Go, a seed gives other timeouts, so the stored faults need another
+ * seed to show the bug.
+ */
 const SEEDS = 300;
 
 describe.skipIf(await lacksRaftLibraries())('the stored schedule', () => {

@@ -42,7 +42,8 @@ describe.skipIf(LACKS.libraries).each(['hashicorp-raft', 'etcd-raft'])('%s', (sy
       protocol: 'valid',
     });
     expect(record.checks.find(({ checker }) => checker === 'raft-messages')?.facts.judged).toBeGreaterThan(100);
-    // Any change of leader can show a bug of hashicorp/raft in its messages (src/systems/finds.md).
+    // Only etcd-raft must be valid. In hashicorp/raft, any leader change can trigger a known bug in its messages
+    // (src/systems/finds.md).
     if (system === 'etcd-raft') expect(record.verdict).toBe('valid');
   });
 });

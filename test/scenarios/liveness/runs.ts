@@ -16,13 +16,13 @@ export function runOf(system: System, options: Partial<RunOptions> = {}, store?:
   return run(given, { catalogue: only(system), ...(store && { store }) });
 }
 
-/** As a user's adapter would be: it declares no time at all. */
+/** Removes all declared time bounds from the system, as in a typical user's adapter. */
 export function undeclared(system: System): System {
   const { steadiness: _a, catchUpMs: _b, membershipChangeMs: _c, atRestMs: _d, ...plain } = system;
   return plain;
 }
 
-/** The system, whose nodes leave out the effects for which `drops` is true, once they have run for so long. */
+/** Wraps the system so that its nodes, after running for `afterUs`, omit the effects for which `drops` is true. */
 export function dropping(
   system: System,
   afterUs: number,

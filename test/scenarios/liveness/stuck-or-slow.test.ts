@@ -66,7 +66,7 @@ describe('a cluster that does not recover in time', () => {
   });
 
   const WRITES_OF_K2 = ({ f, key }: Operation) => f === 'write' && key === 'k2';
-  /** No client asks in the time for recovery. */
+  /** Options with so short a recovery time that no client sends a request during it. */
   const UNASKED = { nodes: 1, rate: 3, recoveryMs: 10, operationTimeoutMs: 100 };
 
   it.for<Case>([
@@ -121,7 +121,7 @@ describe('a cluster that does not recover in time', () => {
 
   it.for([true, false])('is only slow if a removed node is added when the harness asks later: %s', async (relents) => {
     const raft = find('system', 'raft', all.systems);
-    // With a limit on changes, the run itself would be invalid.
+    // Remove the time limit on membership changes: with it, the run would already be invalid.
     const { membershipChangeMs: _, ...unpromised } = raft;
     let hasEnded = false;
     const system: System = {

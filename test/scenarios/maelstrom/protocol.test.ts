@@ -9,11 +9,11 @@ import { Random } from '../../../src/core/kernel/random.js';
 import { sleep } from '../../../src/core/ports/clock.js';
 import maelstrom from '../../../src/systems/maelstrom.js';
 
-/** The table of `src/manual/18-maelstrom-protocol.md`, row by row, with real nodes in two languages. */
+/** Tests the table of `src/manual/18-maelstrom-protocol.md` row by row, with real nodes in two languages. */
 
 const PUPPETS = ['test/nodes/python/puppet.py', 'test/nodes/javascript/puppet.mjs'];
 const NODES = ['n0', 'n1'];
-/** Only a broken test waits so long. */
+/** A timeout that only a broken test reaches. */
 const PATIENCE_MS = 120_000;
 
 class Puppets {
@@ -36,7 +36,7 @@ class Puppets {
     return this.perform(operation);
   }
 
-  /** Waits for the next so many lines that the node gets. */
+  /** Waits for the next `count` lines that the node receives. */
   async heard(node: string, count: number): Promise<string[]> {
     const lines: string[] = [];
     while (lines.length < count) {
@@ -76,7 +76,7 @@ const READ = { f: 'read', key: 'k1' };
 const WRITE = { f: 'write', key: 'k1', value: 7 };
 const BIG = '9007199254740993';
 
-/** What a node may do. They share a cluster, in this order. */
+/** Cases of what a node may do. They run in this order on one shared cluster. */
 const ALLOWED: Readonly<Record<string, (puppets: Puppets) => Promise<void>>> = {
   async start(puppets) {
     for (const node of NODES) {
@@ -109,11 +109,12 @@ const ALLOWED: Readonly<Record<string, (puppets: Puppets) => Promise<void>>> = {
     await puppets.perform({ f: 'prepare', node: 'n1', value: [answer('"type":"read_ok","value":3', 'n1')] });
     const forward = '{"src":"$CLIENT","dest":"n1","body":{"type":"read","key":1,"msg_id":$ID}}';
     expect(await puppets.answered(READ, forward)).toMatchObject({ type: 'ok', value: 3 });
-    // The link that counts is that of the node which wrote the line.
+    // A forwarded message travels on the link of the node that wrote it, whatever its `src` says. So cutting n0 → n1
+    // drops it.
     await puppets.forget();
     const cut = await puppets.cluster.faults.inject({ kind: 'cut', links: [{ from: 'n0', to: 'n1' }] });
     await puppets.say(forward);
-    // The network's earlier timers fire first, however busy the machine is.
+    // Sleep on the cluster's clock, so that the network's earlier timers fire first, however busy the machine is.
     await sleep(puppets.cluster.clock, 20_000);
     await cut.undo();
     await puppets.say('{"src":"n0","dest":"n1","body":{"type":"after"}}');

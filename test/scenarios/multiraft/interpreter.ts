@@ -26,7 +26,7 @@ export class Interpreter {
   private lines: string[] = [];
   private requests = 0;
   private response: ClientResponse | undefined;
-  /** The client's map: at first that of the new cluster, then as the nodes told it last. */
+  /** The client's copy of the range map: at first that of the new cluster, then the latest that a node sent. */
   private map: RangeMap | undefined;
 
   execute(command: string): string {
@@ -60,7 +60,7 @@ export class Interpreter {
     this.run(1_000_000);
   }
 
-  /** Sends the operation to one node after another, as they tell the client. */
+  /** Sends the operation, and follows the nodes' redirects. */
   private ask(operation: { readonly f: string; readonly key: string; readonly value?: Value }): void {
     let [node = ''] = this.nodes.keys();
     for (let attempt = 0; attempt < 5; attempt++) {
@@ -125,7 +125,10 @@ export class Interpreter {
     if (token !== undefined) this.input(node, { kind: 'persisted', token });
   }
 
-  /** Tells what a leader or the only node with a client does. The other replicas do the same. */
+  /**
+   * Adds a step to the output. A step that several replicas take is printed once. Only elections and served keys name
+   * their node.
+   */
   private tell(node: NodeId, step: BuiltInStep): void {
     const line = describe(step);
     if (line === undefined) return;

@@ -142,7 +142,10 @@ export class Interpreter {
     return texts.join('; ') || 'nothing';
   }
 
-  /** 0 before the first request: the replicas start while `world` is still being created. */
+  /**
+   * The current time. It is 0 before the first request, because the replicas start while `world` is still being
+   * constructed.
+   */
   private get nowUs(): number {
     return this.clients.size === 0 ? 0 : this.world.nowUs;
   }

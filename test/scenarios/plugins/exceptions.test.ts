@@ -5,7 +5,7 @@ import { run } from '../../../src/library.js';
 import { type Catalogue, find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { asPluginError } from '../../../src/run/catalogue/plugin-stack.js';
 
-// Errors that nobody can catch are in `test/e2e/plugins.test.ts`, because the test runner would see them too.
+// Uncatchable errors are tested in `test/e2e/plugins.test.ts`, because here they would also reach the test runner.
 
 const own = await loadCatalogue(undefined);
 const raft = find('system', 'raft', own.systems);
@@ -28,7 +28,7 @@ function runWith({ system = {}, workload = {}, nemesis = {} }) {
   return run({ system: 'mine', workload: 'mine', nemeses, ...short }, { catalogue, hashed: true });
 }
 
-/** Raft, except that `change` makes the protocol of n2. */
+/** Raft, in which `change` wraps or replaces the protocol of n2. */
 function withNode(change: (protocol: Protocol<unknown>) => unknown): { system: Partial<System> } {
   const { node } = raft;
   if (node.kind !== 'hosted') throw new Error('Raft is hosted');

@@ -165,7 +165,7 @@ describe.each(['pbft', 'parallel-raft'] as const)("a user's system that names %s
   });
 });
 
-/** The system's nodes, which record other steps in place of each of theirs. */
+/** Wraps the system's nodes so that each trace step is replaced by the steps that `replace` returns. */
 function recording(system: System, replace: (step: TraceStep) => readonly TraceStep[]): HostedNode {
   const node = system.node as HostedNode;
   const changed = (effects: readonly Effect<unknown>[]): Effect<unknown>[] =>
@@ -211,7 +211,7 @@ describe("a user's steps with built-in names", () => {
     { name: 'Send', to: 'n2', message: { type: 'Batch', requests: [{ f: 'read' }], placed: 2 } },
     { name: 'Send', to: 'n2', message: { type: 'AppendEntries', entries: ['x'] } },
   ];
-  /** Only the adapter's specification tells these from the built-in steps. */
+  /** Steps with the same names and fields as built-in ones. Only the adapter's specification distinguishes them. */
   const SAME_FIELDS: readonly TraceStep[] = [
     { name: 'BecomeLeader', term: 77, voters: [] },
     { name: 'Append', term: 77, from: 1, entries: [{ term: 77, digest: 1, command: 'x' }] },

@@ -15,7 +15,10 @@ import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 const own = await loadCatalogue(undefined);
 const SHORT = { system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50 };
 
-/** The user's `counter` is a workload of registers, so Assay's checkers of counters cannot judge its runs, or the reverse. */
+/**
+ * A user's workload called `counter` that really uses registers. Its checkers and those of Assay's `counter` cannot
+ * judge each other's runs, so a mix-up would show.
+ */
 const COUNTER = { 'workloads/mine.mjs': copyOf('workloads/register', "name: 'counter'") };
 
 describe("a plugin with the name of one of Assay's own", () => {

@@ -196,7 +196,8 @@ class SmallRaft implements Protocol<Message> {
     const matched = Math.max(this.match.get(peer) ?? 0, index ?? 0);
     this.match.set(peer, matched);
     this.next.set(peer, Math.max(matched + 1, index === undefined ? (this.next.get(peer) ?? 1) - 10 : 1));
-    // The leader has each entry on its disk before it sends it.
+    // The highest index that a majority holds. The leader counts towards it, because it syncs each entry before sending
+    // it.
     const held =
       [...this.match.values()].sort((one, other) => other - one)[majority(this.context.nodes.length) - 2] ?? 0;
     if (this.termAt(held) === this.term) this.commit(held);

@@ -95,7 +95,7 @@ export class Interpreter {
   private campaign(id: NodeId): void {
     const { cluster } = this;
     const before = this.output.length;
-    // A timer that was postponed is only set again when it fires, so wait for it again.
+    // A postponed timer only re-arms itself when it fires, so fire it until the node reacts.
     for (let waits = 0; waits < 10 && this.output.length === before; waits++) {
       cluster.nowUs = Math.max(cluster.nowUs, cluster.node(id).timers.get('election') ?? 0);
       cluster.fire(id, 'election');

@@ -128,7 +128,7 @@ describe('a violation ends a run of a minute early', () => {
       systemOptions: { bin: DURABLE_RAFT },
     };
     const maelstrom = find('system', 'maelstrom', catalogue.systems);
-    // Each read returns what nobody has written.
+    // Each read returns a value that was never written.
     const client: typeof maelstrom.client = (context) => {
       const honest = maelstrom.client(context);
       return {

@@ -8,7 +8,10 @@ import { performTrial } from '../../../src/run/trial.js';
 
 const catalogue = await loadCatalogue('.');
 
-/** A slow disk has several unsynced writes when the power fails. */
+/**
+ * Runs Raft under power failures with this kind of damage. The disk is slow, so that several writes are unsynced when
+ * the power fails.
+ */
 async function runWith(damage: string) {
   const nemeses = parsePluginSpecs(
     'nemesis',

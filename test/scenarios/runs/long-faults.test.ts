@@ -62,7 +62,7 @@ describe('a fault that outlasts the time limits of the harness', () => {
 
   it('does not hide that the leader never brings an added node up to date', async () => {
     const faults: Timed[] = [
-      // A follower: the bug lasts only as long as the leader.
+      // Replace a follower, because the bug shows only while the same leader stays.
       [1, 3, { ...REPLACE, nodes: ['n1'] }],
       [2, AFTER_THE_LIMIT, { kind: 'clock-jump', nodes: ['n2'], byMs: 1000 }],
     ];
@@ -75,7 +75,7 @@ describe('a fault that is never healed', () => {
     const record = await played([
       [1, 3, REPLACE],
       [2, null, ISOLATE_ALL],
-      // It must not wait for the node for ever.
+      // This later fault must not wait forever for the node to be added.
       [4, 5, { kind: 'kill', nodes: ['n3'] }],
     ]);
     expect(record.verdict).toBe('unknown');

@@ -18,6 +18,6 @@ it('eight Raft groups stay correct while their ranges split and move, under cras
   });
   expect(record.verdict, record.narrative.join(' ')).toBe('valid');
   const safety = record.checks.find(({ checker }) => checker === 'raft-safety');
-  // Eight groups, the map, and a group that was made for a moved range.
+  // Eight data groups, the group of the range map, and one that was created for a moved range.
   expect(safety?.facts.groups).toBe(10);
 });

@@ -16,7 +16,10 @@ import { temporaryFolder } from '../../support/program.js';
 
 const all = await loadCatalogue('.');
 
-/** The simulator with the traits of real time is a backend whose runs a hunt does not expect to repeat. */
+/**
+ * Adds the backend `other`: the simulator with the traits of real time, so that a hunt does not expect its runs to
+ * replay.
+ */
 function catalogueWith(start: Backend['start'] = simBackend.start) {
   return {
     ...all,
@@ -24,7 +27,7 @@ function catalogueWith(start: Backend['start'] = simBackend.start) {
   };
 }
 
-/** With all figures given, no run measures. */
+/** All timing figures are given, so the hunt needs no run to measure them. */
 const FIGURES = { startMs: 0, restartMs: 0, electionMs: 700, answerMs: 10, rate: 100 };
 
 async function hunted(

@@ -4,7 +4,7 @@ import { performHunted } from '../../support/campaign-runs.js';
 
 const catalogue = await loadCatalogue('.');
 
-/** In how many of five runs the clients alone see a violation. */
+/** Counts in how many of five runs the clients' history alone shows a violation. */
 async function seenBy(options: Record<string, string>): Promise<number> {
   const systemOptions = { electionTimeoutMs: '100ms', heartbeatMs: '25ms', checkQuorum: 'false', ...options };
   const nemeses = [{ name: 'partition', options: { shape: 'isolate-leader', duration: '250ms', interval: '200ms' } }];

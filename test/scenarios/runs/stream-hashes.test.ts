@@ -5,7 +5,10 @@ import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 
 const FAST = { interval: '400ms', duration: '600ms' };
 
-/** Stored runs and certificates have such hashes. If one changes, they no longer replay or verify. */
+/**
+ * Pinned hashes of event streams. Stored runs and certificates contain such hashes, and no longer replay or verify if
+ * one changes.
+ */
 const PINNED = [
   ['raft', 'register', 'partition,kill,pause', 1, '45fafd5dc8981a10'],
   ['raft', 'queue', 'clock,disk,power', 2, '61a4c7d729a6d867'],

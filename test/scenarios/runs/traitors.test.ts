@@ -46,7 +46,7 @@ describe('f traitors', () => {
   it.each(sized<readonly string[]>(['equivocate', 'bad-new-view'], BEHAVIOURS))(
     '%s: violate the protocol, but no property is violated',
     async (behaviour) => {
-      // Some misdeeds need a view change.
+      // Kill the leader too, because some behaviours only act during a view change.
       const kill = { name: 'kill', options: { target: 'leader', duration: '2s', interval: '2s' } };
       const record = await run({ nemeses: [byzantine({ behaviour }), kill] });
       expect(record.verdict, record.narrative.join(' ')).toBe('valid');
@@ -71,7 +71,7 @@ describe('f traitors', () => {
     const healed = new Set(faults.filter(({ phase }) => phase === 'heal').map(({ id }) => id));
     const open = faults.filter(({ id }) => !healed.has(id));
     expect(open.map(({ phase, probe }) => [phase, probe.confirmed])).toEqual([['inject', true]]);
-    // The lasting round begins after all others have ended.
+    // The round that is never healed begins after all others have ended.
     expect(faults.at(-1)).toBe(open[0]);
   });
 });

@@ -17,7 +17,7 @@ type Invoke = (operation: Operation) => Promise<Answer>;
 
 const correct = raft as System;
 
-/** The reference Raft with clients that do not do what they should. All clients of a run share what `create` returns. */
+/** The reference Raft with misbehaving clients. All clients of a run share the wrapper that `create` returns. */
 function withClients(create: () => (id: string, invoke: Invoke) => Invoke): System {
   const wrappers = new WeakMap<object, (id: string, invoke: Invoke) => Invoke>();
   return {
@@ -58,7 +58,7 @@ const inSteps = withClients(() => (_, invoke) => async (operation) => {
   const done: Value[] = [];
   for (const step of stepsOf(operation)) {
     const answer = await invoke({ f: 'txn', value: [step] });
-    // After the first step, the whole transaction may have taken effect in part.
+    // If a later step fails, the transaction has taken effect in part, so its outcome is unknown.
     if (answer.type !== 'ok') return done.length === 0 ? answer : { type: 'info', error: 'only some steps are done' };
     done.push(...(answer.value as readonly Value[]));
   }
@@ -150,7 +150,7 @@ const kindsIn = ({ checks }: RunRecord) => checks.flatMap(({ anomalies }) => ano
 const LEVELS = ['strict-serializable', 'strong-session-serializable', 'snapshot-isolation', 'read-committed'] as const;
 
 describe.each(WORKLOADS)('workload %s', (workload) => {
-  // A different level for each workload, so that all are tried.
+  // Except at night, each workload gets one level, a different one each, so that all levels are tried.
   it.each(
     sized(
       LEVELS.filter((_, at) => WORKLOADS[at] === workload),
@@ -159,7 +159,8 @@ describe.each(WORKLOADS)('workload %s', (workload) => {
   )('is valid on a correct cluster that promises to be %s, and invalid if updates are lost', async (isolation) => {
     const good = await run(correct, workload, { isolation });
     expect(good.verdict, judged(good)).toBe('valid');
-    // Where reads may be stale, an overwritten register cannot show that one of its writes was lost.
+    // If reads may be stale, a lost write to a register looks as if it was overwritten. So lose all writes of one
+    // register instead.
     const mayOverwrite = workload === 'rw-register' && !isolation.startsWith('str');
     const bad = await run(mayOverwrite ? amnesiac : forgetful, workload, { isolation });
     expect(bad.verdict, judged(bad)).toBe('invalid');
@@ -168,7 +169,7 @@ describe.each(WORKLOADS)('workload %s', (workload) => {
   it.each(sized([raft], [raft, pbft]) as System[])(
     'raises no false alarm under faults: $name',
     async (system) => {
-      // SEEDS=200 tries more.
+      // Set SEEDS=200 in the environment to try more seeds.
       const seeds = Number(process.env.SEEDS ?? sized(1, 3));
       for (let seed = 1; seed <= seeds; seed++) {
         const record = await run(system, workload, { seed, nemeses: ['partition', 'kill', 'pause'] });

@@ -34,7 +34,10 @@ const throwing = (): Client => {
   throw new Error('no client today');
 };
 
-/** Tries a run of Raft whose clients are changed in the performances with these numbers. */
+/**
+ * Calls `tryRun` for Raft, which may perform the run several times. `change` wraps the clients in the performances with
+ * these numbers.
+ */
 async function tried(
   performances: readonly number[],
   change: (client: Client) => Client,

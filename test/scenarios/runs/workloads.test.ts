@@ -15,7 +15,7 @@ const NEW_WORKLOADS = ['set', 'queue', 'counter', 'unique-ids'];
 /** The reference Raft, with all operations of its store. */
 const correct = { ...raft, offers: STORE } as System;
 
-/** Every 40th update is acknowledged, but never sent. An id is then the one before. */
+/** Every 40th update is acknowledged, but never sent. If it is a `generate`, it returns the previous id again. */
 const forgetful: System = {
   ...correct,
   client(context) {

@@ -15,7 +15,10 @@ const failure = { rule: 'LogSurvivesRestart', checker: 'raft-safety' };
 const BUG = { mutant: 'persist-ignores-failed-write' };
 const STORY = /leader.* out of disk space.*LogSurvivesRestart\.$/s;
 
-/** Stores a failing run. The backend is the only one, so that nothing moves to the simulator. */
+/**
+ * Stores a failing run. The catalogue has only this backend, so that shrinking cannot move the failure to the
+ * simulator.
+ */
 async function foundOn(backend: Backend) {
   const store = new ResultsStore(temporaryFolder());
   const catalogue = { ...all, backends: new Map([[backend.name, backend]]) };
@@ -30,7 +33,7 @@ async function foundOn(backend: Backend) {
   return { found, store, shrink };
 }
 
-/** The simulator with other options of the system in some runs. The first run has the number 0. */
+/** The simulator, with system options that `optionsOf` changes for each run. The first run has the number 0. */
 function changing(optionsOf: (run: number, isStored: boolean) => Record<string, unknown>): Backend {
   let runs = 0;
   const start: Backend['start'] = (options) =>

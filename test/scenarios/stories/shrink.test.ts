@@ -22,7 +22,7 @@ const LATE_REQUESTS = { name: 'packet', options: { kind: 'late-requests', durati
 describe('the schedule of a simulated run', () => {
   it('repeats its faults and the steps of its nodes, and can be stored, for every kind of fault', async () => {
     const kinds = new Set<string>();
-    // A stall needs threads: guests/native.test.ts repeats its schedule.
+    // Skip `stall`, which needs nodes with threads. guests/native.test.ts replays its schedule.
     const names = [...catalogue.nemeses.keys()].filter((name) => name !== 'stall');
     for (const nemesis of [...briefly(...names), LATE_REQUESTS]) {
       const { name } = nemesis;
@@ -42,7 +42,8 @@ describe('the schedule of a simulated run', () => {
             if (event.kind === 'fault') return `${event.beganUs} ${event.phase} ${event.fault.kind}`;
             return event.kind === 'trace' ? `${event.timeUs} ${event.node} ${event.name}` : [];
           });
-      // These faults begin in the same microsecond as other events, and a schedule does not keep the order within one.
+      // Skip transfers: they begin in the same microsecond as other events, and a schedule does not keep the order
+      // within a microsecond.
       if (name !== 'transfer') expect.soft(steps(repeated), name).toEqual(steps(original));
       for (const { fault } of schedule.faults) kinds.add(fault.kind);
     }
@@ -85,7 +86,7 @@ describe('shrinking', () => {
   const systemOptions = { mutant: 'persist-ignores-failed-write' };
   const settings = { ...environment, keptOptions: ['mutant'], budgetMs: Number.POSITIVE_INFINITY };
 
-  /** With a backend whose runs no seed is expected to repeat. */
+  /** Settings with an extra backend, `other`, whose runs are not expected to replay from their seed. */
   function withOther(start = simBackend.start) {
     const other = { ...simBackend, name: 'other', traits: REAL_TIME_TRAITS, start };
     return { ...settings, catalogue: { ...catalogue, backends: new Map([...catalogue.backends, ['other', other]]) } };

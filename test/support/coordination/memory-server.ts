@@ -4,12 +4,12 @@ import { type Micros, usFromMs } from '../../../src/core/kernel/units.js';
 import { outcomes } from '../../../src/systems/plugin/index.js';
 
 const ELECTION_US = 1_000_000;
-/** How often the leader looks for ended leases. */
+/** How often the leader looks for expired leases. */
 const EXPIRY_INTERVAL_US = 500_000;
 
 interface Lease {
   readonly ttlMs: number;
-  /** The time at which its keys are deleted, unless it is renewed before. */
+  /** The time at which the lease's keys are deleted, unless it is renewed first. */
   endsUs: Micros;
 }
 
@@ -38,7 +38,7 @@ export class MemoryServer {
 
   constructor(private readonly random: Random) {}
 
-  /** A new leader starts the full time of every lease again. */
+  /** Simulates a leader change. The new leader resets every lease to its full TTL. */
   changeLeader(nowUs: Micros): void {
     this.expire(nowUs);
     for (const lease of this.leases.values()) lease.endsUs = this.endOf(lease.ttlMs, nowUs + ELECTION_US);

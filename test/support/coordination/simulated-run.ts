@@ -9,7 +9,7 @@ import type { AnswerProxy } from './planted-bugs.js';
 const CLIENTS = 10;
 const TIMEOUT_US = 5_000_000;
 
-/** Runs what is due in the order of time. */
+/** A queue of timed callbacks, which it runs in the order of their times. */
 class Agenda {
   private readonly due: { readonly atUs: Micros; readonly act: () => void }[] = [];
   nowUs: Micros = 0;
@@ -93,7 +93,9 @@ export function simulateRun(
   }
 
   let lastProcess = CLIENTS - 1;
-  /** Performs the operation and calls `done` with the process that continues. */
+  /**
+   * Performs the operation, and calls `done` with the client's next process id, which is new after an unknown outcome.
+   */
   const invoke = (process: number, operation: Operation, done: (next: number, type: Outcome['type']) => void) => {
     const invokedUs = agenda.nowUs;
     record({ kind: 'invoke', timeUs: invokedUs, process, ...operation });
@@ -110,7 +112,7 @@ export function simulateRun(
       done(answer.type === 'info' ? ++lastProcess : process, answer.type);
     };
     if (isLost) agenda.at(invokedUs + TIMEOUT_US, () => complete({ type: 'info', error: 'timeout' }));
-    // Half of the lost requests arrive.
+    // Half of the requests that time out still reach the server.
     if (isLost && random.chance(0.5)) return;
     agenda.at(invokedUs + delay(), () => {
       const outcome = server.perform(operation, agenda.nowUs);

@@ -6,7 +6,7 @@ export interface Shape {
   readonly traffic: 'etcd' | 'kubernetes' | 'puts' | 'puts and deletes';
   readonly operations: number;
   readonly timedOut: number;
-  /** Number of outages, in which half of the timeouts happen, one after another. */
+  /** Number of outages. Half of all timeouts happen in them, as runs of consecutive requests. */
   readonly outages: number;
   readonly keys: number;
   readonly clients: number;
@@ -44,7 +44,7 @@ export function generate(shape: Shape, seed: number): Report {
     const record = { ClientId: at % shape.clients, Input: input, Call: now - spread(), Return: now + spread() };
     if (!timeouts.has(at)) operations.push({ ...record, Output: store.answer(input) });
     else {
-      // A client learns the id of a lease only from the answer.
+      // A client learns the id of a lease only from the answer, so a grant that timed out is recorded with id 0.
       const asked: Input = input.Type === 'leaseGrant' ? { Type: 'leaseGrant', LeaseGrant: { LeaseID: 0 } } : input;
       operations.push({ ...record, Input: asked, Output: { Revision: 0, Error: 'context deadline exceeded' } });
       const due = at + 1 + Math.floor(random.exponential(shape.operations / 40));

@@ -19,7 +19,8 @@ export const counters: Subject<CounterInput, CounterOutput> = {
       .reverse();
     if (fault === 'subtle')
       return earlier[0]?.output === undefined ? undefined : { ...read, output: earlier[0].output };
-    // An add that surely came after that read. It is the last one to begin.
+    // Find the last add that returned before this read began. The result of any read that precedes that add is then
+    // stale.
     const added = window.findLast((operation) => operation.input.f === 'add' && precedes(operation, read));
     const stale = added && earlier.find((operation) => precedes(operation, added));
     return stale?.output === undefined ? undefined : { ...read, output: stale.output };

@@ -6,8 +6,8 @@ import type { Subject } from './subject.js';
 /** Position of the operation with the fault, as a share of the history. */
 const SPOILT_AT = 0.99;
 /**
- * Number of operations before and after that position that are taken into account. Far fewer can be outstanding at one
- * time.
+ * Size of the window that `spoilt` sees, in operations before and after that position. Far fewer can be in flight at
+ * once.
  */
 const AROUND = 10_000;
 
@@ -27,7 +27,7 @@ export function* operationsOf<Input, Output>(
     return;
   }
   const target = Math.floor(shape.operations * SPOILT_AT);
-  // A crashed update may take effect at any later time, so all earlier operations are taken into account.
+  // With crashes, the window starts at the first operation, because a crashed update may take effect at any later time.
   const from = shape.crashed ? 0 : Math.max(0, target - AROUND);
   const to = Math.min(shape.operations, target + AROUND);
   const window: Operation<Input, Output>[] = [];

@@ -29,7 +29,7 @@ export const mutexes: Subject<MutexInput, MutexOutput> = {
   },
 };
 
-/** Number of earlier operations among which the previous holder is looked for. */
+/** How many earlier operations are searched for the previous holder. */
 const NEAR = 200;
 
 const ACQUIRE: MutexInput = { f: 'acquire' };

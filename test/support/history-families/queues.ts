@@ -36,8 +36,7 @@ function buffers<Input extends { readonly f: string; readonly value?: Scalar }>(
       if (taken.input !== discipline.take) return undefined;
       switch (fault) {
         case 'dead': {
-          // An operation that had already returned removed this value. Values are unique, so it cannot be removed
-          // again.
+          // Find a removal that had already returned. Values are unique, so removing its value again is illegal.
           const earlier = window.findLast(
             (other) => other.input === discipline.take && (other.output ?? null) !== null && precedes(other, taken),
           );

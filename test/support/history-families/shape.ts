@@ -37,7 +37,10 @@ const THINK_MEAN_US = { heavy: 5_000, light: 45_000 };
 const LATENCY_MEDIAN_US = 5_000;
 const LATENCY_SIGMA = 0.6;
 
-/** At least 1 µs. A call at the very time of the process's last return would be concurrent with that operation. */
+/**
+ * Draws a client's think time. It is at least 1 µs, because a call at the very time of the process's last return would
+ * be concurrent with that operation.
+ */
 export function thinkUs({ overlap }: Shape, random: Random): number {
   return 1 + Math.round(random.exponential(THINK_MEAN_US[overlap]));
 }

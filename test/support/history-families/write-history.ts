@@ -77,7 +77,10 @@ function argumentOf({ value, expected }: EventInput): string | undefined {
   return expected === undefined ? textOf(value) : `[${textOf(expected)},${textOf(value)}]`;
 }
 
-/** The completion. An update's result is left out if it tells nothing, and a refused compare-and-set is a failure. */
+/**
+ * The line of an operation's completion. An update's result is omitted if it carries no information, and a refused
+ * compare-and-set becomes `fail`.
+ */
 function completionOf(input: EventInput, output: unknown, about: string, asked: string | undefined): string {
   if (input.expected !== undefined) {
     return output === false ? `{"kind":"fail",${about},"error":"cas-mismatch"}` : `{"kind":"ok",${about}}`;

@@ -1,7 +1,10 @@
 import type { Micros } from '../../../src/core/kernel/units.js';
 import type { Clock } from '../../../src/core/ports/clock.js';
 
-/** A clock for one sleeper. Each timer moves the time forward and fires in the next turn of the event loop. */
+/**
+ * A clock for code that sets one timer at a time. Each timer moves the time forward and fires in the next turn of the
+ * event loop.
+ */
 export class HurriedClock implements Clock {
   private timeUs: Micros = 0;
 

@@ -24,7 +24,7 @@ import { sized } from '../../support/nightly.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 interface Kind {
-  /** @param runs how many a search makes. Default: a number that suits it. */
+  /** @param runs how many runs a search performs. Each kind of search has its own default. */
   start(environment: CampaignEnvironment, runs?: number): Promise<Campaign>;
   resume(stopped: Campaign, environment: CampaignEnvironment): Promise<Campaign>;
 }
@@ -57,7 +57,7 @@ const KINDS = {
     start: (environment) => certify({ ...SMALL, variedRuns: 8 }, environment),
     resume: ({ folder }, environment) => resumeCampaign(folder, environment),
   },
-  // Enough runs that many vary earlier ones.
+  // Enough runs that many are variations of earlier ones.
   hunt: search(hunt, RAFT, 150),
   'systematic exploration': search(explore, { ...RAFT, faults: 2 }),
   'exploration with dives': search(explore, RAFT, 40),
@@ -73,7 +73,10 @@ function endingOf(hasBugs: boolean): (hash: number) => Ending {
     hash % 5 === 0 ? 'thin-evidence' : hasBugs && hash % 3 === 0 ? failure(`Rule${hash % 11}`) : 'valid';
 }
 
-/** All but the names of folders, real time, and the order in which runs were counted. */
+/**
+ * The parts of a record to compare: everything except folder names, real time, and the order in which runs were
+ * counted.
+ */
 function outcomeOf({ verdict, finished, evidence, failures, hunt: state, exploration, ...record }: CampaignRecord) {
   const titles = (runs: readonly { title: string; verdict: string }[] = []) =>
     runs.map((run) => `${run.title} ${run.verdict}`).sort();
@@ -87,7 +90,8 @@ function outcomeOf({ verdict, finished, evidence, failures, hunt: state, explora
 }
 
 describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
-  // A proof ends at its first violation, and a certification then repeats nothing: what else they make depends on the order.
+  // Give proofs and certifications no bugs. A proof ends at its first violation, and a certification then stops
+  // repeating runs, so their set of runs would depend on the order of completion.
   const decide = endingOf(name !== 'proof' && name !== 'certification');
   const environment = (more: Partial<CampaignEnvironment> = {}) =>
     smallEnvironment({ pool: imaginaryPool(3, decide), ...more });
@@ -105,7 +109,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
       async (endings, jobs, failFast) => {
         const made: Ending[] = [];
         const pool = imaginaryPool(jobs, (_, { keeps }) => {
-          // An exploration looks ahead at a run that it then makes again.
+          // Do not count an exploration's look-ahead run, which it performs again later.
           if (keeps === 'never') return 'valid';
           made.push(endings[made.length % endings.length] as Ending);
           return made.at(-1) as Ending;
@@ -160,7 +164,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toContain('<failure');
   });
 
-  // Only its runs show how long a dive is, so shards cannot know where a number of runs ends.
+  // Dives cannot be sharded by a number of runs, because the length of a dive is known only after its runs.
   if (name === 'exploration with dives') return;
 
   it.each([2, 3])('merged from %i shards is the whole, and unknown at best without one of them', async (of) => {
@@ -202,7 +206,7 @@ it.each([
   expect(record.command).toBe(whole.command);
 });
 
-/** For a search of one run, which finds a violation and is stored. */
+/** A pool for a search of one run, which finds a violation and is stored. */
 const failingPool = () =>
   imaginaryPool(
     1,

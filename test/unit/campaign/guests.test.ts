@@ -87,7 +87,7 @@ it('cues favour rare disk steps', async () => {
       await cluster.wait(1);
     }
   });
-  // By their number alone, the votes would get a twentieth.
+  // If cues were chosen by frequency alone, syncs of the vote file would get only a twentieth of the hits.
   expect(hits.n2).toBeGreaterThan(hits.n1 / 4);
 });
 

@@ -22,7 +22,7 @@ function printed(campaign: Campaign): string {
   return lines.join('\n');
 }
 
-/** Does what a user does with the file that a campaign offers. */
+/** Accepts a campaign's proposed file of known failures as a user would: fills in the reasons, and reads it. */
 function accepted({ folder }: Campaign): KnownFailures {
   const file = join(folder, KNOWN_FILE);
   expect(() => readKnownFailures(file)).toThrow(/entry \d, "reason": must say why/);
@@ -88,7 +88,10 @@ describe('a run with a known failure', () => {
   const KNOWN = { rule: 'panic', checker: 'crashes', place: 'apply', reason: 'old' };
   type Seen = [checker: string, kind: string, place?: string];
 
-  /** The anomalies happen in this order. */
+  /**
+   * Sets aside the known failures among these anomalies, which happen in this order. Returns those that are left, and
+   * `after`.
+   */
   function newIn(seen: Seen[], list = [KNOWN as KnownFailures['failures'][number]]) {
     const checks = seen.map(([checker, kind, place], fromUs): RunRecord['checks'][number] => ({
       ...{ checker, verdict: 'invalid', summary: '', facts: {} },

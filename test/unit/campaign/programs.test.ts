@@ -22,7 +22,7 @@ import { imaginaryPool } from '../../support/campaign-runs.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
 const all = await loadCatalogue(undefined);
-/** Its clocks can jump on a machine without a compiler, too. */
+/** The process backend, declared to support clock jumps even on a machine without a compiler. */
 const backend: Backend = { ...processBackend, abilities: async () => abilitiesFor(undefined) };
 const catalogue = { ...all, backends: new Map([['process', backend]]) };
 const NODE = { system: 'maelstrom', systemOptions: { bin: process.execPath }, backend: 'process' };
@@ -140,7 +140,7 @@ describe('a hunt of programs', () => {
   const TIMING = { electionMs: 250, answerMs: 20 };
   const WARNING = { checker: 'messages', verdict: 'valid', caveat: 'warning', summary: 'Odd.' } as const;
 
-  /** Only runs with a pause get a warning, and only if `warns`. */
+  /** Hunts with fake runs. If `warns` is set, the runs with a `pause` nemesis get a warning. */
   async function hunted(warns: boolean, more: object = {}) {
     const requests: RunRequest[] = [];
     const pool = imaginaryPool(

@@ -42,7 +42,7 @@ export const leads = (atMs: number, node: string, term: number): RunEvent => ({
   status: { up: true, role: 'leader', leader: node, term },
 });
 
-/** An operation that succeeds, from and to. */
+/** The two events of an operation that is invoked at `fromMs` and succeeds at `toMs`. */
 export function done(fromMs: number, toMs: number, process: number, f: string, extra: Extra = {}): RunEvent[] {
   return [invoke(fromMs, process, f, extra), ok(toMs, process, f, extra)];
 }

@@ -92,7 +92,7 @@ describe('reportedStatus', () => {
     const other = status(12, 'n3', { term: 3 });
     expect(violations(...leads('n1', 2, 1, 3.5), ...leads('n2', 2, 8, 10.5), other)).toEqual(['two-leaders']);
     expect(violations(...leads('n1', 2, 1, 3.5), ...leads('n2', 3, 2, 4.5))).toEqual([]);
-    // A server may report that it leads together with the term of its successor, until it notices.
+    // A deposed leader may briefly report its old role together with its successor's term.
     expect(violations(...leads('n1', 2, 1, 1.5), ...leads('n2', 2, 1, 4.5), other)).toEqual([]);
   });
 
@@ -106,7 +106,7 @@ describe('reportedStatus', () => {
       summary: 'n1 and n2 both reported to be leader for 3.00 s, without terms that order them.',
       facts: { mostLeadersAtOnce: 2, leadersAtOnceMs: 3000 },
     });
-    // A constant is no term: a system without terms may report one.
+    // A term that never changes is ignored, because a system without terms may report a constant.
     expect(
       violations(...both.map((event) => ({ ...event, status: { up: true, role: 'leader', term: 1 } }) as RunEvent)),
     ).toEqual([]);

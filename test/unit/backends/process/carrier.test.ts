@@ -133,7 +133,7 @@ it.each(['cut', 'delay', 'loss', 'duplicate', 'reorder'] as const)(
       return [fault.probe, await settled(fault.undo())];
     };
     const late = await probesWith(clockOf(3000));
-    // The probe of a reordering ends at the first look that shows one.
+    // A reordering's probe stops as soon as it sees one, so its result depends on timing and is not compared.
     if (kind !== 'reorder') expect(late).toEqual(await probesWith(clockOf()));
     expect(late.map((probe) => probe.confirmed)).toEqual([true, true]);
   },

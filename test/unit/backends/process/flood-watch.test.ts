@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { LIMITS } from '../../../../src/backends/lines/limits.js';
 import { FloodWatch } from '../../../../src/backends/process/streams/flood-watch.js';
 
-/** What is found if a node writes so many lines and bytes in each of these seconds. */
+/** The watch's findings for a node that writes these numbers of lines and bytes, one pair per second. */
 function findingsOf(seconds: readonly (readonly [lines: number, bytes: number])[], busy: number): string[] {
   let nowUs = 0;
   const watch = new FloodWatch('n1', { nowUs: () => nowUs }, LIMITS, () => () => busy);

@@ -159,7 +159,7 @@ describe('the simulator', () => {
       reason: 'commitIndex 7 is beyond lastIndex 5',
       log: [
         'Error: commitIndex 7 is beyond lastIndex 5',
-        // No folder: the same run gives the same events on every machine.
+        // The stack has no directory names, so that a run gives the same events on every machine.
         expect.stringMatching(/^ {4}at Object\.step \(backend\.test\.ts:\d+:\d+\)$/),
       ],
     });

@@ -4,7 +4,7 @@ import { Random } from '../../../../src/core/kernel/random.js';
 import type { PowerDamage } from '../../../../src/core/ports/faults.js';
 import { describeDiskLoss } from '../../../../src/results/words/describe-disk-loss.js';
 
-/** All that stories say of a power failure after `act`, over many seeds. */
+/** Every distinct sentence, over many seeds, with which a story describes the losses of a power failure after `act`. */
 function told(damage: PowerDamage[], seconds: number, act: (system: FileSystem) => void): string[] {
   const sentences = Array.from({ length: 40 }, (_, seed) => {
     const system = new FileSystem();

@@ -71,7 +71,8 @@ describe('a simulated disk', () => {
       }),
       { seed: 1 },
     );
-    // Both cases must occur, or the property above is hardly tested.
+    // Some power failures must lose nothing, and others different amounts. Otherwise the property above is hardly
+    // tested.
     expect(lengths.has(0) && lengths.size > 5).toBe(true);
   });
 

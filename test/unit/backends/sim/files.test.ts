@@ -12,7 +12,7 @@ function write(files: Files, name: string, text: string, offset = 0) {
   return file;
 }
 
-/** The files of the folder as a new process finds them: "a=old b=new". A zero is a dot. */
+/** The files of the folder as a new process finds them: "a=old b=new". A zero byte is shown as a dot. */
 async function contents(cluster: ScriptedGuests): Promise<string> {
   let found = '';
   await cluster.start(cluster.n1, ({ files }) => {
@@ -29,7 +29,7 @@ async function contents(cluster: ScriptedGuests): Promise<string> {
   return found;
 }
 
-/** All that a power failure after `act` leaves, over many seeds. */
+/** Every distinct state of the files, over many seeds, that a power failure after `act` leaves. */
 async function outcomes(damage: readonly PowerDamage[], act: (files: Files) => void): Promise<string[]> {
   const found = new Set<string>();
   for (let seed = 1; seed <= 80; seed++) {

@@ -28,7 +28,7 @@ function* accept({ streams }: Machine): Generator<undefined, Stream> {
 
 interface Pair {
   readonly cluster: ScriptedGuests;
-  /** n1's end. */
+  /** n1's end of the connection. */
   readonly stream: Stream;
   readonly heard: { readonly n1: string[]; readonly n2: string[] };
 }

@@ -63,7 +63,8 @@ it("a server's figures are its start, its restart, its rate before the first fau
   for (const event of events) meter.onEvent(event);
   expect(meter.calibration()).toEqual({ startMs: 4000, restartMs: 1500, electionMs: 3000, answerMs: 10, rate: 50 });
 
-  // As with Redis, whose clients stay with a master that is cut off.
+  // A new leader is reported while the old one still serves, as with Redis, whose clients stay with a master that is
+  // cut off.
   const successor: RunEvent = { kind: 'status', timeUs: 8_000_000, node: 'n1', status: { up: true, role: 'leader' } };
   const split = new TimingMeter();
   const inOrder = [...events, successor, ...writeAt('n2', 8000)].sort((left, right) => left.timeUs - right.timeUs);

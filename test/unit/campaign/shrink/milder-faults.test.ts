@@ -4,7 +4,7 @@ import { allLinks, type Fault } from '../../../../src/core/ports/faults.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
-/** Takes the last of the milder faults until there is none. */
+/** Repeatedly replaces the fault by the last of its milder variants, until it has none. */
 function mildest(fault: Fault): Fault {
   const milder = milderThan(fault);
   for (const each of milder) expect(strengthOf(each)).toBeLessThan(strengthOf(fault));

@@ -29,7 +29,7 @@ describe("the checker of etcd's reports", () => {
         const random = new Random(seed);
         for (const corrupt of chosen) corrupt(report, random);
         const { verdict, operations } = await judge([...report.operations, ...report.watches]);
-        // With writes missing, the checker judges less, and says so.
+        // Skip reports with missing writes: the checker then judges only a part, and says so.
         if (verdict !== 'invalid' && /are missing|nothing to check/.test(operations.summary)) return;
         decided[verdict]++;
         expect(verdict).toBe(isValid(report, shape.versions) ? 'valid' : 'invalid');

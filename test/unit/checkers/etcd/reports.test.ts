@@ -12,10 +12,10 @@ import {
   txn,
 } from '../../../support/etcd-reports/records.js';
 
-/** A request. One with an object has these fields in its answer instead of the right ones. */
+/** A request, optionally with fields that override those of its correct answer. */
 type Asked = Input | readonly [Input, object];
 
-/** Requests one after another. */
+/** The records of these requests, executed one after another. */
 function recorded(...requests: Asked[]): object[] {
   const store = new Store(true);
   return requests.map((request, index) => {
@@ -30,7 +30,7 @@ const compact = (Revision: number): Input => ({ Type: 'compact', Compact: { Revi
 const listed = (Count: number, ...found: readonly (readonly [key: string, value: string, revision: number])[]) => ({
   Range: { KVs: found.map(([Key, Value, ModRevision]) => ({ Key, Value: { Value }, ModRevision })), Count },
 });
-/** Revisions 2 to 5. */
+/** Writes that create revisions 2 to 5. */
 const WRITES = [write('a', '1'), write('b', '2'), write('a', '3'), txn([remove('b'), put('c', '4')])];
 
 describe('a read of an older revision', () => {

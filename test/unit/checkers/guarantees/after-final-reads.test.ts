@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { afterFinalReads } from '../../../../src/checkers/guarantees/after-final-reads.js';
 import { guarantee } from '../../../../src/checkers/guarantees/checker.js';
 
-/** A set to which 1 and 2 were added. The last read, in this phase, returns only 1. */
+/**
+ * The verdict for a set to which 1 and 2 were added, and whose last read returns only 1. That read happens in `phase`.
+ */
 async function verdict(phase: 'load' | 'final') {
   const checker = afterFinalReads(guarantee('set-full'));
   const steps = [

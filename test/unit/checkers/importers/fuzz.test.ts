@@ -114,7 +114,7 @@ describe.each(Object.keys(SEEDS) as Format[])('a damaged history in %s', (format
       try {
         return imported(text, { format, size });
       } catch {
-        // If the text has several errors, the sizes of the pieces decide which one is found first.
+        // Do not compare the messages: if the text has several errors, the chunk size decides which one is found first.
         return 'refused';
       }
     };

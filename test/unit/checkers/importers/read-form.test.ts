@@ -56,7 +56,7 @@ describe('readForm', () => {
   it('reads JSON as JSON.parse does', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
-        // Long numbers become text, and -0 is 0.
+        // Skip the known differences from `JSON.parse`: long numbers are read as text, and -0 as 0.
         fc.pre(!/\d{16}|-0|[eE]/.test(JSON.stringify(value)));
         expect(readForm(JSON.stringify(value), 'json')).toEqual(JSON.parse(JSON.stringify(value)));
       }),

@@ -159,7 +159,7 @@ type Event =
   | { readonly process: number; readonly sent: Pair; readonly fails: boolean }
   | { readonly process: number; readonly pairs: readonly Pair[] };
 
-/** The rules, as slowly as they read. */
+/** A direct and slow implementation of the rules, to compare the checker with. */
 function dumbTwin(history: readonly Event[]): string[] {
   const sends = history.filter((event) => 'sent' in event);
   const acknowledged = sends.filter(({ fails }) => !fails);

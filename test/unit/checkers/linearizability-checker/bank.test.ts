@@ -134,8 +134,8 @@ describe('the contradiction in an illegal bank history', () => {
   for (let a = 0; a <= 5; a++) for (let b = 0; a + b <= 5; b++) states.push({ a, b, c: 5 - a - b });
 
   /**
-   * The history since that time. Only the outcomes of the `certain` operations are known. The other updates may have
-   * happened.
+   * The part of the history from `since` to `until`. Only the `certain` operations keep their outcomes. The other
+   * updates may or may not have happened.
    */
   function released(operations: BankHistory, certain: readonly number[], since: number, until: number): BankHistory {
     return operations.flatMap((operation, index): BankHistory => {

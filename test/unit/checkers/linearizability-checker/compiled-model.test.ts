@@ -174,11 +174,11 @@ describe('states', () => {
       expect(() => walk(model, 100_000, 10)).not.toThrow();
       expect(() => walk(model, 100_000, 1000)).toThrow('out of memory');
     }
-    // A single state with a long name.
+    // A single state with a long name exceeds the budget too.
     expect(() => compiled({ ...list, init: ['a'.repeat(50_000)] }, [], new MemoryBudget(10_000))).toThrow(
       'out of memory',
     );
-    // A single state with as many steps as there are inputs.
+    // So does a single state with a cached step for each of many inputs.
     const inputs = called(...Array(1000).keys());
     const still = compiled({ ...list, step: (state) => state }, inputs, new MemoryBudget(20_000));
     expect(() => inputs.map((_, each) => still.step(still.initial, each))).toThrow('out of memory');

@@ -42,8 +42,8 @@ function dominates(left: Plain, right: Plain): boolean {
 }
 
 /**
- * A simple counterpart that compares each new configuration with all others. If it replaces one that is a result, it
- * becomes a result too.
+ * A simple reference implementation that compares each new configuration with all others. A configuration that
+ * dominates a result becomes a result too.
  */
 function kept(all: readonly Plain[]): Plain[] {
   let living: Plain[] = [];

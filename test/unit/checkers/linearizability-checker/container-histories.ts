@@ -117,8 +117,8 @@ export function tangledHistory<Input>(
 }
 
 /**
- * Insertions that certainly happened, and removals, many of which did not return. Some of these have a result, which
- * they had if they happened.
+ * Generates insertions that certainly happened, and removals, many of which did not return. Some of those removals
+ * still have a result: they either happened with that result, or not at all.
  *
  * @returns a small history, and the operations that did not return
  */

@@ -266,7 +266,8 @@ describe("the analysis of a container's history", () => {
       'put',
       'test',
     );
-    // Two passes over the operations and one over their 8,193 events, and as many to sort the events.
+    // Two passes over the operations check the time limit 3 times each, and one over their 8,193 events 5 times.
+    // Sorting the events doubles that.
     expect(looks).toBe(2 * (2 * 3 + 5));
   });
 });

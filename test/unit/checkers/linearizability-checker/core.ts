@@ -6,9 +6,9 @@ import type { Random } from '../../../../src/core/kernel/random.js';
 import { isLinearizable } from './brute-force.js';
 
 /**
- * Whether the operations that a monitor names contradict each other if the outcomes of all others are unknown. (If the
- * model keeps results, the others either happened with their results or not at all.) `undefined` if the monitor does
- * not find the history illegal.
+ * Verifies a monitor's core, the operations that it names as the contradiction: they must be illegal even if the
+ * outcomes of all others are unknown. (With `answersKept`, the others either happened with their results or not at
+ * all.) `undefined` if the monitor does not find the history illegal.
  */
 export function coreIsIllegal<State, Input, Output>(
   model: Model<State, Input, Output>,

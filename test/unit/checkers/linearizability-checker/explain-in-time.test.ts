@@ -8,7 +8,7 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 
 test('an explanation that runs out of time does not search for origins afterwards', () => {
-  // The mutex is acquired twice without a release in between, after so many pairs that less than half of the list is
+  // The mutex is released twice in a row at the end. So many pairs come before that less than half of the list can be
   // reduced in time.
   const history: Operation<MutexInput, MutexOutput>[] = [];
   for (let at = 0; at < 60_000; at++) {
@@ -20,7 +20,8 @@ test('an explanation that runs out of time does not search for origins afterward
     });
   }
   history.push({ input: { f: 'release' }, output: true, call: 200_000, return: 200_001 });
-  // Each check of the time limit takes a millisecond. The limit is the time of the decision and a little more.
+  // A fake clock on which each check of the time limit takes a millisecond. The limit is a little more than the verdict
+  // alone needs.
   let looks = 0;
   const now = () => looks++;
   expect(check(mutex(), history, { now, explain: 0 }).verdict).toBe('illegal');

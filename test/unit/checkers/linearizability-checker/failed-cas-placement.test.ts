@@ -97,8 +97,8 @@ function inputsOf(random: Random, updates: number, few: boolean): Input[] {
 }
 
 /**
- * Updates whose given order may differ from the order in which they took effect, and observers. Most observers have a
- * place in the latter order.
+ * Generates updates and observers. The updates are listed in a legal order, which may differ from the order in which
+ * they took effect. Most observers fit into the order of effect.
  */
 function disordered(seed: number, size: { updates: number; observers: number; few: boolean }) {
   const random = new Random(seed);
@@ -178,12 +178,12 @@ describe('failed compare-and-sets', () => {
     const updates = [write(5, 0, 20), write(6, 0, 20), write(1, 0, 9), write(2, 14, 30)];
     expect(placed(updates, [not(1, 12, 13)]).found).toEqual([0, 2, 1, 4, 3]);
     expect(placed(updates, [not(1, 12, 13), not(6, 10, 10)]).found).toEqual([1, 2, 0, 5, 4, 3]);
-    // A value is not moved if it must come first, or if the next value is pinned to it.
+    // A value is not moved if it must come first, or if the next update is a compare-and-set that expects it.
     expect(placed(updates.with(1, write(6, 0, 1)).with(2, write(1, 2, 9)), [not(1, 12, 13)]).found).toEqual([
       1, 2, 0, 4, 3,
     ]);
     expect(placed(updates.with(2, replace(6, 1, 0, 9)), [not(1, 12, 13)]).found).toEqual([1, 2, 0, 4, 3]);
-    // If the next update is pinned to the forbidden value, no move is tried.
+    // No move is tried if the next update is a compare-and-set that expects the forbidden value.
     const next = placed(updates.with(3, replace(1, 2, 14, 30)), [not(1, 12, 13)]);
     expect([next.found, next.looks]).toEqual([undefined, 2]);
   });

@@ -105,7 +105,7 @@ describe('the frontier', () => {
     for (const inputs of [made, made.toReversed()]) {
       const frontier = new Frontier(casRegister(), null, 100);
       for (const input of inputs) frontier.call({ input, call: 0 });
-      // The compare-and-set wrote the first 1, because the write is needed for the second.
+      // The compare-and-set must explain the first read of 1, because the write is needed for the second.
       for (const operation of [read(1), write(2), read(1)]) {
         expect(frontier.return_(frontier.call(operation) as number)).toBe('legal');
       }

@@ -15,7 +15,10 @@ import { coreIsIllegal, monitored } from './core.js';
 import { type KeyValueHistory, type KeyValueShape, keyValueHistory, spoilKeyValue } from './key-value-histories.js';
 
 const CASES = 3_000;
-/** Number of histories for which the named operations are also checked by brute force, without most returns. */
+/**
+ * Number of histories whose core (the operations named as the contradiction) is also checked by brute force, with most
+ * returns removed.
+ */
 const CORES = 800;
 const UNIQUE = ['a;', 'b;', 'c;', 'd;', 'e;', 'f;', 'g;', 'h;', 'i;', 'j;', 'k;', 'l;', 'm;', 'n;', 'o;', 'p;'];
 
@@ -83,7 +86,7 @@ describe('a key-value store gets the same verdict as from a search through all o
   });
 
   it('with appends to any initial value', () => {
-    // The monitor leaves appends to a number to the search.
+    // Initial values, and how many histories the monitor must decide. It leaves appends to a number to the search.
     const monitored = [
       ['z', 702],
       ['a;', 666],
@@ -241,7 +244,7 @@ it('failed compare-and-sets among many concurrent values find their places witho
   for (let seed = 1; seed <= 100; seed++) {
     const shape = { operations: 1_000, clients: 3, crashes: 0, times: 60, put: 0.4, append: 0, cas: 0.3, delete: 0 };
     const history = keyValueHistory(seed, { ...shape, tokens });
-    // Not `check`, which would guess the order.
+    // Call the decider directly, because `check` would first guess the order.
     const decider = new PartitionDecider(
       keyValue(),
       partitionHistory(keyValue(), history, Int32Array.from(history.keys())),

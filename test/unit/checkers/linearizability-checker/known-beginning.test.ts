@@ -13,8 +13,8 @@ import { registerHistory, spoilRegister } from './histories.js';
 const OPTIONS = { most: 12, timeoutMs: 5000 };
 
 /**
- * Whether the named operations contradict each other, given the operations that had returned before them and any
- * outcome of all others.
+ * Whether the operations that `knownBeginning` names contradict each other, given the operations that had returned
+ * before them, and whatever the outcomes of all others.
  */
 function explains<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -54,7 +54,10 @@ function checked<State, Input, Output>(
   return { passes, run: (limits) => check(model, operations, { explain: 0, ...limits }).verdict !== 'unknown' };
 }
 
-/** Two keys with too much overlap for a guess. After them, no order is guessed. */
+/**
+ * Two keys whose operations overlap too much for their order to be guessed. After these, the checker stops guessing
+ * orders.
+ */
 function tooWide<const F>(f: F) {
   return Array.from({ length: 40 }, (_, value) => ({
     input: { f, key: `wide${value % 2}`, value },
@@ -109,8 +112,8 @@ const PATHS: Readonly<Record<string, Path>> = {
     run: (limits) => {
       const history = transactionsHistory('rw-register', SIZE / 4, 20, 0);
       const { verdict, untried } = checkTransactions(history, { model: 'rw-register', ...limits });
-      // The search for an order of the writes has only a part of the time, and lists the levels that it did not try
-      // completely.
+      // The search for an order of the writes gets only a part of the time. If that runs out, it lists the levels in
+      // `untried`.
       return verdict !== 'unknown' && untried.length === 0;
     },
   },

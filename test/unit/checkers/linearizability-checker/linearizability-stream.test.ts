@@ -300,7 +300,10 @@ describe('a stream', () => {
   });
 
   describe('if the state is not certain', () => {
-    /** The history begins with a lost write that no operation reads. The window is small. */
+    /**
+     * Streams a lost write whose value is never read, then `count` writes, and then `last`. The window holds only ten
+     * operations.
+     */
     const uncertain = (count: number, last: RegisterInput, output: RegisterOutput) => {
       const stream = new LinearizabilityStream<Scalar, RegisterInput, RegisterOutput, number>(casRegister(), {
         window: 10,
@@ -333,7 +336,9 @@ describe('a stream', () => {
 
   describe('if there are too many configurations', () => {
     const CLIENTS = 4;
-    /** Number of earlier elements. With so many, the state is certain just before the end. */
+    /**
+     * Number of elements that pass through the queue first. With this many, the state is certain just before the end.
+     */
     const FORGOTTEN = 17;
 
     /**

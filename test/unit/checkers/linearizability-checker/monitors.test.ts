@@ -95,7 +95,7 @@ describe('the time limit is checked regularly', () => {
   it('by the monitor of a counter that goes up and down, once in a few hundred operations', () => {
     const history = counterHistory(new Random(1), shape, { initial: 0, deltas: [1, -2], told: 0.3 });
     const { verdict, perLook } = looks(counter(), history);
-    // The monitor finds no sum out of reach, which proves nothing.
+    // The monitor finds no impossible sum. That does not prove the history legal, so it gives no verdict.
     expect(verdict).toBeUndefined();
     expect(perLook).toBeLessThan(1000);
     expect(perLook).toBeGreaterThan(100);

@@ -107,8 +107,8 @@ export function spoilMutex(random: Random, history: MutexHistory): MutexHistory 
 }
 
 /**
- * A legal history of owners with one operation at a time, except for a share of `overlaps`. Owners may continue after
- * an operation that never returned. `step` is as in {@link legalHistory}.
+ * A legal history of lock owners. Each has one operation in flight, except for a share `overlaps` of operations. An
+ * owner may continue after an operation that never returned. `step` is as in {@link legalHistory}.
  */
 function ownedHistory<Input, Output>(
   random: Random,

@@ -14,7 +14,7 @@ type Times = Pick<Operation<unknown, unknown>, 'call' | 'return'>;
 
 const never = Number.POSITIVE_INFINITY;
 
-/** A simple counterpart: sorts a list of all events. */
+/** A simple reference implementation, which sorts a list of all events. */
 function ranks(operations: readonly Times[]): Pick<PartitionHistory<unknown, unknown>, 'callRank' | 'returnRank'> {
   const events = operations.flatMap(({ call, return: returned = never }, op) => [
     { op, kind: 0, time: call },

@@ -53,7 +53,7 @@ describe('a history in the form for registers', () => {
     // The numbers are 0 for null, 1 for a, 2 for b, 3 for c and 4 for d.
     expect([...values]).toEqual([1, 2, 2, 1, 2, 3, 3, 4]);
     expect([expected[2], expected[5]]).toEqual([1, 2]);
-    // An update that was refused. This was unknown while it was running.
+    // The fourth operation is an update that was refused, which was not yet known while it was running.
     expect([...refused]).toEqual([0, 0, 0, 1, 0, 0, 0, 0]);
     expect([...returnRank.subarray(5)]).toEqual([NEVER, NEVER, NEVER]);
     expect(valueCount).toBe(5);
@@ -61,7 +61,7 @@ describe('a history in the form for registers', () => {
 
   it('numbers values by their first appearance, whatever they are', () => {
     const values: Scalar[] = [5, 'x', 0, 1, '1', -1, 1.5, 40, 41, 1e9, true, false, '', Number.NaN];
-    // These values include those around the end of the array for small numbers.
+    // Add values on both sides of the boundary at which the lookup array for small numbers ends.
     values.push(...Array.from({ length: 60 }, (_, index) => 290 + index));
     const view = seen([...values, null, ...values].map((value) => write(value)));
     const numbers = values.map((_, index) => index + 1);

@@ -46,7 +46,7 @@ describe('a stream of a register', () => {
       const random = new Random(seed);
       const shape = { operations: random.int(3, 8), clients: random.int(1, 4), times: random.int(4, 30) };
       const rates = { crashes: random.pick([0, 0, 0.2]), values, cas: random.pick([0, 0.3]) };
-      // Histories without refused compare-and-sets, because the stream may have to delay the decision about those.
+      // Remove refused compare-and-sets, because the stream may have to delay its verdict on those.
       const history = spoilRegister(seed, registerHistory(seed, { ...shape, ...rates })).filter(
         ({ output }) => output !== false,
       );
@@ -127,7 +127,8 @@ describe('a stream of a register', () => {
         expect(stream.return_(stream.call(write(value, 0)) as number)).toBe('legal');
         expect(stream.return_(stream.call(read(value)) as number)).toBe('legal');
       }
-      // If the compare-and-set ever took effect, it did so first.
+      // The lost compare-and-set expects 0, so it can only have taken effect before the writes. Reading its value now
+      // is illegal.
       expect(stream.return_(stream.call(read(100)) as number), `${others} others`).toBe('illegal');
     }
   });

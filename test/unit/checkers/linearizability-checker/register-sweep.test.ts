@@ -93,7 +93,7 @@ describe('a register sweep', () => {
       const outcome = sweep.run(400_000);
       expect(outcome?.verdict).toBe('legal');
       expect(outcome?.verdict === 'legal' && isLinearization(model, problem, outcome.order)).toBe(true);
-      // If the sweep names no return, it did not count the uses.
+      // `reached` is undefined only if the sweep never had to count the uses of crashed updates.
       expect(sweep.reached).toBeUndefined();
     }
   });
@@ -161,8 +161,8 @@ describe('a register sweep', () => {
       read(1, 4),
       write(2, 6, 7),
       read(1, 8),
-      // The compare-and-set must replace 5 by 3, because the write of 3 is needed after 7. But to use the write at once
-      // is cheaper.
+      // The compare-and-set must replace 5 by 3, because the write of 3 is needed after 7. But using that write at once
+      // has the lower price.
       crashed({ f: 'cas', expected: 5, value: 3 }, 10),
       write(5, 11, 12),
       write(3, 13, 100),

@@ -35,8 +35,8 @@ function problemFor(seed: number, model = casRegister()) {
 }
 
 /**
- * A history with few values and some lost updates. Its reads need these updates more often than they were called, or
- * less often.
+ * A history with few values and some lost updates. Its reads may need a lost update's value more often than it was
+ * written, or less often.
  */
 function wantedAgain(random: Random): RegisterHistory {
   const value = () => random.int(1, 2);
@@ -158,7 +158,8 @@ describe('the general search', () => {
       searchOf(partitionHistory(casRegister(), history, Int32Array.from(history.keys()))).run(Number.POSITIVE_INFINITY);
 
     it('starts again, and finds an order without the excess use', () => {
-      // The write of 1 that must return soon takes effect first. Then the last read needs the lost write a second time.
+      // The search first applies the write of 1 that must return soon. The last read then needs the lost write a second
+      // time, which forces a restart.
       const history = [write(1, 0), write(2, 10, 20), read(1, 30), write(1, 50, 90), write(3, 50, 95), read(1, 100)];
       expect(run(history)?.verdict).toBe('legal');
     });
@@ -202,7 +203,7 @@ describe('the general search', () => {
       const { returnRank } = partitionHistory(casRegister(), history, Int32Array.from(history.keys()));
       expect(run(history.filter((_, op) => op !== 1 && op !== 2))).toMatchObject({ verdict: 'illegal' });
       expect(run([write(1, 0), ...again])).toHaveProperty('reached');
-      // The write of 7 was not used too often, so its uses are not counted.
+      // The lost write of 7 was not used too often, so the search does not count its uses.
       expect(run(history)).toEqual({ verdict: 'illegal' });
       expect(returnRank[1]).toBe(NEVER);
     });

@@ -19,8 +19,8 @@ type View = NonNullable<ReturnType<typeof viewOf>>;
 const CASES = sized(1500, 4000);
 
 /**
- * A simple counterpart: for every result, it looks at all operations that may have written the value, and at all
- * updates in between.
+ * A simple reference implementation: for every result, it looks at all operations that may have written the value, and
+ * at all updates in between.
  */
 function stalest({ size, kinds, values, expected, callRank, returnRank }: View): StaleRead | undefined {
   const all = [...Array(size).keys()];

@@ -32,7 +32,7 @@ describe('a tree of places', () => {
       const tree = new MaximumTree(numbers.length);
       for (let step = 0; step < 30; step++) {
         const place = random.int(0, numbers.length - 1);
-        // All ranks are different.
+        // Adding `step` keeps the nonzero values distinct, as ranks are.
         const value = random.chance(0.3) ? 0 : 100 * random.int(1, 1_000) + step;
         numbers[place] = value;
         tree.set(place, value);

@@ -148,7 +148,7 @@ describe('the monitor of unique writes', () => {
       expect(monitored.monitor({ ...problemFor([read(value, 0, 1000), ...writes]), pulse() {} })?.verdict).toBe(
         'legal',
       );
-      // Another operation was called first.
+      // The same, but a write returns before the read is called, so the initial value can no longer be read.
       const [first, ...others] = [write(99, 0, 0.5), read(value, 2.5, 1000)];
       const late = [first as RegisterHistory[number], ...others, ...writes];
       const legal = value === null || value === 0 ? 'illegal' : 'legal';
@@ -161,7 +161,7 @@ describe('the monitor of unique writes', () => {
     const history: RegisterHistory = [{ input: { f: 'read' }, call: 0 }, write(1, 1), read(2, 3), read(1, 5)];
     const problem = partitionHistory(model, history, Int32Array.from(history.keys()));
     expect(monitored.monitor({ ...problem, pulse() {} })).toMatchObject({ failedAt: problem.returnRank[2] });
-    // Refused updates are checked last. One of them may have made the history illegal earlier.
+    // The monitor checks refused updates last. If one may have made the history illegal earlier, it names no return.
     const refused = { ...cas(7, 8, 0), output: false };
     for (const [place, failedAt] of [
       [0, undefined],

@@ -15,7 +15,7 @@ function configuration(random: Random, kinds: number): Configuration {
   return { pending, state: random.int(-3, 3), uses: Array.from({ length: kinds }, () => random.int(0, 3)) };
 }
 
-/** A simple counterpart: a list. */
+/** A simple reference implementation, based on a list. */
 class List {
   private readonly members: Configuration[] = [];
 

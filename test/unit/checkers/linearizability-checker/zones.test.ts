@@ -5,7 +5,7 @@ import { heldBy } from './held.js';
 
 const NONE = -1;
 
-/** Calls and returns one after another, each with the next rank. 0 is the initial value. */
+/** Feeds calls and returns to a tracker, each with the next rank. The register's initial value is 0. */
 class Events {
   readonly over: number[] = [];
   readonly zones: ZoneTracker;
@@ -174,7 +174,7 @@ describe('zones end', () => {
   });
 
   it('so memory does not grow with the history', () => {
-    // One value after another, and each replaced twice; numbers are used again.
+    // Writes one value after another, and replaces each twice by compare-and-set. The numbers of values are reused.
     const held = (length: number) => {
       const zones = new ZoneTracker({ capacity: 4 });
       let rank = 0;
@@ -216,7 +216,7 @@ describe('zones contradict each other', () => {
     zones.callWrite(1, 1, NONE, 0);
     zones.callWrite(3, 3, NONE, 1);
     expect(zones.returnWrite(1, 1, 0, 2)).toBe(undefined);
-    // A read of 1 is called at 3.
+    // Rank 3 is left for the call of a read of 1.
     expect(zones.returnWrite(3, 3, 1, 4)).toBe(undefined);
     zones.callWrite(2, 2, 1, 5);
     expect(zones.returnWrite(2, 2, 5, 6)).toBe(undefined);
@@ -240,7 +240,7 @@ describe('zones contradict each other', () => {
   it('because of the call of a write that never returned, once its value was read', () => {
     const zones = new ZoneTracker({ capacity: 4 });
     zones.callWrite(2, 2, NONE, 0);
-    // A read of 1 is called at 1.
+    // Rank 1 is left for the call of a read of 1.
     expect(zones.returnWrite(2, 2, 0, 2)).toBe(undefined);
     zones.callWrite(1, 1, NONE, 3);
     expect(read(zones, 1, 1, 4)).toBe(undefined);

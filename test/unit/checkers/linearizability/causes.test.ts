@@ -3,7 +3,10 @@ import { linearizability } from '../../../../src/checkers/linearizability/checke
 import { type CheckResult, LIKELY_CAUSE } from '../../../../src/core/contracts/checker.js';
 import type { Value } from '../../../../src/core/history/events.js';
 
-/** When it began in milliseconds, the node that answered, the function, and the value that was written or read. */
+/**
+ * An operation: its start in milliseconds, the node that answered, its function, and the value that was written or
+ * read.
+ */
 type Done = readonly [atMs: number, node: string, f: string, value: Value, key?: string];
 
 function check(history: readonly Done[], model: 'cas-register' | 'append-list' = 'cas-register'): CheckResult {

@@ -5,7 +5,7 @@ import type { Value } from '../../../../src/core/history/events.js';
 
 type Step = readonly [process: number, f: 'read' | 'write', value: Value];
 
-/** The result for these operations, one after the other, on a register that promises this. */
+/** Checks these operations, one after the other, against a register that promises this consistency. */
 async function judge(promise: Consistency, steps: readonly Step[]) {
   const checker = linearizability({ model: 'cas-register', promise });
   for (const [index, [process, f, value]] of steps.entries()) {

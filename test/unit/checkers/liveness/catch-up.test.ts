@@ -15,7 +15,7 @@ function fault(fromS: number, toS: number, act: 'inject' | 'heal', what: Fault, 
   return { kind: 'fault', ...times, id, nemesis: 'x', phase: act, fault: what, probe: { confirmed, detail: 'no' } };
 }
 
-/** A node may stand still for 40 s. */
+/** Feeds the events to a checker that allows a node 40 s without progress. */
 function watch(...events: RunEvent[]): CatchUp {
   const health = new Health();
   const checker = new CatchUp(health, ['n1', 'n2', 'n3'], 40_000);
@@ -102,7 +102,7 @@ it('a node that is not added again is a violation only if it got nothing while n
 describe('with traitors', () => {
   const treason = (...nodes: string[]): Fault => ({ kind: 'byzantine', nodes, behaviour: 'mute', against: [] });
 
-  /** The nodes n1, n2, … report these indexes to the end. */
+  /** The result if the nodes n1, n2, … report these commit indexes throughout the run. */
   function judged(indexes: readonly number[], ...faults: RunEvent[]) {
     const nodes = indexes.map((_, place) => `n${place + 1}`);
     const health = new Health();

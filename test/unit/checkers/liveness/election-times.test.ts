@@ -5,7 +5,10 @@ import { LEADER_WORDS } from '../../../../src/core/contracts/node-words.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
-/** Kills one leader every 10 s for `downMs`. The next leads after the given time. The limit is 1,050 ms. */
+/**
+ * Kills the leader every 10 s for `downMs`. Each successor is elected after the time in `electionsMs`. The limit is
+ * 1,050 ms.
+ */
 function timed(electionsMs: readonly number[], downMs = 5000): ElectionTimes {
   const health = new Health();
   const times = new ElectionTimes(health, 1e6, 0.15);

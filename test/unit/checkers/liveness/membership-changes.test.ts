@@ -21,14 +21,20 @@ function fault(id: number, what: Fault, phase: FaultEvent['phase'], [from, to]: 
 }
 
 interface Cluster {
-  /** What differs in the status of the leader n1 and of the learner n3, by seconds. Both logs end at 100. */
+  /**
+   * Overrides for the status of the leader n1 and of the learner n3 at a given second. By default, both logs end at
+   * index 100.
+   */
   readonly leader?: (seconds: number) => Partial<NodeStatus>;
   readonly learner?: (seconds: number) => Partial<NodeStatus>;
   readonly keepsLeader?: boolean;
   readonly others?: readonly RunEvent[];
 }
 
-/** n3 is removed at 1 s. Its promotion is asked for from 2 s on, and given up at `untilSeconds`. */
+/**
+ * Judges a run in which n3 is removed at 1 s. The harness requests its promotion from 2 s on, and gives up at
+ * `untilSeconds`.
+ */
 function judged(untilSeconds: number, { leader, learner, keepsLeader, others = [] }: Cluster = {}) {
   const events: RunEvent[] = [fault(1, REMOVAL, 'inject', [1, 1]), fault(1, REMOVAL, 'heal', [2, untilSeconds], false)];
   const level = { up: true, term: 1, commitIndex: 100, lastIndex: 100 };

@@ -169,7 +169,7 @@ it('earlier faults may still delay an election if each failed one makes the next
 });
 
 describe('on a real machine', () => {
-  /** An outage may take 8 s, a sync 166 ms, and a node may be silent for 416 ms. */
+  /** With these options, an outage may take 8 s, a sync 166 ms, and a node may be silent for 416 ms. */
   const REAL = { isReal: true, toleratedStallMs: 500 };
   const every = (stepMs: number, fromMs: number, toMs: number) =>
     Array.from({ length: (toMs - fromMs) / stepMs }, (_, index) => fromMs + index * stepMs);

@@ -6,7 +6,7 @@ import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { done, fail, info, invoke, ok } from '../events.js';
 import { imported } from '../importers/import.js';
 
-/** `read 3` as an operation that answered 3; `write 3` as one that asked for it. */
+/** Builds a sequential history. `['read', null, 3]` is a read that returned 3, and `['write', 3]` a write of 3. */
 function history(...operations: readonly (readonly [f: string, asked?: Value, answered?: Value])[]): RunEvent[] {
   return operations.flatMap(([f, asked, answered], index) => [
     invoke(10 * index, index, f, { ...(asked !== undefined && asked !== null && { value: asked }) }),

@@ -128,7 +128,7 @@ describe('checkInParallel', () => {
       'settled',
       'illegal',
     ]);
-    // More states than the first round visits, which runs on this thread.
+    // The first round runs on this thread and visits fewer states, so a worker must have done the rest.
     expect(result.partitions[2]?.states).toBeGreaterThan(20_000);
   });
 

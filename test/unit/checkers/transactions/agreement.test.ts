@@ -6,7 +6,7 @@ import { tinyHistory } from './tiny-histories.js';
 
 type Level = ExecutionShape['level'];
 
-/** What a store that keeps the first also keeps. */
+/** For each level of the test's store, the isolation levels that its histories must satisfy. */
 const KEPT: Readonly<Record<Level, readonly IsolationLevel[]>> = {
   'read-uncommitted': ['read-uncommitted'],
   'read-committed': ['read-uncommitted', 'read-committed'],

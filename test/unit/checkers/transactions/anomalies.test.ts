@@ -517,7 +517,7 @@ describe('uncertain facts lead to no anomaly', () => {
     const { anomalies, found, effort } = lists(...updates);
     expect(found['lost-update']).toBe(1);
     expect(found['G2-item']).toBeGreaterThan(0);
-    // Readers and writers are connected by a hub. Edges between all pairs would be 132.
+    // Readers and writers are connected through a hub vertex. Connecting all pairs would take 132 edges.
     expect(effort.edges).toBeLessThan(60);
     for (const { kind, transactions } of anomalies) {
       if (kind !== 'lost-update') expect(new Set(transactions).size, kind).toBeGreaterThan(1);

@@ -22,7 +22,7 @@ function cluster(compose: string | Buffer, files: Files = {}, shell = {}, servic
   return clusterOf(readProject([folderWith({ 'compose.yml': compose, ...files })], shell), services);
 }
 
-/** The one service `a`, with these attributes. */
+/** Reads a compose file whose only service, `a`, has these attributes. */
 function only(attributes: string, files?: Files, shell?: object) {
   const { members, leftOut } = cluster(
     `services:\n  a:\n    image: i\n    ${attributes.replaceAll('\n', '\n    ')}`,

@@ -13,7 +13,7 @@ const PROGRESS: Progress = {
   leader: { word: 'leader', node: 'n3' },
 };
 
-/** A stream that keeps what was written, and a clock turned by hand. */
+/** A stream that records what was written, and a clock that the test advances. */
 function screen(options: { isTTY: boolean; columns?: number }) {
   const written: string[] = [];
   const time = { ms: 0, nowMs: () => time.ms };

@@ -18,7 +18,7 @@ const EMPTY_DISK: Disk = {
 
 /** Three nodes in virtual time. */
 class Cluster {
-  /** Decides which messages arrive in place of one between nodes. */
+  /** Maps each message between nodes to the messages that arrive instead: none to drop it, two to duplicate it. */
   network: (message: Message) => Message[] = (message) => [message];
   private readonly answers = new Map<unknown, Body>();
   private lastId = 0;

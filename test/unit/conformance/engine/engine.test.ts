@@ -40,7 +40,7 @@ const second = (kind?: string) => (): CheckResult => ({
   anomalies: kind ? [{ kind, title: 'two have it', story: [], operations: [] }] : [],
 });
 
-/** Its holders keep the token when they pass it. */
+/** A broken specification, in which a node keeps the token when it passes it on. */
 function keeping(): Partial<Mapping> {
   const specification = token(3);
   const actions = specification.actions.map((action) => ({

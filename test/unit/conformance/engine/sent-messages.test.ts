@@ -40,7 +40,7 @@ describe('the set of sent messages', () => {
     for (let index = 1; index <= MOST / 2; index++) sent.add(mix32(index));
     receiveAll(sent, MOST + 1, MOST + 1);
     expect(sent.dropped).toBe(0);
-    // The Bloom filter takes a few of them for sent.
+    // The Bloom filter has a few false positives, which count as sent.
     expect(sent.unsent().length).toBeGreaterThan(0.95 * (MOST / 2));
   });
 

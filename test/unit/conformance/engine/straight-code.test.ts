@@ -18,7 +18,7 @@ const guard = (holds: () => boolean, place: number): Guard<object, unknown> => (
 afterEach(() => vi.unstubAllGlobals());
 
 describe.each(['allowed', 'forbidden'])('where code from strings is %s', (mode) => {
-  /** Compiled code is kept by its name, so each mode has its own. */
+  /** Calls `make` in the current mode. Compiled code is cached by name, so each mode passes its own name. */
   function inMode<Made>(make: (name: string) => Made): Made {
     if (mode === 'forbidden') vi.stubGlobal('Function', undefined);
     const made = make(`'${mode}"\n`);

@@ -10,14 +10,17 @@ const CONTEXT: PbftStepsContext = {
   ...{ nodes: nodeIds(4), authentication: 'macs', logWindow: 20, checkpointInterval: 5, inOrder: true },
 };
 
-/** Correct runs with a traitor, partitions and loss. The first has kills and takes every step. A restart excuses a missing batch. */
+/**
+ * Correct runs with a traitor, partitions and loss. The first has kills, and takes every step. The second has none,
+ * because a restart excuses a missing batch.
+ */
 const RUNS = [{ seed: 1 }, { seed: 3, faults: { kills: false } }].map((run) => {
   const events: TraceEvent[] = [];
   traceTraitors({ ...run, size: 4, options: { authentication: 'macs' } }, (event) => events.push(event));
   return { events };
 });
 
-/** Sending a message again changes no variable. */
+/** A breakage that no check can notice, because sending a message again changes no variable. */
 const WITHOUT_EFFECT = 'SendAgain does nothing';
 
 describe('the check of a correct run of PBFT', () => {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isDead, LABEL, labelsOf, ownerOf, thisProcess } from '../../../../../src/backends/docker/containers/labels.js';
 
-/** For the rest of the test, the code takes the path that it has for this operating system. */
+/** Overrides `process.platform` for the rest of the test. */
 function pretendPlatform(name: NodeJS.Platform): void {
   const real = process.platform;
   Object.defineProperty(process, 'platform', { value: name });

@@ -5,7 +5,7 @@ import { logLines } from '../../../../../src/backends/docker/containers/log-line
 const AT = '2026-12-19T18:10:50.123456789Z';
 const AT_MS = Date.parse('2026-12-19T18:10:50.123Z');
 
-/** One piece as the engine sends it: 1 is standard output, 2 standard error. */
+/** One frame of the engine's log stream. Stream 1 is standard output, and 2 is standard error. */
 function piece(stream: 1 | 2, text: string): Buffer {
   const content = Buffer.from(`${AT} ${text}`);
   const header = Buffer.alloc(8);

@@ -10,13 +10,13 @@ export class OneContainer {
   orders = 0;
   readonly diesAt = new Map<number, number>();
   starts = 0;
-  /** Called before the engine carries out one of these requests, for which it may take its time. */
+  /** Awaited before the engine carries out one of these requests, so that a test can delay it. */
   before: (request: 'kill' | 'unpause') => Promise<void> = async () => undefined;
 
   /** Called when the engine is asked for the container's state. */
   onInspect: () => void = () => undefined;
 
-  /** The process crashes. */
+  /** Crashes the server's process. */
   die(exitCode: number): void {
     if (this.state.Running) this.state = { ...this.state, Running: false, Paused: false, ExitCode: exitCode };
   }

@@ -35,7 +35,7 @@ describe("a server's process", () => {
 
   it('is reported if it crashed just before the kill, which its exit code shows', async () => {
     const { container, process, ends } = await started();
-    // After the harness found it running, and before the kill reaches it.
+    // Crash the server after the harness has seen it running, but before the kill reaches it.
     container.diesAt.set(container.orders + 1, 2);
     const token = await process.hold('down');
     expect(ends).toMatchObject([{ exitCode: 2 }]);

@@ -39,7 +39,7 @@ describe('faults of processes in Docker', () => {
     const { container, node, faults } = await started();
     const pause = await faults.inject({ kind: 'pause', nodes: ['n1'] });
     container.before = async (request) => {
-      // The other fault begins while the node is resumed, and the engine takes long to kill the node.
+      // A second fault begins while the node is being resumed, and the engine is slow to kill the node.
       if (request === 'unpause') void node.hold('down');
       else for (let turns = 0; turns < 5; turns++) await nextTurn();
     };
@@ -59,7 +59,7 @@ describe('faults of processes in Docker', () => {
         if (restart) return answers();
         const hold = await node.hold('down');
         restart = hold;
-        // The other fault releases the node just while the engine says that it is stopped.
+        // The second fault releases the node at the very moment when the engine reports it as stopped.
         container.onInspect = () => {
           container.onInspect = () => undefined;
           void node.release(hold);

@@ -16,7 +16,7 @@ const reached = (name: string, times: number, rarity?: Rarity): Reached => ({
   ...(rarity !== undefined && { rarity, by: 'kill:target=leader' }),
 });
 
-/** Coverage of a campaign whose runs reached these; each list is one run's. */
+/** The coverage of a campaign. Each argument lists the coverage points that one run reached. */
 function reachOf(...runs: Reached[][]): CampaignReach | undefined {
   const check = { checker: 'raft-steps', verdict: 'valid' as const, summary: '', anomalies: [], facts: {} };
   return sumOfReaches(runs.map((coverage, index) => reachOfRun([check, { ...check, coverage }], `run-${index + 1}`)));

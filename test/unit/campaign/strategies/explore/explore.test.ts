@@ -35,7 +35,7 @@ describe.each([{ faults: 2 }, {}])('an exploration with %o', (search) => {
 it('an exploration of one fault can go on with two', async () => {
   const earlier = await explored({ faults: 1 }, {});
   const { exploration, failures } = await explored({ faults: 2 }, { earlier });
-  // Four moves fit a step. Three of them stay, so that the next one may heal them or not.
+  // Each step has four possible faults. Three of them persist, which doubles the next step's choices: heal them or not.
   expect(earlier.exploration?.complete).toEqual({ faults: 1, schedules: 1 + 4 });
   expect(exploration?.complete).toEqual({ faults: 2, schedules: 1 + 4 + (3 * 8 + 4) });
   expect(failures).toHaveLength(33);

@@ -23,7 +23,7 @@ import { temporaryFolder } from '../../../../support/program.js';
 const catalogue = await loadCatalogue('.');
 const { signal } = new AbortController();
 
-/** By default it performs each run on this thread. */
+/** Runs a hunt, by default with all runs on this thread. */
 async function hunted(given: Partial<SearchOptions>, more: Partial<SearchEnvironment>) {
   const store = new ResultsStore(temporaryFolder());
   const environment = { catalogue, store, signal, pool: new RunPool(0, catalogue), ...more };
@@ -89,7 +89,8 @@ describe('the runs of a hunt', () => {
       },
     );
     const { file } = await hunted({}, { pool, runs: 500 });
-    // Each run has reached something new, but variations of the long ones would slow the hunt down.
+    // Every run reached something new, but the long ones are not kept as leads: their variations would slow the hunt
+    // down.
     expect(file.leads).toHaveLength(500 - long.length);
     expect(long.length).toBeLessThan(20);
     const durationsMs = long

@@ -189,7 +189,7 @@ function checkContradiction<State, Input, Output>(
 ): void {
   const { answers, operations: told, key } = result;
   if (result.verdict !== 'violated' || answers === undefined) return;
-  // All times are different, so an operation keeps its place in its process if its return is removed.
+  // Give all operations distinct times, so that each keeps its position in its process when its return is removed.
   const end = (operation: Operation<Input, Output>) => operation.return ?? Number.POSITIVE_INFINITY;
   const inTime = [...operations].sort((a, b) => a.call - b.call || (end(a) === end(b) ? 0 : end(a) - end(b)));
   const spread = operations.map((operation): Operation<Input, Output> => {

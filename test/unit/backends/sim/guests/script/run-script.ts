@@ -14,7 +14,7 @@ export function writeProgram(files: Readonly<Record<string, string>>): string {
   return join(folder, Object.keys(files)[0] as string);
 }
 
-/** Gives one process ten seconds, and these pieces of input. */
+/** Runs the program as one process for ten virtual seconds, with these chunks of input. */
 export async function runScript(program: GuestProgram, { seed = 1, input = [] as string[] } = {}) {
   const guests = new ScriptedGuests(seed);
   const { n1 } = guests;
@@ -25,7 +25,7 @@ export async function runScript(program: GuestProgram, { seed = 1, input = [] as
       const guest = program.start(machine);
       const turn = (): Halt => {
         halt = guest.turn();
-        // The simulator would end the run.
+        // Report these halts as a normal exit, because the simulator would otherwise abort the run.
         return halt.kind === 'unsupported' || halt.kind === 'spun' ? { kind: 'exited', code: 0 } : halt;
       };
       return { turn, dispose: () => guest.dispose() };

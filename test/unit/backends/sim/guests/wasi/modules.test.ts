@@ -21,7 +21,7 @@ const forever = (...code: Code) => [OP.loop, VOID, ...code, OP.br, 0, OP.end];
 const exitWith = (...code: Code) => [...code, OP.call, EXIT];
 const grow = (pages: number) => [...constant(pages), OP.memoryGrow, 0];
 
-/** A command with one function, which does the first of `cases` if it has one argument, the second if it has two, … */
+/** Assembles a WASI command with one function. Started with n arguments, it executes the nth of `cases`. */
 function assemble({ cases = [] as Code[], imports = [] as Code[], memory = [0, 1], start = '_start' }): Uint8Array {
   const count = [...constant(0), 0x28, 2, 0];
   const chosen = cases.flatMap((code, index) => [...count, ...constant(index + 1), OP.equal, ...when(...code)]);
