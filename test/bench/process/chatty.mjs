@@ -1,4 +1,4 @@
-// A node of `echo` that also sends so many messages a second to the other nodes. Usage: node chatty.mjs RATE
+// A node of `echo` that also sends RATE messages a second to the other nodes. Usage: node chatty.mjs RATE
 import { createInterface } from 'node:readline';
 
 const rate = Number(process.argv[2]);

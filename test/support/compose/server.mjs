@@ -1,4 +1,5 @@
-// Registers in the memory of the host `primary`, to which the others forward. It does not start in a wrong image.
+// A server of registers. The host `primary` keeps them in memory, and the others forward requests to it. The server
+// refuses to start in a wrong image.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';

@@ -171,7 +171,7 @@ describe('the relay', () => {
     await slowDown({ meanMs: 300, jitterMs: 0 }, NONE);
     expect(await roundTripMs()).toBeGreaterThan(299);
     await relay.setRoutes([]);
-    // On a busy machine, some round trips take longer.
+    // Retry, because some round trips take longer on a busy machine.
     await until(async () => (await roundTripMs()) < 100);
     near.destroy();
     await slowDown(NONE, NONE);

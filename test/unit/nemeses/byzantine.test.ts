@@ -56,7 +56,7 @@ describe('the traitors of a run', () => {
   it('include the first leader in more than half of all runs', () => {
     const withFirst = Array.from({ length: 200 }, (_, seed) => traitorsIn(rounds(1, 4, seed))[0] === 'n1');
     const share = withFirst.filter((isFirst) => isFirst).length / withFirst.length;
-    // Expected: 1/2 + 1/2 · 1/4.
+    // The expected share is 1/2 + 1/2 · 1/4 = 0.625.
     expect(share).toBeGreaterThan(0.5);
     expect(share).toBeLessThan(0.75);
   });

@@ -16,7 +16,7 @@ export interface TwinResult {
   readonly broken: readonly string[];
 }
 
-/** A simple counterpart of `explore`: it keeps whole states as texts, without numbering values. */
+/** A simple reference implementation of `explore`. It keeps whole states as strings, without interning values. */
 export function exploreNaively(
   specification: Specification<unknown, Addressed, unknown>,
   symmetry: boolean,

@@ -5,7 +5,7 @@ import { repeatIfUnlucky, searchFor } from '../../support/repeat-run.js';
 
 type Outcome = DoubtReason | 'valid' | 'invalid';
 
-/** The number of runs that `repeat` makes if their outcomes are these, and valid from then on. */
+/** How many runs `repeat` performs if the first runs have these outcomes, and all later ones are valid. */
 async function runsOf(repeat: typeof repeatIfUnlucky, backend: string, outcomes: readonly Outcome[]): Promise<number> {
   const warn = vi.spyOn(console, 'warn').mockReturnValue();
   onTestFinished(() => warn.mockRestore());

@@ -4,7 +4,7 @@ import { CLUSTER_FILE, changeMembers } from '../../../src/systems/etcd/membershi
 
 const url = (node: string) => `http://${node}:2380`;
 
-/** The leader n1 of a cluster, with the answers of etcd 3.4. It executes what it is asked for. */
+/** A fake leader n1 that executes membership requests, and answers as etcd 3.4 does. */
 function clusterOf(...nodes: readonly string[]) {
   const asked: unknown[] = [];
   let members = nodes.map((name, index) => ({ ID: `1${index}`, name, peerURLs: [url(name)], isLearner: false }));

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Reply, Requests } from '../../../src/core/ports/requests.js';
 import { moveLeader } from '../../../src/systems/etcd/transfer.js';
 
-/** The leader n1 with the answers of etcd 3.4, of which `move` is its answer to the transfer. */
+/** A fake leader n1 that answers as etcd 3.4 does. `move` is its answer to the transfer. */
 function leaderThat(move: Reply, status: Reply = { kind: 'refused', error: 'down' }) {
   const asked: unknown[] = [];
   const members = [

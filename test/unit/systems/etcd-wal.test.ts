@@ -98,7 +98,7 @@ describe('the logs and write-ahead logs of etcd as a trace of Raft', () => {
   });
 });
 
-/** The same file in which the command at the last write of k1 has another value, with checksums that fit. */
+/** A copy of the file in which the last command that mentions k1 is changed, with its checksums recomputed. */
 function withOtherCommand(bytes: Buffer): Uint8Array {
   const altered = Buffer.from(bytes);
   altered[altered.lastIndexOf('k1') + 1] = '7'.charCodeAt(0);

@@ -48,7 +48,7 @@ describe('the debug logs of NATS as traces of its Raft groups', () => {
       /^The servers' logs agree with Raft's specification \(2 Raft groups, \d+ steps, \d rules?\)\. Not checked, or only in part: \d+ rules\.$/,
     );
     for (const rule of ['VoteOnce', 'ElectionSafety']) expect(facts).toHaveProperty(`checked ${rule}`);
-    // The logs of the meta group do not tell its votes.
+    // The logs of the meta group do not record its votes, so BecomeLeader is checked only in part.
     expect(facts).toHaveProperty('in part: BecomeLeader');
     expect(facts).not.toHaveProperty('checked BecomeLeader');
   });

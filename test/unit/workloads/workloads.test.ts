@@ -173,7 +173,10 @@ describe('workload queue', () => {
 });
 
 describe('workload transfer', () => {
-  /** The workload's operations on a cluster that loses the first opens and executes everything else at once. */
+  /**
+   * The workload's operations on a cluster in which the first `lostOpens` opens time out, and everything else succeeds
+   * at once.
+   */
   function served(given: object, lostOpens = 0): Operation[] {
     const run = start(transfer, given, 3);
     const operations: Operation[] = [];

@@ -23,7 +23,10 @@ export function traceChaos(options: ChaosOptions, observe: (event: TraceEvent) =
   });
 }
 
-/** Like {@link traceChaos}, with `count` traitors. They turn one after another, each with another behaviour. */
+/**
+ * Like {@link traceChaos}, with `count` traitors. They become traitors one after another, each with a different
+ * behaviour.
+ */
 export function traceTraitors(
   options: ChaosOptions & { readonly size: number },
   observe: (event: TraceEvent) => void,

@@ -16,8 +16,8 @@ async function judged(checker: Checker, events: readonly TraceEvent[]): Promise<
 }
 
 /**
- * The verdicts of both checkers: with the events in their real order, with the same events but without the promise that
- * they are in order, and with one node's events after another's.
+ * The verdicts of both checkers for three readings of the events: in their real order, in that order but without
+ * telling the checkers so, and sorted by node.
  */
 async function readings(
   events: readonly TraceEvent[],

@@ -35,7 +35,7 @@ const decides = (by: string[], sequence = 5, digest = digestOf(sequence)): Line 
 const batch: readonly Line[] = [receive('n4', 'n1', { type: 'Batch', requests: requestsOf('d5') }), learns('n4', 'd5')];
 const next = receive('n4', 'n1', status('n1'));
 
-/** n4 left for view 1 while the others ordered sequence number 5. */
+/** n4 alone moved on to view 1, while the others ordered sequence number 5. */
 const ALONE: readonly Line[] = [
   ...orders(4),
   ...orders(5, { among: ['n1', 'n2', 'n3'] }),
@@ -92,7 +92,7 @@ describe('decisions learnt from other replicas, in the steps of PBFT', () => {
       [...ALONE, send('n3', 'n4', decided('n3', 6))],
       'only decisions that it had executed',
     );
-    // A DECIDED message may leave late, because it waited for the disk.
+    // A DECIDED message may be sent late, because it waited for a sync.
     await steps([...ALONE, send('n3', 'n4', decided('n3', 4))]);
   });
 

@@ -6,7 +6,7 @@ const change = (view: number, stable = 0): SignedViewChange => ({
   ...{ view, stable, replica: 1, history: '', prepared: [], prePrepared: [] },
 });
 
-/** The memory of a replica in view `current` that received these VIEW-CHANGEs. */
+/** What a replica in view `current` remembers after it has received these VIEW-CHANGEs. */
 function heard(changes: readonly SignedViewChange[], current = 0): HeardViewChanges {
   const all = new HeardViewChanges();
   for (const each of changes) all.hear(each, current);

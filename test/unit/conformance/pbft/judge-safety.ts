@@ -22,7 +22,7 @@ export const BEGINNING: readonly Line[] = [...STARTS, ...orders(1), ...orders(2)
 
 const kinds = ({ anomalies }: CheckResult) => [...new Set(anomalies.map(({ kind }) => kind))];
 
-/** Expects that these lines break no rule, in their real order and with one node's events after another's. */
+/** Expects that these lines break no rule, both in their real order and sorted by node. */
 export async function holds(...lines: readonly Line[]): Promise<void> {
   const events = eventsOf([...BEGINNING, ...lines]);
   const results = [
@@ -37,7 +37,9 @@ export async function holds(...lines: readonly Line[]): Promise<void> {
   }
 }
 
-/** Expects that these lines break exactly these rules, the most serious first, in any order of reading. */
+/**
+ * Expects that these lines break exactly these rules, the most serious first, in whichever order the events are read.
+ */
 export async function breaks(rules: string | string[], ...lines: readonly Line[]): Promise<void> {
   const events = eventsOf([
     ...BEGINNING,

@@ -22,7 +22,7 @@ export async function judgeEvents(events: readonly TraceEvent[], assumed: Assume
 
 const kinds = ({ anomalies }: CheckResult) => [...new Set(anomalies.map(({ kind }) => kind))].sort();
 
-/** The results for the events in their real order, and with one node's events after another's. */
+/** The results for the events in their real order, and sorted by node. */
 async function readings(lines: readonly Line[], assumed: Assumed): Promise<CheckResult[]> {
   const events = eventsOf([
     ...BEGINNING,
@@ -37,7 +37,7 @@ async function readings(lines: readonly Line[], assumed: Assumed): Promise<Check
   ];
 }
 
-/** Expects that these lines are legal steps after the beginning, in any order of reading. */
+/** Expects that these lines are legal steps after `BEGINNING`, in whichever order the events are read. */
 export async function steps(lines: readonly Line[], assumed: Assumed = {}): Promise<void> {
   for (const result of await readings(lines, assumed)) {
     expect(result.anomalies.map(({ title }) => title)).toEqual([]);

@@ -49,10 +49,10 @@ type Message = { readonly type: string };
 const typeOf = ([, step]: Line) => ('message' in step ? (step.message as Message).type : step.name);
 const isOf = (node: string, name: string) => (line: Line) =>
   line[0] === node && (line[1].name === name || typeOf(line) === name);
-/** Changes the steps of this node and name. */
+/** Overrides fields in every step of this node that has this name. */
 const withChanged = (lines: readonly Line[], node: string, name: string, over: object): Line[] =>
   lines.map((line) => (isOf(node, name)(line) ? ([line[0], { ...line[1], ...over }] as Line) : line));
-/** The lines up to and including the first one of this node and name. */
+/** The lines up to and including this node's first step with this name. */
 const until = (lines: readonly Line[], node: string, name: string) =>
   lines.slice(0, lines.findIndex((line) => isOf(node, name)(line)) + 1);
 /** The node receives another message. Before that, it must have taken all steps that earlier messages require. */
@@ -542,7 +542,8 @@ describe('checkpoints', () => {
   it('HandleCheckpoint: a checkpoint becomes stable as soon as it can', async () => {
     const upTo = until(four, 'n2', 'StabilizeCheckpoint').slice(0, -1);
     await diverges('HandleCheckpoint', [...upTo, next('n2')], 'only to declare checkpoint 4 stable');
-    // The traitor n3 may have sent another digest before, when the checkpoint was too far ahead to be counted.
+    // With n3 as a traitor, the step is not required: n3 may have sent another digest earlier, when the checkpoint was
+    // too far ahead to be counted.
     await steps([turns('n3'), ...upTo, next('n2')]);
     // The CHECKPOINTs arrive before n2 has taken the checkpoint itself.
     const early = [
@@ -735,7 +736,8 @@ describe('new views', () => {
       await steps([turns('n4'), ...left, ...asked, ...later, ...begins, ...told]);
       await steps([turns('n4'), ...left, ...asked, ...begins, ...told, ...later, ...told]);
     }
-    // n4 did not send this VIEW-CHANGE. The checker notices that only if it remembers all different ones that n4 sent.
+    // n4 did not send this VIEW-CHANGE. The checker notices that only while it remembers every distinct one that n4
+    // sent.
     const unknown = multicast(
       primary,
       newView(1, [changes[0], changes[1], viewChange('n4', 1, 2)] as object[], THIRD),

@@ -1,7 +1,7 @@
 import type { PbftStep, RequestRef, SlotRef } from '../../../../src/core/history/pbft/steps.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
 
-/** A step of a node. Its time follows from its place in the trace. */
+/** A step of a node. Its time follows from its position in the trace. */
 export type Line = readonly [node: string, step: PbftStep];
 
 export const NODES = ['n1', 'n2', 'n3', 'n4'];
@@ -155,8 +155,8 @@ export function multicast(node: string, message: object, to: readonly string[] =
 }
 
 /**
- * Each node receives the message of each speaker. As soon as it has received enough of them, it takes the steps of
- * `then`.
+ * Each of `nodes` receives the message of each of `speakers`. As soon as a node has received enough messages, it takes
+ * the steps of `then`.
  */
 function exchange(
   nodes: readonly string[],

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { checkQuintTrace } from '../../../../src/conformance/quint/check-quint-trace.js';
 import { check, specified, written } from './support.js';
 
-/** Name, type, the value in Quint, JSON that means it, and JSON that is no such value. */
+/** Each case has a name, a type, a value in Quint, JSON forms of that value, and JSON that is not of that type. */
 const CASES: readonly [string, string, string, readonly unknown[], readonly unknown[]][] = [
   ['number', 'int', '-12', [-12, '-12', { '#bigint': '-12' }], [1.5, 'twelve', true, null, 2 ** 60]],
   ['text', 'str', '"12"', ['12'], [12]],

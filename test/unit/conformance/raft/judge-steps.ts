@@ -85,7 +85,10 @@ export const applies = (node: string, from: number, ...entries: EntryRef[]): Lin
 export const E1: EntryRef = { term: 1, digest: 0 };
 export const E2: EntryRef = { term: 1, digest: 11 };
 
-/** n1 wins term 1 with the vote of n2 and commits two entries with it. n3 has not received any message. */
+/**
+ * The legal beginning: n1 wins term 1 with the vote of n2, and commits two entries with n2. n3 has not received any
+ * message.
+ */
 export const LEGAL: readonly Line[] = [
   ...NODES.map((node) => init(node)),
   become.candidate('n1', 1),

@@ -2,7 +2,7 @@ import { raftSafety } from '../../../../src/conformance/raft/safety/raft-safety.
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RaftStep, TraceEvent } from '../../../../src/core/history/trace.js';
 
-/** A step of a node. Its time follows from its place in the trace. */
+/** A step of a node. Its time follows from its position in the trace. */
 export type Line = readonly [node: string, step: RaftStep];
 
 export const NODES = ['n1', 'n2', 'n3'];
@@ -82,7 +82,9 @@ export function replicate(
   ];
 }
 
-/** The follower's part of {@link replicate}, until the leader receives the acknowledgement. n3 has no vote in term 1. */
+/**
+ * The follower's part of {@link replicate}, until the leader receives the acknowledgement. n3 has not voted in term 1.
+ */
 export function follow(
   leader: string,
   follower: string,

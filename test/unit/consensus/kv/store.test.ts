@@ -186,7 +186,7 @@ describe('replicas that applied the same log', () => {
 });
 
 describe('the hash of the state', () => {
-  /** The hash of a new state machine that is created from the whole state as text. */
+  /** The hash computed from scratch: serializes the whole state, and decodes it into a new state machine. */
   const hashFromText = (machine: StateMachine) => StateMachine.decode(machine.encode().data, options).hash;
 
   it('equals the hash of the whole state after each command', () => {

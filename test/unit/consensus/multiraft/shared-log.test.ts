@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { SharedLog } from '../../../../src/consensus/multiraft/shared-log.js';
 import type { DurableRecord, Effect } from '../../../../src/core/contracts/protocol.js';
 
-/** A disk that carries out what the log asks for. */
+/** A fake disk that executes the log's writes. */
 class Disk {
   records: DurableRecord[] = [];
   rewrites = 0;

@@ -8,7 +8,7 @@ const record = fc.oneof(
   fc.record({ kind: fc.constant('entry'), term: fc.nat(), command: fc.jsonValue() }),
   fc.record({ kind: fc.constant('state'), text: fc.string({ unit: 'binary', maxLength: 600 }) }),
 );
-// JSON has no -0.
+// Pass the records through JSON first, because JSON turns -0 into 0.
 const records = fc.array(record, { maxLength: 12 }).map((list) => JSON.parse(JSON.stringify(list)) as object[]);
 const someRecords = records.filter((list) => list.length > 0);
 

@@ -60,7 +60,7 @@ describe('the known bugs', () => {
       'src/consensus/node/wal.ts',
       'src/systems/pbft/client.ts',
     ].flatMap((file) =>
-      // The host passes on the count that a protocol's status has.
+      // Allow `bugEffects`: the host only passes this count on from a protocol's status.
       read(file)
         .split('\n')
         .flatMap((line) => (naming.test(line.replaceAll('bugEffects', '')) ? `${file}: ${line}` : [])),

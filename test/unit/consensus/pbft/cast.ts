@@ -59,7 +59,7 @@ export class Cast {
     return this.authenticator(replica).sign<ViewChange>({ type: 'ViewChange', view, replica, ...certificates });
   }
 
-  /** Whether `node` accepts the statement as one of its author. */
+  /** Whether `node` accepts the statement as authentic. */
   isAuthenticTo(node: NodeId, message: PbftMessage): boolean {
     return 'replica' in message && this.authenticator(node).isAuthentic(message as Statement);
   }

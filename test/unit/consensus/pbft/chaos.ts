@@ -128,7 +128,7 @@ export function runChaos(options: ChaosOptions): ChaosResult {
   };
 }
 
-/** The replicas that do not reach, within ten seconds, what f+1 of the honest ones have executed. */
+/** The honest replicas that do not catch up, within ten seconds, with what f+1 honest replicas have executed. */
 function leftBehind(world: PbftWorld, honest: readonly NodeId[]): NodeId[] {
   const executedBy = (id: NodeId) => world.core(id).status().commitIndex ?? 0;
   const goal = honest.map(executedBy).sort((left, right) => right - left)[mostTraitors(world.ids.length)] ?? 0;

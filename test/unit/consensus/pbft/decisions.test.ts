@@ -87,7 +87,7 @@ describe.each(AUTHENTICATIONS)('a replica that waits alone for a later view, wit
 
   it('takes checkpoints, which count towards a quorum', () => {
     const lonely = new Lonely({ authentication, checkpointInterval: 2, logWindow: 4 });
-    // Without the CHECKPOINTs of n4, the others have no quorum.
+    // Drop n3's CHECKPOINTs, so that the others need n4's for a quorum.
     lonely.world.onSend = (sent) => (sent.from === 'n3' && sent.message.type === 'Checkpoint' ? undefined : sent);
     for (let sequence = 2; sequence <= 9; sequence++) {
       lonely.ask();

@@ -175,7 +175,7 @@ describe.each(AUTHENTICATIONS)('replicas with %s, sent what no correct replica s
         proved++;
         return authentic;
       } catch {
-        // Such a message cannot be signed.
+        // The message is too malformed to be signed, so send it as it is.
         return message;
       }
     });

@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { AUTHENTICATIONS } from '../../../../src/consensus/pbft/index.js';
 import { PbftWorld } from './world.js';
 
-/** The batches that n4 executes after it alone prepared a batch in view 0 and view 1 orders another batch there. */
+/**
+ * Only n4 prepares a batch in view 0, and view 1 orders another batch at that sequence number. Returns the batches that
+ * n4 executes.
+ */
 function executedAfterOrphan(
   authentication: (typeof AUTHENTICATIONS)[number],
   ...mutants: string[]

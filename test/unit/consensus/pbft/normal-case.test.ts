@@ -60,7 +60,7 @@ describe.each(AUTHENTICATIONS)('PBFT with %s', (authentication) => {
     world.boot('n4');
     world.run(500);
     for (const sent of proposals) world.deliver(sent);
-    // The latest checkpoint is 20, and L is 8.
+    // The latest checkpoint is 20 and the log window L is 8, so nothing up to 12 may be accepted.
     expect(accepted.filter((sequence) => sequence <= 12)).toEqual([]);
     expect(accepted).not.toEqual([]);
   });

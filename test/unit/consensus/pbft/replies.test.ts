@@ -14,7 +14,7 @@ describe.each(AUTHENTICATIONS)('replies of PBFT with %s', (authentication) => {
       const message = step.message as { type: string; sequence: number };
       if (message.type === 'Commit') committed.set(node, Math.max(committed.get(node) ?? 0, message.sequence));
     };
-    // COMMITs come before PREPAREs there, so that all is decided at once.
+    // Delay the PREPAREs to n4 until after the COMMITs, so that n4 prepares and commits in one step.
     world.onSend = (sent) => {
       if (sent.to !== 'n4' || sent.message.type !== 'Prepare') return sent;
       world.at(world.nowUs + 20_000, () => world.deliver(sent));

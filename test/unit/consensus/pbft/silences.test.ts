@@ -26,7 +26,10 @@ describe.each(AUTHENTICATIONS)('with %s', (authentication) => {
     { size: 4, traitors: ['n1'], victims: ['n4'] },
     { size: 7, traitors: ['n1', 'n2'], victims: ['n6', 'n7'] },
   ])('replicas that missed 22 batches among $size', ({ size, traitors, victims }) => {
-    /** The traitors' votes have made checkpoint 20 stable. No further request comes. */
+    /**
+     * A cluster whose victims restart after missing 22 requests. The traitors' votes have made checkpoint 20 stable,
+     * and no further request arrives.
+     */
     function behind(isWithheld: (message: PbftMessage) => boolean, ...mutants: string[]): PbftWorld {
       const world = worldOf(size, {}, mutants);
       for (const id of victims) world.crash(id);

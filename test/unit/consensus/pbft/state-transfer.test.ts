@@ -9,7 +9,10 @@ function piece(offset: number, data: string, of: Partial<StateChunk> = {}): Stat
   return { type: 'StateChunk', sequence: 8, digest: 'd', proof: [], offset, data, done: false, ...of };
 }
 
-/** A transfer that has asked n2. `looks(count)` polls it repeatedly, and returns its requests. */
+/**
+ * A state transfer that has sent its first request, to n2. `looks(count)` polls it `count` times, and returns its
+ * requests.
+ */
 function asking() {
   const transfer = new StateTransfer(PEERS);
   const look = () => transfer.poll(3);

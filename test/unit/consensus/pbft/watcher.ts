@@ -9,8 +9,8 @@ import type { Asked } from './world.js';
 type Execute = Extract<BuiltInStep, { name: 'Execute' }>;
 
 /**
- * Checks during a run that correct replicas agree and that clients accept only true results. It is a simple counterpart
- * of trace conformance and of the checkers of histories. It executes the replicas' batches on its own state machine.
+ * Checks during a run that correct replicas agree and that clients accept only true results. It is a simple stand-in
+ * for trace conformance and the history checkers, and executes the replicas' batches on its own state machine.
  */
 export class Watcher {
   readonly violations: string[] = [];

@@ -7,7 +7,7 @@ import type { ClusterOptions } from './cluster.js';
 import { TestCluster } from './cluster.js';
 import { Observer } from './observer.js';
 
-/** A client with one request outstanding, which it sends again, under the same serial, until it is answered. */
+/** A client with one request in flight, which it retries under the same serial number until it is answered. */
 interface TestClient {
   readonly name: string;
   serial: number;
@@ -184,7 +184,7 @@ class Chaos {
       client.target = random.pick(cluster.ids);
     }
     client.sentUs = cluster.nowUs;
-    // The answer may arrive at once, so the id must be known before.
+    // Set the id before sending, because the answer may arrive synchronously.
     client.requestId = this.nextRequestId;
     this.nextRequestId++;
     cluster.request(client.target, client.request);

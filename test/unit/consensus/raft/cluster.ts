@@ -133,7 +133,7 @@ export class TestCluster {
     return requestId;
   }
 
-  /** Asks the node to hand its leadership over; `onReply` will hear of it under the id that is returned. */
+  /** Asks the node to transfer its leadership. Returns the id with which `onReply` reports the answer. */
   transfer(id: NodeId, target: NodeId): number {
     const requestId = ++this.requests;
     const node = this.node(id);
@@ -141,7 +141,7 @@ export class TestCluster {
     return requestId;
   }
 
-  /** Asks the node to change the membership; `onReply` will hear of it under the id that is returned. */
+  /** Asks the node to change the membership. Returns the id with which `onReply` reports the answer. */
   changeMembership(id: NodeId, change: MembershipChange): number {
     const requestId = ++this.requests;
     const node = this.node(id);

@@ -8,7 +8,7 @@ import { TestCluster } from './cluster.js';
 
 const write = (value: number) => ({ operation: { f: 'write', key: 'x', value } });
 
-/** A cluster whose n1 leads, with the configurations that leaders appended. */
+/** A cluster led by n1, which records the configurations that leaders append. */
 class Membership extends TestCluster {
   readonly configurations: Configuration[] = [];
   readonly replies = new Map<number, ClientResponse>();
@@ -120,7 +120,7 @@ describe('a change of membership', () => {
     expect(cluster.replies.get(added)).toEqual({ type: 'fail', error: 'unknown-node' });
     expect(cluster.replies.get(waiting)).toBeDefined();
     expect(cluster.status('n1')).toEqual({ role: 'follower', term, voters: 2 });
-    // It does not campaign: its removal is committed.
+    // n1 does not campaign, because its removal is committed.
     cluster.nowUs += 2_000_000;
     cluster.fire('n1', 'election');
     expect(cluster.status('n1')).toMatchObject({ role: 'follower', term });

@@ -3,7 +3,7 @@ import type { BuiltInStep, EntryRef } from '../../../../src/core/history/trace.j
 import type { NodeId } from '../../../../src/core/kernel/ids.js';
 import type { TestCluster, TestNode } from './cluster.js';
 
-/** A log as a plain list from index 1; `null` where a snapshot took the entry's place. */
+/** A log as a plain list from index 1; `null` where a snapshot has replaced the entry. */
 type PlainLog = (EntryRef | null)[];
 
 /**
@@ -142,7 +142,7 @@ export class Observer {
       const covered = durable.term > message.term || (durable.term === message.term && durable.votedFor === to);
       if (!covered) this.violated(`VoteDurable: ${slot} told its vote before it was on disk`);
     }
-    // An acknowledgement from an earlier term describes the log at that time.
+    // Check only acknowledgements of the current term: one from an earlier term describes the log as it was then.
     if (message.term === this.terms.get(id)) this.checkAcknowledged(id, acknowledgedBy(message), durable.log);
   }
 

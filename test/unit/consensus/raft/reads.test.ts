@@ -53,7 +53,7 @@ describe('a read by ReadIndex', () => {
     cluster.crash('n1');
     cluster.start('n1');
     elect(cluster, 'n1', all);
-    // n2 receives them only now, and rejects them because it is in a later term.
+    // n2 receives the delayed messages only now, and rejects them because it is in a later term.
     cluster.messages = late;
     runUntilIdleAmong(cluster, all);
     // n1 is cut off, and the others continue without it.

@@ -80,7 +80,7 @@ it('no code compares the name of a backend or the kind of a node: it asks for a 
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) =>
       readFileSync(file, 'utf8')
-        // A colour of faults has the name of a backend.
+        // Ignore comparisons of `faultColour`: one colour happens to have the same name as a backend.
         .replaceAll(/faultColour\([^)]*\) [=!]== '\w+'/g, '')
         .split('\n')
         .flatMap((line, index) => (comparison.test(line) ? [`${file}:${index + 1}: ${line.trim()}`] : [])),

@@ -9,7 +9,7 @@ function expectAsStringify(value: unknown): void {
 }
 
 describe('jsonBytes writes the bytes of JSON.stringify', () => {
-  // First, because only so many names are remembered.
+  // This test must run first, because the cache of field names has a limited size.
   it('for a field whose name is at the end of the buffer', () => {
     for (let length = 65_490; length <= 65_536; length++) expectAsStringify({ value: 'a'.repeat(length), é: 1 });
   });

@@ -17,7 +17,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A campaign with a run for each cause; "valid" is no cause. Later runs take longer. */
+/** A campaign with one run for each cause. The cause "valid" gives a valid run. Later runs take longer. */
 function campaignOf(...causes: readonly (string | undefined)[]) {
   const campaign = sampleCampaign(causes.map(() => sample));
   const runs = campaign.runs.map((run, index): CampaignRun => {

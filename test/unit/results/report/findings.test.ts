@@ -10,7 +10,7 @@ const check = (checker: string, verdict: Verdict, anomalies: readonly Anomaly[] 
   facts: {},
 });
 
-/** What a node did. */
+/** An anomaly in a node's trace. */
 const step = (kind: string, title: string, fromUs: number): Anomaly => ({
   kind,
   title,
@@ -20,7 +20,7 @@ const step = (kind: string, title: string, fromUs: number): Anomaly => ({
   toUs: fromUs,
 });
 
-/** What a client saw, from the first write that proves it to the read. */
+/** A stale read that a client saw. It spans from the first write that proves it stale to the read. */
 const read = (title: string, fromUs: number, toUs: number): Anomaly => ({
   kind: 'stale-read',
   title,

@@ -9,7 +9,10 @@ import { RunFolder } from '../../../../src/results/store/results.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
 import { writeSampleRun } from './sample-run.js';
 
-/** Ends a script, loads an image, clears the terminal, sets its title, turns the text around, and names a path. */
+/**
+ * A string that ends a script, loads an image, clears the terminal, sets its title, reverses the text direction, and
+ * names a path.
+ */
 const HOSTILE =
   '</script><img src=x onerror=alert(1)>]]>"\'&\u001b[2J\u001b]0;owned\u0007\u202e\u009b2J ../../etc/passwd';
 

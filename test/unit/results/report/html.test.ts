@@ -168,7 +168,7 @@ describe('a report', () => {
     expect(text).not.toContain('<script>alert');
     expect(text).not.toContain('<img');
     expect(text.match(/<script/g)).toHaveLength(2);
-    // It is shown, not lost.
+    // The text is escaped, not dropped.
     expect(documentOf(text)).toContain('&lt;/script&gt;&lt;script&gt;alert(1)');
     expect(dataOf(text).operations.result.some((result) => result.includes('<script>alert(1)'))).toBe(true);
   });

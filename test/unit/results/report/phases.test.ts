@@ -28,7 +28,10 @@ const commit = (timeUs: number, node: string, sequence: number, digest = `d${seq
 
 const NODES = nodeIds(4);
 
-/** The sequence numbers that are shown, with the reasons, for a run that accepts one each millisecond. */
+/**
+ * The sequence numbers that the report shows, with the reasons, for a run in which n1 accepts one sequence number per
+ * millisecond.
+ */
 function chosen(events: readonly TraceEvent[], { sequences = 3000, moments = [] as Moment[], nodes = NODES } = {}) {
   const survey = new PhaseSurvey(nodes, moments);
   for (let sequence = 1; sequence <= sequences; sequence++) survey.observe(accept(sequence * 1000, 'n1', sequence));

@@ -112,7 +112,7 @@ describe('the view of a long run', () => {
     expect(view.omissions[0]).toContain(
       `${(invoked - view.operations.process.length).toLocaleString('en')} of ${invoked.toLocaleString('en')} operations`,
     );
-    // What is left out is counted all the same.
+    // Operations that the view leaves out are still counted.
     const { ok, fail, info } = record.counts;
     expect(sum(view.latency.map(({ count }) => count))).toBe(ok + fail + info + 3);
     expect(sum(view.rate.invoked)).toBe(invoked);

@@ -20,7 +20,7 @@ export interface SampleOptions {
   readonly finished?: boolean;
 }
 
-/** Numbers of what a generated run contains, for tests. */
+/** A generated run, with counts of what it contains for tests to compare with. */
 export interface Sample {
   readonly folder: string;
   readonly record: RunRecord;

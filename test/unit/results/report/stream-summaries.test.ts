@@ -40,7 +40,7 @@ describe('time bins', () => {
         expect(a.length).toBe(b.length);
         expect(a.length).toBeLessThanOrEqual(16);
         expect([...a, ...b].reduce((sum, count) => sum + count, 0)).toBe(times.length);
-        // Each count stands in the bin of its time.
+        // Each event is counted in the bin for its time.
         const naive = new Array<number>(a.length).fill(0);
         for (const [index, time] of times.entries()) {
           if (index % 2 === 0) naive[Math.floor(time / bins.binUs)] = (naive[Math.floor(time / bins.binUs)] ?? 0) + 1;

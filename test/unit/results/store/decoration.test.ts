@@ -96,7 +96,7 @@ describe.each(Object.keys(SAMPLES) as HistoryFormat[])('a history in %s', (forma
     expect(events.length).toBeGreaterThan(1);
     const dressed = await read((DRESSES[dress] as (text: string) => string)(sample));
     expect(dressed.format).toBe(format);
-    // A log without times of its own takes those of the log collector.
+    // Ignore the times of a `jepsen-log`: it has none of its own, so it takes those of the log collector.
     const times = format === 'jepsen-log' ? { timeUs: 0 } : {};
     expect(dressed.events.map((event) => ({ ...event, ...times }))).toEqual(
       events.map((event) => ({ ...event, ...times })),

@@ -22,7 +22,7 @@ function fileOf(...pieces: Uint8Array[]): string {
   return file;
 }
 
-/** A gzip of a beginning and four gigabytes of one repeated text. */
+/** A gzip file that expands to `beginning`, followed by four gigabytes of `repeated`. */
 function endless(beginning: string | Uint8Array, repeated: string): string {
   const megabyte = gzipSync(Buffer.alloc(2 ** 20, repeated));
   return fileOf(gzipSync(beginning), ...Array.from({ length: 4096 }, () => megabyte));

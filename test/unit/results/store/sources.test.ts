@@ -23,7 +23,7 @@ const RUN = {
 };
 const operation = (client: number, call: number) =>
   `{"ClientId":${client},"Input":{"Type":"range","Range":{"Start":"k"}},"Call":${call},"Output":{"Revision":1},"Return":${call + 500}}`;
-/** As etcd's robustness tests report. */
+/** A report as etcd's robustness tests store it. */
 const REPORT = {
   'client-1/operations.json': operation(1, 2000),
   'client-1/watch.json': '{"Request":{"Key":"a"},"Responses":[{"Time":3000}]}',
@@ -71,7 +71,7 @@ describe('the history of one run', () => {
     expect(await found(folderOf(RUN))).toMatchObject({ names: ['history.edn'], events: [{}, {}] });
     const { 'history.edn': _, ...others } = RUN;
     expect((await found(folderOf(others))).names).toEqual(['history.txt']);
-    // A run that crashed leaves an empty one.
+    // A run that crashed leaves an empty history.edn, which is skipped.
     expect((await found(folderOf({ ...RUN, 'history.edn': '' }))).names).toEqual(['history.txt']);
     expect((await found(folderOf({ ...others, 'history.edn.gz': gzipSync(EDN) }))).names).toEqual(['history.edn.gz']);
   });
@@ -106,7 +106,7 @@ describe('the history of one run', () => {
   it('is read only once from a zip', async () => {
     const folder = folderOf({ x: '' });
     cpSync(folderOf(RUN), join(folder, 'run'), { recursive: true });
-    // Python packs zips wherever the tests run.
+    // Pack the zip with Python, which is available wherever the tests run.
     execFileSync('python3', ['-m', 'zipfile', '-c', 'run.zip', 'run'], { cwd: folder });
     const { names, events } = await found(join(folder, 'run.zip'));
     expect([names.length, events.length]).toEqual([1, 2]);

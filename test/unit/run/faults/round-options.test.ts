@@ -39,7 +39,7 @@ async function pauseSeconds(duration: string): Promise<number[]> {
   });
   expect(record.verdict).toBe('valid');
   const began = new Map(faults.filter(({ phase }) => phase === 'inject').map(({ id, timeUs }) => [id, timeUs]));
-  // The last round ends with the load.
+  // Drop the last round, which the end of the load cuts short.
   return faults
     .filter(({ phase }) => phase === 'heal')
     .slice(0, -1)

@@ -56,7 +56,7 @@ test('timers that fire a millisecond late do not lower the rate', async () => {
   load.start({ ratePerSecond: 10_000, random: new Random(3), nextOperation: () => ({ f: 'read', key: 'x' }) });
   await clock.run(300_000);
   await load.stop();
-  // With a timer for each arrival, there would be 300.
+  // With one late timer for each arrival, only 300 operations would be invoked.
   expect(invoked).toBeGreaterThan(2500);
   expect(load.dropped).toBe(0);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Headroom, OF_PROGRAMS, OF_SERVERS } from '../../../../src/run/machine/headroom.js';
 
-/** Two cores, on which runs begin and never end. */
+/** A fake machine with two cores, on which runs start and never end. */
 function machineWith(most: number, admission = OF_PROGRAMS) {
   const state = { nowMs: 0, lagMs: 0, coreShare: 0 };
   const headroom = new Headroom(most, admission, {

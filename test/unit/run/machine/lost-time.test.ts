@@ -47,7 +47,7 @@ function violated(...lates: Anomaly['late'][]): CheckResult {
   return { checker: 'steady-service', verdict: 'invalid', summary: 'No.', anomalies, facts: {} };
 }
 
-/** The limit is 22 s. */
+/** An outage of this length, where the limit is 22 s. */
 const outage = (seconds: number) => ({ fromUs: 0, toUs: seconds * 1e6, byUs: (seconds - 22) * 1e6 });
 
 it.each<[Machine, number, string]>([

@@ -15,7 +15,7 @@ describe('view changes', () => {
     expect(step?.told).toEqual([{ type: 'ViewChange', content }]);
     expect(step?.node).toEqual({ ...NEW_REPLICA, ...node, view: 3, active: false, slots: [] });
     expect(acted('ViewChange', { ...node, view: 5 })).toEqual([]);
-    // It keeps the VIEW-CHANGEs of others for later views.
+    // The replica keeps the VIEW-CHANGEs of others for later views.
     const received = [viewChange(2, 2), viewChange(3, 2), viewChange(5, 2)];
     expect(acted('ViewChange', { ...node, viewChanges: received })[0]?.node.viewChanges).toEqual([viewChange(5, 2)]);
     // The replica keeps its own VIEW-CHANGE for view 5, because it will be that view's primary.
@@ -95,7 +95,7 @@ describe('view changes', () => {
       ...{ view: 1, active: true, low: 2, service: [0], viewChanges: [viewChange(5, 3)] },
       slots: [slot(3, null), slot(4, 1)],
     });
-    // A primary with a later stable checkpoint leaves out the requests that it covers.
+    // A primary with a later stable checkpoint leaves out the requests that this checkpoint covers.
     const later = acted('NewView', {
       view: 1,
       active: false,

@@ -140,7 +140,7 @@ describe('the invariants of states', () => {
     expect(broken([committed, prepared, { low: 1 }])).toEqual(['StableCheckpointCert']);
     expect(broken([{ view: 1, slots: [slot(1, 0, 'committed')] }, prepared])).toEqual(['CommittedImpliesPrepared']);
     expect(broken([executed(0)])).toEqual(['CommittedImpliesPrepared']);
-    // The request came with the checkpoint of other replicas.
+    // No violation if the replica got the request through a checkpoint of other replicas.
     expect(broken([{ executed: [{ sequence: 1, view: null, digest: 0 }], service: [0] }])).toEqual([]);
   });
 

@@ -65,7 +65,7 @@ const trace = z.object({
   states: z.array(z.object({ 'mbt::actionTaken': z.string(), nodes: map(integer, replica), messages: set(message) })),
 });
 
-/** The schema returns the types of the specification's variables. */
+/** A state as the schema parses it, with the types of the specification's variables. */
 export interface PbftState extends State {
   readonly nodes: readonly Node[];
   readonly shared: Facts;

@@ -17,7 +17,7 @@ describe('quorums of PBFT', () => {
       expect(3 * (faulty + 1)).toBeGreaterThanOrEqual(replicas);
       const common = 2 * quorum - replicas;
       expect(common).toBeGreaterThan(faulty);
-      // None smaller would do.
+      // The quorum is minimal: with one replica less, two quorums might share only faulty replicas.
       expect(common - 2).toBeLessThanOrEqual(faulty);
       expect(replicas - faulty).toBeGreaterThanOrEqual(quorum);
       expect([prepares, weak]).toEqual([quorum - 1, faulty + 1]);

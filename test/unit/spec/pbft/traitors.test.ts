@@ -71,7 +71,7 @@ describe('a traitor', () => {
     const advanced = (node: Partial<Replica>, traitors: number[]) =>
       acted('TraitorVotes', node, { traitors }).map(({ node, choice }) => [choice, node.slots[0]?.phase]);
     expect(advanced({ slots: [slot(1, 0)] }, [3])).toEqual([['for 1', 'prepared']]);
-    // The primary sends no PREPARE.
+    // The traitor n1 is the primary, which sends no PREPARE.
     expect(advanced({ slots: [slot(1, 0)] }, [0])).toEqual([]);
     expect(advanced({ view: 1, slots: [slot(1, 0)] }, [3])).toEqual([]);
     expect(advanced({ slots: [slot(1, 0, 'prepared')] }, [3])).toEqual([]);

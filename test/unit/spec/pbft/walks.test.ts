@@ -5,7 +5,10 @@ import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { nightly, sized } from '../../../support/nightly.js';
 
-/** Six views, so that every replica is primary once, with checkpoints and close watermarks. */
+/**
+ * Six views, so that every replica is primary at least once, with checkpoints and a narrow window between the
+ * watermarks.
+ */
 const LARGE = { replicas: 4, views: 5, requests: 2, sequences: 3, interval: 1, window: 2 };
 const LARGER = { replicas: 7, views: 3, requests: 3, sequences: 4, interval: 2, window: 4 };
 

@@ -23,7 +23,7 @@ const BOUNDS: RaftBounds = {
   features,
 };
 
-/** PersistentBeforeAnswer trusts `durableIndex`. This compares it with the disk. */
+/** Adds an invariant that compares `durableIndex` with the disk, because PersistentBeforeAnswer trusts that index. */
 function withTrueDurableIndex(base: RaftSpecification): RaftSpecification {
   const isWrong = (node: Server) =>
     durableIndexOf(node) > node.log.length ||

@@ -28,7 +28,8 @@ describe('a state machine with sessions', () => {
 });
 
 describe('PersistentBeforeAnswer', () => {
-  // In the model, one step sets both and one sync writes both. A real disk may have the term without the vote.
+  // In the model, one step sets both term and vote, and one sync writes both. A real disk may have the term without the
+  // vote.
   it('requires that a candidate has on its disk its vote, and not only its term, or the log that it describes', () => {
     const { initial, stepInvariants } = alone('durability');
     const rule = stepInvariants.find(({ name }) => name === 'PersistentBeforeAnswer');

@@ -19,12 +19,12 @@ interface Counted {
   readonly never: readonly string[];
 }
 
-/** A transfer needs a second election. */
+/** The actions of a leadership transfer, which needs a second election. */
 const TRANSFERS = ['TransferLeadership', 'TimeoutNow', 'ResumeLeadership', 'HandleTimeoutNow'];
 const CHANGES = [
   ...['AddServer', 'RemoveServer', 'EnterJointConsensus', 'LeaveJointConsensus', 'AddLearner', 'PromoteLearner'],
 ];
-/** With these three too, there are too many states. See all-features.test.ts. */
+/** All features but three, with which there would be too many states. See all-features.test.ts. */
 const MOST = (Object.keys(FEATURES) as Feature[]).filter(
   (name) => !['pipelining', 'step-down', 'chunks'].includes(name),
 );

@@ -157,7 +157,7 @@ describe('a model with membership changes', () => {
 });
 
 describe('the bug of 2015', () => {
-  /** Who campaigns in each term. */
+  /** The server that campaigns, by term. */
   const CANDIDATES: Readonly<Record<number, number>> = { 2: 0, 3: 1, 4: 0 };
 
   /** Steps without a message that the bug needs: n1 and n2 remove each other, and n2 replicates its change to n3. */

@@ -49,7 +49,7 @@ const trace = z.object({
   ),
 });
 
-/** The schema returns the types of the specification's variables. */
+/** A state as the schema parses it, with the types of the specification's variables. */
 export interface RaftState extends State {
   readonly nodes: readonly Server[];
   readonly shared: Bookkeeping;

@@ -20,7 +20,10 @@ interface Row {
   readonly section: string;
 }
 
-/** The rows of the tables: a rule, its section, and functions. There are none if the core lacks the rule. */
+/**
+ * The rows of the tables: a rule, its section, and the functions that implement it. A rule that the core lacks has no
+ * functions.
+ */
 function rows(text: string): (Row & { readonly functions: string[] })[] {
   return [...text.matchAll(/^\| `(\w+)` *\| ([^|]*?) *\| ((?:`[^|]*?)?) *\|$/gm)].map(
     ([, name = '', section = '', functions = '']) => ({

@@ -91,7 +91,7 @@ export function following(module: string, { actions, handlers }: RaftSpecificati
   });
 }
 
-/** Takes the place of the message in steps without one. */
+/** A placeholder for the message in steps that handle none. */
 const NO_MESSAGE: RaftMessage = { type: 'RequestVoteResponse', from: 0, to: 0, term: 0, voteGranted: false };
 
 function lineOf({ action, node, message, sends, after }: TwinStep) {

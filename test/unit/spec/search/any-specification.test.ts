@@ -12,7 +12,7 @@ interface Counter {
 
 const PING: Addressed = { type: 'Ping', from: 0, to: 0 };
 
-/** One node sends itself a ping never or twice, and counts what it receives. */
+/** One node sends itself either no ping or two, and counts those that it receives. */
 const pings = (most: number, echoes: boolean) =>
   defineSpecification<Counter, Addressed>({
     initial: { nodes: [{ sent: false, count: 0 }] },

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import type { Address } from '../../../../src/core/ports/requests.js';
 
-/** What a server's npm library does: one request at a time, and an error for everything that goes wrong. */
+/** A connection like that of a typical npm client library: one request at a time, and an error for every failure. */
 export interface LineConnection {
   ask(line: string): Promise<string>;
   close(): void;

@@ -58,7 +58,7 @@ export class LineServer {
       socket.resetAndDestroy();
       return;
     }
-    // The interface emits the socket's errors again.
+    // The readline interface re-emits the socket's errors, so it needs its own handler.
     createInterface({ input: socket })
       .on('error', () => undefined)
       .on('line', (line) => this.answer(socket, line));

@@ -130,7 +130,10 @@ describe.each([
   ['one type for all messages', (what: string) => ({ type: 'rpc', payload: { [what]: { k: 1 } } })],
   ['an encoded request', (what: string) => ({ type: what, data: 'AAEC' })],
 ])('nodes that forward with %s', (_, bodyOf) => {
-  /** n1 leads. It replicates each request at once, and no answer has `in_reply_to`. n0 and n2 repeat what they forward. */
+  /**
+   * Scripts a cluster led by n1, which replicates each request at once. No answer between nodes has `in_reply_to`. n0
+   * and n2 forward each request twice.
+   */
   const serve = async (cluster: ScriptedNodes) => {
     const is = (body: Body, what: string) => JSON.stringify(body).includes(`"${what}"`);
     const others = ['n0', 'n2'];

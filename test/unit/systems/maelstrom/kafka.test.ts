@@ -15,9 +15,9 @@ const STYLE = fc.record({
   batch: fc.constantFrom(1, 3, 1000),
   nothing: fc.constantFrom([], null, undefined),
   uncommitted: fc.constantFrom(-1, 0, undefined),
-  /** Whether it lists the offset after the committed one. */
+  /** Whether the server lists the offset after the committed one, instead of the committed one. */
   listsNext: fc.boolean(),
-  /** Requests until a message can be polled. */
+  /** Number of requests that pass before a message can be polled. */
   lateness: fc.nat(10),
   /** Share of the requests that time out, before or after they took effect. */
   timeouts: fc.constantFrom(0, 0.1),

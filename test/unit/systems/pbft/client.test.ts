@@ -259,7 +259,7 @@ describe('the result that a PBFT client accepts', () => {
       (asked, self) => self.voucher('n1', asked, DONE),
       (asked, self) => ({ ...self.voucher('n1', asked, LIE), view: 1 }),
     ];
-    // n2 lies too, with its own voucher. So one more valid lie would be believed.
+    // n2 lies too, with a valid voucher. So the client would believe the lie if it accepted n1's forged voucher.
     for (const forge of forgeries) {
       const forger = saying((asked, self) => answered({ type: 'vouched', outcome: LIE, voucher: forge(asked, self) }));
       expect((await world(4, { n1: forger, n2: lying() }).invoke(WRITE)).answer).toEqual(DONE);

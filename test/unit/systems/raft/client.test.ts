@@ -222,7 +222,7 @@ describe("the Raft system's options", () => {
       code: 'bad-option',
       message: expect.stringMatching(/option "heartbeatMs" of system raft .*shorter than the election timeout/),
     });
-    // The default of one option may not fit the value of another.
+    // The default of one option can conflict with the given value of another.
     await expect(plan({ electionTimeoutMs: '50ms' })).rejects.toMatchObject({
       code: 'bad-option',
       message: expect.stringMatching(/option "heartbeatMs" of system raft cannot stay at its default: must be shorter/),

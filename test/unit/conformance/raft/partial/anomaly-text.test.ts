@@ -47,7 +47,9 @@ const applies = (from: number, count: number) => at('b', 'Apply', { from, entrie
 
 const kept = [recorded('starts', 'appends', 'durability'), begins('b', [1], 1)];
 
-/** What happened, what is allowed instead, and the trace that ends with it. */
+/**
+ * Each case has the text for what happened, the text for what is allowed instead, and a trace that ends with that step.
+ */
 const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly TraceLine[]])[] = [
   ['b campaigned in term 3', 'to campaign in term 4 or later', [...roles, campaigns(3), campaigns(3)]],
   ['b campaigned in term 3', 'to campaign in term 1', [...heard, campaigns(3)]],

@@ -20,8 +20,8 @@ import {
 } from './partial-steps.js';
 
 /*
- * A rule is applied to a step only if the trace has enough for it. Otherwise a trace with few fields would look as good as a
- * complete one.
+ * A rule counts as checked for a step only if the trace records enough to check it. Otherwise a trace with few fields
+ * would look as good as a complete one.
  */
 
 /** All types of messages are received, and changes of roles are recorded. */
@@ -63,7 +63,7 @@ const following = (...kinds: readonly string[]) => [
   puts('b', 1, [1]),
 ];
 
-/** A rule, traces in which it is checked at least in part, and traces that have too little for it. */
+/** A rule, traces in which it is checked at least in part, and traces that record too little to check it. */
 type Row = readonly [
   rule: string,
   checked: Readonly<Record<string, readonly TraceLine[]>>,

@@ -23,7 +23,7 @@ describe('facts about the whole cluster', () => {
   it('find a later leader that lacks a committed entry', () => {
     const cluster = new Cluster();
     cluster.leads(4, 'b');
-    // The length of its log is unknown.
+    // The length of b's log is unknown, so b is not reported.
     expect(cluster.lacking(2, 5)).toBeUndefined();
     cluster.leads(3, 'a');
     cluster.leaders.set(3, { node: 'a', lastIndex: 4 });

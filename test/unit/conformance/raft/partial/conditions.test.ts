@@ -22,7 +22,7 @@ const snapshot = (index: number) => ({ term: 1, lastIncludedIndex: index, lastIn
 const ack = (matchIndex: number, term = 1) => ({ term, success: true, matchIndex });
 const second = { term: 1, prevLogIndex: 1, prevLogTerm: 1, entries: entries(1, 8), leaderCommit: 0 };
 
-/** The starts of a trace that records messages and roles, but not changes of logs. */
+/** The header and starts of a trace that records messages and roles, but not changes of logs. */
 const quiet = [recorded('starts', 'sends', 'receives', 'roles'), ...starts];
 /** b receives these messages from a, the leader of term 1, and becomes its follower. */
 const heard = (...messages: readonly object[]) => [

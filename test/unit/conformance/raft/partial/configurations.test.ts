@@ -75,7 +75,7 @@ describe('configurations in a partial trace', () => {
 
 describe('a partial trace that does not show who belongs to the cluster', () => {
   it('may have elections and commits by any nodes before its first configuration', () => {
-    // d joins later, so two votes were a majority.
+    // d joins only later, so the two earlier votes were a majority.
     quiet([...replicated, at('a', 'Append', { term: 1, from: 2, entries: [changeTo(1, ['a', 'b', 'c', 'd'])] })]);
   });
 

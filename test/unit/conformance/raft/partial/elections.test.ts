@@ -52,14 +52,14 @@ const longest = [recorded('starts', 'roles', 'receives'), ...starts, ...wins('a'
 const heard = [recorded('starts', 'roles', 'receives'), ...starts];
 
 const lengths = [recorded('starts', 'roles', 'appends'), ...starts];
-/** b enters a term and asks for votes before it records its own. */
+/** b enters a term and asks for votes before it records its vote for itself. */
 const voting = [
   recorded('starts', 'sends'),
   ...starts,
   state('b', { term: 1, votedFor: null }),
   send('b', 'a', 'RequestVote', { term: 1 }),
 ];
-/** a leads and commits an entry that differs from the one of b. */
+/** a leads and commits an entry that differs from b's. */
 const unstarted = [
   recorded('appends', 'commits'),
   state('a', { term: 2, role: 'leader' }),

@@ -3,9 +3,9 @@ import { expectPair, heartbeat, type Pair, passed, receive, replicated, send } f
 
 const { term } = heartbeat;
 const whole = { term, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 1 };
-/** a receives a message from b, so its trace goes on. */
+/** a receives a later message from b, which shows that a's trace has not ended. */
 const later = passed('b', 'a', 'RequestVoteResponse', { term, granted: false });
-/** a records that it sends one message to b, and b records that it receives another. */
+/** a records that it sends `sent` to b, and b records that it receives `received`. */
 const crossed = (sent: object, received: object) => [
   ...replicated,
   send('a', 'b', 'AppendEntries', sent),

@@ -42,7 +42,10 @@ const elected = [
 ];
 const sendsEntries = send('b', 'a', 'AppendEntries', { term: 1 });
 
-/** b restarts before it receives the messages that allow its last steps; or, which is illegal, after them. */
+/**
+ * In the legal trace, b restarts and then receives the messages that allow its last steps. In the illegal one, it
+ * receives them before the restart.
+ */
 const forgets = (
   header: readonly TraceLine[],
   begin: TraceLine,

@@ -21,7 +21,7 @@ function allLogs(longest: number): Log[] {
   return logs;
 }
 
-/** A known log, and the set of all logs that it may be. */
+/** A partly known log, and the explicit set of all logs that fit it. */
 interface Twins {
   readonly known: KnownLog;
   readonly logs: readonly Log[];
@@ -64,7 +64,7 @@ function expectEqual({ known, logs }: Twins): void {
   const { from, to } = known.lastIndex;
   expect({ from, to: Math.min(to, LONGEST) }).toEqual(around(logs.map(({ length }) => length)));
   const last = around(logs.map((log) => log.at(-1) ?? 0));
-  // If the log may be arbitrarily long, its last term may be any.
+  // If the log may be arbitrarily long, its last term may be as high as `CEILING`.
   expect(known.lastTerm(CEILING)).toEqual(Number.isFinite(to) ? last : { from: last.from, to: CEILING });
   expect(known.termAt(0, CEILING)).toEqual(exactly(0));
   for (let index = 1; index <= LONGEST; index++) {
@@ -124,7 +124,7 @@ describe('what is known of a log', () => {
         const { known } = twins;
         const prefix = known.open(index, exactly(index));
         for (let place = 1; place <= index; place++) {
-          // Entries after the cut do not bound the terms any more.
+          // Entries after the cut no longer bound the terms, so the upper bound may be looser.
           const { from, to } = prefix.termAt(place, CEILING);
           const terms = around(cut.map((log) => log[place - 1] as number));
           expect(from).toBe(terms.from);

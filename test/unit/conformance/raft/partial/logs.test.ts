@@ -44,7 +44,7 @@ const committed = [
   puts('a', 1, [1]),
   at('a', 'AdvanceCommit', { commitIndex: 1, leader: true }),
 ];
-/** b receives entries without their number. */
+/** b receives an AppendEntries whose number of entries is not recorded. */
 const opened = [...hidingLog([], 0), receive('b', 'a', 'AppendEntries', { term: 1, leaderCommit: 3 })];
 /** c receives a message, but b, which starts in term 1, receives none. */
 const unsent = [

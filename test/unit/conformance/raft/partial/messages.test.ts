@@ -72,7 +72,7 @@ const votersOf = (...voters: readonly string[]) => [
   ...starts,
   state('a', { voters: [voters] }),
 ];
-/** b leads term 1, which only its message shows, and appends two entries. */
+/** b appends two entries as leader of term 1. Only its message shows that it leads. */
 const sent = [
   recorded('starts', 'appends'),
   begins('b', [], 0),

@@ -17,7 +17,8 @@ import {
 } from './partial-steps.js';
 
 /*
- * Each kind of step with and without one of its fields: a term, a vote, a commit index, the last index of a snapshot.
+ * Tests each kind of step with and without one of its fields: a term, a vote, a commit index, the last index of a
+ * snapshot.
  */
 
 const enters = (term?: number) => at('b', 'UpdateTerm', { term });

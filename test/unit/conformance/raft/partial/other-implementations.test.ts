@@ -45,7 +45,7 @@ const diverged = [
   at('c', 'InitState', { term: 1, votedFor: 'c', snapshotIndex: 0, snapshotTerm: 0, log: entries(1, 1, 2) }),
 ];
 
-/** Steps that other implementations take and ours do not, with a similar illegal trace. */
+/** Steps that other implementations take and ours do not, each paired with a similar illegal trace. */
 const PAIRS: Readonly<Record<string, Pair>> = {
   'a follower that appends the entries of several messages at once': [
     [...batched, at('b', 'Append', { term: 1, from: 2, entries: more(2, 3).entries })],

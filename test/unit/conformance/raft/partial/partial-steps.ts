@@ -43,9 +43,9 @@ export const NODES = ['a', 'b', 'c'];
 export const starts = NODES.map((node) =>
   at(node, 'InitState', { term: 0, votedFor: null, snapshotIndex: 0, snapshotTerm: 0, log: [] }),
 );
-/** The starts of a trace that records only changes of roles. */
+/** The header and starts of a trace that records only changes of roles. */
 export const roles = [recorded('starts', 'roles'), ...starts];
-/** The starts of a trace that records logs and commits, but neither messages nor changes of roles. */
+/** The header and starts of a trace that records logs and commits, but neither messages nor changes of roles. */
 export const silent = [recorded('starts', 'appends', 'commits'), ...starts];
 export const entries = (term: number, ...digests: number[]) => digests.map((digest) => ({ term, digest }));
 
@@ -60,7 +60,7 @@ export const election = [
   at('a', 'BecomeLeader', { term: 1, voters: ['a', 'b'] }),
 ];
 export const first = { term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: entries(1, 7), leaderCommit: 0 };
-/** Then a commits an entry with b. */
+/** The election, after which a commits an entry with b's acknowledgement. */
 export const replicated = [
   ...election,
   at('a', 'Append', { term: 1, from: 1, entries: entries(1, 7) }),
@@ -71,7 +71,7 @@ export const replicated = [
   at('a', 'AdvanceCommit', { term: 1, commitIndex: 1, leader: true }),
   at('a', 'Apply', { from: 1, entries: entries(1, 7) }),
 ];
-/** The same, with the syncs of b. */
+/** Like {@link replicated}, and b also records its syncs. */
 export const synced = replicated.flatMap((line) => [
   line,
   ...(line.node === 'b' && line.name === 'Vote' ? [at('b', 'Durable', { term: 1, votedFor: 'a', lastIndex: 0 })] : []),

@@ -40,7 +40,10 @@ const restarts = (node: string, term: number, votedFor: string | null, ...digest
   at(node, 'InitState', { term, votedFor, snapshotIndex: 0, snapshotTerm: 0, log: entries(1, ...digests) });
 const leads = (node: string, term: number, ...voters: string[]) => at(node, 'BecomeLeader', { term, voters });
 
-/** a leads term 1 and has three entries. b has them too, and c the first. Two are committed, and c knows of one. */
+/**
+ * a leads term 1 and has three entries. b has all three, and c only the first. Two are committed, but c knows only of
+ * the first commit.
+ */
 export const LEGAL: readonly TraceLine[] = [
   ...starts,
   ...campaigns('a', 1, 0),

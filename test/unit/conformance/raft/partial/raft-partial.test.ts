@@ -204,7 +204,8 @@ describe('raftPartial', () => {
     expect(brokenRules(found), found.anomalies[0]?.title).toEqual([rule]);
     expect(found.verdict).toBe('invalid');
     expect(brokenRules(judgePartial([...before, ...lines.slice(0, -1)], NODES))).toEqual(
-      // A forged message is found only with the later message that shows that the sender's trace goes on.
+      // Without the last line there is no violation. That holds for a forged message too: it is found only once a later
+      // message shows that the sender's trace has not ended.
       [],
     );
   });

@@ -12,7 +12,10 @@ const untold = (node: string, over: object = {}) => at(node, 'InitState', over);
 const synced = (over: object) => at('b', 'Durable', over);
 const whole = [recorded('starts', 'roles', 'appends', 'commits', 'sends', 'receives', 'durability'), ...starts];
 const quiet = [recorded('starts', 'roles', 'receives'), ...starts];
-/** All types of messages are received, so a node enters a later term only because of a message. */
+/**
+ * The trace records received messages of every type, so a node may enter a later term only because of a recorded
+ * message.
+ */
 const told = [
   ...quiet,
   ...['RequestVote', 'RequestVoteResponse', 'AppendEntries', 'AppendEntriesResponse'].map((type) =>
@@ -31,13 +34,16 @@ const asks = { term: 1, lastLogIndex: 0, lastLogTerm: 0 };
 const granted = { term: 1, granted: true };
 const campaign = [at('b', 'BecomeCandidate', { term: 1 }), at('b', 'Vote', { term: 1, candidate: 'b' })];
 
-/** b receives a message without commits from a, and commits the first entry. */
+/** b receives a message from a that commits nothing, and commits the first entry. */
 const advances = [
   receive('b', 'a', 'AppendEntries', { ...heartbeat, leaderCommit: 0 }),
   at('b', 'AdvanceCommit', { term: 1, commitIndex: 1, leader: false }),
 ];
 
-/** b restarts before it receives the messages that allow its last step; or, which is illegal, after them. */
+/**
+ * In the legal trace, b restarts and then receives the messages that allow its last step. In the illegal one, it
+ * receives them before the restart.
+ */
 const forgets = (
   begin: readonly TraceLine[],
   start: TraceLine,

@@ -7,7 +7,7 @@ import { recorded, state } from './partial-steps.js';
 
 export type TraceKind = (lines: readonly TraceLine[]) => TraceLine[];
 
-/** The events that an implementation records together. The name is that in a header, if it has one. */
+/** Groups of events that an implementation records together. A group that a header can list has the same name here. */
 const PARTS: Readonly<Record<string, readonly string[]>> = {
   starts: ['InitState'],
   roles: ['UpdateTerm', 'BecomeFollower', 'BecomeCandidate', 'BecomeLeader'],
@@ -29,7 +29,8 @@ function withStates(lines: readonly TraceLine[]): TraceLine[] {
     const own = nodes.get(event.node) ?? {};
     nodes.set(event.node, own);
     Object.assign(own, changedBy(event));
-    // A candidate's vote for itself is part of the same step.
+    // Record no state in the middle of a step: a candidate's vote for itself belongs to the same step as
+    // `BecomeCandidate`.
     const isOver = event.name !== 'BecomeCandidate' && event.name !== 'Send' && event.name !== 'Receive';
     return [lines[place] as TraceLine, ...(isOver ? [state(event.node, own)] : [])];
   });
@@ -113,7 +114,7 @@ export const allSteps: TraceKind = only(STEPS, true);
 const isVote = ({ message }: TraceLine) =>
   message === undefined || /^RequestVote/.test((message as TraceLine).type as string);
 
-/** @param most the subsets of events have at most so many parts besides the starts, or lack at most so many */
+/** @param most limits the subsets of `PARTS`: each has at most this many besides `starts`, or lacks at most this many */
 export function traceKinds(most: number): Map<string, TraceKind> {
   const kinds = new Map<string, TraceKind>();
   for (let bits = 1; bits < 2 ** NAMES.length; bits++) {

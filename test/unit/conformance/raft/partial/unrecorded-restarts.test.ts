@@ -75,7 +75,10 @@ const IMPOSSIBLE: Readonly<Record<string, readonly [rule: string, ...TraceLine[]
   ],
 };
 
-/** Steps after a leader's first state that only an unrecorded event explains: the rule, and what is said about them. */
+/**
+ * Steps after a leader's first state that only an unrecorded event can explain. Each case has the rule, and the words
+ * that the result must contain.
+ */
 const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ...TraceLine[]]>> = {
   'a term that falls': [
     'TermMonotonic',
@@ -149,7 +152,7 @@ const EXCUSED: Readonly<Record<string, readonly [rule: string, words: string, ..
 const joins = at('b', 'InitState', { term: 0, votedFor: null, snapshotIndex: 0, log: [], joinedIndex: 4 });
 const synced = [at('b', 'InitState', { term: 2 }), at('b', 'Durable', { term: 2, votedFor: 'a', lastIndex: 0 })];
 
-/** Steps after a leader's first state that need no excuse. */
+/** Steps after a leader's first state that are legal without any unrecorded event. */
 const LEGAL: Readonly<Record<string, readonly TraceLine[]>> = {
   'a log that the leader of a later term cuts': [leader({ lastIndex: 8 }), state('a', { term: 3, lastIndex: 6 })],
   'a pre-candidate that has voted for another': [follower({ role: 'pre-candidate', votedFor: 'a' })],

@@ -42,7 +42,7 @@ const installs = (fields: object, received = true) => [
   at('b', 'InstallSnapshot', fields),
 ];
 
-/** b receives a message that a did not send, and the trace of a goes on. */
+/** b receives a message that a did not send, although a's trace has not ended. */
 const unsent = [
   ...passed('a', 'c', 'RequestVoteResponse', { term: 0, granted: false }),
   receive('b', 'a', 'RequestVoteResponse', { term: 0, granted: false }),

@@ -38,7 +38,7 @@ const campaigns: readonly Line[] = [
   durable('n2', 2, 'n2', 2),
   send('n2', 'n3', asksVote(2, 2, 1)),
 ];
-/** n3 votes for it. */
+/** n3 votes for n2. */
 const n3Votes: readonly Line[] = [
   receive('n3', 'n2', asksVote(2, 2, 1)),
   enters('n3', 2),
@@ -78,7 +78,7 @@ const overwritten = (...behind: { term: number; digest: number }[]): Line[] => [
   become.follower('n1', 2, 'n2'),
   append('n1', 2, 3, OF_TERM_2),
 ];
-/** Without n1, which leads term 1. */
+/** A configuration without n1, which leads term 1. */
 const configuration = { voters: ['n2', 'n3'] };
 const removal = { ...E3, configuration };
 const joint = { ...E3, configuration: { voters: NODES, next: configuration.voters } };
@@ -96,7 +96,7 @@ const n2Appends = (added: typeof E3): Line[] => [
 ];
 
 interface Case {
-  /** Lines that reach the class once after the legal beginning. */
+  /** Lines that reach the coverage point once after the legal beginning. */
   readonly reaches: readonly Line[];
   /** Similar lines that do not reach it. */
   readonly misses: readonly Line[];
@@ -105,7 +105,7 @@ interface Case {
 
 const PRE_VOTE = { assumed: { preVote: true } };
 
-/** The type demands a case for each class. */
+/** The type requires a case for each coverage point. */
 const CASES: Record<keyof typeof OUTCOMES | keyof typeof STATES, Case> = {
   jointElection: { reaches: [...n2Appends(joint), ...wins], misses: [...n2Appends(removal), ...wins] },
   changeUndone: { reaches: overwritten(removal), misses: overwritten(E3) },
@@ -384,7 +384,7 @@ async function timesOf(key: CoverageKey, lines: readonly Line[], assumed?: Assum
   const { kind, name, when }: CoverageClass & { readonly when?: string } = CLASSES[key];
   const { coverage } = await judgeEvents(eventsOf(lines, STEP_US), assumed);
   const found = coverage?.find((reached) => reached.kind === kind && reached.name === name);
-  // Classes of options that a system may lack are listed only if they were reached.
+  // Coverage points of optional features are listed only if they were reached.
   if (found === undefined && when !== 'seen') throw new Error(`no ${kind} ${name}`);
   return found?.times ?? 0;
 }

@@ -6,7 +6,7 @@ import { Terms } from '../../../../../src/conformance/raft/reach/terms.js';
 const CLOCK_ERROR_US = 10_000;
 
 describe('overlapping leaderships', () => {
-  /** Number of overlapping ones among these leaderships, which end in this order. */
+  /** Counts the overlaps among these leaderships, which end in the given order. */
   const overlapping = (...led: readonly (readonly [term: number, place: number, fromUs: number, toUs: number])[]) => {
     const leaderships = new Leaderships();
     const begun = led.map(([term, place, fromUs]) => leaderships.begin(place, term, 1, fromUs));
@@ -58,7 +58,7 @@ describe('overlapping leaderships', () => {
 });
 
 describe('candidates that lack a committed entry', () => {
-  /** Of a cluster in which index 5 was committed in term 2. */
+  /** Counts stale candidates, given one candidate with this term and log. Index 5 was committed in term 2. */
   const stale = (term: number, lastIndex: number, lastTerm: number, more: (terms: Terms) => void = () => {}) => {
     const terms = new Terms(3);
     terms.candidate(term, lastIndex, lastTerm);

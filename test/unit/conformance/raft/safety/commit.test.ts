@@ -59,7 +59,7 @@ describe('LeaderCompleteness', () => {
     const other = append('n3', 2, 1, entry(1, 0), entry(2, 9));
     expect(await after(other, ...leads('n3', 3))).toEqual(['LeaderCompleteness']);
     expect(await after(append('n3', 2, 1, entry(1, 0), entry(1, 11)), ...leads('n3', 3))).toEqual([]);
-    // A snapshot hides what stands there.
+    // If a snapshot covers the index, the entry there is unknown, so nothing is reported.
     expect(await after(installs(4, 2), ...leads('n3', 3))).toEqual([]);
   });
 

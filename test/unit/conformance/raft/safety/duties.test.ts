@@ -105,7 +105,8 @@ describe('StaleTerm', () => {
 });
 
 describe('LeaderStickiness', () => {
-  // Lines are 1 ms apart. A node's clock may run 100 times faster, so it ignores candidates for at least 5 ms.
+  // Lines are 1 ms apart, and stickiness lasts 500 ms. A node's clock may run 100 times faster, so the node must ignore
+  // candidates for at least 5 ms.
   const sticky = async (...lines: Line[]) => {
     const { anomalies } = await judge([...PROLOGUE, ...lines], NODES, 500_000);
     return anomalies.map(({ kind }) => kind);
@@ -146,7 +147,7 @@ describe('LeaderStickiness', () => {
     // n3 has not heard from a leader.
     const unled = [enters('n3', 2), receive('n3', 'n2', requestVote(2, 2, 1)), refuses('n3', 'n2', 2)];
     expect(await sticky(...unled)).toEqual(['VoteRefused']);
-    // After a restart it may have forgotten the leader.
+    // After a restart, n3 may refuse: it may have heard from a leader and forgotten that.
     const again = init('n3', { term: 1, votedFor: null, log: [] });
     expect(await sticky(again, ...unled)).toEqual([]);
   });

@@ -66,7 +66,7 @@ describe('votes', () => {
     expect(await after(...voted, syncs(2, 'n2'), grants(2))).toEqual([]);
     expect(await after(...voted, syncs(2, null), grants(2))).toEqual(missing);
     expect(await after(...voted, syncs(2, 'n2'), enters('n3', 3), votes('n3', 3, 'n2'), grants(3))).toEqual(missing);
-    // The answer may leave in a later term.
+    // The answer may be sent after the voter has entered a later term.
     expect(await after(...voted, syncs(2, 'n2'), enters('n3', 3), syncs(3, null), grants(2))).toEqual([]);
   });
 

@@ -59,7 +59,7 @@ describe('a leader', () => {
     expect(await sticky()).toEqual(['LeaderStickiness']);
     expect(await sticky(['n1', { name: 'BecomeFollower', term: 1, leader: null }])).toEqual([]);
     expect(await sticky(['n1', { name: 'BecomePreCandidate', term: 1 }])).toEqual([]);
-    // Without stickiness a leader may follow a candidate too.
+    // Without stickiness, even a leader may enter a candidate's term.
     expect(await after(...asked)).toEqual([]);
   });
 });

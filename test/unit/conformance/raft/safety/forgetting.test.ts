@@ -17,7 +17,10 @@ import {
 
 const compact = (node: string, index: number, term = 1): Line => [node, { name: 'Compact', index, term }];
 
-/** The violated rules if only `kept` compacted entries are kept, and if all are. */
+/**
+ * The violated rules according to a checker that remembers only `kept` compacted entries, and to one that remembers
+ * all.
+ */
 async function broken(lines: readonly Line[], kept = 0): Promise<{ forgetful: string[]; exact: string[] }> {
   const [forgetful, exact] = await Promise.all(
     [kept, Number.POSITIVE_INFINITY].map(async (keptEntries) => {
@@ -72,7 +75,7 @@ describe('raftSafety with forgotten log beginnings', () => {
     expect(await broken([...compacted(10), init('n3', { term: 1 })])).toEqual({ forgetful: lost, exact: lost });
     const short = init('n3', { term: 1, snapshotIndex: 5, snapshotTerm: 1, log: [entry(1, 106)] });
     expect(await broken([...compacted(10), short])).toEqual({ forgetful: lost, exact: lost });
-    // The log also ends after the forgotten entries.
+    // The loss is also reported if the recovered log ends beyond the entries that the checker has forgotten.
     const nearly = init('n3', { term: 1, snapshotIndex: 8, snapshotTerm: 1, log: [entry(1, 109)] });
     expect(await broken([...compacted(10), nearly])).toEqual({ forgetful: lost, exact: lost });
   });

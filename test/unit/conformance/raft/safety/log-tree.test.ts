@@ -22,7 +22,7 @@ function newTree() {
   return { tree, child, log };
 }
 
-/** The places of these cells in a log; -1 for cells that are not in it. */
+/** The positions of these cells in a log; -1 for cells that are not in it. */
 const placesIn = (log: readonly Cell[], cells: readonly (Cell | null | undefined)[]) =>
   cells.map((cell) => log.indexOf(cell as Cell));
 

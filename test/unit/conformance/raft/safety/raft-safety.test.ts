@@ -19,7 +19,10 @@ import {
   send,
 } from '../trace.js';
 
-/** After the prologue, these lines violate no rule, or at least this one. */
+/**
+ * `holds` expects that these lines violate no rule after the prologue, and `breaks` that they violate at least this
+ * rule.
+ */
 const holds = async (...lines: Line[]) => expect(await broken([...PROLOGUE, ...lines])).toEqual([]);
 const breaks = async (rule: string, ...lines: Line[]) => expect(await broken([...PROLOGUE, ...lines])).toContain(rule);
 
@@ -238,7 +241,7 @@ describe('the duties of one node', () => {
     const campaign: Line = ['n2', { name: 'BecomeCandidate', term: 2 }];
     const preVote = { ...requestVote(2, 2, 1), preVote: true };
     await holds(send('n2', 'n3', preVote), campaign, send('n2', 'n3', requestVote(2, 2, 1)));
-    // The request waited for the disk while the log went on.
+    // The request may describe an older log, if the log grew while the request waited for a sync.
     await holds(
       campaign,
       receive('n2', 'n1', appendEntries(2)),
@@ -269,7 +272,8 @@ describe('the duties of one node', () => {
     const enters: Line = ['n2', { name: 'UpdateTerm', term: 2 }];
     const hears = receive('n2', 'n1', appendEntries(1));
     const stays = send('n2', 'n3', { type: 'RequestVoteResponse', term: 1, preVote: false, granted: false });
-    // Lines are 1 ms apart. A node's clock may run 100 times faster, so it ignores candidates for at least 5 ms.
+    // Lines are 1 ms apart, and stickiness lasts 500 ms. A node's clock may run 100 times faster, so the node must
+    // ignore candidates for at least 5 ms.
     const sticky = async (...lines: Line[]) => {
       const { anomalies } = await judge([...PROLOGUE, ...lines], undefined, 500_000);
       return anomalies.map(({ kind }) => kind);
@@ -404,7 +408,7 @@ describe('the duties of one node', () => {
   it('AckedEntryNotTruncated: a node keeps acknowledged entries as long as the term lasts', async () => {
     const acknowledged = follow('n1', 'n3', 1, 1, entry(1, 0), entry(1, 11), entry(1, 12));
     await breaks('AckedEntryNotTruncated', ...acknowledged, append('n3', 1, 3, entry(0, 9)));
-    // It may replace entries that it has not acknowledged, and all uncommitted ones once there is another leader.
+    // A node may replace entries that it has not acknowledged, and all uncommitted ones once there is another leader.
     await holds(...acknowledged, append('n3', 1, 4, entry(0, 9)), append('n3', 1, 4, entry(1, 13)));
     await holds(
       ...acknowledged,

@@ -176,7 +176,7 @@ describe('the facts about states', () => {
     const far = appliesAll('n1', (index) => index);
     const second = [commits('n2', 2), applies('n2', 1, BOTH, 0xbb), ...appliesAll('n2', (index) => index)];
     const { anomalies, facts } = await judge([...HASHED, ...many, ...far, ...second]);
-    // The states after index 2 differ, but the first one is forgotten. All others are equal.
+    // The two states after index 2 differ, but the checker has forgotten n1's by then. All others are equal.
     expect(anomalies.filter(({ kind }) => kind === 'StateHash')).toEqual([]);
     expect(facts['states too old to compare']).toBe(617);
     expect(facts['states compared']).toBe(16_386);

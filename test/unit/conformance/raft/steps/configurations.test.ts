@@ -91,7 +91,7 @@ describe('the latest configuration in a log, committed or not,', () => {
       become.candidate('n2', 2),
       votes('n2', 2, 'n2'),
     ];
-    // The legal beginning has an election without pre-votes, which is one violation.
+    // Counts violations of PreVote. The legal beginning already has one, because its election has no pre-votes.
     const violations = async (voter: string) =>
       (await judgeSteps([...LEGAL, ...asks(voter)], { preVote: true })).facts.PreVote;
     expect(await violations('n3')).toBe(1);
@@ -298,7 +298,7 @@ describe('LearnersFollow', () => {
 describe('a node that returns to the cluster', () => {
   const without = changeTo(1, ['n1', 'n3']);
   const again = changeTo(1, ['n1', 'n3', 'n2']);
-  /** n2 has acknowledged index 2 before its removal. The others commit that, and add it again. */
+  /** n2 acknowledged index 2 before its removal. The others commit the removal, and n1 adds n2 again. */
   const returned: Line[] = [
     ...replicate('n3', without),
     commits('n1', 1, 3, true),

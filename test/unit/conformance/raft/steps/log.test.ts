@@ -131,7 +131,7 @@ describe('the log in rejections and snapshots', () => {
     await holds([...replaced, told(3), send('n1', 'n2', { ...accepts(2, 3), round: 2 })]);
     await holds([...replaced, told(4), send('n1', 'n2', { ...rejects(2, 4, 0, 4), round: 2 })]);
     await breaks('Durable', [...replaced, durable('n1', 2, null, 5)]);
-    // A sync that began before may still name the longer log. It has written none of the new entries.
+    // A sync that began before the truncation may still report the longer log. It covers none of the new entries.
     const late = [...replaced.slice(0, -1), durable('n1', 2, null, 4)];
     await holds(late);
     await breaks('PersistentBeforeAnswer', [...late, send('n1', 'n2', accepts(2, 3))]);

@@ -28,9 +28,9 @@ const broken = async (lines: readonly Line[], assumed?: Assumed) =>
     .filter((kind, place, all) => all.indexOf(kind) === place);
 
 describe('steps that a message demands', () => {
-  /** Demands that n2 appends an entry. */
+  /** A message after which n2 must append an entry. */
   const owesEntries = receive('n2', 'n1', entriesAfter(1, 2, 1, [E3], 1));
-  /** Demands that n1, the leader, enters a later term. */
+  /** A message after which n1, the leader, must enter a later term. */
   const owesTerm = receive('n1', 'n3', answersVote(3, false));
 
   it.each<[what: string, owes: readonly Line[], next: Line, rule: string, assumed?: Assumed]>([

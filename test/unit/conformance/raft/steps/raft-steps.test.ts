@@ -264,7 +264,7 @@ describe('elections (§5.2, §5.4.1)', () => {
     const asked = [receive('n3', 'n2', asksVote(2, 2, 1)), enters('n3', 2)];
     await breaks('HandleRequestVoteRequest', [...asked, receive('n3', 'n2', asksVote(2, 2, 1)), votes('n3', 2, 'n2')]);
     await breaks('HandleRequestVoteRequest', [...asked, votes('n3', 2, 'n2'), send('n3', 'n2', answersVote(2, false))]);
-    // It may refuse if it hears from a leader and stays in its term.
+    // A node may refuse if it hears from a leader, but must then stay in its own term.
     await holds([receive('n3', 'n2', asksVote(2, 2, 1)), send('n3', 'n2', answersVote(0, false))]);
     await breaks('HandleRequestVoteRequest', [
       receive('n3', 'n2', asksVote(2, 2, 1)),
@@ -373,7 +373,7 @@ describe('pre-votes (thesis §9.6)', () => {
     const answered = async (asked: object, answer: object) =>
       after([receive('n2', 'n3', asked), send('n2', 'n3', answer)]);
     expect(await answered(asksVote(2, 2, 1, true), answersVote(2, true, true))).toEqual([]);
-    // It may refuse because it hears from a leader.
+    // A node may always refuse, because it may be hearing from a leader.
     expect(await answered(asksVote(2, 2, 1, true), answersVote(1, false, true))).toEqual([]);
     expect(await answered(asksVote(2, 1, 1, true), answersVote(2, true, true))).toEqual(['PreVote']);
     expect(await answered(asksVote(1, 2, 1, true), answersVote(1, true, true))).toEqual(['PreVote']);
@@ -742,7 +742,7 @@ describe('the disk and the network', () => {
     for (const other of changed) {
       await breaks('ReceivedWasSent', [send('n1', 'n2', heartbeat), receive('n2', 'n1', other), later]);
     }
-    // The receipt may be read before the send.
+    // The checker may read the `Receive` before its `Send`.
     await holds([receive('n2', 'n1', heartbeat), send('n1', 'n2', heartbeat), later]);
     await breaks('ReceivedWasSent', [send('n1', 'n3', heartbeat), receive('n2', 'n1', heartbeat), later]);
   });

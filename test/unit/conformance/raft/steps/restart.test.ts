@@ -194,7 +194,7 @@ describe('the verdict', () => {
       return [verdict, facts.unobserved, facts.ReceivedWasSent];
     };
     expect(await verdictAt(at + 1)).toEqual(['invalid', 0, 1]);
-    // The sender may have been killed after the send, or its clock may differ.
+    // No violation if the sender's trace may have ended before the send (it was killed), or if its clock may differ.
     expect(await verdictAt(at)).toEqual(['valid', 1, undefined]);
     expect(await verdictAt(at + 1, { oneClock: false })).toEqual(['valid', 1, undefined]);
   });

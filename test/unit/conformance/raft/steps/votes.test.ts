@@ -56,7 +56,7 @@ describe('votes', () => {
     const next = [become.candidate('n3', 3), votes('n3', 3, 'n3')];
     for (const other of [next, [send('n3', 'n2', answersVote(2, false))]]) {
       await breaks('HandleRequestVoteRequest', [...entered, asked(2), ...other], { stickToLeader });
-      // It may refuse if it hears from the leader of the earlier term.
+      // With stickiness, n3 may refuse, because it may be hearing from the leader of the earlier term.
       await holds([...entered, asked(2), ...other]);
     }
   });
@@ -212,7 +212,7 @@ describe('roles', () => {
 
   it('BecomeLeader: its own vote must be durable in the same term', async () => {
     await holds(n1Again(durable('n1', 2, 'n1', 2)));
-    // Durable is only its vote in term 1, or term 2 without a vote.
+    // It is not enough that the disk has n1's vote of term 1, or term 2 without a vote.
     await breaks('BecomeLeader', n1Again());
     const entered: Line[] = [
       receive('n1', 'n3', answersVote(2, false)),

@@ -2,10 +2,13 @@ import { nodeIds } from '../../../../../src/core/kernel/ids.js';
 import type { Random } from '../../../../../src/core/kernel/random.js';
 import type { TraceLine } from '../../../../support/partial-traces.js';
 
-/** Fields that say what a line is, and are not changed. */
+/** Fields that identify a line, and are never damaged. */
 const KEPT = ['kind', 'timeUs', 'node', 'name', 'type', 'how', 'data'];
 
-/** The trace with one event changed in one value, dropped, or repeated at a later place. Rare kinds are hit as often as others. */
+/**
+ * Damages one event of the trace: changes one of its values, drops it, or repeats it later. Rare kinds of events are
+ * chosen as often as common ones.
+ */
 export function damage(
   lines: readonly TraceLine[],
   servers: number,

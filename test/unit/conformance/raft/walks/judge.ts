@@ -12,7 +12,7 @@ import type { Plan } from './walk.js';
 
 const catalogue = { systems: new Map([['raft', raft]]) };
 
-/** What the engine says of a complete trace. */
+/** The engine's result for a complete trace. */
 export function judgeSteps(lines: readonly TraceLine[], { servers }: Plan, inOrder = false): CheckResult {
   const preVote = lines.some(({ name }) => name === 'BecomePreCandidate');
   const checker = raftSteps({ nodes: nodeIds(servers), preVote, stickToLeader: true, inOrder, oneClock: inOrder });
@@ -20,7 +20,7 @@ export function judgeSteps(lines: readonly TraceLine[], { servers }: Plan, inOrd
   return checker.conclude(60_000) as CheckResult;
 }
 
-/** What `assay spec trace` says of a file with these lines. */
+/** The results of `assay spec trace` for a file with these lines. */
 export async function judgeFile(lines: readonly TraceLine[]): Promise<readonly CheckResult[]> {
   const folder = mkdtempSync(join(tmpdir(), 'assay-walk-'));
   try {

@@ -45,7 +45,7 @@ const EVENTS = {
   Receive: [],
 };
 
-/** What the messages of Assay's own nodes have besides the fields of the format. They are left out together. */
+/** Fields that the messages of Assay's own nodes have beyond those of the trace format. They are left out together. */
 const OWN = ['round', 'sentAtUs', 'conflictTerm', 'conflictIndex', 'offset', 'data', 'done', 'nextOffset'];
 
 const PASSING = ['Send', 'Receive'].flatMap((name) =>
@@ -56,7 +56,7 @@ const FIELDS = [...Object.entries(EVENTS), ...PASSING, ['entry', ['term', 'diges
   ([part, fields]) => fields.map((field) => `${part}.${field}`),
 );
 
-/** A trace without the first kind of event must not have the second. */
+/** If the key's kind of event is left out, the listed kinds must be left out too. */
 const NEEDED_BY: Readonly<Record<string, readonly string[]>> = {
   InstallSnapshot: ['Append'],
   ResumeLeadership: ['TransferLeadership'],
@@ -84,13 +84,16 @@ export interface Omissions {
   readonly own: boolean;
   /** Fields that are missing in some events. */
   readonly sometimes: readonly string[];
-  /** Kinds of which single events are missing. A header then lists the classes that are complete. `Apply` is in none, and is all or nothing. */
+  /**
+   * Kinds of events that are dropped at random, one by one. A header then lists the classes that are still complete.
+   * `Apply` belongs to no class, so it is either complete or left out entirely.
+   */
   readonly single: readonly string[];
   /** Whether the traces of some nodes begin late, or end early. */
   readonly ends: readonly ('head' | 'tail')[];
 }
 
-/** None, a few, or many. */
+/** A random subset of the items: none, a few, or many. */
 function some(items: readonly string[]): fc.Arbitrary<string[]> {
   const upTo = (maxLength: number) => fc.subarray([...items], { maxLength: Math.min(maxLength, items.length) });
   return fc.noBias(fc.oneof({ withCrossShrink: true }, upTo(0), upTo(2), upTo(items.length >> 2), upTo(items.length)));
@@ -101,7 +104,8 @@ export const omissions: fc.Arbitrary<Omissions> = fc.record({
   kinds: some(KINDS),
   fields: some(FIELDS),
   own: fc.boolean(),
-  // A `Durable` with fewer fields than others is a sync of only these.
+  // Keep the fields of `Durable` consistent: one with fewer fields than the others means that only those fields were
+  // synced.
   sometimes: some(FIELDS.filter((field) => !field.startsWith('Durable.'))),
   single: fc.oneof(
     fc.constant([]),
@@ -116,7 +120,7 @@ export const omissions: fc.Arbitrary<Omissions> = fc.record({
 
 const NOTHING: Omissions = { seed: 0, kinds: [], fields: [], own: false, sometimes: [], single: [], ends: [] };
 
-/** Each way to leave out one thing, with which the rest may look complete. */
+/** Every way to leave out exactly one thing. The rest of the trace may then look complete. */
 export const SMALLEST: readonly Omissions[] = [
   ...KINDS.map((kind) => ({ kinds: [kind] })),
   ...FIELDS.filter((field) => /^(Send|Receive) /.test(field)).map((field) => ({ fields: [field] })),
@@ -126,7 +130,7 @@ export const SMALLEST: readonly Omissions[] = [
 export function leaveOut(lines: readonly TraceLine[], servers: number, omitted: Omissions): TraceLine[] {
   const { seed, fields, sometimes, single, ends } = omitted;
   const kinds = omitted.kinds.flatMap((kind) => [kind, ...(NEEDED_BY[kind] ?? [])]);
-  // The hint in a rejection depends on where the log begins.
+  // Without `Compact`, drop Assay's own fields too: the conflict hint in a rejection depends on where the log begins.
   const own = omitted.own || kinds.includes('Compact');
   const random = new Random(seed);
   const nodes = nodeIds(servers);
@@ -151,12 +155,13 @@ export function leaveOut(lines: readonly TraceLine[], servers: number, omitted: 
     const isAmong = (names: readonly string[]) => names.includes(line.name as string) || names.includes(partOf(line));
     if ((line.timeUs as number) < first || (line.timeUs as number) > last) return [];
     const node = line.node as string;
-    // A trace with `voters` must have each change of them.
+    // Never drop a single `State` that changes `voters`: a trace that has this field must show each change.
     const changesVoters = line.name === 'State' && voters.get(node) !== JSON.stringify(line.voters);
     if (changesVoters) voters.set(node, JSON.stringify(line.voters));
     if (isAmong(kinds) || (isAmong(single) && random.chance(0.5) && !changesVoters)) return [];
     const kept = strip(line.name as string, line);
-    // A start without a later term than 0 is taken for the node's first.
+    // If the trace begins late, drop a first `InitState` without a term above 0: the checker would take it for the
+    // node's very first start.
     if (first > 0 && !begun.has(node) && kept.name === 'InitState' && !kept.term) return [];
     begun.add(node);
     return [kept];

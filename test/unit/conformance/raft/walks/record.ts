@@ -70,7 +70,7 @@ function acted({ rule, input, self, before, after }: Move, hasChanges: boolean):
   }
 }
 
-/** The receipt, and an event for each variable that the handlers changed. */
+/** The `Receive` event, and an event for each variable that the handlers changed. */
 function handled({ rule, before, after }: Move, message: RaftMessage): TraceLine[] {
   const { currentTerm: term, log, commitIndex } = after;
   const entersTerm = term !== before.currentTerm;

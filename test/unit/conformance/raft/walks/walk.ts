@@ -13,7 +13,7 @@ import { Random } from '../../../../../src/core/kernel/random.js';
 
 /* Random walks of `spec/raft`. Each step is one that the specification offers and whose guards hold. */
 
-/** The actions that a walk may do without, so that others get further. */
+/** Groups of actions that a walk may disable, so that the other actions get further. */
 const OPTIONAL = {
   restarts: ['Restart'],
   'step-down': ['StepDown'],
@@ -32,7 +32,7 @@ const WEIGHTS: Readonly<Record<string, number>> = {
   ...{ RemoveServer: 5, AddServer: 10, AddLearner: 20, PromoteLearner: 20, LeaveJointConsensus: 20 },
 };
 
-/** Beyond so many messages, the oldest are lost. */
+/** With more than this many messages in flight, the oldest are lost. */
 const IN_FLIGHT = 40;
 
 export interface Plan {
@@ -75,9 +75,9 @@ class Walker {
   private readonly random: Random;
   private readonly nodes: Server[];
   private readonly network: RaftMessage[] = [];
-  /** Each action as often as its weight says. */
+  /** The actions to draw from, each repeated according to its weight. */
   private readonly actions: RaftAction[];
-  /** The server whose messages wait, so that others are elected and logs diverge. */
+  /** The server whose messages are held back, so that others are elected and logs diverge. */
   private isolated = -1;
   private readonly followers = new Set<number>();
 
@@ -106,7 +106,7 @@ class Walker {
     const self = random.pick([...nodes.keys()]);
     const action = random.pick(this.actions);
     const { state } = nodes[self] as Server;
-    // Most elections begin when a server hears from no leader. A pre-candidate goes on as soon as it may.
+    // Make elections rare while the server hears from a leader. A pre-candidate tries to become candidate soon.
     const hearsLeader = self !== this.isolated && this.leaders().some((leader) => leader !== this.isolated);
     const isRare = ['Restart', 'StepDown', ...(hearsLeader ? ['PreVote', 'RequestVote'] : [])].includes(action.name);
     if (state === 'PreCandidate' && random.chance(0.3)) this.act(self, this.named('RequestVote'));
@@ -140,17 +140,17 @@ class Walker {
     const unique = this.moves.length + 1;
     switch (action.name) {
       case 'Restart':
-        // A process that is killed loses no write.
+        // Sometimes recover the state in memory instead of the disk's: a process that is only killed loses no write.
         return offers.map((disk: Persistent) => withSnapshot(this.random.chance(0.7) ? disk : node));
       case 'AppendEntries':
-        // Mostly as many entries as it may, so that followers keep up.
+        // Usually send as many entries as allowed, so that followers keep up.
         return this.random.chance(0.3)
           ? offers
           : offers.toSorted((one, other) => other.entries.length - one.entries.length).slice(0, 1);
       case 'ReadRequest':
         return offers.map((read) => ({ ...read, id: unique }));
       case 'LeaseRead':
-        // A walk has no clocks. With them, a lease ends before a later term begins.
+        // A walk has no clocks, so model the lease's expiry: allow no lease read once any server is in a later term.
         return this.nodes.some(({ currentTerm }) => currentTerm > node.currentTerm) ? [] : offers;
       case 'ClientRetry': {
         const entry = entryAt(node.log, node.log.length);
@@ -163,7 +163,10 @@ class Walker {
     }
   }
 
-  /** A leader is offered every part of its log after `matchIndex`, for each follower. This leaves it a few of those. */
+  /**
+   * Narrows a leader's choices. The specification offers every part of the log after `matchIndex`, for each follower.
+   * This keeps up to three entries, for one follower.
+   */
   private narrowed(leader: Server): Server {
     const { random } = this;
     const { length } = leader.log;
@@ -178,7 +181,7 @@ class Walker {
   private deliver(message: RaftMessage): void {
     const self = message.to;
     const before = this.nodes[self] as Server;
-    // A server that has heard from a leader ignores a candidate before it enters that candidate's term, or not at all.
+    // A server that has heard from a leader may ignore a candidate, but only before it enters that candidate's term.
     if (message.type === 'AppendEntriesRequest' && message.term >= before.currentTerm) this.followers.add(self);
     const mayIgnore = this.followers.has(self) && this.random.chance(0.2);
     const handlers = this.specification.handlers.filter(({ on }) => on?.includes(message.type) ?? true);
@@ -191,7 +194,8 @@ class Walker {
       if (handler.consumes !== false) break;
     }
     this.moved(move);
-    // "At once" (thesis §3.10): a complete trace must show the candidacy next.
+    // A server that is told to campaign does so "at once" (thesis §3.10), so a complete trace must show the candidacy
+    // next.
     if (move.after.toldToCampaign) this.act(self, this.named('RequestVote'));
   }
 
@@ -203,7 +207,7 @@ class Walker {
   }
 }
 
-/** A log that has forgotten its beginning comes with the snapshot that replaced it. */
+/** Adds to a recovered state the snapshot that covers the compacted beginning of its log. */
 function withSnapshot(recovered: Persistent): Persistent {
   const { currentTerm, votedFor, log } = recovered;
   const covered = entryAt(log, firstKnown(log))?.covered ? firstKnown(log) : 0;

@@ -119,7 +119,8 @@ describe('a walk with parts left out', () => {
     expect(alarms(await judgeFile(record(walkWith([ignoresOwnTerm]).moves)))).toEqual([]);
   });
 
-  // Here the survey decides which checker judges: the rest of the trace must not be taken for a complete one.
+  // Here `assay spec trace` surveys the trace to choose a checker. It must not mistake what is left for a complete
+  // trace.
   it.for(sized([0], [0, 300, 600]))(
     'is accepted by `assay spec trace`, whichever one thing is left out: seed %i',
     async (seed) => {
@@ -137,7 +138,7 @@ describe('a walk with parts left out', () => {
   );
 });
 
-/** The engine's kinds of refusals that `raft-partial` does not judge, by the words with which it says so. */
+/** Kinds of the engine's refusals that `raft-partial` does not judge. The keys are the words in its fact `ignored`. */
 const IGNORED: Readonly<Record<string, RegExp>> = {
   'the rules of pre-votes': /^PreVote$/,
   'the rules of transfers': /^(TransferLeadership|TimeoutNow|ResumeLeadership|NoRequestsInTransfer)$/,
@@ -146,8 +147,9 @@ const IGNORED: Readonly<Record<string, RegExp>> = {
 };
 
 /**
- * What the engine refuses and other implementations may do, as in the table of `spec/trace/README.md`. Each pattern is for
- * "EVENT: RULE GUARD after DAMAGE" of the engine's first refusal; a step that is missing has "missing" as its event.
+ * Steps that the engine refuses although other implementations may take them, as in the table of
+ * `spec/trace/README.md`. Each pattern matches "EVENT: RULE GUARD after DAMAGE" of the engine's first refusal. A
+ * missing step has "missing" as its event.
  */
 const ALLOWED: Readonly<Record<string, RegExp>> = {
   'no reaction to a message': /^missing:/,
@@ -171,7 +173,7 @@ function refusalIn({ title, place, kind, story }: Anomaly): string {
   return `${title.includes(', and did not ') ? 'missing' : place}: ${kind} ${guard}`;
 }
 
-/** What `raft-partial` makes of a trace that the engine refuses; undefined if the engine does not. */
+/** The outcome of `raft-partial` for a trace that the engine refuses; undefined if the engine accepts the trace. */
 function outcome(lines: readonly TraceLine[], plan: Plan): string | undefined {
   const [refusal] = judgeSteps(lines, plan).anomalies;
   if (refusal === undefined) return undefined;
@@ -191,7 +193,7 @@ describe('raft-partial, with nothing left out,', () => {
         const plan = planOf(seed, { defect });
         const found = outcome(record(walk(plan)), plan);
         if (found === 'refused') refused.add(defect);
-        // A snapshot that ends just at the commit index changes nothing.
+        // This defect may go unnoticed: installing a snapshot that ends exactly at the commit index changes nothing.
         const passes = defect === 'installs-older-snapshot' ? ['InstallSnapshot: InstallSnapshot IsNewer'] : [];
         expect([undefined, 'refused', 'unknown', 'ignored', ...passes], JSON.stringify(plan)).toContain(found);
       }

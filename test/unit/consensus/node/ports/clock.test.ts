@@ -35,7 +35,7 @@ describe('the real clock', () => {
 
   test('time never jumps when the rate changes, and runs at the new rate from then on', async () => {
     const clock = new RealClock();
-    // The machine's time on both sides of each reading, because the process may be held up in between.
+    // Read the machine's time before and after the clock, because the process may be descheduled in between.
     const read = () => ({ beforeUs: monotonicUs(), localUs: clock.nowUs(), afterUs: monotonicUs() });
     const expectRate = (from: ReturnType<typeof read>, least: number, most: number) => {
       const to = read();

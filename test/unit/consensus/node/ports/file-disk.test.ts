@@ -100,7 +100,7 @@ describe('a disk of files', () => {
 
   test('a file that cannot be looked up is not taken for missing', () => {
     const disk = boot();
-    // A name that leads to itself fails for every user, also for root.
+    // Use a symbolic link to itself, whose lookup fails for every user, even root.
     symlinkSync('wal', join(folder, 'wal'));
     expect(() => disk.read('wal')).toThrow('ELOOP');
     rmSync(join(folder, 'wal'));
@@ -111,7 +111,7 @@ describe('a disk of files', () => {
     const disk = boot();
     disk.append('wal', bytes('fine'));
     await sync(disk);
-    // The file's name leads to a device that is always full.
+    // Replace the file by a link to a device that is always full.
     rmSync(join(folder, 'wal'));
     await disk.close();
     symlinkSync('/dev/full', join(folder, 'wal'));

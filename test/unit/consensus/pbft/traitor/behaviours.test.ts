@@ -20,7 +20,7 @@ const commit = cast.commit('n1', 1, proposal.digest);
 const decided = cast.decided('n1', 1, proposal.digest);
 const others = NODES.slice(1);
 
-/** The answer of the correct replica inside to request 1. */
+/** The reply to request 1, as the correct replica inside the traitor produces it. */
 function answer(request: typeof a, outcome: Outcome): PbftEffect {
   const mac = keys.mac(request.client, replyText(request, 3, JSON.stringify(outcome)));
   return { kind: 'reply', id: 1, response: { type: 'vouched', outcome, voucher: { replica: 'n1', view: 3, mac } } };
@@ -33,7 +33,7 @@ function answered(effects: readonly PbftEffect[]) {
   });
 }
 
-/** Whether the client accepts the reply as one of the named replica. */
+/** Whether the client accepts the reply as coming from the replica that it names. */
 function convinces(request: typeof a, { outcome, voucher }: { outcome: Outcome; voucher: Voucher }): boolean {
   const text = replyText(request, voucher.view, JSON.stringify(outcome));
   return new TestKeyring(request.client).verifyMac(voucher.replica, text, voucher.mac);

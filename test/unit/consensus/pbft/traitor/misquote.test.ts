@@ -7,7 +7,10 @@ import { sentTo, Turned } from './turned.js';
 const cast = new Cast();
 const BACKUPS = ['n3', 'n4'];
 
-/** What n2 gets from the traitor n1, which has heard some messages and then says others, over several seeds. */
+/**
+ * The messages that n2 gets from the traitor n1, over several seeds. n1 has received `heard`, and its correct replica
+ * sends `said`.
+ */
 function told(behaviour: Behaviour, heard: readonly PbftMessage[], said: readonly PbftMessage[]): PbftMessage[] {
   return Array.from({ length: 20 }, (_, seed) => {
     const turned = new Turned(cast, behaviour, ['n2'], seed);

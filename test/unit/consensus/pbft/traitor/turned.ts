@@ -64,13 +64,13 @@ export class Turned {
     return this.edge.status().misdeeds ?? 0;
   }
 
-  /** The effects that remain, or are added, when the correct replica inside returns these effects. */
+  /** The traitor's effects when the correct replica inside it returns these effects. */
   says(...effects: PbftEffect[]): PbftEffect[] {
     this.correct.next = effects;
     return this.edge.step({ kind: 'timer', timer: 'of the correct replica' }, 0);
   }
 
-  /** The effects if the correct replica inside sends this message to all others. */
+  /** The traitor's effects when the correct replica inside it sends this message to all others. */
   broadcasts(message: PbftMessage): PbftEffect[] {
     return this.says(...NODES.slice(1).map((to): PbftEffect => ({ kind: 'send', to, message })));
   }

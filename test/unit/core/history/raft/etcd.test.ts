@@ -105,7 +105,7 @@ describe('an event of etcd-io/raft', () => {
       { ...STATE, lastIndex: 8 },
       STATE,
     ]);
-    // No state is reported as loaded if a node becomes follower later, or if it is another node.
+    // `BecomeFollower` does not count as loading the state if it comes after other events, or from another node.
     expect(stepsOf(init, event('Ready'), loads)).toEqual([
       { name: 'InitState' },
       STATE,

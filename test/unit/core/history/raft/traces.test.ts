@@ -13,7 +13,7 @@ const read = (...lines: string[]) => {
   return { reader, events };
 };
 
-/** As etcd-io/raft writes one, wrapped by zap: written by hand after its `state_trace.go`. */
+/** A trace line as etcd-io/raft writes it through the logger zap, modelled on its `state_trace.go`. */
 const etcd = (name: string, nid: string, term: number, over: object = {}) =>
   JSON.stringify({
     level: 'debug',
@@ -231,7 +231,7 @@ describe('the traces of etcd-io/raft', () => {
     const { reader } = read(etcd('Ready', '1', 1), etcd('Sing', '2', 1), etcd('Sing', '2', 1));
     expect([reader.foreign, [...reader.foreignNodes], reader.whole]).toEqual([2, ['n2'], false]);
     expect(reader.notes()).toEqual(['read as the state_trace of etcd-io/raft, as its logger writes it']);
-    // Other lines of the log are skipped, also JSON. A broken event is an error.
+    // Other lines of the log are skipped, even if they are JSON. A broken event is an error.
     const log = read(etcd('Ready', '1', 1), 'event of nid 1', '{"level":"info"}', '{"tag":"other"}').reader;
     expect(log.notes()[1]).toBe('skipped 3 lines of the log without a trace event');
     expect(() => read(etcd('Ready', '1', 1), 'x {"nid" : "1"')).toThrow(/line 2 is not JSON/);

@@ -20,12 +20,12 @@ const answers =
   (body) => ({ ...body, type: `${body.type}`.replace(/_res$/, end) });
 const camel = (name: string) => name.replaceAll(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 
-/** The tutorial's commit index begins at 0, below its dummy entry. */
+/** The dialect of Maelstrom's tutorial. Its commit index begins at 0, below its dummy entry. */
 const tutorial = all(without('match_index'), shifted(1), (body) =>
   body.leader_commit ? { ...body, leader_commit: Number(body.leader_commit) + 1 } : body,
 );
 
-/** Ways in which public nodes write the same messages. */
+/** Ways in which publicly available Raft nodes write the same messages. */
 export const DIALECTS = {
   tutorial,
   'no dummy entry, answers end in _ok': all(without('match_index'), answers('_ok')),

@@ -2,7 +2,10 @@ import type { Random, TraceEvent } from 'assay/plugin';
 import type { Envelope } from '../../../../../src/systems/maelstrom/message.js';
 import type { Observer } from '../../../../../src/systems/maelstrom/observer.js';
 
-/** Most events of the trace by which writing may follow a send, and handling a delivery. */
+/**
+ * The longest delay, in trace events, between a `Send` and writing the message, or between a delivery and its
+ * `Receive`.
+ */
 const MOST_LAG = 200;
 
 /**
@@ -16,7 +19,8 @@ export function overhear(trace: readonly TraceEvent[], random: Random, observer:
   for (const [at, event] of trace.entries()) {
     const { node } = event;
     if (event.name === 'InitState') {
-      // What a process has written comes before the next one's start.
+      // A process cannot write after its successor has started, so move its late writes back to the time of their
+      // `Send`.
       for (const { from, written } of latest.get(node)?.writes ?? []) if (written.at >= at) written.at = from;
       latest.set(node, { start: at, writes: [] });
       seen.push({ at, show: () => observer.started?.(at, node) });
@@ -24,7 +28,7 @@ export function overhear(trace: readonly TraceEvent[], random: Random, observer:
       const envelope = { id: at, writer: node, src: node, dest: event.to, body: { ...(event.message as object) } };
       const written = { at: at + random.int(0, MOST_LAG), show: () => observer.sent?.(at, envelope) };
       const key = `${node} ${event.to} ${JSON.stringify(event.message)}`;
-      // A receipt of equal messages may be that of the first.
+      // Of equal messages, keep only the first: any later `Receive` may be of that one.
       if (!sent.has(key)) sent.set(key, { envelope, from: at, written });
       latest.get(node)?.writes.push({ from: at, written });
       seen.push(written);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { raftJudges } from '../../../../../src/systems/maelstrom/raft/judges.js';
 import { THREE } from './wire.js';
 
-/** A step of a node, or without one its restart. */
+/** A step of a node. A line without a step is the node's restart. */
 type Line = readonly [node: string, step?: object];
 
 function judge(...lines: Line[]) {

@@ -7,7 +7,7 @@ interface Pair {
   readonly rule: string;
   readonly title: string;
   readonly context?: Partial<RaftContext>;
-  /** A transcript that is only just legal, or with `bug` only just illegal. */
+  /** Plays a transcript that is only just legal. With `bug` set, it is only just illegal. */
   readonly play: (wire: Wire, bug: boolean) => void;
 }
 

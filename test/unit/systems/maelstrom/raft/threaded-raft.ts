@@ -54,7 +54,10 @@ interface Packet {
   };
 }
 
-/** A durable Raft whose threads take any delivered message next, and write any finished one next. */
+/**
+ * A durable Raft that behaves as if it had threads: it handles delivered messages, and writes finished ones, in any
+ * order.
+ */
 class Node {
   inbox: Packet[] = [];
   outbox: Packet[] = [];
@@ -183,7 +186,7 @@ export function runThreaded({ seed, nodes: ids, steps, quirk, dialect }: Trial, 
       ),
   );
   const network: { packet: Packet; envelope: Envelope }[] = [];
-  // Mostly one of the latest, so that some stay for long.
+  // Removes a random item, usually one of the last four, so that some items wait for a long time.
   const any = <Item>(items: Item[]) =>
     items.splice(random.int(random.chance(0.9) ? Math.max(0, items.length - 4) : 0, items.length - 1), 1)[0] as Item;
   let isolated: readonly string[] = [];

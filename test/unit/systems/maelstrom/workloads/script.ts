@@ -23,7 +23,7 @@ export function create(name: string, given: Options = {}): WorkloadRun {
 }
 
 /**
- * Performs an operation against a node that gives this answer. Its type is the request's with `_ok` unless it has one.
+ * Performs an operation against a node that gives this answer. The answer's default type is the request's with `_ok`.
  *
  * @throws Error if the answer is malformed
  */

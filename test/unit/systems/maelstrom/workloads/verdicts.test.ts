@@ -50,7 +50,7 @@ describe('broadcast', () => {
   const add = (value: number, answer: Body = {}): Line => [{ f: 'broadcast', value }, answer];
   const read = (messages: Value, node = 'n0'): Line => [{ f: 'read', node }, { messages }];
   const finals = (first: Value, second: Value): Line[] => ['final', read(first), read(second, 'n1')];
-  /** 0 is missing 290 ms after it was acknowledged, and 1 after 90 ms. */
+  /** A read lacks 0 when its add was acknowledged 290 ms ago, and a read lacks 1 after 90 ms. */
   const STALE = [add(0), add(1), read(null), read([1]), add(2), add(3, error(0)), ...finals([0, 1, 2, 2], [2, 1, 0])];
 
   it("only measures stale reads, with Maelstrom's figures", async () => {
@@ -160,7 +160,10 @@ describe('transactions', () => {
     await expect(judge('txn-list-append', [read(1)])).rejects.toThrow('a read must return a list or null');
   });
 
-  /** From "w1 r2" on key 1, with ":" before another key: "w1:2". */
+  /**
+   * Parses a transaction such as "w1 r2": write 1, then read 2. The key is 1 unless a colon gives another, as in
+   * "w1:2".
+   */
   const steps = (text: string): Line => {
     const answer = text.split(' ').map((step) => {
       const [value, key = 1] = step.slice(1).split(':').map(Number);
