@@ -25,7 +25,7 @@ export default defineNemesis({
     links: z
       .enum(['any', 'all', 'one-node'])
       .default('any')
-      .describe('all links, those of one random node, or any: either of the two'),
+      .describe('all links, or the links of one random node; any: either'),
     delay: durationMs(100)
       .refine(
         (delay) => delay <= LONGEST_DELAY_MS,

@@ -51,7 +51,7 @@ export default defineNemesis({
       .optional()
       .describe('other shapes for any; jepsen: one node, less than a third, halves and majorities-ring'),
     follow: durationMs(0).describe(
-      'for isolate-leader and leader-minority: move the cut to each new leader, at most so long after it shows; 0: never',
+      'for isolate-leader and leader-minority: move the cut to each new leader, within this time after it appears; 0: never',
     ),
   }),
   needs: () => ['cut'],

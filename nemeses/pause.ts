@@ -8,7 +8,9 @@ export default defineNemesis({
     resume: z
       .enum(['in-order', 'requests-first'])
       .default('in-order')
-      .describe('in which order a simulated node handles what has waited; a real process decides that itself'),
+      .describe(
+        'the order in which a resumed node handles its pending input, in the simulator; a real process decides for itself',
+      ),
   }),
   needs: () => ['pause'],
   ignores: (_, { traits }) => ({ resume: !traits.virtualTime && 'a real process decides that itself' }),

@@ -26,7 +26,7 @@ export default defineNemesis({
       .enum(DAMAGES)
       .default('none')
       .meta({ drawn: false })
-      .describe('what else happens, in the simulator; usual, any: another choice in each round'),
+      .describe('additional damage, in the simulator; usual, any: a different choice in each round'),
     without: z
       .string()
       .regex(new RegExp(`^${KIND}(\\+${KIND})*$`), 'must be kinds of damage, such as sectors+backlog')

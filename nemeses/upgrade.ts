@@ -5,7 +5,7 @@ const CHANGE = /^([A-Za-z][A-Za-z0-9-]*)=(.+)$/;
 
 export default defineNemesis({
   name: 'upgrade',
-  description: 'Restarts one node after the other in another version or with other options, and later as before.',
+  description: 'Restarts the nodes one by one with a different version or options, and later rolls them back.',
   options: z.object({
     to: z
       .string()
@@ -16,7 +16,7 @@ export default defineNemesis({
       .describe(
         `options of the system to change, such as reads=lease${SEPARATOR}snapshot-entries=50; default: its version`,
       ),
-    stay: flag(false).describe('whether all nodes are upgraded in the end and stay so until the run ends'),
+    stay: flag(false).describe('whether all nodes are eventually upgraded and stay upgraded until the run ends'),
   }),
   needs: () => ['upgrade'],
   disturbsLeader: false,

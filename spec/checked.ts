@@ -58,7 +58,7 @@ function demandRules(kind: string, rules: readonly Pick<Rule, 'name' | 'statemen
   rules.forEach((rule, place) => {
     const { name, statement } = rule ?? {};
     demand(typeof name === 'string' && name !== '', `each ${kind} needs a name`);
-    demand(typeof statement === 'string', `${name} needs a statement: what it says, in a sentence`);
+    demand(typeof statement === 'string', `${name} needs a statement: one sentence that describes it`);
     demand(typeof (rule as Values)[method] === 'function', `${name} needs a function ${method}`);
     demand(rules.findIndex((other) => other.name === name) === place, `more than one ${kind} is called ${name}`);
   });
@@ -80,7 +80,7 @@ function calling<Inputs extends unknown[], Result>(
 }
 
 function checkedInvariant<Kind extends Rule & { violation(...inputs: never[]): string | undefined }>(rule: Kind): Kind {
-  const wrong = `${rule.name} must return undefined if it holds, and otherwise a text that describes the violation`;
+  const wrong = `${rule.name} must return undefined if it holds, and otherwise a string that describes the violation`;
   const violation = calling(`the invariant ${rule.name}`, rule.violation.bind(rule), (what) => {
     demand(what === undefined || what === null || typeof what === 'string', wrong);
     return what ?? undefined;
@@ -108,7 +108,7 @@ function checkedStep<Kind extends Transition<unknown, Addressed, unknown>>(rule:
   demand(name !== 'Send' && name !== 'Receive', `no step can be called ${name}: in a trace, that is a message`);
   demandPlurals(rule, name, ['guard', 'choice']);
   demand(Array.isArray(guards), `the guards of ${name} must be a list`);
-  demand(Array.isArray(on), `"on" of ${name} must be a list of the types of messages`);
+  demand(Array.isArray(on), `"on" of ${name} must be a list of message types`);
   demandRules(`guard of ${name}`, [...guards, ...conditions], 'holds');
   for (const guard of [...guards, ...conditions]) {
     demand(guard.holds.constructor.name !== 'AsyncFunction', `the guard ${guard.name} must not be async`);
@@ -127,7 +127,7 @@ function checkedStep<Kind extends Transition<unknown, Addressed, unknown>>(rule:
       const { type, from, to } = message;
       if (typeof type === 'string' && isNode(from) && isNode(to))
         return frozen(message, `${name} sends ${type}, which`);
-      const needs = `a type, and in "from" and "to" numbers from 0 to ${size - 1}`;
+      const needs = `a type, and "from" and "to" as numbers from 0 to ${size - 1}`;
       throw new SpecificationError(`${name} sends ${JSON.stringify(message)}, but a message needs ${needs}`);
     });
   };
@@ -157,6 +157,6 @@ function frozen<Value>(value: Value, where: string): Value {
   }
   const what = Number.isNaN(value) ? 'NaN' : `a ${isObject ? value.constructor.name : typeof value}`;
   throw new SpecificationError(
-    `${where} has ${what}. Values must be numbers, texts, booleans, null, arrays or plain objects`,
+    `${where} has ${what}. Values must be numbers, strings, booleans, null, arrays or plain objects`,
   );
 }

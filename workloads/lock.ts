@@ -13,16 +13,16 @@ const leaseSchema = z.object({ lease: z.string() });
 export default defineWorkload({
   name: 'lock',
   description:
-    'Acquires, keeps and releases locks that belong to leases. While the lease of the holder lives, no other client may acquire the lock.',
+    "Acquires, keeps and releases locks that belong to leases. While the holder's lease is valid, no other client may acquire the lock.",
   options: z.object({
     locks: numberOption(5, { min: 1 }).describe('locks in use'),
     ttl: durationMs(2000).describe("time to live of the holder's lease, without renewals"),
     tries: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of attempts to acquire a lock'),
     renewals: numberOption(50, { min: 1 }).describe(
-      'mean number of renewals of a lock; then it is released, or its holder crashes and leaves its lease to end',
+      'mean number of renewals of a lock; then it is released, or its holder crashes and lets its lease expire',
     ),
     hold: durationMs(0).describe(
-      'time for which each holder stands still and relies on its lock without renewing it; with more than `ttl`, two clients hold a lock at once, which no server can prevent',
+      'time for which each holder stalls and relies on its lock without renewing it; with more than `ttl`, two clients hold a lock at once, which no server can prevent',
     ),
   }),
   needs: ['acquire', 'renew', 'release'],

@@ -25,7 +25,7 @@ const ORDERS: Readonly<Partial<Record<IsolationLevel, 'any' | 'session' | 'real-
 export default defineWorkload({
   name: 'monotonic',
   description:
-    'Increments counters and reads groups of them in one transaction. No counter may shrink, and all clients must see them grow in the same order.',
+    'Increments counters and reads groups of them in one transaction. No counter may decrease, and all clients must see them grow in the same order.',
   options: z.object({
     keys: numberOption(2, { min: 1 }).describe('groups of counters in use at a time'),
     size: wholeNumber(3, { min: 1 }).describe('counters in each group'),

@@ -13,14 +13,14 @@ const instanceSchema = z.object({ instance: z.string() });
 export default defineWorkload({
   name: 'registry',
   description:
-    'Registers instances of services with leases, keeps them alive and discovers them. An instance must be found while its lease lives, and not for long afterwards.',
+    'Registers instances of services with leases, keeps them alive and discovers them. An instance must be found while its lease is valid, and not for long afterwards.',
   options: z.object({
     services: numberOption(2, { min: 1 }).describe('services in use'),
     instances: numberOption(5, { min: 1 }).describe('instances of a service that are kept alive at a time'),
     ttl: durationMs(2000).describe("time to live of an instance's lease, without renewals"),
     discoveries: numberOption(0.5, { min: 0, max: 1 }).describe('share of discoveries'),
     renewals: numberOption(40, { min: 1 }).describe(
-      'mean number of renewals of an instance; then it is unregistered, or crashes and leaves its lease to end',
+      'mean number of renewals of an instance; then it is unregistered, or crashes and lets its lease expire',
     ),
   }),
   needs: ['register', 'renew', 'unregister', 'discover'],

@@ -24,7 +24,7 @@ export default defineWorkload({
   options: z.object({
     topics: numberOption(2, { min: 1 }).describe('groups of items that are watched'),
     items: numberOption(5, { min: 1 }).describe('items in a topic; up to three of them change in one revision'),
-    watchers: numberOption(3, { min: 1 }).describe('watchers of a topic, each of which continues where it ended'),
+    watchers: numberOption(3, { min: 1 }).describe('watchers of a topic, each of which resumes where it stopped'),
     watches: numberOption(0.2, { min: 0.01, max: 0.99 }).describe('share of watches'),
     restarts: numberOption(0.2, { min: 0, max: 1 }).describe('share of watches that start again from an old revision'),
     progress: numberOption(0, { min: 0, max: 1 }).describe(

@@ -1,6 +1,6 @@
 /** Bugs that can be switched on in the specification, to test that its invariants catch them. */
 export const DEFECTS = {
-  'no-merge': { statement: 'a new leader keeps its own log, whatever its voters have (against §4.3)' },
+  'no-merge': { statement: 'a new leader keeps its own log, ignoring the logs of its voters (against §4.3)' },
   'merges-ghosts': {
     statement:
       'a new leader also merges logs that continue an earlier merged log than its own (against ParallelRaft-CE)',
@@ -9,13 +9,13 @@ export const DEFECTS = {
     statement: 'a node votes for a candidate that lacks the latest merged log (against ParallelRaft-CE)',
   },
   'serves-before-merge': {
-    statement: 'a new leader takes its merged log for committed before a majority has adopted it (against §4.3)',
+    statement: 'a new leader treats its merged log as committed before a majority has adopted it (against §4.3)',
   },
   'ignores-window': {
     statement: 'an entry overtakes entries that it was not compared with (against §4.2)',
   },
   'ignores-conflicts': {
-    statement: 'an entry overtakes entries that it has a conflict with (against §4.2)',
+    statement: 'an entry overtakes entries that it conflicts with (against §4.2)',
   },
 } as const;
 

@@ -112,12 +112,12 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
   const reject: Acts<Message> = {
     name: 'Reject',
     section: 'Raft §5.1',
-    statement: 'A node may reject any request. The answer tells its term.',
+    statement: 'A node may reject any request. The answer carries its term.',
     choices: ({ currentTerm: term }, self) => (stepsDown ? [{ type: 'Rejection', from: self, to: ALL, term }] : []),
     guards: [
       {
         name: 'ReachedTerm',
-        statement: 'The node has reached the term that it tells.',
+        statement: 'The node has reached the term that it reports.',
         holds: ({ currentTerm }, { term }) => term <= currentTerm,
       },
     ],
@@ -161,7 +161,7 @@ export function elections({ nodes, terms = 0, features = [], defect }: Setting) 
           (ask.mergeTerm === mergeTerm && ask.completeTo >= firstKnown(log) - 1) ||
           defect === 'elects-stale-logs',
         allows: ({ mergeTerm }, ask) =>
-          `to vote for a candidate that is up to date with the merged log of term ${mergeTerm}, not for one with that of term ${ask.mergeTerm} and entries up to ${ask.completeTo}`,
+          `to vote for a candidate that is up to date with the merged log of term ${mergeTerm}, not for one with the merged log of term ${ask.mergeTerm} and entries up to ${ask.completeTo}`,
       },
     ],
     effect(node, { from, term, mergeTerm, completeTo }, { self, sends }) {

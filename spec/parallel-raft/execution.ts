@@ -40,10 +40,10 @@ export function execution({ window, restarts = 0, features = [], defect }: Setti
       },
       {
         name: 'AfterConflicts',
-        statement: 'All entries that the entry has a conflict with are executed.',
+        statement: 'All entries that the entry conflicts with are executed.',
         holds: (node, index) => awaited(node, index) === undefined || defect === 'ignores-conflicts',
         allows: (node, index) =>
-          `to execute entry ${index} after entry ${awaited(node, index)}, with which it has a conflict`,
+          `to execute entry ${index} after entry ${awaited(node, index)}, with which it conflicts`,
       },
     ],
     effect(node, index) {
@@ -64,7 +64,7 @@ export function execution({ window, restarts = 0, features = [], defect }: Setti
         statement: 'The node has executed all entries up to the index of the snapshot, and no others.',
         holds: ({ executed }, { index }) => index === executed.to && executed.beyond.length === 0,
         allows: ({ executed }) =>
-          `to take a snapshot of what it has executed (${indexesInWords(executed)}) if that has no hole`,
+          `to take a snapshot of what it has executed (${indexesInWords(executed)}) only if that has no holes`,
       },
     ],
     effect(node, { index, dropsTo }) {

@@ -19,7 +19,7 @@ export function follower({ nodes, window, restarts = 0, defect }: Setting) {
   const handleSendLog: Handles<SendLog> = {
     name: 'HandleSendLog',
     section: '§4.3',
-    statement: 'A follower replaces the entries that it has not executed by the log of its leader, and reports that.',
+    statement: 'A follower replaces the entries that it has not executed with the log of its leader, and reports that.',
     on: ['SendLog'],
     guards: [
       IN_TERM,
@@ -83,7 +83,7 @@ export function follower({ nodes, window, restarts = 0, defect }: Setting) {
         name: 'TellsNewCommits',
         statement: 'The message announces a commit that the node does not know.',
         holds: (node, { committed }) => firstMissing(node.committed, committed) !== undefined,
-        allows: () => 'to take for committed only what its leader announces',
+        allows: () => 'to treat as committed only what its leader announces',
       },
     ],
     effect(node, { committed }) {

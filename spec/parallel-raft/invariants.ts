@@ -18,7 +18,7 @@ export const INVARIANTS: readonly Invariant<Node, Shared>[] = [
   {
     name: 'LogMatching',
     section: 'CE',
-    statement: 'Logs that continue the same merged log have no different entries at one index.',
+    statement: 'Logs that continue the same merged log never have different entries at the same index.',
     violation: ofPairs((one, other, first, second) => {
       const index = one.mergeTerm === other.mergeTerm ? difference(one, other, held(one), held(other)) : undefined;
       return index === undefined ? undefined : `${first} and ${second} have different entries at index ${index}`;

@@ -23,7 +23,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
   const clientRequest: Acts<Entry> = {
     name: 'ClientRequest',
     section: '§4.2',
-    statement: 'The leader adds an entry, which lists the preceding entries that it has a conflict with.',
+    statement: 'The leader adds an entry, which lists the preceding entries that it conflicts with.',
     choices(node, _self, { requests }) {
       const touches = KEYS[requests % KEYS.length] as string[];
       const entry = {
@@ -47,7 +47,8 @@ export function leader({ nodes, window, values = 0 }: Setting) {
         name: 'ListsConflicts',
         statement: 'The entry lists each entry in its window that touches one of its keys, or whose keys are unknown.',
         holds: (node, entry) => unlisted(node, entry).length === 0,
-        allows: (node, entry) => `to add entry ${entry.index} with its conflict with entry ${unlisted(node, entry)[0]}`,
+        allows: (node, entry) =>
+          `to add entry ${entry.index} and list its conflict with entry ${unlisted(node, entry)[0]}`,
       },
     ],
     effect(node, entry) {
@@ -63,7 +64,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
   const replicate: Acts<SendEntries | SendLog> = {
     name: 'Replicate',
     section: '§4.2, §4.3',
-    statement: 'An elected node sends its log or any of its entries, and tells which entries are committed.',
+    statement: 'An elected node sends its log or any of its entries, and announces which entries are committed.',
     // In the model, a leader broadcasts one thing per step: its log, a single entry, or (once it has committed a value)
     // its committed indexes.
     choices({ state, currentTerm: term, log, snapshotIndex, mergedTo, committed }, self) {
@@ -94,7 +95,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
       },
       {
         name: 'SendsWholeLog',
-        statement: 'A log is sent without holes up to its end, and a snapshot before it is that of the node.',
+        statement: "A log is sent without holes up to its end, and any snapshot before it is the node's own.",
         holds: ({ log, snapshotIndex }, news) =>
           news.type !== 'SendLog' ||
           (news.first + news.entries.length === log.length + 1 &&
@@ -104,7 +105,7 @@ export function leader({ nodes, window, values = 0 }: Setting) {
       },
       {
         name: 'TellsOnlyCommits',
-        statement: 'The node knows that the entries are committed which it announces as such.',
+        statement: 'The node knows that the entries that it announces as committed are committed.',
         holds: ({ committed }, news) => firstMissing(committed, news.committed) === undefined,
         allows: ({ committed }) => `to announce as committed: ${indexesInWords(committed)}`,
       },

@@ -89,7 +89,7 @@ export function byPrimary(setting: Setting): PbftGuard<{ readonly view: number; 
     statement: 'Its author is the primary of the view.',
     holds: (_, { view, from }, self) => (from ?? self) === primaryIn(setting, view),
     allows: (_, { view, from }, self) =>
-      `only one of ${nodeName(primaryIn(setting, view))}, the primary of view ${view}; this one is of ${nodeName(from ?? self)}`,
+      `only one from ${nodeName(primaryIn(setting, view))}, the primary of view ${view}; this one is from ${nodeName(from ?? self)}`,
   };
 }
 

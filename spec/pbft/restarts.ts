@@ -74,7 +74,7 @@ export function recoverAction(setting: Setting): PbftAction<Recovery> {
     guards: [
       {
         name: 'KeepsView',
-        statement: 'Its view is not before one that it has told others.',
+        statement: 'Its view is not earlier than any that it has announced to others.',
         holds: (_, { found, told }) => found.view >= told.view,
         allows: (_, { told }) => `only view ${told.view} or a later one, because it had told others about that view`,
       },
@@ -90,7 +90,7 @@ export function recoverAction(setting: Setting): PbftAction<Recovery> {
       },
       {
         name: 'KeepsCheckpoint',
-        statement: 'Its stable checkpoint is not before one that it has told others.',
+        statement: 'Its stable checkpoint is not earlier than any that it has announced to others.',
         holds: (_, { found, told }) => found.stable >= told.stable,
         allows: (_, { told }) =>
           `only checkpoint ${told.stable} or a later one, because it had told others about that checkpoint`,

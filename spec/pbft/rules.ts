@@ -61,7 +61,7 @@ export const INVARIANT_RULES = {
   WatermarksHold: {
     section: '§4.2, §4.3',
     statement:
-      'An honest replica accepts only sequence numbers between its watermarks and discards only those up to the low one. The watermarks never fall.',
+      'An honest replica accepts only sequence numbers between its watermarks and discards only those up to the low one. The watermarks never decrease.',
   },
 } as const satisfies Record<string, Omit<Rule, 'name'>>;
 

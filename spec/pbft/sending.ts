@@ -63,7 +63,7 @@ export function announceViewAction(setting: Setting): PbftAction<NewViewMessage>
     name: 'AnnounceView',
     section: '§4.4',
     statement:
-      'A primary that has begun its view sends the NEW-VIEW, with the VIEW-CHANGEs from which the beginning follows.',
+      'A primary that has begun its view sends the NEW-VIEW, with the VIEW-CHANGEs that justify how the view begins.',
     guards: [
       byPrimary(setting),
       {

@@ -70,9 +70,9 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
       },
       {
         name: 'TermsInOrder',
-        statement: 'No entry follows one of a later term, as entries would that were cut off before.',
+        statement: 'No entry follows one of a later term, which would happen if truncated entries came back.',
         holds: (_, { log }) => entriesOf(log).every(({ term }, place, all) => term >= (all[place - 1]?.term ?? 0)),
-        allows: () => 'to start with a log whose terms never fall',
+        allows: () => 'to start with a log whose terms never decrease',
       },
     ],
     effect(node, { currentTerm, votedFor, log }) {
@@ -126,7 +126,7 @@ export function raftActions(bounds: RaftBounds, defect: Defect | undefined): Raf
           voters.every((voter) => node.votesGranted.includes(voter)) &&
           decides(node, (server) => voters.includes(server), defect),
         allows: (node) =>
-          `to become leader of term ${node.currentTerm} with the votes of ${quorumInWords(node)}; it had those of ${names(node.votesGranted, 'nobody')}`,
+          `to become leader of term ${node.currentTerm} with the votes of ${quorumInWords(node)}; it had votes from ${names(node.votesGranted, 'nobody')}`,
       },
     ],
     effect(node) {

@@ -37,7 +37,8 @@ export function chunks(base: RaftSpecification, { bounds }: Setting): RaftSpecif
   const keepPiece: RaftHandler<InstallSnapshotRequest> = {
     name: 'KeepSnapshotPiece',
     section: 'Figure 13',
-    statement: 'A follower keeps a piece of a snapshot if it follows those that it has, and asks for the next one.',
+    statement:
+      'A follower keeps a piece of a snapshot if it follows the pieces that it already has, and asks for the next one.',
     on: ['InstallSnapshotRequest'],
     guards: [
       CURRENT_TERM,
@@ -48,7 +49,7 @@ export function chunks(base: RaftSpecification, { bounds }: Setting): RaftSpecif
         holds: needsMore,
       },
     ],
-    conditions: [{ name: 'PieceFits', statement: 'The piece begins where those before it end.', holds: fits }],
+    conditions: [{ name: 'PieceFits', statement: 'The piece begins where the previous pieces end.', holds: fits }],
     effect(node, request, { unmet, sends }) {
       const { term, lastIncludedIndex, lastIncludedTerm, piece } = request;
       const size = arrived(node, request) + (unmet ? 0 : (piece?.size ?? 0));

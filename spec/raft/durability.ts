@@ -32,7 +32,8 @@ export function durability(base: RaftSpecification, { bounds, defect }: Setting)
   const durable: RaftAction<Synced> = {
     name: 'Durable',
     section: 'Figure 2',
-    statement: "A sync makes the server's term, vote and log durable, and lets the messages leave that waited for it.",
+    statement:
+      "A sync makes the server's term, vote and log durable, and releases the messages that were waiting for it.",
     choices(node) {
       const { log, ...synced } = persistent(node);
       return isSynced(node) ? [] : [{ ...synced, lastIndex: log.length }];

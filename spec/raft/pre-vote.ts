@@ -119,7 +119,7 @@ export function preVote(base: RaftSpecification, { bounds, defect }: Setting): R
         statement: 'A quorum has granted the server its pre-vote, or the leader has told the server to campaign.',
         holds: mayCampaign,
         allows: (node) =>
-          `to campaign in term ${node.currentTerm + 1} only with the pre-votes of ${quorumInWords(node)}; it had those of ${names(node.preVotesGranted ?? [], 'nobody')}`,
+          `to campaign in term ${node.currentTerm + 1} only with the pre-votes of ${quorumInWords(node)}; it had pre-votes from ${names(node.preVotesGranted ?? [], 'nobody')}`,
       },
     ],
     effect(node) {

@@ -21,7 +21,7 @@ export interface RejoinVariables {
 
 const HAS_JOINED: RaftGuard = {
   name: 'HasJoined',
-  statement: 'A server that has lost its disk, and with it its votes, has the entry that added it again.',
+  statement: 'A server that has lost its disk, and with it its votes, has received the entry that re-added it.',
   holds: ({ log, joinedIndex = 0 }) => log.length >= joinedIndex,
   allows: ({ joinedIndex }) =>
     `to follow until it has index ${joinedIndex}, because it has lost its disk and with it its votes`,
@@ -38,7 +38,7 @@ export function rejoin(base: RaftSpecification): RaftSpecification {
   const loseDisk: RaftAction<{ readonly joinedIndex: number }> = {
     name: 'LoseDisk',
     section: 'thesis §4.2.1',
-    statement: 'A server that is no member loses its term, its vote and its log. A later entry adds it again.',
+    statement: 'A server that is not a member loses its term, its vote and its log. A later entry adds it again.',
     choices: () => [],
     guards: [],
     effect: (node, { joinedIndex }) => Object.assign(node, empty, { lostAt: joinedIndex }),

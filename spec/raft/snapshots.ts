@@ -90,7 +90,7 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
   const compact: RaftAction<Covered> = {
     name: 'Compact',
     section: '§7',
-    statement: 'A server replaces its log up to an applied entry by a snapshot.',
+    statement: 'A server replaces its log up to an applied entry with a snapshot.',
     choices: ({ log }) => range(1, log.length).map((index) => coveredUpTo(log, index)),
     label: ({ lastIncludedIndex }) => `up to entry ${lastIncludedIndex}`,
     guards: [
@@ -170,7 +170,7 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
     name: 'InstallSnapshot',
     section: '§7, Figure 13',
     statement:
-      "A follower replaces its state by the leader's snapshot if that is newer. It keeps the entries after the snapshot if its log contains the snapshot's last entry, and otherwise discards its log.",
+      "A follower replaces its state with the leader's snapshot if that is newer. It keeps the entries after the snapshot if its log contains the snapshot's last entry, and otherwise discards its log.",
     on: ['InstallSnapshotRequest'],
     guards: [CURRENT_TERM, IS_NOT_LEADER],
     conditions: [
@@ -256,7 +256,7 @@ export function snapshots(base: RaftSpecification, { bounds, defect }: Setting):
       {
         name: 'SnapshotMonotonic',
         section: '§7',
-        statement: 'A server never replaces a snapshot by an older one.',
+        statement: 'A server never replaces a snapshot with an older one.',
         violation(before, after, self) {
           const [was, is] = [snapshotIndexOf(diskOf(before)), snapshotIndexOf(diskOf(after))];
           return is >= was ? undefined : `${nodeName(self)} went from a snapshot up to entry ${was} back to ${is}`;

@@ -54,7 +54,7 @@ export function transfer(base: RaftSpecification, { bounds, defect }: Setting): 
   const transferLeadership: RaftAction<{ readonly to: number }> = {
     name: 'TransferLeadership',
     section: 'thesis §3.10',
-    statement: 'A leader chooses the server that shall lead next, and takes no more requests.',
+    statement: 'A leader chooses the server that is to lead next, and takes no more requests.',
     choices: (node, self, { elections }) =>
       elections < bounds.elections ? peersOf(node, self).map((to) => ({ to })) : [],
     label: ({ to }) => `to ${nodeName(to)}`,

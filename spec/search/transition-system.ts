@@ -226,7 +226,7 @@ export class TransitionSystem<Node, Message extends Addressed, Shared> {
       const place = places[index] as number;
       const to = place < 0 ? last++ : at + place - start;
       const count = (place < 0 ? 0 : (target[to] as number) & COUNT_MASK) + (step.copies[index] as number);
-      if (count >= ABSENT) throw new RangeError(`a message is on its way more than ${ABSENT - 1} times`);
+      if (count >= ABSENT) throw new RangeError(`a message is in flight more than ${ABSENT - 1} times`);
       target[to] = ((step.sends[index] as number) << COUNT_BITS) | count;
     }
   }

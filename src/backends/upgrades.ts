@@ -13,7 +13,7 @@ export function upgradeAbility({ name, upgrades }: System, wanted: readonly Faul
   if (upgrades === undefined) return { able: false, reason: `the adapter of ${name} has no \`upgrades\`` };
   const { keepsMembers } = upgrades;
   if (keepsMembers === undefined || !wanted.includes('remove-member')) return { able: true };
-  return { able: false, reason: `not together with the nemesis membership: ${keepsMembers}` };
+  return { able: false, reason: `cannot be combined with the membership nemesis: ${keepsMembers}` };
 }
 
 /**

@@ -223,7 +223,7 @@ function refuseTwins(shards: readonly ShardOnDisk[]): void {
     if (twin !== undefined) {
       throw new AssayError(
         'bad-argument',
-        `shard ${index} is there twice: ${twin} and ${path}`,
+        `shard ${index} appears twice: ${twin} and ${path}`,
         'Name only one of them. `--resume` continues a shard that was stopped.',
       );
     }

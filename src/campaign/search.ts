@@ -234,7 +234,7 @@ export function earlierSearch(
   if (changed.length > 0) {
     throw new AssayError(
       'bad-argument',
-      `the ${noun} ${record.id} had another value for ${changed.join(', ')}`,
+      `the ${noun} ${record.id} had a different value for ${changed.join(', ')}`,
       `Leave these options out to continue it, or leave out --resume to start a new ${noun}.`,
     );
   }

@@ -101,7 +101,7 @@ class CrashChecker implements Checker {
       ...base,
       verdict: 'valid',
       caveat: 'not-judged',
-      summary: `${summary} But none ever answered.`,
+      summary: `${summary} However, no node ever answered.`,
       anomalies: [],
     };
   }

@@ -25,7 +25,7 @@ const STEADY_AFTER_US = 2_000_000;
 const MAX_LISTED = 20;
 
 const APPLIED_TERM =
-  "If the adapter's `term` is that of the last applied entry, this is no violation: set `reportedTerm: 'applied'`.";
+  "If the adapter's `term` is the term of the last applied entry, this is not a violation: set `reportedTerm: 'applied'`.";
 
 /** The kinds of faults that restart their nodes. */
 const RESTARTS: Readonly<Partial<Record<FaultKind, true>>> = {
@@ -215,12 +215,12 @@ class StatusChecker implements Checker {
     if (most && this.checksTerms && this.terms.size < 2) {
       const all = `${enumerated(most.nodes)} ${most.nodes.length === 2 ? 'both' : 'all'}`;
       warnings.push(
-        `${all} reported to be ${leader} for ${formatDuration(most.us)}, without ${pluralOf(term)} that order them.`,
+        `${all} claimed to be ${leader} for ${formatDuration(most.us)}, and there are no ${pluralOf(term)} to tell which came first.`,
       );
     }
     if (counterRestarts > 0) {
       warnings.push(
-        `The adapter's \`commitIndex\` seems to be a counter that restarts with each ${this.hasTerms ? term : leader}: it fell with a new one ${count(counterRestarts, 'time')}. So it cannot show a loss of committed entries. Report a ${progress} that never falls, or none.`,
+        `The adapter's \`commitIndex\` seems to be a counter that restarts with each ${this.hasTerms ? term : leader}: it decreased at such a change ${count(counterRestarts, 'time')}. So it cannot show a loss of committed entries. Report a ${progress} that never decreases, or none.`,
       );
     }
     if (this.blanks.size > 0) {
@@ -248,7 +248,9 @@ class StatusChecker implements Checker {
     const led = seen.term && this.firstLeaders.size > 0 && !seen.sharedTerm;
     const leaders = led ? `, and no ${term} had two ${pluralOf(leader)}` : '';
     const unchecked = lacking === '' ? '' : ` They report no ${lacking} to check.`;
-    return { summary: `By the nodes' own reports, no ${steady.join(' or ')} fell${except}${leaders}.${unchecked}` };
+    return {
+      summary: `By the nodes' own reports, no ${steady.join(' or ')} decreased${except}${leaders}.${unchecked}`,
+    };
   }
 
   private observeFault(event: FaultEvent): void {
@@ -367,9 +369,9 @@ class StatusChecker implements Checker {
       return;
     }
     const story = [
-      `${node} fell back from ${this.words.progress} ${before} to ${value}`,
+      `${node} went back from ${this.words.progress} ${before} to ${value}`,
       `${node} reported ${before} before, and its process did not restart in between.`,
-      `What is committed stays committed, so the ${this.words.progress} of a process never falls.`,
+      `What is committed stays committed, so the ${this.words.progress} of a process never decreases.`,
     ];
     this.doubt(reports, { kind: 'commit-index-fell', node, timeUs, story, mayRestart: true, drop, isBlank: false });
   }
@@ -399,7 +401,7 @@ class StatusChecker implements Checker {
         const name = this.words.term;
         const when = restarted ? ' after a restart' : '';
         const story = [
-          `${node} fell back from ${name} ${term.value} to ${lower.value}${when}`,
+          `${node} went back from ${name} ${term.value} to ${lower.value}${when}`,
           `From ${showTime(term.fromUs)} to ${showTime(term.toUs)}, ${node} reported ${name} ${term.value}.`,
           `A node keeps its ${name} on disk, because a node that forgets it can vote twice in one ${name}.`,
           ...(restarted ? [APPLIED_TERM] : []),
@@ -481,7 +483,7 @@ class StatusChecker implements Checker {
       title: `${enumerated([...leaders.keys()])} were ${leaders.size === 2 ? 'both' : 'all'} ${leader} in ${name} ${term}`,
       story: [
         ...[...leaders].map(
-          ([node, timeUs]) => `${showTime(timeUs)}: ${node} reported to be ${leader} in ${name} ${term}.`,
+          ([node, timeUs]) => `${showTime(timeUs)}: ${node} claimed to be ${leader} in ${name} ${term}.`,
         ),
         `A majority elects each ${leader}, and a node votes once in a ${name}, so that a ${name} has one ${leader}.`,
         APPLIED_TERM,

@@ -60,7 +60,7 @@ class UniqueIds implements Checker {
     }
     this.repeated++;
     if (this.anomalies.length === MAX_ANOMALIES) return;
-    const title = `process ${operation.process} got the id ${showShort(id)}, which process ${earlier.process} had got`;
+    const title = `process ${operation.process} got the id ${showShort(id)}, which process ${earlier.process} had already received`;
     this.anomalies.push(anomaly('repeated-id', title, [earlier, operation]));
   }
 }

@@ -43,7 +43,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: 'run',
     group: GROUPS.test,
-    summary: 'make one run, with the load and faults you choose',
+    summary: 'run once, with the load and faults you choose',
     description: 'run a cluster under load and faults, and judge what happened',
     load: async () => (await import('./commands/run.js')).addRun,
   },
@@ -117,7 +117,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: 'verify',
     group: GROUPS.files,
     summary: 'check that a certificate and its results are unchanged',
-    description: "check that a campaign's certificate and results were not changed, and judge the histories again",
+    description: "check that a campaign's certificate and results were not changed, and check the histories again",
     load: async () => (await import('./commands/verify.js')).addVerify,
   },
   {

@@ -32,7 +32,9 @@ export async function performReplays(
 ): Promise<void> {
   await planRun(options, catalogue);
   const pace = mostlyWaits(traitsOf(options.backend, catalogue)) ? 'side by side' : 'one after the other';
-  session.note(`Real time decides whether ${nameOf(failure)} shows again, so ${count(times, 'replay')} run ${pace}.`);
+  session.note(
+    `In real time, timing decides whether ${nameOf(failure)} recurs, so ${count(times, 'replay')} run ${pace}.`,
+  );
   const records: RunRecord[] = [];
   const { failing, runs } = await withProgress(session, (signal, view) =>
     attemptAll(Array<RunOptions>(times).fill(options), failure, {

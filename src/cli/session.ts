@@ -105,7 +105,7 @@ export class Session {
       return;
     }
     this.printJson({ error: { code: 'defect', message: String(error) } });
-    this.note(`${pc.red('This is a defect of Assay itself, not of the system under test:')}\n${stackOf(error)}`);
+    this.note(`${pc.red('This is a bug in Assay itself, not in the system under test:')}\n${stackOf(error)}`);
     this.note(`Please report it with the command, this text and these versions: ${versions()}`);
   }
 }

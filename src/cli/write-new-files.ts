@@ -27,7 +27,7 @@ export function writeNewFiles(folder: string, files: readonly NewFile[]): void {
       write(path, file, made);
     } catch (error) {
       for (const each of made) rmSync(each, { recursive: true, force: true });
-      const wayOut = 'Go to a folder that you may write, or choose another name; nothing was written.';
+      const wayOut = 'Go to a folder that you can write to, or choose another name; nothing was written.';
       throw new AssayError('bad-argument', `cannot write ${path}: ${messageOf(error)}`, wayOut, { cause: error });
     }
   }

@@ -31,7 +31,7 @@ const LOOK_MS = 100;
 const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
   violation: 'it had broken a rule',
   events: 'it had reached its limit on events',
-  time: 'it had no real time left',
+  time: 'it had reached its limit on real time',
 };
 
 /** Ends a run at one of its limits. Such a run is judged for safety alone, and is never valid. */

@@ -456,7 +456,7 @@ class Run {
       verdict,
       narrative: finished
         ? narrate({ options, verdict, checks, counts, error: this.error }, this.servedUs())
-        : ['This run has not ended: it is still going on, or its harness was killed.'],
+        : ['This run has not ended: it is still in progress, or its harness was killed.'],
       ...(story && { story }),
       checks,
       counts,

@@ -18,7 +18,7 @@ export default defineSystem({
         .describe('through the log, or by ReadIndex as in etcd'),
       preVote: flag(false).describe('PreVote: ask for votes before raising the term'),
       checkQuorum: flag(true).describe('CheckQuorum: leaders step down without a majority'),
-      electionTimeoutMs: durationMs(500).describe('shortest election timeout; ElectionTick is so many heartbeats'),
+      electionTimeoutMs: durationMs(500).describe('shortest election timeout; ElectionTick is this time in heartbeats'),
       heartbeatMs: durationMs(100).describe('time between ticks, each with a heartbeat'),
       snapshotEntries: wholeNumber(50, { min: 1 }).describe('applied entries between snapshots'),
       trailingEntries: wholeNumber(20, { min: 0 }).describe('entries that a snapshot covers and the log keeps'),

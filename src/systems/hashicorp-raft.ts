@@ -19,8 +19,8 @@ export default defineSystem({
     electionTimeoutMs: durationMs(1000).describe(
       'HeartbeatTimeout and ElectionTimeout; LeaderLeaseTimeout is half of it',
     ),
-    commitTimeoutMs: durationMs(500).describe('CommitTimeout: an idle leader sends its commit index so often'),
-    snapshotIntervalMs: durationMs(1000).describe('SnapshotInterval: time between checks whether a snapshot is due'),
+    commitTimeoutMs: durationMs(500).describe('CommitTimeout: how often an idle leader sends its commit index'),
+    snapshotIntervalMs: durationMs(1000).describe('SnapshotInterval: time between checks of whether a snapshot is due'),
     snapshotEntries: wholeNumber(50, { min: 1 }).describe('SnapshotThreshold: entries between snapshots'),
     trailingEntries: wholeNumber(20, { min: 0 }).describe(
       'TrailingLogs: entries that stay in the log after a snapshot',
@@ -48,8 +48,8 @@ export default defineSystem({
   },
   limits: {
     unfit({ electionTimeoutMs, commitTimeoutMs, snapshotIntervalMs }, run) {
-      if (commitTimeoutMs < 1) return { option: 'commitTimeoutMs', reason: 'the library demands at least 1ms' };
-      if (snapshotIntervalMs < 5) return { option: 'snapshotIntervalMs', reason: 'the library demands at least 5ms' };
+      if (commitTimeoutMs < 1) return { option: 'commitTimeoutMs', reason: 'the library requires at least 1ms' };
+      if (snapshotIntervalMs < 5) return { option: 'snapshotIntervalMs', reason: 'the library requires at least 5ms' };
       return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
     },
     intolerable: () => [],

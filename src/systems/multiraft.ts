@@ -20,7 +20,7 @@ const options = z
     mutant: z
       .enum(MULTI_RAFT_MUTANTS.map(({ name }) => name))
       .optional()
-      .describe('a known bug to run with'),
+      .describe('a known bug to enable'),
     reads: z
       .enum(['log', 'read-index', 'lease'])
       .default('read-index')

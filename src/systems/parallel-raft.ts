@@ -15,7 +15,7 @@ const options = z
     mutant: z
       .enum(PARALLEL_RAFT_MUTANTS.map(({ name }) => name))
       .optional()
-      .describe('a known bug to run with'),
+      .describe('a known bug to enable'),
     lookBehind: numberOption(defaults.lookBehind, { min: 1 }).describe(
       'preceding entries that an entry may overtake if it has no conflict with them',
     ),

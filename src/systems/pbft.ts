@@ -48,7 +48,7 @@ const options = z
     mutant: z
       .enum(PBFT_MUTANTS.map(({ name }) => name))
       .optional()
-      .describe('a known bug to run with'),
+      .describe('a known bug to enable'),
     viewChangeTimeoutMs: durationMs(defaults.viewChangeTimeoutMs).describe(
       'time without the execution of a request after which a replica changes the view; doubles with each failed view',
     ),
@@ -58,14 +58,14 @@ const options = z
     ),
     checkpointInterval: numberOption(defaults.checkpointInterval, { min: 1 }).describe('batches between checkpoints'),
     logWindow: numberOption(defaults.logWindow, { min: 2 }).describe(
-      'the most sequence numbers in use above the stable checkpoint',
+      'maximum number of sequence numbers in use above the stable checkpoint',
     ),
-    batchRequests: numberOption(defaults.batchRequests, { min: 1 }).describe('the most requests in a batch'),
+    batchRequests: numberOption(defaults.batchRequests, { min: 1 }).describe('maximum number of requests in a batch'),
     batchesInFlight: numberOption(defaults.batchesInFlight, { min: 1 }).describe(
-      'the most batches in progress before the primary makes new requests wait',
+      'maximum number of batches in progress before the primary makes new requests wait',
     ),
     batchIntervalMs: durationMs(defaults.batchIntervalMs).describe(
-      'the least time between two batches: requests that arrive in between share a batch and its signatures',
+      'minimum time between two batches: requests that arrive in between share a batch and its signatures',
     ),
     stateChunkCharacters: wholeNumber(defaults.stateChunkCharacters, { min: 128, max: 1_000_000 })
       .meta({ drawn: [1024, 1024, defaults.stateChunkCharacters] })
@@ -169,7 +169,7 @@ export default defineSystem({
       }
       const givenUp = `clients give up after ${operationTimeoutMs}ms (--operation-timeout)`;
       if (retryMs >= operationTimeoutMs) {
-        return { option: 'retryMs', reason: `${givenUp}, before they ask any other replica than the primary` };
+        return { option: 'retryMs', reason: `${givenUp}, before they ask any replica other than the primary` };
       }
       if (2 * batchIntervalMs >= operationTimeoutMs) {
         return { option: 'batchIntervalMs', reason: `${givenUp}, and may wait for two batches` };

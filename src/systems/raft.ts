@@ -30,7 +30,7 @@ const options = z
     mutant: z
       .enum(RAFT_MUTANTS.map(({ name }) => name))
       .optional()
-      .describe('a known bug to run with'),
+      .describe('a known bug to enable'),
     preVote: flag(defaults.preVote).describe('ask for votes before raising the term (thesis §9.6)'),
     checkQuorum: flag(defaults.checkQuorum).describe(
       'leaders step down without a majority; voters ignore candidates while they hear a leader',
@@ -50,7 +50,7 @@ const options = z
       'size of the chunks in which a snapshot is sent',
     ),
     maxEntriesPerMessage: wholeNumber(defaults.maxEntriesPerMessage, { min: 1 }).describe(
-      'the most entries in one AppendEntries',
+      'maximum number of entries in one AppendEntries',
     ),
     membershipChanges: z
       .enum(MEMBERSHIP_CHANGES)
@@ -62,7 +62,7 @@ const options = z
     maxSessions: wholeNumber(defaults.maxSessions, { min: 1 })
       .meta({ drawn: [8, 24, defaults.maxSessions, defaults.maxSessions] })
       .describe(
-        'the most client sessions that nodes keep; with fewer than by default, clients register theirs and often begin new ones',
+        'maximum number of client sessions that nodes keep; below the default, clients register their sessions and often start new ones',
       ),
     lateDuplicates: flag(false).describe(
       'clients send some answered commands again, and report the answer to that copy',

@@ -168,7 +168,7 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
     [
       ['run', 'raft', '--mutant', 'fsync'],
       /cannot be "fsync"$/m,
-      /Nearest are persist-ack-before-fsync, .*; `assay list`/,
+      /The closest are persist-ack-before-fsync, .*; `assay list`/,
     ],
     [['run', 'raft', '--backend', 'dcoker'], /--backend cannot be "dcoker"/, /Did you mean "docker"\?/],
     [['run', 'raft', '--workload', 'regster'], /there is no workload "regster"/, /Did you mean "register"\?/],
@@ -190,12 +190,16 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
     [['run', 'raft', '--rate', '-5'], /--rate cannot be "-5"/, /above zero/],
     [['certify', 'raft', '--profile', 'quik'], /--profile cannot be "quik"/, /Did you mean "quick"\?/],
     [['certify', 'raft', '--backend', 'smi'], /--backend cannot be "smi"/, /Did you mean "sim"\?/],
-    [['certify', 'raft', '--backend', 'sim', '--mutant', 'fsync'], /cannot be "fsync"$/m, /Nearest are persist-ack/],
+    [
+      ['certify', 'raft', '--backend', 'sim', '--mutant', 'fsync'],
+      /cannot be "fsync"$/m,
+      /The closest are persist-ack/,
+    ],
     [['check', 'nowhere.ndjson'], /nowhere\.ndjson/, /./],
     [['report', 'nothing'], /there is no run "nothing"/, /assay run raft/],
     [['replay', 'latest'], /there is no run "latest"/, /assay run raft/],
     [['new', 'workloda', 'x'], /no kind of plugin "workloda"/, /Did you mean "workload"\?/],
-    [['new', 'nemesis', 'Flaky Leader'], /cannot be called "Flaky Leader"/, /small letters/],
+    [['new', 'nemesis', 'Flaky Leader'], /cannot be called "Flaky Leader"/, /lowercase letters/],
     [['new', 'system', 'x', '--kind', 'protocoll'], /--kind cannot be "protocoll"/, /Did you mean "protocol"\?/],
     [['new', 'workload', 'x', '--kind', 'protocol'], /a workload has no --kind/, /assay new system/],
   ];
@@ -225,7 +229,7 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
     await assay(folder, ['new', 'nemesis', 'broken']);
     writeFileSync(join(folder, 'nemeses/broken.mts'), 'export default 42;\n');
     const { exitCode, stderr } = await assay(folder, ['run', 'raft', '--nemesis', 'broken']);
-    expect(stderr).toMatch(/error: .*nemeses\/broken\.mts has no default export made by defineNemesis/);
+    expect(stderr).toMatch(/error: .*nemeses\/broken\.mts has no default export created with defineNemesis/);
     expect(exitCode).toBe(254);
   });
 });

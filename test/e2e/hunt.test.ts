@@ -41,10 +41,10 @@ it('a hunt continues where an earlier one ended', async () => {
   expect({ runs: runs.valid + runs.invalid + runs.unknown, seed, nodes }).toEqual({ runs: 5, seed: 2, nodes: 3 });
   expect(traces).toBe(false);
   const other = await quickAssay(folder, ['hunt', 'raft', '--runs', '1', '--resume', 'latest', '--seed', '3']);
-  expect(other.stderr).toContain('had another value for --seed');
+  expect(other.stderr).toContain('had a different value for --seed');
   expect(other.exitCode).toBe(254);
   const elsewhere = await quickAssay(folder, ['hunt', 'raft', '--resume', 'latest', '--backend', 'docker']);
-  expect(elsewhere.stderr).toContain('had another value for --backend');
+  expect(elsewhere.stderr).toContain('had a different value for --backend');
 });
 
 it('a hunt in which most runs are inconclusive is unknown, says why, and how to replay one', async () => {

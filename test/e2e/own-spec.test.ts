@@ -51,7 +51,7 @@ it('a mistake in the file or its options is named, with exit code 254', async ()
   for (const [message, ...args] of [
     [/there is no file gone.ts/, 'gone.ts'],
     [/broken.ts does not load: .*line 2/, 'broken.ts'],
-    [/other.js has no default export made by defineProtocol/, 'other.js'],
+    [/other.js has no default export created with defineProtocol/, 'other.js'],
     [/the guard IsNoLeader \(throws.ts:\d+\) threw/, 'throws.ts', '--workers', '2'],
     [/vote has no bound "term"/, FILE, '--bound', 'term=2'],
   ] as const) {

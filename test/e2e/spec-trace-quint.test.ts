@@ -48,7 +48,7 @@ describe('assay spec trace --spec FILE.qnt', () => {
 describe('a specification in TLA+', () => {
   it.each([[[]], [['--invariant', 'Agreement']]])('is refused with the way to Quint %j', async (flags) => {
     const { all, exitCode } = await check(EXAMPLE, '--spec', 'Commit.tla', ...flags);
-    expect(all).toMatch(/Commit\.tla is a file of TLA\+.*in Quint/s);
+    expect(all).toMatch(/Commit\.tla is a TLA\+ file.*in Quint/s);
     expect(exitCode).toBe(254);
   });
 });

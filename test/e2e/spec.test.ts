@@ -14,7 +14,7 @@ describe('assay spec check', () => {
     const { exitCode, stdout } = await spec('check', 'raft', '--nodes', '3', '--terms', '2', '--log', '1');
     expect(stdout).toMatch(/^valid: all 9 invariants hold in every reachable state$/m);
     expect(stdout).toContain('37,345 distinct states, 93,145 steps generated, 35 levels');
-    expect(stdout).toMatch(/probability that two states were mistaken for one is about 7\.6e-11/);
+    expect(stdout).toMatch(/probability that two states were mistaken for each other is about 7\.6e-11/);
     expect(stdout).toContain('Never happened: Restart, RejectAppendEntriesRequest.');
     expect(exitCode).toBe(0);
   });

@@ -25,7 +25,7 @@ describe.skipIf(await lacksDocker())('Redis in three regions whose links break',
     expect(counts.faults.delay?.confirmed).toBe(1);
     expect(counts.faults.cut?.confirmed).toBe(1);
     const status = checks.find(({ checker }) => checker === 'reported-status');
-    expect(status?.summary).toMatch(/^n1, n2 and n3 all reported to be master for \d/);
+    expect(status?.summary).toMatch(/^n1, n2 and n3 all claimed to be master for \d/);
     const lost = checks.find(({ checker }) => checker === 'lost-elements');
     expect(lost?.facts?.lost).toBeGreaterThan(20);
     expect(lost?.anomalies[0]?.nodes).toEqual(expect.arrayContaining(['n2', 'n3']));

@@ -97,7 +97,7 @@ describe.concurrent('a node that is a process', () => {
     const exchange = () => ({ started: () => new Promise<never>(() => {}) });
     await context.expect(lineCluster(context, 'echo no config >&2; exit 2', { exchange })).rejects.toMatchObject({
       code: 'not-ready',
-      message: "The cluster does not come up: n1 ended with exit code 2\nThe last lines of n1's log:\nno config",
+      message: "The cluster did not come up: n1 ended with exit code 2\nThe last lines of n1's log:\nno config",
     });
   });
 

@@ -40,17 +40,19 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     duplicate: unable('between containers TCP drops duplicates, so no server would see them. Try --backend sim'),
     reorder: unable('between containers TCP restores the order, so a server would only see a delay. Try --backend sim'),
     'late-requests': unable(
-      "nothing stands between a client and its container's port that could hold a request. Try --backend sim",
+      "clients connect directly to a container's port, so nothing can delay a request. Try --backend sim",
     ),
   };
   const server = serverOf(system);
   if (server.checksummedFiles === undefined) {
     abilities['bit-flip'] = unable(
-      `the adapter of ${system.name} names no \`checksummedFiles\`, so nobody knows where the server must notice it`,
+      `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files the server must detect it`,
     );
   }
   if (server.dataFolder === undefined) {
-    const reason = unable(`the adapter of ${system.name} names no \`dataFolder\`, so nobody knows where its disk is`);
+    const reason = unable(
+      `the adapter of ${system.name} names no \`dataFolder\`, so Assay does not know where its data is`,
+    );
     for (const kind of OF_OWN_DISKS) abilities[kind] = reason;
   }
   if (!nodeTraitsOf(system).hosted) {
@@ -63,7 +65,7 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     // Refuse slow disks too. Their probe measures a separate process, so it would confirm the fault even though the
     // server is unaffected.
     abilities['disk-slow'] = unable(
-      `the library that delays syncs is loaded like the one that changes clocks, to which ${system.name} is immune (${immune['clock-jump']})`,
+      `the library that delays syncs is loaded the same way as the one that changes clocks, and ${system.name} is immune to that one (${immune['clock-jump']})`,
     );
   }
   for (const [kind, reason] of Object.entries(immune)) abilities[kind as FaultKind] = unable(reason);

@@ -374,7 +374,7 @@ export class DockerCluster implements Cluster {
           silent.length > 0
             ? `${silent.join(', ')} did not answer ${within}`
             : `the nodes agreed on no leader ${within} (${describeAnswers(statuses)})`;
-        throw await this.notReady(what, silent, 'If the server needs longer, raise --start-timeout. ');
+        throw await this.notReady(what, silent, 'If the server needs more time, raise --start-timeout. ');
       }
       await wait(50);
     }
@@ -394,7 +394,7 @@ export class DockerCluster implements Cluster {
     const [id = this.nodes[0]] = nodes;
     return new AssayError(
       'not-ready',
-      `The cluster does not come up: ${what}${id === undefined ? '' : await this.lastLines(id)}`,
+      `The cluster did not come up: ${what}${id === undefined ? '' : await this.lastLines(id)}`,
       `${hint}Check the system's options; \`assay doctor\` examines the engine and this machine.`,
     );
   }

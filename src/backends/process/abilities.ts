@@ -5,7 +5,7 @@ const ABLE: Ability = { able: true };
 
 /** @param whyNoClockJumps undefined if clock jumps work */
 export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
-  const noDisk = unable("a node's folder lies on this machine's own disk, which Assay does not damage");
+  const noDisk = unable("a node's folder is on this machine's own disk, which Assay does not damage");
   return {
     cut: ABLE,
     kill: ABLE,
@@ -14,11 +14,11 @@ export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
     'disk-full': noDisk,
     'disk-slow': noDisk,
     'disk-unreadable': noDisk,
-    'bit-flip': unable('nobody knows which files of the program have checksums'),
+    'bit-flip': unable('Assay does not know which files of the program have checksums'),
     'clock-jump': whyNoClockJumps === undefined ? ABLE : unable(whyNoClockJumps),
     'clock-rate': unable("a process's timers run on the kernel's clock, whose rate is the same for all"),
-    'transfer-leadership': unable('such nodes have no request that hands the leadership over'),
-    'remove-member': unable('such nodes have no request that changes the members'),
+    'transfer-leadership': unable('such nodes have no request to transfer leadership'),
+    'remove-member': unable('such nodes have no request to change the membership'),
     upgrade: unable('all nodes run one program for the whole run'),
     byzantine: unable("only Assay's own nodes can be told to lie"),
     delay: ABLE,

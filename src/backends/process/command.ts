@@ -40,7 +40,7 @@ export function commandOf({ file: name, args }: Program): Command {
     const wayOut = 'Name the executable file in it. With --backend sim, Assay compiles a folder of Go itself.';
     throw cannotStart(name, 'it is a folder', wayOut);
   }
-  if (!stat.isFile()) throw cannotStart(name, 'it is no regular file', 'Name an executable file.');
+  if (!stat.isFile()) throw cannotStart(name, 'it is not a regular file', 'Name an executable file.');
   const binary = binaryOf(name, file);
   if (!isExecutable(file)) throw cannotStart(name, 'it is not executable', `Run: chmod +x ${name}`);
   return { name, file, binary, args: args.map((arg) => fromAnywhere(arg, inPath !== undefined)) };
@@ -61,7 +61,7 @@ function binaryOf(name: string, file: string): string {
   const head = headOf(file);
   if (head === undefined) return file;
   if (/^\uFEFF#!/.test(head)) {
-    throw cannotStart(name, 'a byte order mark stands before its `#!`', 'Save it as UTF-8 without BOM.');
+    throw cannotStart(name, 'a byte order mark precedes its `#!`', 'Save it as UTF-8 without BOM.');
   }
   if (!head.startsWith('#!')) {
     if (head.startsWith('PK\x03\x04')) {
@@ -76,13 +76,13 @@ function binaryOf(name: string, file: string): string {
   }
   const [line = ''] = head.slice(2).split('\n');
   if (line.endsWith('\r')) {
-    throw cannotStart(name, 'its `#!` line ends in CRLF, as on Windows', 'Save it with LF line ends.');
+    throw cannotStart(name, 'its `#!` line ends in CRLF, as on Windows', 'Save it with LF line endings.');
   }
   const [interpreter = '', ...words] = line.trim().split(/[ \t]+/);
   if (interpreter === '') throw cannotStart(name, 'its `#!` line names no interpreter', firstLineFor(name));
   const missing = (what: string) =>
     cannotStart(name, `its \`#!\` line names ${what}`, `Install it, or change the line \`#!${line}\`.`);
-  if (!isExecutable(interpreter)) throw missing(`${interpreter}, which is no executable file on this machine`);
+  if (!isExecutable(interpreter)) throw missing(`${interpreter}, which is not an executable file on this machine`);
   if (basename(interpreter) !== 'env') return interpreter;
   const [first = '', second = ''] = words;
   const wanted = first === '-S' ? second : first;
@@ -92,7 +92,7 @@ function binaryOf(name: string, file: string): string {
   if (found === undefined) throw missing(`${wanted}, which is not in PATH`);
   if (process.platform === 'linux' && first !== '-S' && second !== '') {
     const wayOut = `Write: #!${interpreter} -S ${words.join(' ')}`;
-    throw cannotStart(name, `Linux takes \`${words.join(' ')}\` in its \`#!\` line for one name`, wayOut);
+    throw cannotStart(name, `Linux treats \`${words.join(' ')}\` in its \`#!\` line as a single name`, wayOut);
   }
   return found;
 }

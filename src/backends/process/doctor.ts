@@ -14,7 +14,7 @@ export async function examineProcesses(): Promise<{ needed: Requirement[]; optio
   const clock =
     'path' in library
       ? { name, ok: true, detail: library.path }
-      : { name, ok: false, detail: library.reason, wayOut: 'Runs go without this fault, and say so.' };
+      : { name, ok: false, detail: library.reason, wayOut: 'Runs skip this fault and report that.' };
   return { needed: [await examineStart()], optional: [clock] };
 }
 
@@ -24,7 +24,8 @@ async function examineStart(): Promise<Requirement> {
   if (unavailable) return { name, ok: false, detail: unavailable.reason, wayOut: unavailable.wayOut };
   try {
     await (await Workspace.create(['n1'])).remove();
-    if (!processTable().some(({ pid }) => pid === process.pid)) throw new Error('the list of processes lacks this one');
+    if (!processTable().some(({ pid }) => pid === process.pid))
+      throw new Error('the process list does not include this process');
     return { name, ok: true, detail: 'temporary folders, named pipes and the list of processes work' };
   } catch (error) {
     const wayOut = (error instanceof AssayError && error.wayOut) || 'Mount /proc on Linux; install `ps` elsewhere.';

@@ -21,7 +21,7 @@ export function notReady(machine: Machine, detail: string): AssayError {
     .filter((text) => text.trim() !== '')
     .slice(-LINES_SHOWN);
   const lines = [
-    `The cluster does not come up: ${what}`,
+    `The cluster did not come up: ${what}`,
     ...findings.map(({ text }) => `${text}.`),
     ...(log.length > 0 ? [`The last lines of ${id}'s log:`, ...log] : [`${id} wrote nothing to its stderr.`]),
   ];

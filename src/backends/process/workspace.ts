@@ -42,7 +42,7 @@ export class Workspace {
       return workspace;
     } catch (error) {
       await workspace?.remove();
-      const message = `cannot make the nodes' folders and pipes in ${tmpdir()}: ${messageOf(error)}`;
+      const message = `cannot create the nodes' folders and pipes in ${tmpdir()}: ${messageOf(error)}`;
       throw new AssayError('harness', message, 'Set TMPDIR to a local folder that you can write to.', { cause: error });
     }
   }

@@ -20,7 +20,7 @@ export function abilitiesFor(system: System, { hasThreads, opensConnections, wan
   const server = program ?? guest ?? image;
   const unnoticed: Ability = {
     able: false,
-    reason: `the adapter of ${system.name} names no \`checksummedFiles\`, so nobody knows where a node must notice it`,
+    reason: `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files a node must detect it`,
   };
   const ability: Ability = { able: true };
   return {
@@ -45,7 +45,7 @@ export function abilitiesFor(system: System, { hasThreads, opensConnections, wan
     'late-requests': opensConnections
       ? {
           able: false,
-          reason: `the clients of ${system.name} have connections of their own, in which no request can be held`,
+          reason: `the clients of ${system.name} use their own connections, where requests cannot be delayed`,
         }
       : ability,
   };

@@ -83,7 +83,7 @@ export class World implements Scheduler {
    * aborted; any error of `main`
    */
   async run<T>(main: () => Promise<T>, signal: AbortSignal): Promise<T> {
-    if (this.running) throw new AssayError('harness', 'the simulator runs already: one run() at a time');
+    if (this.running) throw new AssayError('harness', 'the simulator is already running: only one run() at a time');
     this.running = true;
     try {
       let ended = false;
@@ -168,7 +168,7 @@ export class World implements Scheduler {
       if (performance.now() - start > STALLED_MS) {
         throw new AssayError(
           'harness',
-          `the simulation is stuck at ${this.nowUs} µs: the harness waits for something that no event will bring`,
+          `the simulation is stuck at ${this.nowUs} µs: the harness is waiting for something that no pending event can cause`,
           'Code that runs in the simulator may wait only for the cluster’s clock and requests.',
         );
       }

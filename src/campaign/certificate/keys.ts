@@ -56,7 +56,7 @@ function textOf(file: string): string {
 }
 
 const HOW_TO_MAKE_A_KEY =
-  'Make a pair of keys: openssl genpkey -algorithm ed25519 -out key.pem && openssl pkey -in key.pem -pubout -out key.pub';
+  'Generate a key pair: openssl genpkey -algorithm ed25519 -out key.pem && openssl pkey -in key.pem -pubout -out key.pub';
 
 function readKey(file: string, kind: 'private' | 'public', parse: (text: string) => KeyObject): KeyObject {
   const text = textOf(file);
@@ -86,7 +86,7 @@ function asJwk({ x, d }: { readonly x: Buffer; readonly d?: Buffer }): JsonWebKe
 /** The format is described in OpenSSH's PROTOCOL.key. */
 function openSshPrivateKey(bytes: Buffer): KeyObject {
   const magic = 'openssh-key-v1\0';
-  if (bytes.subarray(0, magic.length).toString() !== magic) throw new Error('it does not begin as OpenSSH keys do');
+  if (bytes.subarray(0, magic.length).toString() !== magic) throw new Error('it does not begin like an OpenSSH key');
   const reader = new WireReader(bytes.subarray(magic.length));
   if (reader.next().toString() !== 'none') throw new Error('it is encrypted');
   reader.next(); // name of the key derivation
@@ -121,7 +121,7 @@ class WireReader {
   next(): Buffer {
     const start = this.offset + 4;
     const end = start + (this.bytes.length >= start ? this.bytes.readUInt32BE(this.offset) : 0);
-    if (this.bytes.length < start || this.bytes.length < end) throw new Error('it is cut off');
+    if (this.bytes.length < start || this.bytes.length < end) throw new Error('it is truncated');
     this.offset = end;
     return this.bytes.subarray(start, end);
   }

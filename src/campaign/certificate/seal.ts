@@ -37,13 +37,13 @@ export function openSeal(file: string, bytes: Buffer): OpenedSeal {
   const changes: string[] = [];
   const intact = digestOf(content) === digest;
   if (!intact) {
-    changes.push('The certificate was changed after it was written: its contents do not have its digest.');
+    changes.push('The certificate was changed after it was written: its contents do not match its digest.');
   } else if (!bytes.equals(Buffer.from(certificateText(document)))) {
     changes.push('The text of the certificate was changed, although its values are the same.');
   }
   const signer = signature && keyOf(signature.publicKey);
   const signed = signature && signer && verify(null, signedText(digest), signer, Buffer.from(signature.value, 'hex'));
-  if (signature && !signed) changes.push('The signature does not belong to this certificate and the key in it.');
+  if (signature && !signed) changes.push('The signature does not match this certificate and the key in it.');
   return { certificate: document, changes, signer: signed ? signer : undefined };
 }
 
@@ -58,7 +58,7 @@ function parse(file: string, bytes: Buffer): Certificate {
   } catch (error) {
     throw new AssayError(
       'bad-file',
-      `${file} is not a certificate, or was changed so that it is none: ${messageOf(error)}`,
+      `${file} is not a certificate, or was changed so that it no longer is one: ${messageOf(error)}`,
       'Get the certificate from its issuer again.',
       { cause: error },
     );

@@ -92,9 +92,11 @@ function checkSigner(
     }
   } else if (signer) {
     leftOut.push(
-      `The certificate is signed by ${fingerprint(signer)}, the key that it names itself. With --public-key, Assay checks that it is the key of the person you trust.`,
+      `The certificate is signed by ${fingerprint(signer)}, the key named in the certificate itself. With --public-key, Assay checks that it is the key of the person you trust.`,
     );
   } else if (certificate.signature === undefined) {
-    leftOut.push('The certificate is not signed, so anyone can have made or changed it together with the results.');
+    leftOut.push(
+      'The certificate is not signed, so anyone could have created or changed it together with the results.',
+    );
   }
 }

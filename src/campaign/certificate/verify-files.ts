@@ -28,7 +28,7 @@ export function checkPages(certificate: Certificate, folder: string, remarks: Re
   if (same.length > 0) remarks.proved.push(unchanged(same));
 }
 
-const NO_HASH = 'An earlier Assay issued the certificate, so it has no hash of';
+const NO_HASH = 'An earlier version of Assay issued the certificate, so it has no hash of';
 
 /**
  * Compares the files of the campaign in `folder`, and of the runs next to it, with the certificate.
@@ -140,7 +140,8 @@ class ResultFiles {
       ...this.withoutHash,
       ...(reports.withoutHash > 0 ? [`the ${REPORT_FILE} of ${count(reports.withoutHash, 'run')}`] : []),
     ];
-    if (withoutHash.length > 0) uncovered.push(`${NO_HASH} ${enumerated(withoutHash)}. Anyone can have changed these.`);
+    if (withoutHash.length > 0)
+      uncovered.push(`${NO_HASH} ${enumerated(withoutHash)}. Anyone could have changed these.`);
     if (reports.deleted > 0) {
       leftOut.push(
         `${count(reports.deleted, 'report was', 'reports were')} deleted. \`assay report RUN\` writes one again.`,
@@ -183,11 +184,11 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
   const recorded = new Set(verdicts(campaign.runs));
   const certified = new Set(verdicts(certificate.runs));
   for (const run of certified) {
-    if (!recorded.has(run)) changes.push(`The certificate has "${run}", but ${CAMPAIGN_FILES.json} has not.`);
+    if (!recorded.has(run)) changes.push(`The certificate has "${run}", but ${CAMPAIGN_FILES.json} does not.`);
   }
   // Compare in the other direction too. A run that the certificate omits would otherwise escape all checks.
   for (const run of recorded) {
-    if (!certified.has(run)) changes.push(`${CAMPAIGN_FILES.json} has "${run}", but the certificate has not.`);
+    if (!certified.has(run)) changes.push(`${CAMPAIGN_FILES.json} has "${run}", but the certificate does not.`);
   }
 }
 

@@ -115,7 +115,7 @@ function notJudged(runs: readonly CertifiedRun[], plugins: readonly string[]): s
   const more = runs.length > MAX_TITLES ? `; ${grouped(runs.length - MAX_TITLES)} more, which --json lists` : '';
   return (
     `${count(runs.length, 'history was', 'histories were')} not judged again (${titles.join('; ')}${more}). ` +
-    `That takes the code of ${enumerated(plugins)}, and no plugin runs unless you name its file with --plugins.`
+    `That requires the code of ${enumerated(plugins)}, and no plugin runs unless you name its file with --plugins.`
   );
 }
 
@@ -154,7 +154,7 @@ async function hasSameEvents(
   const again = await executeRun(optionsToRepeat(record), environment);
   if (again.streamHash === events && again.verdict === verdict) return true;
   unchecked.push(
-    `${id} gave other events when it was repeated. Either it was changed, this is another version of Assay, Node or a plugin, or a plugin does not take time and chance from its context.`,
+    `${id} gave different events when it was repeated. Either it was changed, this is another version of Assay, Node or a plugin, or a plugin does not take time and randomness from its context.`,
   );
   return false;
 }

@@ -24,7 +24,7 @@ export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFail
   if (given === undefined || knownFailuresText(given.failures) === (known && knownFailuresText(known.failures))) return;
   throw new AssayError(
     'bad-argument',
-    `${id} had other known failures than ${given.file} lists`,
+    `${id} had different known failures from those that ${given.file} lists`,
     'Leave out --known to continue it, or leave out --resume to begin again.',
   );
 }

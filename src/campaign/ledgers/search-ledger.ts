@@ -26,7 +26,7 @@ import type { Ledger } from './ledger.js';
  */
 const MOST = { shrunk: 8, stories: 3 } as const;
 
-const UNENDED = { reason: 'cut-off', summary: 'The run still went on when the search ended.' } as const;
+const UNENDED = { reason: 'cut-off', summary: 'The run was still in progress when the search ended.' } as const;
 
 interface SearchEnvironment extends CampaignEnvironment {
   readonly headroom: Headroom;

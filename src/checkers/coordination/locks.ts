@@ -95,7 +95,7 @@ class LeasedLocksChecker implements Checker {
       summary: worst
         ? `Wrong locks: ${worst.title}${others}.`
         : isCompared
-          ? `${count(held, 'lock')} had one holder at a time and growing tokens, over ${count(acquired, 'acquisition')} and ${count(refused, 'refusal')}.`
+          ? `${count(held, 'lock')} had one holder at a time and increasing tokens, over ${count(acquired, 'acquisition')} and ${count(refused, 'refusal')}.`
           : 'No lock was acquired twice, so there is nothing to check.',
       anomalies,
       facts: { ...counts },
@@ -162,7 +162,7 @@ class LeasedLocksChecker implements Checker {
     const acquiredUs = next.acquired.completion.timeUs;
     if (acquiredUs >= Math.min(holder.untilUs, holder.releaseUs)) return;
     const until = showTime(holder.untilUs);
-    const title = `acquired it with token ${next.token}, although the lease of token ${holder.token} lived until ${until} at least`;
+    const title = `acquired it with token ${next.token}, although the lease of token ${holder.token} was valid until at least ${until}`;
     const steps = holder.renewed === holder.acquired ? [holder.acquired] : [holder.acquired, holder.renewed];
     this.report('two-holders', title, next.acquired, steps, [
       `The holder of token ${holder.token} had not released the lock, so two clients held it.`,
@@ -174,15 +174,15 @@ class LeasedLocksChecker implements Checker {
     const next = lock.holdings[lock.holdings.indexOf(holding) + 1];
     if (next === undefined || next.acquired.completion.timeUs >= pair.completion.timeUs) return;
     const ttl = formatDuration(usFromMs(holding.ttlMs));
-    const step = { ...pair, text: `stood still and relied on token ${holding.token}` };
-    const title = `relied on token ${holding.token} after another client had got token ${next.token}: two clients held the lock`;
+    const step = { ...pair, text: `stalled and then relied on token ${holding.token}` };
+    const title = `relied on token ${holding.token} after another client had received token ${next.token}: two clients held the lock`;
     this.report(
       'outlived-lease',
       title,
       step,
       [holding.acquired, next.acquired],
       [
-        `Without renewals, the lease of token ${holding.token} lives for ${ttl}: it could end from ${showTime(holding.untilUs)} on. The client stood still and did not notice. The server gave the lock to the next client, as promised.`,
+        `Without renewals, the lease of token ${holding.token} lasts ${ttl}: it could expire from ${showTime(holding.untilUs)} on. The client was stalled and did not notice. The server gave the lock to the next client, as promised.`,
         `The tokens make this safe: a resource that has seen token ${next.token} must refuse token ${holding.token}.`,
       ],
     );

@@ -87,7 +87,7 @@ class RegistrationsChecker implements Checker {
       summary: worst
         ? `Wrong registry: ${worst.title}${others}.`
         : isTested
-          ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease lived, of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared after that`}.`
+          ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared after that`}.`
           : 'No instance was registered and discovered, so there is nothing to check.',
       anomalies,
       facts: { ...counts },
@@ -213,7 +213,7 @@ class RegistrationsChecker implements Checker {
     if (missing === undefined || lease === undefined || isWrong) return;
     const missedUs = missing.completion.timeUs;
     if (missedUs >= lease.untilUs || (unregisterUs ?? Number.POSITIVE_INFINITY) < missedUs) return;
-    const title = `did not find ${name}, whose lease lived until ${showTime(lease.untilUs)} at least`;
+    const title = `did not find ${name}, whose lease was valid until at least ${showTime(lease.untilUs)}`;
     this.report(
       instance,
       'lost-instance',
@@ -221,7 +221,7 @@ class RegistrationsChecker implements Checker {
       missing,
       [lease.step],
       [
-        `No client had unregistered ${name}. The time of its lease began again at ${showTime(lease.step.invoke.timeUs)} or later.`,
+        `No client had unregistered ${name}. Its lease was restarted at ${showTime(lease.step.invoke.timeUs)} or later.`,
         ...this.calm.describeFaults(),
       ],
     );

@@ -88,7 +88,7 @@ class ReportChecker implements LinearizabilityChecker {
     const result = await checker.conclude(deadline.leftMs());
     this.found = checker.details();
     const remarks = [
-      `${count(unordered, 'answer')} had no revision, so the order was searched for. Reads of older revisions and compactions were only compared with the answers that have one.`,
+      `${count(unordered, 'answer')} had no revision, so the checker searched for an order. Reads of older revisions and compactions were only compared with the answers that have one.`,
       ...(missing ? [missing.text] : []),
       ...this.skipped(),
     ];
@@ -129,7 +129,7 @@ class ReportChecker implements LinearizabilityChecker {
       };
     }
     if (decision.verdict === 'unknown') {
-      const open = `No answer contradicts another directly, but it is open which of the ${count(unknownOutcomes, 'request')} with an unknown outcome took effect.`;
+      const open = `No answer contradicts another directly, but it is undecided which of the ${count(unknownOutcomes, 'request')} with an unknown outcome took effect.`;
       return { ...base, verdict: 'unknown', summary: said(`${limitReached(decision.reason, scope)} ${open}`) };
     }
     if (operations.length === 0) {

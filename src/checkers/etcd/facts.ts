@@ -102,7 +102,7 @@ export class Facts {
     let change = this.of(key).byRevision.get(revision);
     if (change === undefined) {
       const maker = this.order.at(revision)?.maker;
-      if (revision < 2) throw new Contradiction(`${shown()}, but the first write makes revision 2`, [by], { key });
+      if (revision < 2) throw new Contradiction(`${shown()}, but the first write creates revision 2`, [by], { key });
       if (maker) throw new Contradiction(`${shown()}, but that revision did not change ${key}`, [maker, by], { key });
       change = this.add({ key, revision, put, by, seen: { at: revision, by } });
     }
@@ -270,7 +270,7 @@ export class Facts {
     const { found, count } = result;
     if (wants === 'unclear') return;
     if (!isWellFormed(range, result)) {
-      const title = `the answer to ${who(by)} does not fit its range: its keys, their order or their count are wrong`;
+      const title = `the answer to ${who(by)} does not match its range: its keys, their order or their count are wrong`;
       throw new Contradiction(title, [by]);
     }
     for (const each of found) {

@@ -101,7 +101,7 @@ export function unfilled({ revision, changes }: Gap, { order }: Known): Contradi
   const reached = order.reachedBy(revision);
   if (change !== undefined) {
     const { key, put, value, by } = change;
-    const title = `${saw(value?.by ?? by)} ${changeText(key, put, value?.is)} of revision ${revision}, but no request can have made that change then`;
+    const title = `${saw(value?.by ?? by)} ${changeText(key, put, value?.is)} of revision ${revision}, but no request could have made that change at that time`;
     const sources = order.timedOut.filter(
       ({ input }) =>
         input.f === 'txn' && writesOf(input.then).some((write) => write.key === key && write.value === value?.is),
@@ -109,9 +109,11 @@ export function unfilled({ revision, changes }: Gap, { order }: Known): Contradi
     return new Contradiction(title, [...sources.slice(0, 2), value?.by ?? by, sources[0] && reached], { key, hint });
   }
   return new Contradiction(
-    `the store reached revision ${revision}, but no request can have made it`,
+    `the store reached revision ${revision}, but no request could have created it`,
     [order.at(revision - 1)?.maker, reached],
-    { hint: `No acknowledged write has it, and no write with an unknown outcome is left that fits the reads. ${hint}` },
+    {
+      hint: `No acknowledged write has that revision, and no remaining write with an unknown outcome is consistent with the reads. ${hint}`,
+    },
   );
 }
 

@@ -247,7 +247,7 @@ export class KeyCourse {
     const version = presence?.version ?? change?.version?.is;
     const by = (version !== undefined && change?.version?.by) || witnessOf(step);
     if (by === undefined) {
-      const title = `every request that can have made revision ${revision} contradicts what is known about ${key}`;
+      const title = `every request that could have created revision ${revision} contradicts what is known about ${key}`;
       return new Contradiction(title, [last && witnessOf(last), this.known.order.reachedBy(revision)], { key });
     }
     const exists = [...states].some((state) => state !== ABSENT);
@@ -255,12 +255,12 @@ export class KeyCourse {
     const since = from === undefined ? '' : ` since revision ${from.revision}`;
     const title =
       version !== undefined && (exists || change)
-        ? `${saw(by)} version ${version} of ${key} at revision ${revision}, but its puts give it another version`
+        ? `${saw(by)} version ${version} of ${key} at revision ${revision}, but its puts imply a different version`
         : presence?.exists === false
-          ? `for ${who(by)}, ${key} did not exist at revision ${revision}, but nothing can have deleted it${since}`
+          ? `for ${who(by)}, ${key} did not exist at revision ${revision}, but nothing could have deleted it${since}`
           : presence
-            ? `for ${who(by)}, ${key} existed at revision ${revision}, but nothing can have put it${since}`
-            : `${saw(by)} a change of ${key} at revision ${revision} that no request can have made`;
+            ? `for ${who(by)}, ${key} existed at revision ${revision}, but nothing could have put it${since}`
+            : `${saw(by)} a change of ${key} at revision ${revision} that no request could have made`;
     const witnesses = [lastChange && witnessOf(lastChange), last && witnessOf(last), by];
     return new Contradiction(title, witnesses, { key, ...(presence && isDelivery(by) && { kind: 'watch-is-create' }) });
   }

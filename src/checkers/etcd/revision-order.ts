@@ -82,7 +82,7 @@ export class RevisionOrder {
       throw new Contradiction(`a write of ${who(operation)} left the store at revision 1, which is empty`, [operation]);
     } else if (at.maker !== undefined) {
       throw new Contradiction(
-        `two writes, of ${who(at.maker)} and ${who(operation)}, both made revision ${at.revision}`,
+        `two writes, of ${who(at.maker)} and ${who(operation)}, both created revision ${at.revision}`,
         [at.maker, operation],
       );
     } else at.maker = operation;

@@ -29,7 +29,7 @@ export function checkStream(watch: Watch): void {
       if (last && revision < last.revision) throw broken('ordered', ` after revision ${last.revision}`, last.by);
       if (twin) throw broken('unique', ' twice', twin);
       if (request && revision === last?.revision && response !== last.response) {
-        throw broken('atomic', ' apart from other events of that revision', last.by);
+        throw broken('atomic', ' separately from other events of that revision', last.by);
       }
       if (progress && revision <= progress.revision)
         throw broken('bookmarkable', ` after ${progress.by.what}`, progress.by);

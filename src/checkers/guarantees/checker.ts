@@ -107,7 +107,7 @@ class GuaranteeChecker implements Checker {
     const excused = verdict === 'valid' ? found.reduce((sum, each) => sum + (each.excused ?? 0), 0) : 0;
     const warning =
       excused > 0
-        ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out, but as many dequeues have an unknown outcome.`
+        ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out of the queue, but at least as many dequeues have an unknown outcome.`
         : '';
     const result = this.undecided(`${where}${worst[0]?.summary.replace(/\.$/, '')}${others}.${skipped}${warning}`);
     return {

@@ -58,7 +58,7 @@ export function checkAnySums(operations: readonly Operation[], context: Guarante
     const { all } = possible(read);
     const sum = (read.answer as number) - initial;
     if (sum >= all.least - SLACK && sum <= all.most + SLACK) continue;
-    const title = `process ${read.process} read ${nameOf(context.key, 'counter')} = ${read.answer}, which no additions up to then add up to`;
+    const title = `process ${read.process} read ${nameOf(context.key, 'counter')} = ${read.answer}, which is not a possible sum of the additions up to then`;
     return outOfBounds(title, read);
   }
   return undefined;
@@ -85,7 +85,7 @@ export function sumsRead(operations: readonly Operation[]): Operation[] {
     .map((read) => {
       if (typeof read.answer === 'number') return read;
       if (read.answer === null) return { ...read, answer: 0 };
-      throw unreadable(read.call, `a read of a counter must answer a number, not ${showShort(read.answer)}`);
+      throw unreadable(read.call, `a read of a counter must return a number, not ${showShort(read.answer)}`);
     });
 }
 

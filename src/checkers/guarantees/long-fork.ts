@@ -58,7 +58,7 @@ export const checkLongFork: CheckGuarantee = (operations, { initial = null }) =>
     return wrong('long-fork', title, shown);
   }
   if (reads === 0) return idle('No read succeeded.');
-  if (reads < 2 || writers.size < 2) return tooFew('a long fork takes two reads and two writes');
+  if (reads < 2 || writers.size < 2) return tooFew('a long fork requires two reads and two writes');
   const summary = `${count(reads, 'read')} agree on the order of ${count(writers.size, 'write')}.`;
   return { verdict: 'valid', summary, anomalies: [] };
 };

@@ -25,13 +25,13 @@ export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }
   if (reads.length === 0) return idle('No read succeeded.');
   if (cycle === undefined) {
     if (reads.length === 1) return tooFew('only one read succeeded');
-    const summary = `${count(reads.length, 'read')} fit one order in which no number shrinks.`;
+    const summary = `${count(reads.length, 'read')} fit one order in which no number decreases.`;
     return { verdict: 'valid', summary, anomalies: [] };
   }
   const reading = cycle.map((index) => reads[index] as Operation);
   const last = reading.reduce((latest, read) => (read.call > latest.call ? read : latest));
   const others = reading.filter((read) => read !== last);
-  const title = `process ${last.process} read ${showShort(last.answer)}, but in every order of the reads some number shrinks`;
+  const title = `process ${last.process} read ${showShort(last.answer)}, but in every order of the reads some number decreases`;
   const story = anomaly(
     'not-monotonic',
     title,

@@ -131,7 +131,7 @@ export function anomaly(
 
 function sentence(operation: Operation): string {
   const { process, f, asked, answer, call, return: returned, end } = operation;
-  if (call === AT_FIRST) return `${showShort(asked)} was there at first.`;
+  if (call === AT_FIRST) return `${showShort(asked)} was present initially.`;
   const what = `process ${process}: ${f}(${asked === null || f === 'read' ? '' : showShort(asked)})`;
   if (returned === undefined) return `from ${showTime(call)}: ${what}, outcome unknown.`;
   const result = end === 'fail' ? ', which failed' : f === 'read' || answer !== null ? ` = ${showShort(answer)}` : '';

@@ -124,10 +124,10 @@ export class JepsenEvents {
       );
     }
     if (this.lateKeys > 0) {
-      notes.push(`ignored the key of ${count(this.lateKeys, 'completion')}: only that of an invocation counts`);
+      notes.push(`ignored the key of ${count(this.lateKeys, 'completion')}: only an invocation's key counts`);
     }
     if (this.untimed && this.originNs === undefined) {
-      notes.push('the records have no times: each counts as one millisecond, so "0.012 s" is record 12');
+      notes.push('the records have no timestamps: each counts as one millisecond, so "0.012 s" is record 12');
     } else if (this.untimed) notes.push('some records have no time: each counts as right after the one before it');
     return [...notes, ...this.unusedOptions()];
   }
@@ -206,13 +206,13 @@ export class JepsenEvents {
       previous = record.index ?? previous;
       dated.push({ ...record, at });
     }
-    const who = `${count(late, 'record')} ${late === 1 ? 'is' : 'are'} older than records before ${late === 1 ? 'it' : 'them'}`;
+    const who = `${count(late, 'record')} ${late === 1 ? 'is' : 'are'} older than the records before ${late === 1 ? 'it' : 'them'}`;
     if (counted && !isJoined(dated)) {
       this.remarks.push(`${who}: used the order of :index, in which they were recorded`);
       return dated;
     }
     if (late > 0)
-      this.remarks.push(`${who}: ordered all by their times; operations at the same time count as concurrent`);
+      this.remarks.push(`${who}: sorted all records by time; operations at the same time count as concurrent`);
     this.strictly = false;
     return inTimeOrder(withOwnNumbers(dated));
   }
@@ -380,7 +380,7 @@ export class JepsenEvents {
       return malformedAt(
         this.file,
         place,
-        `an operation is invoked before that of ${first} has returned, and no "process" tells their clients apart: the record has ${anonymous}`,
+        `an operation is invoked before the one in ${first} has returned, and no "process" tells their clients apart: the record has ${anonymous}`,
         'Give each record the number of its client as "process".',
       );
     }
@@ -388,14 +388,14 @@ export class JepsenEvents {
       return malformedAt(
         this.file,
         place,
-        `according to the times, process ${process} invokes an operation before that of ${first} has returned: these are several runs, or several clients with the same number`,
+        `according to the times, process ${process} invokes an operation before the one in ${first} has returned: these are several runs, or several clients with the same number`,
         'Check each run separately. If the clients of one run have a file each, name them all: assay check client-1.json client-2.json',
       );
     }
     return malformedAt(
       this.file,
       place,
-      `process ${process} invokes an operation before that of ${first} has returned`,
+      `process ${process} invokes an operation before the one in ${first} has returned`,
       'A process has one operation at a time. Correct or remove the record. If several clients have the same number, as in joined logs, put each in its own file: assay check client-1.json client-2.json',
     );
   }

@@ -174,7 +174,7 @@ function endOfText(text: string, from: number): number {
     if (code === 0x5c) at++;
     else if (code === 0x22) return at + 1;
   }
-  throw new FormError(from, 'the text that begins here does not end');
+  throw new FormError(from, 'the string that begins here is never closed');
 }
 
 function unquote(quoted: string, offset: number): string {
@@ -184,7 +184,7 @@ function unquote(quoted: string, offset: number): string {
     const plain = ESCAPES.get(escaped);
     if (plain !== undefined) return plain;
     if (/^[0-7]/.test(escaped)) return String.fromCharCode(Number.parseInt(escaped, 8));
-    throw new FormError(offset, `unknown escape "\\${escaped}" in a text`);
+    throw new FormError(offset, `unknown escape "\\${escaped}" in a string`);
   });
 }
 

@@ -105,7 +105,7 @@ export class RecordReader {
 
   private notesOnClients(): string[] {
     if (this.clientField !== undefined) return [`the records have no "process": "${this.clientField}" is used instead`];
-    return this.anonymous ? ['the records have no "process": all count as those of one client'] : [];
+    return this.anonymous ? ['the records have no "process": all are attributed to one client'] : [];
   }
 
   private clientOf(map: { readonly [key: string]: Value }): Value | undefined {

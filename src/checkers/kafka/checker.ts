@@ -81,7 +81,7 @@ function doubtAbout(observations: Observations, polled: number, unpolled: number
   if (odd !== undefined) {
     const { process, f, timeUs } = odd.invoke;
     const answer = showShort(odd.completion?.value ?? null);
-    return `${count(oddAnswers.length, 'answer')} cannot be read. The first is that to the ${f} of process ${process} at ${showTime(timeUs)}: ${answer}.`;
+    return `${count(oddAnswers.length, 'answer')} cannot be read. The first is the answer to the ${f} of process ${process} at ${showTime(timeUs)}: ${answer}.`;
   }
   if (unpolled > 0 && unrecordedPolls > 0) {
     return `The history lacks the answers of ${count(unrecordedPolls, 'successful poll')}, and no other poll returned ${count(unpolled, 'acknowledged message')}. Maelstrom's history.txt has those answers: name the run's folder.`;
@@ -103,11 +103,11 @@ function warningsAbout(observations: Observations, unpolled: number): string[] {
     .filter(({ operation }) => (operation.completion?.timeUs ?? 0) >= unknownCommitsFromUs).length;
   return [
     unpolled > 0 &&
-      `No poll returned ${count(unpolled, 'acknowledged message')} at the ends of the logs; without final polls, that may be lateness.`,
+      `No poll returned ${count(unpolled, 'acknowledged message')} at the ends of the logs; there were no final polls, so this may be a delay rather than a loss.`,
     unrecordedPolls > 0 && `Not judged: ${count(unrecordedPolls, 'poll')} without a recorded answer.`,
     openFinalPolls.size > 0 && `${count(openFinalPolls.size, 'final poll')} did not succeed.`,
     neverSucceeded(shownCommits) && 'list_committed_offsets never showed an offset that had been committed.',
     unjudged > 0 &&
-      `Not judged: ${count(unjudged, 'committed offset')} after a poll that may have committed without saying what.`,
+      `Not judged: ${count(unjudged, 'committed offset')} after a poll that may have committed without reporting which offsets.`,
   ].filter((warning) => typeof warning === 'string');
 }

@@ -74,7 +74,7 @@ function overdraft(result: ReturnedBalances): Violation | undefined {
   return {
     kind: 'overdraft',
     title: returned(result, `${name} = ${balance}`),
-    because: ['A transfer must be refused if the account has too little.'],
+    because: ['A transfer must be refused if the account has insufficient funds.'],
   };
 }
 

@@ -350,7 +350,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const { since, failedAt, prefix } = violation;
     const object = nameOf(key);
     const lines: string[] = [];
-    if (since !== undefined) lines.push(`This is so whatever ${object} held at ${showTime(since)}.`);
+    if (since !== undefined) lines.push(`This is true regardless of what ${object} held at ${showTime(since)}.`);
     if (failedAt && prefix) {
       const state = this.stateText(prefix.state, 'been', 'held');
       const held = state.length <= 90 ? `, and ${object} may have ${state}` : '';

@@ -22,7 +22,11 @@ export function judgedByPromise(
 ): CheckResult {
   const facts = { ...linearizability.facts, promise };
   if (linearizability.verdict !== 'invalid') {
-    return { ...linearizability, summary: `${linearizability.summary} The system promises less: ${promise}.`, facts };
+    return {
+      ...linearizability,
+      summary: `${linearizability.summary} The system promises a weaker model: ${promise}.`,
+      facts,
+    };
   }
   const relevant = weaker.filter(({ model, scope }) =>
     promise === 'sequential'
@@ -32,13 +36,13 @@ export function judgedByPromise(
   const verdict = verdictOn(relevant);
   const name = `${promise} consistency, which the system promises`;
   if (verdict === 'valid') {
-    const summary = `The history keeps ${name}. It is not linearizable.`;
+    const summary = `The history satisfies ${name}. It is not linearizable.`;
     return { ...linearizability, verdict, summary, anomalies: [], facts };
   }
   const [first] = relevant;
   if (verdict === 'unknown' || first === undefined) {
     const why = relevant.find((each) => each.verdict === 'unknown')?.reason ?? 'the history is too long to decide it';
-    const summary = `Not linearizable, and it is undecided whether the history keeps ${name}: ${why}.`;
+    const summary = `Not linearizable, and it is undecided whether the history satisfies ${name}: ${why}.`;
     return { ...linearizability, verdict: 'unknown', summary, anomalies: [], facts };
   }
   const anomalies = [anomalyOf(promise, first, operationAt)];

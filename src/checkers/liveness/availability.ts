@@ -169,7 +169,7 @@ export class Availability implements ProgressRule {
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
     }
     if (anomalies.length > 0 && this.excuse !== undefined) {
-      const summary = `The cluster was slow to recover: ${anomalies[0]?.title}. That is no violation here: ${this.excuse}.`;
+      const summary = `The cluster was slow to recover: ${anomalies[0]?.title}. That is not a violation here: ${this.excuse}.`;
       return { ...base, verdict: 'valid', caveat: 'warning', summary, anomalies: [] };
     }
     if (anomalies.length > 0) {

@@ -92,7 +92,7 @@ export class ElectionTimes {
     const limit = formatDuration(limitUs);
     return {
       kind: 'slow-elections',
-      title: `${slow.length} of ${count(ended.length, words.change)} took longer than ${limit}, which the timeouts allow for one`,
+      title: `${slow.length} of ${count(ended.length, words.change)} took longer than ${limit}, the longest that the timeouts allow`,
       story: [
         ...slow
           .slice(0, LISTED)

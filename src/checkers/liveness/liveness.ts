@@ -208,7 +208,7 @@ export class Liveness {
     const result = rule.conclude();
     const isProven = lastPhase?.convergence.failure?.rule === 'left-behind';
     if (isProven || (result.verdict === 'valid' && lastPhase?.settled)) return [result];
-    const summary = 'Not judged: the run did not get to wait for its nodes while updates succeeded.';
+    const summary = 'Not judged: the run never reached the point of waiting for its nodes while updates succeeded.';
     return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [] }];
   }
 

@@ -103,9 +103,9 @@ export class MembershipChanges implements ProgressRule {
     const base = { checker, anomalies, facts: { changes: finished + unfinished, unfinished } };
     const [first] = anomalies;
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
-    const done = `The cluster carried out ${count(finished, 'change')} of its members.`;
+    const done = `The cluster carried out ${count(finished, 'change')} of its membership.`;
     if (finished > 0 && unfinished === 0) return { ...base, verdict: 'valid', summary: done };
-    const why = this.excuse ?? 'the members were never changed';
+    const why = this.excuse ?? 'the membership was never changed';
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${why}.` };
   }
 
@@ -205,5 +205,5 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
 function changeOf(who: string, { phase, fault }: FaultEvent): string {
   if (fault.kind === 'remove-member' && fault.staysAt === 'joint')
     return phase === 'inject' ? `begin to remove ${who}` : `remove ${who} and add it again`;
-  return phase === 'inject' ? `take the vote from ${who}` : `make ${who} a voter again`;
+  return phase === 'inject' ? `demote ${who} to a learner` : `make ${who} a voter again`;
 }

@@ -246,26 +246,26 @@ class SteadyServiceChecker implements ProgressRule {
     const unjudged = this.whyNotJudged();
     if (unjudged !== undefined)
       return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${unjudged}${stalls}` };
-    const summary = `For ${formatDuration(judgedUs)} a healthy majority was left alone. ${this.whatHeld()}${stalls}`;
+    const summary = `For ${formatDuration(judgedUs)} a healthy majority was undisturbed. ${this.whatHeld()}${stalls}`;
     return { ...base, verdict: 'valid', summary };
   }
 
   private whyNotJudged(): string | undefined {
     const { machine, judged } = this;
     if (this.isTooHasty)
-      return 'Not judged: clients give up before they can have asked every node. Raise --operation-timeout.';
+      return 'Not judged: clients give up before they could have asked every node. Raise --operation-timeout.';
     if (machine && !machine.seesStalls)
       return 'Not judged: with such short timeouts, a stall of the machine could go unnoticed.';
     const longestUs = judged.reduce((most, { fromUs, untilUs }) => Math.max(most, untilUs - fromUs), 0);
     if (longestUs === 0)
-      return `Not judged: a healthy majority was never left alone${machine ? ' on a responsive machine' : ''}.`;
+      return `Not judged: a healthy majority was never undisturbed${machine ? ' on a responsive machine' : ''}.`;
     if (longestUs <= this.outageUs) {
       const judgesLeaders = !machine && this.seesLeaders() && longestUs > this.needlessAfterUs();
-      const kept = judgesLeaders ? ` No working ${this.words.leader} was replaced in those times.` : '';
-      return `Outages were not judged: that takes ${formatDuration(this.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such time was ${formatDuration(longestUs)}.${kept}`;
+      const kept = judgesLeaders ? ` No working ${this.words.leader} was replaced in those periods.` : '';
+      return `Outages were not judged: that requires ${formatDuration(this.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such period was ${formatDuration(longestUs)}.${kept}`;
     }
     const wasServed = judged.some(({ period }) => period.servedUs > period.fromUs);
-    return wasServed ? undefined : 'Not judged: no operation ended while a healthy majority was left alone.';
+    return wasServed ? undefined : 'Not judged: no operation ended while a healthy majority was undisturbed.';
   }
 
   private whatHeld(): string {
@@ -457,7 +457,7 @@ class SteadyServiceChecker implements ProgressRule {
     const { words } = this;
     return {
       kind: 'needless-leader-change',
-      title: `${leader} became ${words.leader} at ${showTime(timeUs)} without need: ${enumerated(period.quorum)} were healthy and connected, and served clients`,
+      title: `${leader} became ${words.leader} at ${showTime(timeUs)} needlessly: ${enumerated(period.quorum)} were healthy and connected, and served clients`,
       story: [
         this.calmSince(period),
         `${showTime(servedFromUs)} to ${showTime(period.servedUs)}: clients were served without a pause, so there was a working ${words.leader}.`,

@@ -52,7 +52,7 @@ export function argumentOf({ invoke, completion }: PairedOperation): Value {
 export function elementsIn(answer: Value, f: string, timeUs: number, object: string): readonly Value[] {
   if (Array.isArray(answer)) return answer as readonly Value[];
   if (answer === null || (f === 'drain' && (answer === ':exhausted' || answer === 'exhausted'))) return [];
-  throw unreadable(timeUs, `a ${f} of a ${object} must answer a list`);
+  throw unreadable(timeUs, `a ${f} of a ${object} must return a list`);
 }
 
 /**

@@ -73,7 +73,7 @@ const OBJECTS = {
     withModel: (run, initial) => run({ model: casRegister(scalarOf(initial)), interpret: registerOperation }),
   },
   'key-value': {
-    what: 'key-value stores with get, put, append (to a text), compare-and-set and delete',
+    what: 'key-value stores with get, put, append (to a string), compare-and-set and delete',
     aliases: ['kv', 'kv-append', 'lin-kv'],
     withModel: (run, initial) => run({ model: keyValue({ initial: scalarOf(initial) }), interpret: keyValueOperation }),
   },
@@ -161,7 +161,7 @@ export function withObjectModel<Result>(name: ObjectName, initial: Value | undef
 function scalarOf(initial: Value | undefined): Scalar {
   if (initial === undefined) return null;
   if (typeof initial === 'object' && initial !== null) {
-    throw badInitial(initial, 'It must be a single value: null, true, a number or a text.');
+    throw badInitial(initial, 'It must be a single value: null, true, a number or a string.');
   }
   return initial;
 }

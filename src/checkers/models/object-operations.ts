@@ -100,7 +100,7 @@ export function setOperation(pair: PairedOperation): Operation<SetInput, SetOutp
     case 'contains':
       return operationOf(pair, { f: 'contains', key, value }, (answer) => {
         if (typeof answer === 'boolean') return answer;
-        throw unreadable(pair.invoke.timeUs, 'contains must answer true or false');
+        throw unreadable(pair.invoke.timeUs, 'contains must return true or false');
       });
     case 'read':
       return operationOf(pair, { f: 'read', key }, (answer) => listOf(pair, answer, 'set').map(scalar));
@@ -172,7 +172,7 @@ export function counterOperation(pair: PairedOperation): Operation<CounterInput,
     case 'read':
       return operationOf(pair, { f: 'read', key }, (value) => {
         if (typeof value === 'number' || value === null) return value;
-        throw unreadable(pair.invoke.timeUs, 'a read of a counter must answer a number');
+        throw unreadable(pair.invoke.timeUs, 'a read of a counter must return a number');
       });
     default:
       throw unknownOperation(pair, 'a counter', 'add, increment, decrement and read');

@@ -84,7 +84,7 @@ export class RepeatedRequests {
         ([, { givesValues, unknownValues, differing }]) => givesValues && unknownValues + differing > 0,
       ) ?? [];
     if (result.verdict !== 'invalid' || f === undefined) return result;
-    const summary = `Undecided: the history does not say what each "${f}" without a value wrote. Record the value in the request. Unless one of them explains it, this is a violation: ${result.summary}`;
+    const summary = `Undecided: the history does not say what each "${f}" without a value wrote. Record the value in the request. Unless one of those operations explains it, this is a violation: ${result.summary}`;
     return { ...result, verdict: 'unknown', summary, anomalies: [] };
   }
 
@@ -114,7 +114,7 @@ export class RepeatedRequests {
       }
     }
     if (doubts.length === 0) return { notes };
-    const summary = `${count(differingAnswers, 'update')} got an answer with another value than the request: ${doubts[0]}. The history does not say which value was written. The other check assumes the requested one.`;
+    const summary = `${count(differingAnswers, 'update')} got an answer whose value differs from the request: ${doubts[0]}. The history does not say which value was written. The other check assumes the requested one.`;
     const facts = { differingAnswers };
     return { check: { checker: 'answers', verdict: 'unknown', summary, anomalies: [], facts }, notes };
   }

@@ -43,7 +43,7 @@ export function builtInSource<State, Input, Output>(model: Model<State, Input, O
   const source = knownSource(model);
   if (source) return source;
   throw new TypeError(
-    `workers cannot make the model "${model.name}" without its source, for example ` +
+    `workers cannot build the model "${model.name}" without its source, for example ` +
       `{ source: { module: new URL('./my-model.js', import.meta.url), factory: 'myModel' } }`,
   );
 }

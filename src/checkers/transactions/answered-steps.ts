@@ -58,13 +58,13 @@ export class AnsweredSteps {
     const [first] = this.anomalies;
     if (first !== undefined) {
       const others = this.wrong > 1 ? ` (in total, ${count(this.wrong, 'transaction')} got such answers)` : '';
-      const also = result.verdict === 'invalid' ? ` By the writes that were asked for: ${result.summary}` : '';
+      const also = result.verdict === 'invalid' ? ` Judged by the requested writes: ${result.summary}` : '';
       const { caveat: _, ...rest } = result;
       const { excluded: __, 'not excluded': ___, ...facts } = result.facts;
       return {
         ...rest,
         verdict: 'invalid',
-        summary: `An answer has other steps than its request: ${first.title}${others}.${also}`,
+        summary: `An answer has different steps from its request: ${first.title}${others}.${also}`,
         anomalies: [...this.anomalies, ...result.anomalies],
         facts: { ...facts, [first.kind]: this.wrong },
       };

@@ -16,7 +16,7 @@ export function addBuild(program: Command, session: Session): void {
   program
     .command('build')
     .command('go')
-    .description("compile a program in Go to WebAssembly, with the simulator's TCP under its package net")
+    .description("compile a Go program to WebAssembly, with its package net using the simulator's TCP")
     .argument('<folder>', 'the folder of the main package, such as ./cmd/server')
     .argument('[flags...]', 'after --: more flags of `go build`, such as -tags sim')
     .option('-o, --out <file>', "the module to write, by default the folder's name with .wasm")
@@ -43,13 +43,13 @@ function requireSources(path: string, folder: string): void {
     new AssayError('bad-argument', message, `Name the folder of one main package: assay build go ${example}`);
   if (!existsSync(folder)) throw refuse(`there is no folder ${path}`);
   if (!statSync(folder).isDirectory()) throw refuse(`${path} is a file`, dirname(path));
-  if (!readdirSync(folder).some((name) => name.endsWith('.go'))) throw refuse(`${path} has no files of Go`);
+  if (!readdirSync(folder).some((name) => name.endsWith('.go'))) throw refuse(`${path} has no Go files`);
 }
 
 function requireFlags(flags: readonly string[]): void {
   const [first = '-'] = flags;
   if (!first.startsWith('-')) {
-    throw new AssayError('bad-argument', `"${first}" is no flag of \`go build\``, 'Build one folder at a time.');
+    throw new AssayError('bad-argument', `"${first}" is not a flag of \`go build\``, 'Build one folder at a time.');
   }
   const taken = flags.find((flag) => TAKEN.test(flag));
   if (taken !== undefined) {
@@ -66,6 +66,6 @@ function requireModuleName(out: string): void {
   throw new AssayError(
     'bad-argument',
     `--out must name a file that ends in .wasm, not ${out}`,
-    'The simulator knows a module by that ending.',
+    'The simulator recognizes a module by that extension.',
   );
 }

@@ -71,13 +71,13 @@ export function addCertify(program: Command, session: Session): void {
     )
     .option(
       '--plugins <names>',
-      'only these workloads and nemeses of the working folder join: a,b, none or all (default: all)',
+      'which workloads and nemeses of the working folder to include: a,b, none or all (default: all)',
       (text) => text.split(',').map((name) => name.trim()),
     )
     .addOption(
       integerFlag(
         'varied-runs',
-        "number of short runs with drawn options, clients and faults (default: the profile's)",
+        "number of short runs with random options, clients and faults (default: the profile's)",
         { min: 0, max: 20_000 },
       ),
     )
@@ -124,11 +124,11 @@ function noteUnusedFlags(
   const { workloads, nemeses } = catalogue;
   noteUnusedServerFlags(flags, backends, catalogue, session);
   if (flags.variedRuns && !hasVariedRuns(backends))
-    session.noteUnused('--varied-runs', 'no varied runs are made in Docker');
+    session.noteUnused('--varied-runs', 'there are no varied runs in Docker');
   for (const name of flags.plugins ?? []) {
     const plugins = [workloads.get(name), nemeses.get(name)].filter((plugin) => plugin !== undefined);
     if (plugins.length > 0 && plugins.every((plugin) => originOf(plugin) === 'assay')) {
-      session.noteUnused(`${name} in --plugins`, 'all built-in workloads and nemeses join anyway');
+      session.noteUnused(`${name} in --plugins`, 'all built-in workloads and nemeses are always included');
     }
   }
 }

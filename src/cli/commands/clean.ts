@@ -27,7 +27,7 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 export function addClean(program: Command, session: Session): void {
   program
     .command('clean')
-    .option('--results [folder]', 'delete old results of this folder instead (default: results, or $ASSAY_RESULTS)')
+    .option('--results [folder]', 'delete old results in this folder instead (default: results, or $ASSAY_RESULTS)')
     .addOption(integerFlag('keep', 'with --results: keep this many of the newest', { min: 0, max: 1_000_000 }))
     .addOption(
       new Option('--older-than <days>', 'with --results: delete only what is older, such as 30d').argParser(parseDays),

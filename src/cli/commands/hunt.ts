@@ -31,17 +31,17 @@ export function addHunt(program: Command, session: Session): void {
     startTimeoutFlag('from the calibration'),
     new Option(
       '--without <names>',
-      'nemeses, kinds of fault or of damage that no run gets: clock,bit-flip,sectors',
+      'nemeses, kinds of fault or kinds of damage to leave out of all runs: clock,bit-flip,sectors',
     ).argParser((text) => text.split(',').map((name) => name.trim())),
     new Option(
       '--posix-disk',
-      "let power failures undo all that POSIX allows, not only what Linux's usual file systems do",
+      "let power failures lose everything that POSIX allows, not only what Linux's usual file systems do",
     ),
     new Option('--without-traces', 'judge runs as if the nodes recorded no traces'),
   ])
     .addHelpText(
       'after',
-      `\n${DURATION_HELP}\nOptions of the system that you give are the same in every run; the others are drawn.\n\nExamples:\n  assay hunt raft --budget 10m --reads lease\n  assay hunt maelstrom --bin ./raft.py --budget 10m`,
+      `\n${DURATION_HELP}\nOptions of the system that you give are the same in every run; the others are chosen at random.\n\nExamples:\n  assay hunt raft --budget 10m --reads lease\n  assay hunt maelstrom --bin ./raft.py --budget 10m`,
     )
     .action(async (systemName: string, flags: SearchFlags) => {
       const catalogue = await loadPlugins(session);
@@ -60,7 +60,7 @@ export function addHunt(program: Command, session: Session): void {
 }
 
 function describeWidth({ virtualTime, sideBySide }: BackendTraits, given: number | undefined): string {
-  if (!sideBySide && given === undefined) return 'as many runs at a time as the machine keeps up with';
+  if (!sideBySide && given === undefined) return 'as many runs at a time as the machine can handle';
   const jobs = given ?? (virtualTime ? defaultJobs() : mostWaitingRuns());
   return `${!virtualTime && jobs > 1 ? 'up to ' : ''}${count(jobs, 'run')} at a time`;
 }

@@ -80,8 +80,11 @@ export function addNew(program: Command, session: Session): void {
     .addArgument(new Argument('<name>', 'such as transfers or flaky-leader'))
     .addOption(choiceFlag('kind', "what a system's nodes run, by default a server in a container", SYSTEM_KINDS))
     .addOption(choiceFlag('language', 'the language of a node, by default Python', LANGUAGES))
-    .option('--compose <files>', "write a system's adapter from a compose file; several with commas, or their folder")
-    .option('--services <names>', 'the services of --compose that are the nodes, with commas')
+    .option(
+      '--compose <files>',
+      "write a system's adapter from a compose file; or from several, separated by commas, or from their folder",
+    )
+    .option('--services <names>', 'the services of --compose that are the nodes, separated by commas')
     .option('--bin <program>', "write the adapter of a system's server for the simulator")
     .option('--json', 'print the written files as JSON')
     .action(async (kind: Kind | 'node', name: string, flags: NewFlags) => {
@@ -119,9 +122,9 @@ async function newServer(name: string, flags: NewFlags, session: Session): Promi
   const remarks = [
     ...(services.length > 0 ? [`Nodes: ${services.join(', ')}.`] : []),
     ...list('Not carried over:', leftOut),
-    ...(ofShell.length > 0 ? [`The adapter may hold your shell's values of ${ofShell.join(', ')}.`] : []),
+    ...(ofShell.length > 0 ? [`The adapter may contain your shell's values of ${ofShell.join(', ')}.`] : []),
     ...list(
-      'Left for you in the adapter:',
+      'Left for you to complete in the adapter:',
       todos.map(({ line, text }) => `line ${line}: ${text}`),
     ),
   ];
@@ -191,7 +194,7 @@ function requireName(what: string, text: string): void {
   throw new AssayError(
     'bad-argument',
     `a ${what} cannot be called "${text}"`,
-    'Use small letters, digits and single hyphens, beginning with a letter, such as flaky-leader.',
+    'Use lowercase letters, digits and single hyphens, beginning with a letter, such as flaky-leader.',
   );
 }
 

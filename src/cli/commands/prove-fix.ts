@@ -30,7 +30,7 @@ export function addProveFix(program: Command, session: Session): void {
     .optionsGroup('Runs:')
     .addOption(failureRateFlag())
     .addOption(
-      integerFlag('runs', 'make this many runs, and do not stop at a failure: measures how often it occurs', {
+      integerFlag('runs', 'run this many times without stopping at a failure, to measure how often it occurs', {
         min: 1,
         max: 100_000,
       }),
@@ -106,11 +106,11 @@ async function earlierPlan(
  */
 function explain({ failure, rate, needed }: ProofPlan): string {
   const what = failure.causes.join(', ');
-  const conclusion = `${count(needed, 'clean run')} in a row would then be luck in less than 1 % of all cases.`;
+  const conclusion = `${count(needed, 'clean run')} in a row would then have a probability of less than 1 %.`;
   if (!('assumed' in rate)) {
     return (
       `${what}: seen in ${grouped(rate.failed)} of ${count(rate.runs, 'run')}. If it is still there, ` +
-      `${count(needed, 'clean run')} in a row are luck in less than 1 % of all cases. This allows for the error of a rate that was measured in so few runs.`
+      `${count(needed, 'clean run')} in a row have a probability of less than 1 %. This allows for the error of a rate that was measured in so few runs.`
     );
   }
   const assumption = `${what}: assumed to occur in at least ${percent(rate.assumed)} of all runs. ${conclusion}`;

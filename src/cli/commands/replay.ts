@@ -37,7 +37,7 @@ export function addReplay(program: Command, session: Session): void {
     )
     .option(
       '--backend <name>',
-      "play a simulated failure's faults in this backend, such as docker, and count how often it comes back",
+      "play a simulated failure's faults in this backend, such as docker, and count how often it recurs",
     )
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
@@ -89,9 +89,7 @@ export function addReplay(program: Command, session: Session): void {
       session.printJson(again);
       noteMissingViolation(again, session);
       if (earlier.cutOff && !again.cutOff) {
-        session.print(
-          pc.dim(`${earlier.id} was cut off. This run went on to its end, so the events are not compared.`),
-        );
+        session.print(pc.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
         return;
       }
       if (earlier.streamHash === undefined && again.streamHash !== undefined) {
@@ -124,14 +122,14 @@ function failureToMove(
   if (!traitsOf(options.backend, catalogue).replayable) {
     throw new AssayError(
       'bad-argument',
-      `--backend takes a failure out of the simulator, but this run was in ${options.backend}`,
+      `--backend replays a simulated failure in another backend, but this run was in ${options.backend}`,
       `To look for it in the simulator: assay hunt ${options.system} --backend sim.`,
     );
   }
   if (failure) return failure;
   throw new AssayError(
     'bad-argument',
-    '--backend plays a failure again, but this run had none',
+    '--backend replays a failure, but this run had none',
     'Leave it out, or give it to `assay run`.',
   );
 }
@@ -174,7 +172,7 @@ function noteMissingViolation({ options, story, error }: RunRecord, session: Ses
 /** Explains why the events are not compared, for a replayable run that has no hash of them. */
 function whyNotCompared({ id, finished, error }: RunRecord): string {
   if (!finished || error) return `${id} did not finish, so the events are not compared.`;
-  return `The seed of ${id} gave other events each time, so this replay does not refute it: its folder has what was seen. Nodes and clients must take time and chance from their context alone.`;
+  return `The seed of ${id} gave different events each time, so this replay does not refute it: its folder has what was seen. Nodes and clients must take time and randomness only from their context.`;
 }
 
 /** Reports that the hash of the guests' program has changed. Undefined if it has not. */
@@ -192,6 +190,6 @@ function whatChanged(earlier: RunRecord, again: RunRecord): string {
     (fact) => earlier.facts[fact] !== again.facts[fact],
   );
   if (changed.length === 0)
-    return 'the code of Assay or of a plugin has changed since, or a node or client takes time or chance from outside its context';
+    return 'the code of Assay or of a plugin has changed since, or a node or client takes time or randomness from outside its context';
   return changed.map((fact) => `${fact} was ${earlier.facts[fact]} and is now ${again.facts[fact]}`).join(', ');
 }

@@ -24,7 +24,7 @@ export function serveCommand(parent: Command, session: Session, port: Option): C
   return parent
     .command('serve')
     .addOption(port)
-    .option('--allow-host <name...>', 'also answer requests for this host name, such as that of a proxy', addHost)
+    .option('--allow-host <name...>', "also answer requests for this host name, such as a proxy's", addHost)
     .addOption(resultsFlag())
     .action(async ({ port, results, allowHost = [] }: ServeFlags) => {
       await session.interruptible(async (signal) => {

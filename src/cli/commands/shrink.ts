@@ -47,7 +47,7 @@ export function addShrink(program: Command, session: Session): void {
     .addOption(
       durationFlag(
         'budget',
-        `time in which the command ends, once the failure has been repeated (default: ${budgets})`,
+        `time limit for the command, which applies once the failure has been reproduced (default: ${budgets})`,
       ),
     )
     .addOption(resultsFlag())

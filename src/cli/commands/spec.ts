@@ -110,7 +110,7 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
           `  ${count(result.distinct, 'distinct state')}, ${count(result.generated, 'step')} generated, ${count(result.depth, 'level')}; ${seconds(result.elapsedMs)}`,
         );
         session.print(
-          `  The probability that two states were mistaken for one is about ${collision.toExponential(1)}.`,
+          `  The probability that two states were mistaken for each other is about ${collision.toExponential(1)}.`,
         );
         for (const line of violationStory(specification, result.violation, 'A shortest path', pc)) session.print(line);
         session.print();

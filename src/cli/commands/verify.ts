@@ -31,7 +31,7 @@ const DEPTHS: readonly VerifyDepth[] = ['seal', 'files', 'histories', 'replay'];
 
 const HEADLINES = {
   valid: 'The certificate and its results are unchanged.',
-  invalid: 'The certificate does not fit, or something was changed after it was written:',
+  invalid: 'The certificate does not match, or something was changed after it was written:',
   unknown: 'Nothing was changed as far as can be checked here.',
 } as const;
 

@@ -29,7 +29,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
     ? [...new Set(wanted)].flatMap((name) => all.filter(({ service }) => service === name))
     : likelyCluster(all.filter(({ service }) => staysUp(service, project)));
   if (members.length === 0 || members.length > MOST_NODES) {
-    const wayOut = `Name the services of 1 to ${MOST_NODES} nodes with --services. There are ${enumerated(names)}.`;
+    const wayOut = `Name the services of 1 to ${MOST_NODES} nodes with --services. The services are ${enumerated(names)}.`;
     throw new AssayError('bad-file', `the compose file starts ${members.length} such containers`, wayOut);
   }
   const bare = members.find(({ image }) => image === undefined);

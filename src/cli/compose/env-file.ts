@@ -34,7 +34,7 @@ export function readEnvFile(path: string, outer: Variables, isRaw = false): Reco
       values.set(name, rest);
     } else if (/^["']/.test(rest)) {
       const [whole, quote, inner = ''] = match(QUOTED, at);
-      if (whole === undefined) throw new AssayError('bad-file', `${place}: the quote never ends`, 'Close it.');
+      if (whole === undefined) throw new AssayError('bad-file', `${place}: the quote is never closed`, 'Close it.');
       const unescaped = inner.replace(/\\(.)/gs, (both, sign: string) => ESCAPES[sign] ?? both);
       values.set(name, quote === "'" ? inner.replaceAll("\\'", "'") : interpolate(unescaped, variables, place));
       at += whole.length;

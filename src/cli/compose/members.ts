@@ -129,7 +129,7 @@ function leftOutOf(service: Service): string[] {
   return [
     ...attributes.map((key) => (key in CONSEQUENCES ? `${key}: ${CONSEQUENCES[key]}` : key)),
     ...(isRemote(build?.context ?? '') ? [`the build from ${build?.context}: clone it, and name the folder`] : []),
-    ...(hasAddress ? ['fixed addresses: write host names in their place'] : []),
+    ...(hasAddress ? ['fixed addresses: use host names instead'] : []),
     ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one'] : []),
     ...(dropped === undefined
       ? []

@@ -55,13 +55,13 @@ export function mountsOf(service: Service, project: Project): Mounts {
       const place = posix.resolve(folder, target);
       if (file !== undefined) copy(file, place);
       else if (content !== undefined) files[place] = { text: content };
-      else leftOut.push(`${kind}.${source}: it has neither a file nor a content`);
+      else leftOut.push(`${kind}.${source}: it has neither a file nor any content`);
     }
   }
   const rank = (folder: string) => Number(FOR_DATA.test(folder)) - 2 * Number(NOT_FOR_DATA.test(folder));
   const [dataFolder] = writable.filter((folder) => rank(folder) >= 0).sort((a, b) => rank(b) - rank(a));
   for (const folder of writable.filter((each) => each !== dataFolder)) {
-    leftOut.push(`the volume at ${folder}: faults of disks reach only one folder, and the server must create this one`);
+    leftOut.push(`the volume at ${folder}: disk faults affect only one folder, and the server must create this one`);
   }
   return { files, dataFolder, leftOut };
 }
@@ -104,7 +104,7 @@ function textsAt(source: string, target: string): Record<string, NodeFile> | str
     if (!status.isFile()) return 'it is a socket or a device';
     const bytes = status.size > MOST.bytes ? undefined : readOrNot(path);
     if (!bytes || !isUtf8(bytes) || bytes.includes(0))
-      return 'only readable texts below 1 MB are copied; put it into the image';
+      return 'only readable text files below 1 MB are copied; put it into the image';
     texts[place] = { text: bytes.toString(), path };
   }
   return texts;

@@ -42,7 +42,7 @@ const mapping = forms(
 const words = forms(
   Array.isArray,
   z.array(text).transform((list): Words => ({ words: list })),
-  text.transform(shellWords).pipe(z.custom<Words>((value) => value !== undefined, 'has a quote that never ends')),
+  text.transform(shellWords).pipe(z.custom<Words>((value) => value !== undefined, 'has an unclosed quote')),
 );
 
 /** The container-side ports, from `[[IP:]HOST:]PORT[-LAST][/PROTOCOL]` or the long form. UDP ports are left out. */
@@ -54,7 +54,7 @@ const ports = z
       z.object({ target: text, protocol: text.default('tcp') }).transform((port) => `${port.target}/${port.protocol}`),
     ).transform((port, context) => {
       const [, first = 0, last = first, protocol = 'tcp'] = /(?:^|:)(\d+)(?:-(\d+))?(?:\/(\w+))?$/.exec(port) ?? [];
-      if (+first < 1 || +last < +first || +last > 65_535) context.addIssue(`has "${port}", which is no port`);
+      if (+first < 1 || +last < +first || +last > 65_535) context.addIssue(`has "${port}", which is not a port`);
       else if (protocol.toLowerCase() === 'tcp')
         return Array.from({ length: +last - +first + 1 }, (_, at) => +first + at);
       return [];

@@ -76,7 +76,7 @@ export function readYaml(path: string, variables: Variables): YamlFile {
 function wayOutOf({ code, pos }: YAMLError, text: string): string {
   if (code === 'MULTIPLE_DOCS') return 'Put each document into a file of its own: --compose a.yml,b.yml';
   if (text.includes('\u00a0'))
-    return 'The file has a no-break space (U+00A0), as copies from web pages do. Write a plain one.';
+    return 'The file has a no-break space (U+00A0), as text copied from web pages often does. Replace it with a plain space.';
   if (/^```/m.test(text)) return 'Remove the lines of Markdown that begin with ```.';
   const line = text.slice(text.lastIndexOf('\n', pos[0] - 1) + 1);
   const hasTab = code === 'TAB_AS_INDENT' || /^ *\t/.test(line);

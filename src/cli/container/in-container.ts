@@ -15,7 +15,7 @@ export async function runInContainer(args: readonly string[], lack: NeedsContain
     const code = await relaunch.run([...nodeArguments('../main'), ...args], process);
     const known = Object.values(EXIT).find((each) => each === code);
     if (known === undefined) {
-      throw new AssayError('harness', `the container ended with the code ${code}`, 'Give the engine more memory.');
+      throw new AssayError('harness', `the container exited with code ${code}`, 'Give the engine more memory.');
     }
     session.exitCode = known;
   } catch (error) {

@@ -24,7 +24,7 @@ export function noteUnusedServerFlags(
 ): void {
   if (backends.some((name) => runsServers(traitsOf(name, catalogue)))) return;
   for (const name of ['calibration', 'startTimeout', 'nodeClients'] as const) {
-    if (flags[name] !== undefined) session.noteUnused(`--${flagName(name)}`, 'no run was made in Docker');
+    if (flags[name] !== undefined) session.noteUnused(`--${flagName(name)}`, 'no run used Docker');
   }
 }
 
@@ -36,7 +36,7 @@ function parseCalibration(text: string): Calibration {
     const value =
       figure === 'rate' ? (/^\d{1,6}$/.test(written) ? Number(written) : undefined) : parseDurationMs(written);
     if (figure === undefined || value === undefined || value < 0 || more.length > 0 || figure in calibration) {
-      throw badValue('calibration', text, `"${item}" does not fit. Give each figure at most once: ${EXAMPLE}.`);
+      throw badValue('calibration', text, `"${item}" is not valid. Give each figure at most once: ${EXAMPLE}.`);
     }
     calibration[figure] = Math.round(value);
   }

@@ -29,13 +29,13 @@ export function addCampaignFlags(command: Command, noun: string, ofBudget = ''):
   return command
     .optionsGroup('Time and machines:')
     .addOption(
-      durationFlag('budget', `time in which the command ends, except for a run in Docker that has begun${ofBudget}`),
+      durationFlag('budget', `time limit for the command; a Docker run that has begun may exceed it${ofBudget}`),
     )
     .option('--fail-fast', 'start no further run after the first violation')
     .addOption(
       integerFlag(
         'jobs',
-        'most runs at a time (default: a simulated one for each core; of processes and servers, as many as the machine keeps up with)',
+        'maximum number of concurrent runs (default: one per core in the simulator; for processes and servers, as many as the machine can handle)',
         { min: 1, max: 256 },
       ),
     )
@@ -75,7 +75,7 @@ function shardFlag(): Option {
     'only a part of the runs, such as 3/8: the third of eight; `assay merge` joins them',
   ).argParser((text) => {
     const [, index = 0, of = 0] = (/^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []).map(Number);
-    if (index < 1 || index > of) throw badValue('shard', text, 'Give the number of the part and of all parts: 3/8');
+    if (index < 1 || index > of) throw badValue('shard', text, "Give the shard's number and the number of shards: 3/8");
     return { index, of };
   });
 }
@@ -88,7 +88,7 @@ export function requireSameShards({ shard, resume, seed }: CampaignFlags, others
   throw new AssayError(
     'bad-argument',
     `--shard needs ${flags.join(' and ')}`,
-    `Give every shard the same, so that all plan the same campaign: --seed 7${'backend' in others ? ' --backend sim' : ''}`,
+    `Give every shard the same seed, so that all plan the same campaign: --seed 7${'backend' in others ? ' --backend sim' : ''}`,
   );
 }
 

@@ -19,7 +19,7 @@ export function nodesFlag(): Option {
 export function loadFlags(): Option[] {
   return [
     integerFlag('concurrency', 'number of clients', { min: 1, max: 10_000 }).default(RUN_DEFAULTS.concurrency),
-    rateFlag('rate', 'operations per second, of all clients together').default(RUN_DEFAULTS.rate),
+    rateFlag('rate', 'operations per second, across all clients').default(RUN_DEFAULTS.rate),
     durationFlag(
       'operation-timeout',
       'time after which the outcome of an operation is unknown',
@@ -42,7 +42,7 @@ export function startTimeoutFlag(usual: string): Option {
 }
 
 export function nodeClientsFlag(usual: string): Option {
-  const description = `further clients for each node, which stay with it (default: ${usual})`;
+  const description = `extra clients per node, each pinned to that node (default: ${usual})`;
   return integerFlag('node-clients', description, { min: 0, max: 100 });
 }
 

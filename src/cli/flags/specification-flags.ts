@@ -63,7 +63,7 @@ export function modelFlags(): Option[] {
     ).argParser(ownBounds),
     new Option(
       '--defect <name>',
-      'error that the specification has on purpose, to see which invariant notices it; listed below',
+      'deliberate error to add to the specification, to see which invariant catches it; listed below',
     ),
   ];
 }

@@ -83,7 +83,7 @@ export class TestCommand extends Command {
     const mended = words.map((word, index) => {
       const flag = word.replace(/^-?[–—][-–]?/, '--');
       if (index >= end || flag === word || !this.options.some(({ long }) => long === flag.split('=')[0])) return word;
-      this.session.note(`Read ${word} as ${flag}: it has a dash for a hyphen. Maelstrom would ignore it.`);
+      this.session.note(`Read ${word} as ${flag}: it has a dash instead of a hyphen. Maelstrom would ignore it.`);
       return flag;
     });
     return super.parseOptions(mended);
@@ -106,30 +106,36 @@ function flagGroups(): Record<string, Option[]> {
       new Option('-n, --node <name>', 'the name of a node; give it once for each').argParser(
         (name, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
       ),
-      new Option('--nodes <names>', 'the names of the nodes, with commas'),
+      new Option('--nodes <names>', 'the names of the nodes, separated by commas'),
       new Option('--nodes-file <file>', 'a file with the name of a node on each line'),
     ],
     'Clients:': [
       new Option('-w, --workload <name>', 'what clients do').default('lin-kv'),
       durationFlag('time-limit', 'seconds of load and faults', 60_000),
-      orZero(rateFlag('rate', 'requests per second, of all clients together; 0 sends none')).default(5),
+      orZero(rateFlag('rate', 'requests per second, across all clients; 0 sends none')).default(5),
       new Option('--concurrency <number>', 'number of clients; 2n is two for each node').default('1n'),
       integerFlag('key-count', 'transactions and kafka: keys in use at a time', POSITIVE),
-      integerFlag('max-txn-length', 'transactions: most steps in one', POSITIVE).default(4),
+      integerFlag('max-txn-length', 'transactions: maximum number of steps in each', POSITIVE).default(4),
       integerFlag('max-writes-per-key', 'transactions and kafka: writes until a key is replaced', POSITIVE).default(16),
     ],
     'Network and faults:': [
       millisecondsFlag('latency', 'mean delay of messages between servers').default(0),
       choiceFlag('latency-dist', 'how it varies', ['constant', 'uniform', 'exponential']).default('constant'),
-      choiceFlag('topology', 'broadcast: the neighbours that nodes are told', TOPOLOGIES).default('grid'),
-      new Option('--nemesis <faults>', "partition, kill, pause or others of Assay's, with commas (default: none)"),
-      durationFlag('nemesis-interval', 'seconds that a fault lasts, and about as many between two', 10_000),
+      choiceFlag('topology', 'broadcast: the neighbours that each node is given', TOPOLOGIES).default('grid'),
+      new Option(
+        '--nemesis <faults>',
+        'partition, kill, pause or any other Assay nemesis, separated by commas (default: none)',
+      ),
+      durationFlag('nemesis-interval', 'seconds that a fault lasts, and roughly the pause between faults', 10_000),
     ],
     'Verdict and output:': [
-      new Option('--availability <share>', 'least share of requests that must succeed: 0 to 1, or total').argParser(
+      new Option('--availability <share>', 'minimum share of requests that must succeed: 0 to 1, or total').argParser(
         parseShare,
       ),
-      new Option('--consistency-models <models>', 'transactions: what they must keep').default('strict-serializable'),
+      new Option(
+        '--consistency-models <models>',
+        'transactions: the consistency models that they must satisfy',
+      ).default('strict-serializable'),
       integerFlag('test-count', 'number of runs; stops at the first that is not valid', POSITIVE).default(1),
       new Option('--log-stderr', "print the nodes' stderr"),
       new Option('--log-net-send', 'print each message when it is sent'),

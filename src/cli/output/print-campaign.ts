@@ -102,7 +102,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
     existsSync(offer) &&
       pc.dim(
-        `To look past these: write reasons into a copy of ${shortPath(offer)}, and give it to --${ownFlagName('known', system)}`,
+        `To accept these as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`,
       ),
     verbose && record.hunt && `Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`,
     // Name the campaign by its folder, not its id, so that the command also finds one that `--results` put elsewhere.

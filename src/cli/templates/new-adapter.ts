@@ -59,7 +59,7 @@ function ofProgram(name: string, bin: string, folder: string): Omit<NewAdapter, 
   const isPath = bin !== '' && exists(path);
   const places = /^[^\\/]+$/.test(bin) ? (process.env.PATH ?? '').split(delimiter) : [];
   if (!isPath && !places.some((place) => exists(join(place, bin)))) {
-    const wayOut = 'Name an executable for Linux, a command in PATH, a .wasm module, a script or a folder of Go.';
+    const wayOut = 'Name a Linux executable, a command in PATH, a .wasm module, a script or a folder of Go code.';
     throw new AssayError('bad-file', `--bin: there is no file ${path}`, wayOut);
   }
   const source = guestSource({ name, folder: join(folder, 'systems') }, isPath ? path : bin, isPath);

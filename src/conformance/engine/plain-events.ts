@@ -59,7 +59,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
     const [name, types] = misfit() ?? [];
     if (name === undefined || types === undefined) return parameters;
     if (name === 'state' || OF_EVERY_EVENT.includes(name)) {
-      throw new UnreadableEvent(`no event can give a parameter that is called ${name}: rename it`);
+      throw new UnreadableEvent(`an event cannot have a parameter called ${name}: rename it`);
     }
     if (parameters[name] === undefined) throw new UnreadableEvent(`the event lacks the parameter ${name}`);
     const value = `${name} is ${JSON.stringify(parameters[name])}`;

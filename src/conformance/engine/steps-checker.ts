@@ -116,7 +116,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   const left = ofTraitors === 0 ? '' : ` Not judged: ${count(ofTraitors, 'event')} of traitors.`;
   return verdictOnTrace({
     ...{ checker: name, facts, coverage, violations, tooLittle },
-    ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Against the invariants of ${title}`,
+    ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Violations of the invariants of ${title}`,
     remark: suspect ? ` That may be why it seems to break ${suspect.kind}: ${suspect.title}.` : '',
     doubts: [
       events === 0 && 'The trace is empty, so no step was checked.',

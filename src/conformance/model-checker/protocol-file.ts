@@ -27,7 +27,7 @@ export function refuseTla(file: string): void {
   if (!/\.(tla|cfg)$/i.test(file)) return;
   throw new AssayError(
     'bad-argument',
-    `${file} is a file of TLA+, which Assay does not read`,
+    `${file} is a TLA+ file, which Assay does not read`,
     'Write the specification in Quint, which has the same logic: `assay spec trace TRACE --spec FILE.qnt` checks a trace against it (`assay docs quint`). Or write it in TypeScript: `assay new spec NAME`.',
   );
 }
@@ -66,7 +66,7 @@ export async function loadProtocol(file: string): Promise<AnyProtocol> {
   if (!isProtocol || typeof members.specification !== 'function') {
     throw new AssayError(
       'plugin',
-      `${file} has no default export made by defineProtocol`,
+      `${file} has no default export created with defineProtocol`,
       "Write: import { defineProtocol } from 'assay/spec'; export default defineProtocol({ name, bounds, specification });",
     );
   }

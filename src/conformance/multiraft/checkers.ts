@@ -6,7 +6,7 @@ import { multiRaftSafety } from './multiraft-safety.js';
 
 const OF_GROUPS = [
   { name: 'raft-safety', ifValid: "Raft's safety properties hold" },
-  { name: 'raft-steps', ifValid: "All steps are those of Raft's specification" },
+  { name: 'raft-steps', ifValid: "All steps follow Raft's specification" },
 ];
 
 /** The checkers for a complete trace of many Raft groups, which all have these settings. */

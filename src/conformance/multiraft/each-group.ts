@@ -90,7 +90,9 @@ function together(
   }
   const valid = results.filter(([, { verdict }]) => verdict === 'valid').length;
   const short =
-    valid < results.length ? ` The trace has too little of ${count(results.length - valid, 'more group')}.` : '';
+    valid < results.length
+      ? ` The trace has too few events to check ${count(results.length - valid, 'more group')}.`
+      : '';
   return {
     checker,
     verdict: 'valid',

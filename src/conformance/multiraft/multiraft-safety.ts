@@ -178,7 +178,7 @@ class MultiRaftSafety implements Checker {
         ...violations.byRule(),
       },
       violations,
-      ifInvalid: 'A key may have had two groups',
+      ifInvalid: 'A key may have belonged to two groups',
       doubts: [served === 0 && 'The trace has no answer to a client, so no rule was checked.'],
       ifValid:
         splits.size + finished.size === 0

@@ -136,7 +136,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
       if (news) node.take('HandleCommit', news);
       const { committed } = node.state;
       if (indexes.every((index) => has(committed, index))) return;
-      const allowed = `to take for committed what its leader has announced: ${indexesInWords(committed)}`;
+      const allowed = `to treat as committed what its leader has announced: ${indexesInWords(committed)}`;
       node.refuse('HandleCommit', allowed, { committed: withIndexes(committed, indexes) });
     },
     ExecuteEntries(node, { indexes }) {

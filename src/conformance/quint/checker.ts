@@ -96,8 +96,8 @@ export function checkEvents(
     const anomalies = stops.flatMap((stop) => (stop.kind === 'undecided' ? [] : [stories.anomaly(stop)]));
     if (doubt === undefined) {
       const summary = isSearched
-        ? `No order of the files' events satisfies ${of}. The best one ends after ${progress}, where no file can go on.`
-        : `The trace leaves ${of} after ${progress}.`;
+        ? `No order of the files' events satisfies ${of}. The best one ends after ${progress}, where no file's next event is allowed.`
+        : `The trace diverges from ${of} after ${progress}.`;
       return result('invalid', summary, { anomalies });
     }
     if (doubt !== 'too-many-orders') return result('unknown', stories.doubt(doubt, maxStates, progress, first));
@@ -178,7 +178,11 @@ function stepOf(
   const definition = actionOf(specification, '--step', name);
   if (parametersOf(definition).length === 0) return { name, definition, args: [] };
   if (!isNeeded) return undefined;
-  throw new AssayError('bad-argument', `the action ${name} has parameters`, 'Give --step an action without.');
+  throw new AssayError(
+    'bad-argument',
+    `the action ${name} has parameters`,
+    'Give --step an action without parameters.',
+  );
 }
 
 function invariantOf(specification: QuintSpecification, name: string): LookupDefinition {
@@ -205,7 +209,7 @@ function notesOf({ withOtherPicks, partialActions }: Follower): string[] {
   return [
     ...(first
       ? [
-          `the recorded picks do not lead to ${count(withOtherPicks.size, 'state')}, but others do (first: ${first.event.place})`,
+          `the recorded picks do not lead to ${count(withOtherPicks.size, 'state')}, but other picks do (first: ${first.event.place})`,
         ]
       : []),
     ...[...partialActions].map((name) => `${name} does not assign all variables: the others kept their values`),

@@ -141,7 +141,7 @@ export class QuintSpecification {
       const [given] = modules[0]?.declarations ?? [];
       if (errors.length > 0 || given?.kind !== 'def') {
         const wayOut = `Write it as in Quint, and quote it for the shell: --const '${name}=Set("a", "b")'.`;
-        throw new AssayError('bad-argument', `${source}: ${expression} is not an expression of Quint`, wayOut);
+        throw new AssayError('bad-argument', `${source}: ${expression} is not a Quint expression`, wayOut);
       }
       for (const [id, place] of sourceMap) this.places.set(id, place);
       const { typeAnnotation } = old;
@@ -170,7 +170,7 @@ export class QuintSpecification {
     throw new AssayError(
       'bad-file',
       [...lines.slice(0, MOST_ERRORS), ...more].join('\n'),
-      `Correct the specification. \`quint typecheck ${this.file}\` shows its errors in their context.`,
+      `Correct the specification. \`quint typecheck ${this.file}\` shows its errors in context.`,
     );
   }
 }

@@ -89,7 +89,7 @@ export class Steps {
       if (error instanceof AssayError)
         throw new AssayError(error.code, `${event.place}: ${error.message}`, error.wayOut);
       if (!(error instanceof Misfit)) throw error;
-      const wayOut = 'Correct the event. `assay docs quint` says how to write the values of Quint in JSON.';
+      const wayOut = 'Correct the event. `assay docs quint` says how to write Quint values in JSON.';
       throw new AssayError('bad-file', `${event.place}: ${error.message}`, wayOut);
     }
   }

@@ -104,7 +104,7 @@ export class Stories {
       case 'other-action':
         return [`Here, ${this.stepName} does not take ${event.label}.`];
       case 'failed': {
-        const way = reason.failure.isGuided ? '' : `${this.stepName} does not get to this call. `;
+        const way = reason.failure.isGuided ? '' : `${this.stepName} does not reach this call. `;
         return [`${way}${this.failure(reason.failure, 'The guard')}`];
       }
       case 'elsewhere':

@@ -35,7 +35,7 @@ export function describeChange(variable: keyof Server, server: Server, former: u
       return `become a ${roleOf(server)}`;
     case 'votedFor':
       if (votedFor === null)
-        return `give no vote in term ${currentTerm}, because the last message is no request that it may grant`;
+        return `give no vote in term ${currentTerm}, because the last message is not a request that it may grant`;
       return isKept
         ? `give no second vote in term ${currentTerm}, because it has voted for ${nodeName(votedFor)}`
         : `vote for ${nodeName(votedFor)} in term ${currentTerm}`;

@@ -7,7 +7,7 @@ const SHORT = { timeLimitMs: 6000 } as const;
 export const MULTI_RAFT_MUTANTS: readonly PatchedMutant[] = [
   {
     name: 'multi-serves-released-range',
-    summary: 'a group goes on serving a range that it has released to another group',
+    summary: 'a group keeps serving a range that it has released to another group',
     origin: 'consensus guide, MultiRaft: a key belongs to one group',
     patch: `
 --- src/consensus/multiraft/group-machine.ts

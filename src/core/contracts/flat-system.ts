@@ -74,7 +74,8 @@ export function flatSystem<Schema extends OptionsSchema>(definition: SystemDefin
       }
       const name = field === 'consistency' ? 'promises' : field;
       if (flat[name] !== undefined) {
-        const wayOut = 'Give it once. To replace a field of a system that you spread, write it outside the group.';
+        const wayOut =
+          'Give it once. To replace a field of a system that you copy with `...`, write it outside the group.';
         throw refuse(`has \`${field}\` both in \`${group}\` and outside it`, wayOut);
       }
       flat[name] = value;

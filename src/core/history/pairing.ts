@@ -25,7 +25,7 @@ export class Pairing {
   observe(event: OperationEvent): PairedOperation | undefined {
     const { process, timeUs } = event;
     if (timeUs < this.lastUs)
-      throw malformed(event, `comes after an event at ${this.lastUs} µs, so the time runs backwards`);
+      throw malformed(event, `comes after an event at ${this.lastUs} µs, so time runs backwards`);
     this.lastUs = timeUs;
     const open = this.outstanding.get(process);
     if (event.kind === 'invoke') {

@@ -22,5 +22,5 @@ export function didYouMean(given: string, choices: Iterable<string>, shownBy = '
   if (all.length <= MAX_LISTED) return `Choose from: ${all.join(', ')}.`;
   const containing = nearestFirst.filter(({ choice }) => choice.includes(given));
   const nearest = [...containing, ...nearestFirst.filter((each) => !containing.includes(each))].slice(0, 5);
-  return `Nearest are ${nearest.map(({ choice }) => choice).join(', ')}; \`${shownBy}\` shows all ${all.length}.`;
+  return `The closest are ${nearest.map(({ choice }) => choice).join(', ')}; \`${shownBy}\` shows all ${all.length}.`;
 }

@@ -34,11 +34,7 @@ export async function* unpacked(bytes: AsyncIterable<Uint8Array>, file: string, 
   const packing = PACKINGS.find(({ magic }) => magic.every((byte, index) => first[index] === byte));
   if (packing === undefined) return yield* whole;
   if (times === MAX_PACKINGS) {
-    throw new AssayError(
-      'bad-file',
-      `${file} is compressed more than ${MAX_PACKINGS} times over`,
-      'Decompress it first.',
-    );
+    throw new AssayError('bad-file', `${file} is compressed more than ${MAX_PACKINGS} times`, 'Decompress it first.');
   }
   if (packing.unpack === undefined) {
     throw new AssayError(

@@ -95,7 +95,7 @@ function leftOutSection({ leftOut, budget }: CampaignRecord): Markup | undefined
   if (leftOut.length + noTime.length === 0) return undefined;
   return html`<section id="left-out"><h2>Not tested</h2>
 ${leftOut.length === 0 ? undefined : html`<ul>${leftOut.map((reason) => html`<li>${reason}</li>`)}</ul>`}
-${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out by the budget in time</summary><ul>${noTime.map((title) => html`<li>${title}</li>`)}</ul></details>`}</section>`;
+${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${title}</li>`)}</ul></details>`}</section>`;
 }
 
 /** The coverage of all runs together. */

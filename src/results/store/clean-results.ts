@@ -71,13 +71,14 @@ export function deleteWithRuns(store: ResultsStore, id: string, nowMs: number): 
   if (!chosen) {
     throw new AssayError(
       'not-found',
-      `${id} is no result that Assay wrote under this name`,
+      `${id} is not a result that Assay wrote under this name`,
       'If the folder exists, delete it yourself.',
     );
   }
   const ownerOf = (runId: string) => results.find((each) => each !== chosen && each.runs.includes(runId));
   const owner = ownerOf(id);
-  if (owner) throw new AssayError('bad-argument', `${id} is a part of ${owner.id}`, 'Delete that, with all its runs.');
+  if (owner)
+    throw new AssayError('bad-argument', `${id} is a part of ${owner.id}`, 'Delete that campaign, with all its runs.');
   // Delete the campaign after its runs, so that an interrupted deletion can be repeated.
   const whole = [
     ...results.filter((each) => each !== chosen && chosen.runs.includes(each.id) && !ownerOf(each.id)),

@@ -21,6 +21,10 @@ export function copyRun(results: string, runId: string, store: ResultsStore): vo
   }
   const record = (folder: string) => readFileSync(join(folder, RUN_RECORD_FILE), 'utf8');
   if (record(from) !== record(to)) {
-    throw new AssayError('bad-argument', `${to} is another run than ${from}`, 'Name an empty folder with --results.');
+    throw new AssayError(
+      'bad-argument',
+      `${to} is a different run from ${from}`,
+      'Name an empty folder with --results.',
+    );
   }
 }

@@ -157,7 +157,7 @@ export class ResultsStore {
     throw new AssayError(
       'not-found',
       found.length > 1
-        ? `"${name}" is the beginning of ${found.length} ${kind.noun}s`
+        ? `"${name}" is a prefix of ${found.length} ${kind.noun}s`
         : `there is no ${kind.noun} "${name}" in ${this.path}`,
       choice.length > 0
         ? `Try one of: ${choice.join(', ')}`
@@ -264,7 +264,7 @@ function guardSpace<T>(path: string, write: () => T): T {
       throw new AssayError(
         'bad-argument',
         `cannot write ${path}: ${messageOf(error)}`,
-        'Name a folder that you may write with --results.',
+        'Name a folder that you can write to with --results.',
         { cause: error },
       );
     }

@@ -85,8 +85,8 @@ function memberWords({ nodes, wipe, staysAt }: Extract<Fault, { readonly kind: '
 const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {
   reorder: 'unsynced writes may survive out of order',
   sectors: 'unsynced writes may survive in some of their sectors',
-  names: 'names in a folder that was not synced may be as before',
-  'recent-names': 'names that have changed since the last sync may be as before',
+  names: 'names in a folder that was not synced may revert',
+  'recent-names': 'names that have changed since the last sync may revert',
   backlog: 'missed messages arrive right after the restart',
 };
 

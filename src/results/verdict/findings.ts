@@ -54,7 +54,7 @@ export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 
 }
 
 export const NOT_REPRODUCED =
-  'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and chance from their context alone.';
+  'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and randomness only from their context.';
 
 /** Marks a check that had too little evidence, in a run that may pass without it. */
 export const THIN_BUT_EXCUSED = 'thinEvidence';
@@ -176,7 +176,7 @@ export function describeComeback({ failed, runs }: { readonly failed: number; re
   const often = `The failure came back in ${failed} of ${count(runs, 'repetition')}.`;
   return failed > 0
     ? often
-    : `${often} That does not refute it: real time decides, and the first run keeps its history.`;
+    : `${often} That does not refute it: in real time it depends on timing, and the first run keeps its history.`;
 }
 
 /**

@@ -94,7 +94,9 @@ export function describeKnownRuns(campaign: CampaignRecord): string | undefined 
   if (!known?.runs) return undefined;
   const all = runsIn(tallyOf(campaign));
   const rest =
-    known.runs < all ? `Without them, the verdict is ${known.verdict}.` : 'No run is left to look for others.';
+    known.runs < all
+      ? `Without them, the verdict is ${known.verdict}.`
+      : 'No other run is left that could show new failures.';
   return `${grouped(known.runs)} of ${count(all, 'run')} had only known failures. ${rest}${plan ? ' The certificate is invalid.' : ''}`;
 }
 
@@ -102,7 +104,7 @@ export function describeKnownRuns(campaign: CampaignRecord): string | undefined 
 export function describeKnown(entry: KnownState['failures'][number], campaign: CampaignRecord): string {
   const name = `${nameOf(entry)} (${entry.checker})${entry.after ? ` after ${entry.after}` : ''}`;
   if (entry.runs > 0) return `${name} in ${count(entry.runs, 'run')}`;
-  return `${name} did not occur in ${count(runsIn(tallyOf(campaign)), 'run')}; if it is mended, remove it from the file`;
+  return `${name} did not occur in ${count(runsIn(tallyOf(campaign)), 'run')}; if it is fixed, remove it from the file`;
 }
 
 /**

@@ -90,7 +90,7 @@ export function catalogueFor(
       if (!wasUsers(kind, name) || isUsers(plugin)) continue;
       throw new AssayError(
         'not-found',
-        `${what} was made with a ${SINGULAR[kind]} "${name}" of the user's, not with Assay's own of that name`,
+        `${what} used a user-defined ${SINGULAR[kind]} "${name}", not the built-in one of that name`,
         `Run the command in the folder that has it in ${kind}/.`,
       );
     }

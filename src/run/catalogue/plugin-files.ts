@@ -118,7 +118,7 @@ function asPlugin(exported: unknown, path: string, kind: PluginKind): Plugin {
   const detail = lacking.includes('name') ? '' : `: it lacks ${lacking.join(' and ')}`;
   throw new AssayError(
     'plugin',
-    `${path} has no default export made by ${call}${detail}`,
+    `${path} has no default export created with ${call}${detail}`,
     `Write: import { ${call} } from 'assay/plugin'; export default ${call}({ … });`,
   );
 }

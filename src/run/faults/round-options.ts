@@ -12,7 +12,7 @@ export const ROUND_OPTIONS = {
     .union([z.literal('any'), durationMs(DURATION_MS)])
     .default(DURATION_MS)
     .meta({ unit: 'ms' })
-    .describe('how long the faults of a round stay; any: another time in each round, from 50ms to 15s'),
+    .describe('how long the faults of a round last; any: a different time in each round, from 50ms to 15s'),
   rounds: z.coerce.number().int().min(0).default(0).describe('number of rounds; 0: as many as fit into the run'),
   cue: z
     .enum(['none', ...CUES])

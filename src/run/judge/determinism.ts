@@ -119,14 +119,14 @@ function firstDifference(one: string, other: string): number {
 
 function likelyCause(one: Happening, other: Happening): string {
   if ([one, other].some(({ what }) => what.endsWith(CALLS)))
-    return 'the program reads a file of this machine that has changed, or takes chance from the processor (rdrand)';
+    return 'the program reads a file of this machine that has changed, or takes randomness from the processor (rdrand)';
   const [ones, others] = [wordsOf(one), wordsOf(other)];
   const isReordered = one.content !== other.content && ones.toSorted().join() === others.toSorted().join();
   if (one.timeUs === other.timeUs && (isReordered || (senderOf(one) === senderOf(other) && one.what !== other.what)))
-    return 'the node goes through a set or a hash table whose order differs in each process, or it has threads';
+    return 'the node iterates over a set or a hash table whose order differs in each process, or it has threads';
   if (one.what !== other.what || one.timeUs !== other.timeUs)
     return "the node's timeouts come from the real clock or from randomness without the simulator's seed, or it works between its steps";
-  if (one.what === INVOKES) return 'the workload or the client takes time or chance from outside its context';
+  if (one.what === INVOKES) return 'the workload or the client takes time or randomness from outside its context';
   if (ones.some((word) => !others.includes(word) && isRealTime(Number(word)))) return 'the node reads the real clock';
   return 'the node takes this value from outside the simulator: randomness without its seed, a real clock, a process id or a real file';
 }

@@ -68,7 +68,7 @@ export class UnservingNodes {
     const quote = ({ text, times }: Repeated) => `${quoteLogLine(text)} (${grouped(times)} times)`;
     // Also look for an error line: in a node that logs every message, those routine lines are the most repeated.
     const wrong = worst.lines.find(({ text }) => SOUNDS_WRONG.test(text));
-    const cause = `${worst.node} served nobody${lastUs === undefined ? '' : ` after ${showTime(lastUs)}`}. The line that its log repeats most is ${quote(most)}${wrong && wrong !== most ? `; of its errors, ${quote(wrong)}` : ''}.`;
+    const cause = `${worst.node} served nobody${lastUs === undefined ? '' : ` after ${showTime(lastUs)}`}. The most frequent line in its log is ${quote(most)}${wrong && wrong !== most ? `; the most frequent error is ${quote(wrong)}` : ''}.`;
     return checks.map((check) =>
       check === blamed ? { ...check, facts: { ...check.facts, [LIKELY_CAUSE]: cause } } : check,
     );

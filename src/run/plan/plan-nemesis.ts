@@ -162,7 +162,7 @@ export function leftOutOf({ nemesis, leftOut }: PlannedNemesis): LeftOut[] {
 function requireKnownKinds({ name }: Nemesis, kinds: readonly FaultKind[]): void {
   const unknown = kinds.find((kind) => !FAULT_KINDS.includes(kind));
   if (unknown === undefined) return;
-  const message = `nemesis ${name} needs "${unknown}", which is no kind of fault`;
+  const message = `nemesis ${name} needs "${unknown}", which is not a kind of fault`;
   throw new AssayError('plugin', message, didYouMean(unknown, FAULT_KINDS));
 }
 

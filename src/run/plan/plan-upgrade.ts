@@ -43,7 +43,7 @@ export function planUpgrade(
   if (fixed !== undefined) {
     throw new AssayError(
       'bad-option',
-      `nemesis ${nemesis.name} cannot change the option "${fixed}": all nodes of ${system.name} need the same`,
+      `nemesis ${nemesis.name} cannot change the option "${fixed}": all nodes of ${system.name} need the same value`,
       `It can change: ${upgrades.options.join(', ')}.`,
     );
   }

@@ -16,7 +16,7 @@ export interface UnsupportedFault {
   readonly isSpared?: true;
 }
 
-export const NO_THREADS = 'only Linux programs in the simulator have threads that can be held back';
+export const NO_THREADS = 'only Linux programs in the simulator have threads that can be stalled';
 
 export function hasThreads({ pause }: Abilities): boolean {
   return pause.able && pause.ofThreads === true;

@@ -138,7 +138,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   const initial = options.initial === undefined && model === evidence.model ? evidence.initial : options.initial;
   if (options.initial === undefined && initial !== undefined) {
     notes.push(
-      `assumed that keys hold ${JSON.stringify(initial)} at first, because reads returned it; --initial sets another value`,
+      `assumed that keys initially hold ${JSON.stringify(initial)}, because reads returned it; --initial sets another value`,
     );
   }
   const isolation = isTransactional(model) ? await isolationFor(files, options, notes) : undefined;
@@ -170,7 +170,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     : outOfMemory(checker.name, count(operations, 'operation'));
   notes.unshift(...history.notes());
   if (concluded.verdict === 'invalid' && initial === undefined && DEPENDS_ON_INITIAL.has(model)) {
-    notes.push(`--initial was not given: assumed that ${model} holds ${model === 'counter' ? 0 : 'nothing'} at first`);
+    notes.push(`--initial was not given: assumed that ${model} initially holds ${model === 'counter' ? 0 : 'nothing'}`);
   }
   if (model === 'bank' && concluded.checker === 'bank-totals') {
     notes.push('only the totals were judged: the order of the transfers needs the balances from --initial');

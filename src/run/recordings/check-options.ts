@@ -102,7 +102,7 @@ export function unusedByRun({ initial, format, dialect }: CheckOptions): string[
   return [
     ...(initial === undefined
       ? []
-      : [notUsed('--initial', "the run's workload says what its objects hold at first, unless --model is given")]),
+      : [notUsed('--initial', "the run's workload says what its objects initially hold, unless --model is given")]),
     ...(format && format !== 'assay' ? [notUsed('--format', "a run's history has the format assay")] : []),
     ...unusedDialect(dialect, 'assay'),
   ];

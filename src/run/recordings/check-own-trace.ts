@@ -75,7 +75,8 @@ async function eachEvent(files: TraceFiles, take: WrittenEvents['survey']): Prom
     if (json?.kind === 'header') {
       const { success, data: { nodes = listed } = {} } = HEADER.safeParse(json);
       if (!success || new Set(nodes).size < (nodes?.length ?? 0)) throw malformed('is not a valid header', LIST_ALL);
-      if (listed && `${nodes}` !== `${listed}`) throw malformed('lists other nodes than an earlier header', LIST_ALL);
+      if (listed && `${nodes}` !== `${listed}`)
+        throw malformed('lists different nodes than an earlier header', LIST_ALL);
       listed = nodes;
     } else if (typeof json?.kind === 'string' && json.kind !== 'trace' && json.name === undefined) {
       others.add(json.kind, file, line);

@@ -33,7 +33,7 @@ function problemOf(fields: Readonly<Record<string, unknown>>): string | undefine
   if (typeof fields.src !== 'string') return 'has no name in `src`';
   if (typeof fields.dest !== 'string') return 'has no name in `dest`';
   if (!isObject(fields.body)) return 'has no object in `body`';
-  if (fields.id !== undefined && !Number.isInteger(fields.id)) return 'has an `id` that is no whole number';
+  if (fields.id !== undefined && !Number.isInteger(fields.id)) return 'has an `id` that is not a whole number';
   for (const field in fields) if (!FIELDS.has(field)) return `has a field \`${field}\` outside its \`body\``;
   return undefined;
 }

@@ -11,19 +11,23 @@ export const optionsSchema = z.object({
   firstNode: wholeNumber(0, { min: 0, max: 1 }).describe('0: nodes are n0, n1, …; 1: they are n1, n2, …'),
   latency: durationMs(0).describe('mean delay of messages between nodes, and to and from services'),
   latencyDist: z.enum(['constant', 'uniform', 'exponential']).default('constant').describe('how that delay varies'),
-  topology: z.enum(TOPOLOGIES).default('grid').describe('the neighbours that nodes of `broadcast` are told'),
+  topology: z.enum(TOPOLOGIES).default('grid').describe('the neighbours that nodes of `broadcast` are given'),
   duplicateRequests: flag(false).describe("faults may also duplicate a client's request that a node forwards"),
   mapping: z
     .string()
     .default('auto')
     .describe("how to read the nodes' messages as Raft's: auto, none, tutorial, or a JSON file"),
-  maxMsgsPerOp: z.coerce.number().min(0).optional().describe('most messages between servers for each operation'),
+  maxMsgsPerOp: z.coerce
+    .number()
+    .min(0)
+    .optional()
+    .describe('maximum number of messages between servers per operation'),
   availability: z.coerce
     .string()
     .transform((given) => (given === 'total' ? 1 : given === '' ? Number.NaN : Number(given)))
     .refine((share) => share >= 0 && share <= 1, 'give `total` or a share from 0 to 1')
     .optional()
-    .describe('least share of operations that must succeed: 0 to 1, or total'),
+    .describe('minimum share of operations that must succeed: 0 to 1, or total'),
 });
 
 export type Options = z.output<typeof optionsSchema>;

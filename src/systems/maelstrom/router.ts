@@ -62,8 +62,8 @@ export class Router {
 
   /** Why this message cannot be delivered, as the end of the sentence "wrote a line that …". Undefined if it can be. */
   problemOf({ src, dest, body }: Message): string | undefined {
-    if (!this.knows(src)) return 'has a `src` that is no node, client or service';
-    if (!this.knows(dest)) return 'has a `dest` that is no node, client or service';
+    if (!this.knows(src)) return 'has a `src` that is not a node, client or service';
+    if (!this.knows(dest)) return 'has a `dest` that is not a node, client or service';
     return !this.nodes.has(dest) && isDeeperThan(MAX_DEPTH, body)
       ? `is nested over ${MAX_DEPTH} levels deep`
       : undefined;

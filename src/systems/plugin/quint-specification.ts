@@ -43,7 +43,7 @@ export function parseQuint(named: QuintFile, system: string): QuintSettings {
   throw new AssayError(
     'plugin',
     `\`specification\` of the system ${system} has a wrong setting (${problems.join('; ')})`,
-    `The settings of a file in Quint are ${Object.keys(quintSchema.shape).join(', ')}.`,
+    `The settings of a Quint file are ${Object.keys(quintSchema.shape).join(', ')}.`,
   );
 }
 

@@ -59,7 +59,7 @@ export class TakenSteps implements StepTeller {
     const [first] = all;
     if (first === undefined || all.length === told.length) return told;
     return [
-      { timeUs: first.timeUs, text: `the nodes take ${count(all.length - told.length, 'step')}, not told here` },
+      { timeUs: first.timeUs, text: `the nodes take ${count(all.length - told.length, 'step')}, not shown here` },
       ...told,
     ];
   }

@@ -98,5 +98,5 @@ it('a certificate shows every change of a byte in the options, histories, verdic
   for (const name of ['certificate.html', 'certificate.txt']) rmSync(join(folder, name));
   writeFileSync(file, certificateText(seal({ ...content, runs: content.runs.slice(1) })));
   const { changes } = await verify({ depth: 'files', publicKey: undefined });
-  expect(changes).toEqual([`campaign.json has "${run.title}: valid", but the certificate has not.`]);
+  expect(changes).toEqual([`campaign.json has "${run.title}: valid", but the certificate does not.`]);
 }, 300_000);

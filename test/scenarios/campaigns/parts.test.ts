@@ -48,7 +48,7 @@ describe('a campaign in parts', () => {
     expect(half.record).toMatchObject({ finished: false, verdict: 'unknown' });
     const copy = (await smallEnvironment()).store.path;
     cpSync(shards[0] ?? '', copy, { recursive: true });
-    await expect(mergeShards([...shards, copy], store)).rejects.toThrow(/shard 2 is there twice/);
+    await expect(mergeShards([...shards, copy], store)).rejects.toThrow(/shard 2 appears twice/);
   }, 300_000);
 
   it('of an earlier version continues without varied runs', async () => {

@@ -187,8 +187,8 @@ const MALFORMED_LINES = [
   ['{"src":"n0","body":{}}', 'has no name in `dest`'],
   ['{"src":"n0","dest":"n1","body":"hi"}', 'has no object in `body`'],
   ['{"src":"n0","dest":"n1","type":"hi","body":{}}', 'has a field `type` outside its `body`'],
-  ['{"src":"n0","dest":"n2","body":{}}', 'has a `dest` that is no node, client or service'],
-  ['{"src":"","dest":"n1","body":{}}', 'has a `src` that is no node, client or service'],
+  ['{"src":"n0","dest":"n2","body":{}}', 'has a `dest` that is not a node, client or service'],
+  ['{"src":"","dest":"n1","body":{}}', 'has a `src` that is not a node, client or service'],
   [
     `{"src":"n0","dest":"lin-kv","body":{"key":${'['.repeat(9000)}${']'.repeat(9000)}}}`,
     'is nested over 500 levels deep',

@@ -298,7 +298,7 @@ describe("a user's steps with built-in names", () => {
     }
     const told = teller?.tell(45).map(({ text }) => text);
     expect(told?.slice(0, 3)).toEqual([
-      'the nodes take 5 steps, not told here',
+      'the nodes take 5 steps, not shown here',
       'n2 takes Execute (slot 6) and sets steps = 6. Execute: A node counts its steps',
       'n2 takes Execute (slot 7) and sets steps = 7',
     ]);

@@ -44,7 +44,7 @@ describe("a plugin with the name of one of Assay's own", () => {
       expect(await check(join(store.path, id), { catalogue: mine })).toMatchObject({ verdict: 'valid' });
     }
     await expect(check(join(store.path, ofMine.id), { catalogue: own })).rejects.toThrow(
-      'was made with a workload "counter" of the user\'s',
+      'used a user-defined workload "counter"',
     );
   });
 

@@ -49,7 +49,7 @@ describe('an adapter whose commit index restarts with each term', () => {
   it('on one node only is invalid, by the status alone', async () => {
     const { verdict, narrative } = await run((node) => node === 'n2');
     expect(verdict).toBe('invalid');
-    expect(narrative.slice(0, 2)).toEqual([expect.stringContaining('n2 fell back from commit index'), STATUS_ALONE]);
+    expect(narrative.slice(0, 2)).toEqual([expect.stringContaining('n2 went back from commit index'), STATUS_ALONE]);
   });
 
   it.each<[string, (node: NodeId) => boolean, RegExp]>([

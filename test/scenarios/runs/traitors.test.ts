@@ -106,7 +106,7 @@ it('reports an answer that a checker cannot read, beside the violation that anot
   });
   const printed = renderVerdict(record, { color: false, columns: 200 });
   expect(printed).toMatch(/^INVALID +\d+ acknowledged elements of the cluster were lost/);
-  expect(printed).toMatch(/The harness stopped: .* a read of a set must answer a list/);
+  expect(printed).toMatch(/The harness stopped: .* a read of a set must return a list/);
   expect(record.error?.wayOut).toMatch(/^Look up that operation in the report/);
 });
 

@@ -64,7 +64,7 @@ describe('known failures', () => {
     const merged = await mergeShards([await part(1), await part(2)], environment.store);
     expect(merged.record.known).toMatchObject({ runs: record.known?.runs, verdict: 'valid' });
     const resumed = hunt(FORGETFUL, { ...environment, earlier: record, known: { ...KNOWN_OLD, failures: [] } });
-    await expect(resumed).rejects.toThrow('had other known failures');
+    await expect(resumed).rejects.toThrow('had different known failures');
 
     const other = await hunt(FORGETFUL, { ...environment, pool: poolWith(() => ({ ...OLD, rule: 'new' })) });
     expect(exitCodeOfCampaign(other.record)).toBe(1);

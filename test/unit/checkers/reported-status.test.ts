@@ -47,7 +47,7 @@ describe('reportedStatus', () => {
       ['n1', 'n2'].map((node) => status(second, node, { role: 'leader', term: 6 })),
     );
     for (const event of [...leads, status(5, 'n3', { term: 7 })]) checker.observe(event);
-    const summary = expect.not.stringContaining('both reported');
+    const summary = expect.not.stringContaining('both claimed');
     expect(checker.conclude(1000)).toMatchObject({ verdict: 'valid', summary });
   });
 
@@ -103,7 +103,7 @@ describe('reportedStatus', () => {
     expect(checker.conclude(1000)).toMatchObject({
       verdict: 'valid',
       caveat: 'warning',
-      summary: 'n1 and n2 both reported to be leader for 3.00 s, without terms that order them.',
+      summary: 'n1 and n2 both claimed to be leader for 3.00 s, and there are no terms to tell which came first.',
       facts: { mostLeadersAtOnce: 2, leadersAtOnceMs: 3000 },
     });
     // A term that never changes is ignored, because a system without terms may report a constant.
@@ -121,7 +121,7 @@ describe('reportedStatus', () => {
       }
     }
     expect(checker.conclude(1000)).toMatchObject({
-      summary: 'n1, n2 and n3 all reported to be leader for 3.00 s, without terms that order them.',
+      summary: 'n1, n2 and n3 all claimed to be leader for 3.00 s, and there are no terms to tell which came first.',
       facts: { mostLeadersAtOnce: 3, leadersAtOnceMs: 7000 },
     });
   });
@@ -148,9 +148,9 @@ describe('reportedStatus', () => {
     const nothing = 'not-judged: Not judged: the nodes report no terms and no rising commit index.';
     expect(said(...twice({ role: 'leader' }))).toBe(nothing);
     expect(said(...twice({ commitIndex: 0 }))).toBe(nothing);
-    expect(said(...twice({ term: 1 }))).toBe('tick: no term fell. They report no rising commit index to check.');
+    expect(said(...twice({ term: 1 }))).toBe('tick: no term decreased. They report no rising commit index to check.');
     const rises = [status(1, 'n1', { commitIndex: 1 }), status(2, 'n1', { commitIndex: 2 })];
-    expect(said(...rises)).toBe('tick: no commit index fell. They report no terms to check.');
+    expect(said(...rises)).toBe('tick: no commit index decreased. They report no terms to check.');
     expect(said(...rises, ...killed, status(7, 'n1', { commitIndex: 0 }))).toContain('except as a restart allows');
     const leads = twice({ term: 1, role: 'leader' });
     expect(said(...leads)).toContain('no term had two leaders');

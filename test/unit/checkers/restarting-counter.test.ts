@@ -27,7 +27,7 @@ function judge(lines: readonly string[], change = (status: NodeStatus): NodeStat
 }
 
 const NOTE = { verdict: 'valid', caveat: 'warning', summary: expect.stringContaining('restarts with each') };
-const VIOLATION = { verdict: 'invalid', summary: expect.stringMatching(/fell back .* by the nodes' status/) };
+const VIOLATION = { verdict: 'invalid', summary: expect.stringMatching(/went back .* by the nodes' status/) };
 
 const N1 = 'L1:100 L1:110 L1:120  2:5  2:15  2:25  2:35 L3:4 L3:14';
 const N2 = ' 1:100  1:110  1:120 L2:5 L2:15 L2:25 L2:35  3:4  3:14';
@@ -51,7 +51,7 @@ describe('a commit index that falls with each new term on all nodes', () => {
   it('does not excuse a second fall in the same term', () => {
     const result = judge(['1:100 1:110 1:120 2:5 2:15 2:25 2:35', '1:100 1:110 1:120 2:5 2:15 2:7 2:35']);
     expect(result).toMatchObject(VIOLATION);
-    expect(result.anomalies.map(({ title }) => title)).toEqual(['n2 fell back from commit index 15 to 7 at 1.320 s']);
+    expect(result.anomalies.map(({ title }) => title)).toEqual(['n2 went back from commit index 15 to 7 at 1.320 s']);
   });
 });
 

@@ -40,7 +40,7 @@ export function filesBelow(root: string, ignored = new Dockerignore('', '')): Ta
     if (bytes > CONTEXT_BYTES) {
       throw new AssayError(
         'image-build',
-        `${root} has more than ${CONTEXT_BYTES / 1e6} MB, and all of it would go to the engine`,
+        `${root} is larger than ${CONTEXT_BYTES / 1e6} MB, and all of it would be sent to the engine`,
         'List what the image does not need in a .dockerignore beside the Dockerfile, or use a smaller folder.',
       );
     }

@@ -47,7 +47,7 @@ async function atEngine(host: string, engine: string): Promise<PublishedPorts> {
     throw new AssayError('no-engine', `${engine}: ${messageOf(error)}`, 'Check the host name in DOCKER_HOST.');
   });
   const wayOut =
-    `The engine publishes the ports of containers at its own address, ${address}, on numbers that it ` +
+    `The engine publishes the ports of containers at its own address, ${address}, with port numbers that it ` +
     'chooses. Name the engine by an address of its machine and let these ports through its firewall, or use ' +
     'DOCKER_HOST=ssh://USER@HOST, which needs neither.';
   return at(isOfThisMachine(address) ? LOOPBACK : address, wayOut);

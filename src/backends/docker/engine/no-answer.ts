@@ -9,7 +9,7 @@ export function adviceForNoAnswer({ address, chosenBy }: EngineChoice, complaint
   }
   if (/HTTPS server|wrong version number|certificate/i.test(complaint)) {
     return (
-      'With TLS an engine is named by DOCKER_HOST, DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH, the folder of ca.pem, ' +
+      'With TLS an engine is selected by DOCKER_HOST, DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH, the folder of ca.pem, ' +
       `cert.pem and key.pem; without TLS by DOCKER_HOST alone. Or ${elsewhere}.`
     );
   }

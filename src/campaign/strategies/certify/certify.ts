@@ -76,7 +76,7 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
     if (fixedPartOf(now) !== fixedPartOf(plan)) {
       throw new AssayError(
         'unsupported',
-        `${folder.id} cannot continue: Assay or its plugins have changed, and would plan other runs`,
+        `${folder.id} cannot continue: Assay or its plugins have changed, and would plan different runs`,
         `Begin again: ${command}`,
       );
     }

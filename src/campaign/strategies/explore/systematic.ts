@@ -50,7 +50,7 @@ export async function* systematic(
 }
 
 export function cannotContinue(
-  reason = 'the system or Assay has changed, and the same seed gives other runs',
+  reason = 'the system or Assay has changed, and the same seed gives different runs',
 ): AssayError {
   return new AssayError(
     'unsupported',

@@ -144,13 +144,13 @@ export const RANDOM: Rules = {
 
 function describeTiming(timing: Timing | undefined): string {
   if (timing === undefined || timing.leaderless) return '';
-  return ` Faults were scaled to nodes that serve again ${formatDuration(usFromMs(timing.electionMs))} after their leader is cut off.`;
+  return ` Faults were scaled to nodes that resume service ${formatDuration(usFromMs(timing.electionMs))} after their leader is cut off.`;
 }
 
 function describeGuests(twice = 0, changedAfter: number | undefined): string {
-  const same = twice > 0 ? ` ${count(twice, 'run')} gave the same events when made twice.` : '';
+  const same = twice > 0 ? ` ${count(twice, 'run')} gave the same events when run twice.` : '';
   if (changedAfter === undefined) return same;
-  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested another. Start a new hunt to judge this one alone.`;
+  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to judge only the current one.`;
 }
 
 interface Pace {

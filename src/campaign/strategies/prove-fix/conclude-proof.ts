@@ -55,7 +55,7 @@ function evidenceOf({ rate, needed, causes, again }: ProofState, runs: readonly 
     const failedAnew = drawn.filter(({ verdict }) => verdict === 'invalid').length;
     const extent =
       failedAnew === 0
-        ? `The failed run showed it again with its own seed${drawn.length > 0 ? `, and none of ${count(drawn.length, 'run')} with new seeds did` : ''}.`
+        ? `The failed run reproduced it with its own seed${drawn.length > 0 ? `, and none of ${count(drawn.length, 'run')} with new seeds did` : ''}.`
         : `It was seen in ${grouped(failedAnew)} of ${count(drawn.length, 'run')} with new seeds.`;
     return { verdict: 'invalid', summary: `${what}. ${extent}` };
   }

@@ -61,7 +61,7 @@ async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFail
   if (run.options.schedule) {
     throw new AssayError(
       'bad-argument',
-      `${run.id} follows a schedule that fits its own seed only, so clean runs with other seeds would prove nothing`,
+      `${run.id} follows a schedule that works only with its own seed, so clean runs with other seeds would prove nothing`,
       'Name the run from which it was shrunk, or repeat the search that found it.',
     );
   }

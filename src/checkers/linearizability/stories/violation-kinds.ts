@@ -159,7 +159,7 @@ function failedCas(context: ViolationContext, cas: Recorded): Classified {
   return {
     kind: 'impossible-cas-failure',
     observed: `${clientOf(cas)} failed to change ${context.key} from ${showValue(expected)} to ${showValue(value)}`,
-    because: `, although ${context.key} held ${showValue(expected)} all the time`,
+    because: `, although ${context.key} held ${showValue(expected)} the whole time`,
   };
 }
 

@@ -32,7 +32,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
   if (phase.run.wasSlow) {
     const told = checks.find(({ checker, verdict }) => verdict === 'invalid' && SERVICE_CHECKS.includes(checker));
     const revised = checks.map((check) => (check === told ? stuckOrSlow(check, phase, tookUs) : check));
-    return [...revised, notJudged('the cluster was asked only for what it had not served', tookUs)];
+    return [...revised, notJudged('the cluster was only asked for the operations that it had not served', tookUs)];
   }
   const owner = failure?.weight === 'invalid' ? OWNERS[failure.rule] : undefined;
   if (!failure || owner === undefined) return [...checks, atRest(phase, tookUs)];
@@ -68,7 +68,7 @@ function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): Chec
   });
   if (!failure) {
     return adding(
-      `The cluster was slow, not stuck: without load, it had done what was missing ${formatDuration(tookUs)} after the run.`,
+      `The cluster was slow, not stuck: without load, it had completed the missing work ${formatDuration(tookUs)} after the run.`,
     );
   }
   // In real time, only add the finding to the summary, without a `stuck` anomaly. Waiting long enough to prove that the

@@ -7,7 +7,7 @@ import type { KeyAccesses } from '../log/key-accesses.js';
 import { INITIAL, NOBODY, SEVERAL, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
 import { found, TransactionNames } from '../stories/transaction-names.js';
 
-const FROM_ZERO = ' (if keys hold 0 at first, give `assay check` --initial 0)';
+const FROM_ZERO = ' (if keys initially hold 0, give `assay check` --initial 0)';
 
 /** Finds the anomalies of registers that a single read proves, without a dependency cycle. */
 export function findRegisterAnomalies(

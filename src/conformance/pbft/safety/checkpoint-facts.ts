@@ -49,7 +49,7 @@ export class CheckpointFacts {
     if (other !== undefined) {
       cluster.report(
         'CheckpointDigest',
-        `${replica.id} has another digest for checkpoint ${sequence} than ${other.replica.id}`,
+        `${replica.id} has a different digest for checkpoint ${sequence} than ${other.replica.id}`,
         [other.replica, replica],
         timeUs,
         [

@@ -79,7 +79,7 @@ function sameExecution(cluster: PbftCluster, { sequence }: SequenceFacts, known:
   if (sameRequests(known.requests, other.requests) && sameRequests(known.skipped, other.skipped)) return;
   cluster.report(
     'Agreement',
-    `${other.by.id} executed other requests at sequence number ${sequence} than ${known.by.id}`,
+    `${other.by.id} executed different requests at sequence number ${sequence} than ${known.by.id}`,
     [known.by, other.by],
     other.timeUs,
     [
@@ -103,7 +103,7 @@ export function stateAfter(
   if (other === undefined) return;
   cluster.report(
     'StateHash',
-    `${replica.id} has another state after sequence number ${sequence} than ${other.node}`,
+    `${replica.id} has a different state after sequence number ${sequence} than ${other.node}`,
     [replica, ...cluster.all.filter(({ id }) => id === other.node)],
     timeUs,
     [

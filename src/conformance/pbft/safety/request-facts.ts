@@ -78,7 +78,7 @@ export class RequestFacts {
     } else if (!sameRequests(batch.requests, requests)) {
       cluster.report(
         'DigestBinding',
-        `${replica.id} has other requests for digest ${digest} than ${batch.by.id}`,
+        `${replica.id} has different requests for digest ${digest} than ${batch.by.id}`,
         [batch.by, replica],
         timeUs,
         [

@@ -102,7 +102,7 @@ export function preparedOnce(
     if (conflict === undefined) continue;
     cluster.report(
       'PreparedUnique',
-      `${replica.id} prepared another digest for sequence number ${facts.sequence} in view ${view} than ${other.id}`,
+      `${replica.id} prepared a different digest for sequence number ${facts.sequence} in view ${view} than ${other.id}`,
       [other, replica],
       timeUs,
       [
@@ -159,7 +159,7 @@ export function decide(
   const { by, digest, timeUs, how } = decision;
   cluster.report(
     'Agreement',
-    `${by.id} ${how} another batch at sequence number ${facts.sequence} than ${known.by.id}`,
+    `${by.id} ${how} a different batch at sequence number ${facts.sequence} than ${known.by.id}`,
     [known.by, by],
     timeUs,
     [

@@ -63,7 +63,7 @@ export function hasCampaigned(context: PartialContext, node: PartialNode, event:
   contradict(context, node, event, {
     rule: PARTIAL_RULES.updateTerm,
     allowed: `to campaign in term ${term}, or to stay in term ${term - 1}, because no message showed it term ${term}`,
-    did: `went on in term ${term} without a candidacy`,
+    did: `continued in term ${term} without having become a candidate`,
   });
 }
 

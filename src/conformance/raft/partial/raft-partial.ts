@@ -267,7 +267,9 @@ export class RaftPartial {
     const ignored = observations.unread().join(', ');
     if (ignored !== '') facts.ignored = ignored;
     const remarks = [
-      kinds === '' ? '' : `Unknown events: ${kinds}. Nothing that their nodes record counts as complete.`,
+      kinds === ''
+        ? ''
+        : `Unknown events: ${kinds}. The traces of the nodes that recorded them are treated as incomplete.`,
       ...excusedInWords(excused),
       ignored === '' ? '' : `Ignored, because the trace is partial: ${ignored}.`,
       missing.length === 0 ? '' : `Not recorded: ${missing.join(', ')}.`,

@@ -34,7 +34,7 @@ export function install(context: PartialContext, node: PartialNode, event: Step<
     isChecked: strict,
     did: `installed a snapshot up to index ${index}`,
     to: (state) => {
-      if (strict && !received) return 'no such snapshot, because it has received none that reaches so far';
+      if (strict && !received) return 'no such snapshot, because it has received none that reaches that far';
       if (index < state.commit.from) return `no snapshot that ends before its commit index ${state.commit.from}`;
       return {
         ...state,

@@ -138,7 +138,7 @@ const OF_ENTRIES = {
   heartbeatBefore: outcome(
     'heartbeat with entries behind it',
     '§5.3',
-    "A follower's log goes on after the point that a message without entries compares. The rest may differ from the leader's.",
+    "A follower's log continues past the point that a message without entries compares. The rest may differ from the leader's.",
   ),
   behindSnapshot: outcome(
     "entries from within the follower's snapshot",

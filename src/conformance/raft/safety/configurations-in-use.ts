@@ -45,7 +45,7 @@ export class ConfigurationsInUse {
     if (use === undefined || use.compared === voters) return;
     use.compared = voters;
     if (use.voters.equals(voters)) return;
-    const title = `${id} used another configuration than the latest in its log`;
+    const title = `${id} used a configuration other than the latest in its log`;
     const report = () =>
       this.cluster.report('ConfigurationInUse', title, [id], timeUs, [
         `From ${showTime(use.sinceUs)} on, ${id} used the configuration with ${use.voters.describe()}.`,

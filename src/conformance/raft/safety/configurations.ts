@@ -42,7 +42,7 @@ export function sameVoters(cluster: Cluster, snapshot: Configured, end: Cell): v
   const { node, voters, timeUs } = snapshot;
   cluster.report(
     'SnapshotConfiguration',
-    `${node} has a snapshot to index ${end.index} with another configuration than the log has there`,
+    `${node} has a snapshot to index ${end.index} whose configuration differs from the log's at that index`,
     [node, end.node],
     timeUs,
     [

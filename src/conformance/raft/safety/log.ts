@@ -57,7 +57,7 @@ function truncation(
       [node.id],
       timeUs,
       [
-        `${showTime(timeUs)}: ${node.id} put entries at index ${from}; its snapshot reaches to index ${node.baseIndex}.`,
+        `${showTime(timeUs)}: ${node.id} put entries at index ${from}; its snapshot extends to index ${node.baseIndex}.`,
       ],
     );
     return;
@@ -104,7 +104,7 @@ function truncation(
       timeUs,
       [
         what,
-        `They were replaced by ${replacement}. That is no conflict, so it must keep them (§5.3); otherwise acknowledged entries may be lost.`,
+        `They were replaced by ${replacement}. That is not a conflict, so it must keep them (§5.3); otherwise acknowledged entries may be lost.`,
       ],
     );
   }

@@ -96,7 +96,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-keeps-voting-in-old-view',
-    summary: 'a replica goes on voting in a view after its VIEW-CHANGE has left it',
+    summary: 'a replica keeps voting in a view after its VIEW-CHANGE has left it',
     origin: 'sawtooth-pbft commit 5af51a2; neo PR #320 discussion (vote after change view / change view after commit)',
     patch: `
 --- src/consensus/pbft/pbft.ts
@@ -423,7 +423,8 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
   },
   {
     name: 'pbft-vc-timer-not-restarted',
-    summary: 'the timer goes on for the next request when the first has been executed, so a busy primary is replaced',
+    summary:
+      'the timer keeps running for the next request when the first has been executed, so a busy primary is replaced',
     origin: 'Castro and Liskov §4.4',
     patch: `
 --- src/consensus/pbft/view-change.ts

@@ -214,7 +214,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-config-not-rolled-back',
-    summary: 'a node goes on with a configuration whose entry was overwritten',
+    summary: 'a node keeps using a configuration whose entry was overwritten',
     origin: 'canonical/raft issue #250',
     patch: `
 --- src/consensus/raft/follower.ts
@@ -270,7 +270,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-removed-leader-never-steps-down',
-    summary: 'a leader whose removal is committed refuses clients, but goes on sending heartbeats',
+    summary: 'a leader whose removal is committed refuses clients, but keeps sending heartbeats',
     origin: 'etcd-io/etcd issue #11038',
     patch: `
 --- src/consensus/raft/membership.ts
@@ -413,7 +413,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'membership:change=replace,duration=300ms,interval=300ms,rounds=1',
       load: { ...BRIEF.load, rate: 5 },
       noticedBy: 'membership',
-      steps: { blind: 'messages may be lost, so sending none is no wrong step' },
+      steps: { blind: 'messages may be lost, so sending none is not a wrong step' },
     },
   },
   {
@@ -456,7 +456,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'member-snapshot-configuration-unused',
-    summary: 'a node installs a snapshot, but goes on with the configuration that it had before',
+    summary: 'a node installs a snapshot, but keeps using the configuration that it had before',
     origin: 'Raft Figure 13; thesis §5.1',
     patch: `
 --- src/consensus/raft/compaction.ts

@@ -81,7 +81,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'persist-ignores-failed-write',
-    summary: 'after a write that failed, a node goes on as if its disk had the records',
+    summary: 'after a write that failed, a node continues as if its disk had the records',
     origin: 'cockroachdb/cockroach PR #37102; rostamlabs/rostam issue #94',
     patch: `
 --- src/consensus/node/host.ts
@@ -103,7 +103,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'persist-cuts-damaged-log',
-    summary: 'a node takes a damaged record for the end of its log, and forgets all later ones',
+    summary: 'a node mistakes a damaged record for the end of its log, and forgets all later ones',
     origin: 'Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage (FAST 2018)',
     patch: `
 --- src/consensus/node/wal.ts

@@ -216,7 +216,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
       noticedBy: 'availability',
       steps: {
         blind:
-          'messages may be lost, so sending none is no wrong step; the bug only keeps the follower from catching up',
+          'messages may be lost, so sending none is not a wrong step; the bug only keeps the follower from catching up',
       },
     },
   },
@@ -328,12 +328,12 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'kill:target=one,duration=3s,interval=100ms',
       seeds: 15,
       noticedBy: 'steady-service',
-      steps: { blind: 'messages may be lost, so sending none is no wrong step' },
+      steps: { blind: 'messages may be lost, so sending none is not a wrong step' },
     },
   },
   {
     name: 'transport-response-correlation-by-peer',
-    summary: 'a leader takes any acknowledgement for that of its latest message to the follower',
+    summary: 'a leader treats any acknowledgement as the answer to its latest message to the follower',
     origin: 'analog: willemt/raft commit b754309',
     patch: `
 --- src/consensus/raft/replication.ts

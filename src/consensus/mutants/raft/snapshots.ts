@@ -197,7 +197,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
   },
   {
     name: 'snap-chunk-offset-restart',
-    summary: 'after a follower has restarted, the transfer of a snapshot goes on at the old offset',
+    summary: 'after a follower has restarted, the transfer of a snapshot continues at the old offset',
     origin: 'logcabin issue #174',
     patch: `
 --- src/consensus/raft/incoming-snapshot.ts
@@ -236,7 +236,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
       nemesis: 'partition:shape=isolate-one,duration=2s,interval=500ms,rounds=1',
       options: { ...FAST, snapshotEntries: 4, trailingEntries: 0 },
       noticedBy: 'catch-up',
-      steps: { blind: 'messages may be lost, so sending none is no wrong step' },
+      steps: { blind: 'messages may be lost, so sending none is not a wrong step' },
     },
   },
   {

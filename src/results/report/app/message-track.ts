@@ -102,7 +102,7 @@ export class MessageTrack implements Track {
       return;
     context.fillStyle = palette.color('muted');
     context.textAlign = 'left';
-    context.fillText('Shown only where the lines are strong.', left, 16);
+    context.fillText('Shown only where the lines are highlighted.', left, 16);
   }
 
   /**

@@ -17,7 +17,7 @@ export function faultsSection({ faults }: RunView): Markup {
 </tr>`,
   );
   return html`<section id="faults"><h2>Faults</h2>
-<p class="lede">After each injection and each heal, a probe tests whether it took effect. A fault without effect is no evidence.</p>
+<p class="lede">After each injection and each heal, a probe tests whether it took effect. A fault without an effect does not count as evidence.</p>
 ${
   rows.length === 0
     ? html`<p class="muted">No fault was injected.</p>`

@@ -41,7 +41,7 @@ ${stretches}
 
 function legend({ turnedUs }: PhasesView): Markup {
   const marks = PHASES.map((phase, index) => html`<span class="p${index + 1}"><i class="bar"></i>${phase}</span>`);
-  const traitor = html`<span class="turned"><i class="swatch"></i>reported by a traitor, so no evidence</span>`;
+  const traitor = html`<span class="turned"><i class="swatch"></i>reported by a traitor, so not evidence</span>`;
   return html`<p class="phase-legend">${marks}<span class="p0"><i class="bar"></i>received by state transfer</span>${Object.keys(turnedUs).length > 0 ? traitor : undefined}</p>`;
 }
 

@@ -9,7 +9,7 @@ export function timelineSection(view: RunView): Markup {
   const { omissions, notes, words, traitors } = view;
   const asTraitor = traitors.length > 0 ? ', its time as a traitor' : '';
   const guessed = words.areGuesses
-    ? ' The nodes report no roles, so Assay guesses them from the messages. It may take a candidate for a leader; no check relies on the guess.'
+    ? ' The nodes report no roles, so Assay guesses them from the messages. It may mistake a candidate for a leader; no check relies on the guess.'
     : '';
   return html`<section id="timeline"><h2>Timeline</h2>
 <p class="lede">Faults, each node’s role and ${words.term}${asTraitor} and its progress (${words.progress}), then the clients’ operations, their latency and their rate. The background is shaded while a fault is in force.${guessed}</p>

@@ -21,7 +21,7 @@ export function traitorsSection({ traitors, endUs }: RunView): Markup | undefine
 <td class="number" data-label="misdeeds">${grouped(misdeeds)}</td></tr>`,
   );
   return html`<section id="traitors"><h2>Traitors</h2>
-<p class="lede">The Byzantine fault made these nodes break the protocol. A misdeed is a message that the traitor changed, added or withheld, as counted by the traitor itself. What a node reports after it became a traitor is no evidence.</p>
+<p class="lede">The Byzantine fault made these nodes break the protocol. A misdeed is a message that the traitor changed, added or withheld, as counted by the traitor itself. What a node reports after it became a traitor does not count as evidence.</p>
 <table class="stack"><thead><tr><th scope="col">Node</th><th scope="col">Behaviour</th><th scope="col">Against</th><th scope="col">From</th><th scope="col">To</th><th scope="col" class="number">Misdeeds</th></tr></thead>
 <tbody>${rows}</tbody></table></section>`;
 }

@@ -30,7 +30,7 @@ export async function findHistory(names: readonly string[], choice: Choice = {})
   // may dangle in a copied store.
   const isBrokenLink = (name: string) => LINKS.includes(basename(name)) && isEntry(name) && !isFolder(name);
   const broken = names.every(isBrokenLink) ? [] : names.filter(isBrokenLink);
-  for (const name of broken) choice.note?.(`passed over ${name}, which leads to no folder`);
+  for (const name of broken) choice.note?.(`skipped ${name}, which leads to no folder`);
   const seen = new Set<string>();
   const targets = names.filter((name) => !broken.includes(name)).map((name) => targetOf(name, seen, choice));
   const all = targets.flatMap(({ files }) => files);
@@ -38,7 +38,7 @@ export async function findHistory(names: readonly string[], choice: Choice = {})
   if (targets.length > 1 && runsAmong(all).length > 0) chosen.push(...(await filesOfOneRun(all, choice)));
   else {
     for (const { name, files } of targets) {
-      if (files.length === 0 && targets.length > 1) choice.note?.(`passed over ${name}, which adds no file`);
+      if (files.length === 0 && targets.length > 1) choice.note?.(`skipped ${name}, which adds no file`);
       else chosen.push(...(files[0]?.named ? files : await historyAmong(files, name, choice)));
     }
   }

@@ -130,7 +130,7 @@ export class Translator {
     const { indexes, names } = this;
     const term = this.term(fields, 'AppendEntries');
     const listed = names.get(fields, 'AppendEntries', 'entries');
-    if (listed !== undefined && !Array.isArray(listed)) throw new Unreadable('its entries are no list');
+    if (listed !== undefined && !Array.isArray(listed)) throw new Unreadable('its entries are not a list');
     const previousTerm = this.number(fields, 'AppendEntries', 'prevLogTerm');
     const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
     const hasEntries = listed !== undefined && listed.length > 0;
@@ -242,7 +242,7 @@ export class Translator {
   private number<Name extends Kind>(fields: Fields, kind: Name, field: FieldOf<Name>): number | undefined {
     const value = this.names.get(fields, kind, field);
     if (value === undefined || Number.isSafeInteger(value)) return value as number | undefined;
-    throw new Unreadable(`its ${field as string} is no whole number`);
+    throw new Unreadable(`its ${field as string} is not a whole number`);
   }
 }
 

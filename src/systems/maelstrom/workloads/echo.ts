@@ -4,7 +4,7 @@ import { ANY, outcomeOf } from './answers.js';
 
 const workload = defineWorkload({
   name: 'echo',
-  description: 'Sends texts. Each must come back unchanged.',
+  description: 'Sends strings. Each must come back unchanged.',
   options: z.object({}),
   needs: ['echo'],
   leaderless: true,

@@ -23,7 +23,7 @@ it.each([
   ['print(1)\n', 'does not begin with `#!`', '#!/usr/bin/env python3'],
   ['', 'it is empty', '#!/usr/bin/env python3'],
   ['#!\n', 'names no interpreter', '#!/usr/bin/env python3'],
-  ['#!/bin/sh\r\necho\r\n', 'ends in CRLF', 'LF line ends'],
+  ['#!/bin/sh\r\necho\r\n', 'ends in CRLF', 'LF line endings'],
   ['\uFEFF#!/bin/sh\n', 'byte order mark', 'without BOM'],
   ['#!/no/python\n', 'names /no/python', 'Install it'],
   ['#!/usr/bin/env no-python\n', 'no-python, which is not in PATH', 'Install it'],
@@ -35,7 +35,7 @@ it.each([
 
 it.runIf(process.platform === 'linux')('refuses an option after the interpreter of `env`', () => {
   const file = script('#!/usr/bin/env sh -e\n');
-  expect(() => commandOf({ file, args: [] })).toThrow(refusal('for one name', '#!/usr/bin/env -S sh -e'));
+  expect(() => commandOf({ file, args: [] })).toThrow(refusal('as a single name', '#!/usr/bin/env -S sh -e'));
 });
 
 it('refuses what is missing, a folder, and a file that is not executable', () => {

@@ -118,7 +118,7 @@ describe('keys', () => {
     });
     expect(() => readPrivateKey(file(locked))).toThrow(/is encrypted/);
     const [head, first = '', ...rest] = OPENSSH.split('\n');
-    expect(() => readPrivateKey(file([head, first.slice(0, 40), ...rest.slice(-2)].join('\n')))).toThrow(/cut off/);
+    expect(() => readPrivateKey(file([head, first.slice(0, 40), ...rest.slice(-2)].join('\n')))).toThrow(/truncated/);
     expect(() => readPublicKey(file('ssh-rsa AAAA'))).toThrow(/not a usable Ed25519 public key/);
   });
 });

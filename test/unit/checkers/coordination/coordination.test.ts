@@ -51,7 +51,7 @@ describe('a client that stands still for longer than its lease', () => {
       kind: 'outlived-lease',
       title: expect.stringContaining('two clients held the lock'),
     });
-    expect(breach?.story.join('\n')).toContain('lives for 2.00 s: it could end from');
+    expect(breach?.story.join('\n')).toContain('lasts 2.00 s: it could expire from');
   });
 
   it('does no harm if it stands still for a shorter time', () => {

@@ -48,10 +48,10 @@ describe('a read of an older revision', () => {
     ['a later value', range('a', '', 3), listed(1, ['a', '3', 4]), 'a of revision 4 in the store of revision 3'],
     ['an earlier value', range('a', '', 4), listed(1, ['a', '1', 2]), 'a was put again at revision 4'],
     ['a list without a key', range('a', 'z', 3), listed(1, ['a', '1', 2]), 'b'],
-    ['a key missing', range('b', '', 4), listed(0), 'nothing can have deleted it since revision 3'],
+    ['a key missing', range('b', '', 4), listed(0), 'nothing could have deleted it since revision 3'],
     ['a wrong count', range('a', 'z', 3, 1), listed(3, ['a', '1', 2]), 'count 3'],
-    ['more than the limit', range('a', 'z', 3, 1), listed(2, ['a', '1', 2], ['b', '2', 3]), 'does not fit its range'],
-    ['keys out of order', range('a', 'z', 3), listed(2, ['b', '2', 3], ['a', '1', 2]), 'does not fit its range'],
+    ['more than the limit', range('a', 'z', 3, 1), listed(2, ['a', '1', 2], ['b', '2', 3]), 'does not match its range'],
+    ['keys out of order', range('a', 'z', 3), listed(2, ['b', '2', 3], ['a', '1', 2]), 'does not match its range'],
     ['a future revision', range('a', '', 9), { ...listed(0), Revision: 5, Error: '' }, 'the store was at revision 5'],
   ])('is invalid with %s', async (_, request, answer, said) => {
     expect(await after([request, answer])).toMatchObject({

@@ -154,7 +154,7 @@ describe('EDN maps', () => {
       ['[1 :invoke]', /h, line 2, column 2: not an operation/],
       ['{:process 1 :type :ok :f :read}', /line 2.*process 1 has no open operation/],
       ['{:process 0 :type :ok :f :write}', /line 2.*invoked "read" in line 1, not "write"/],
-      ['{:process 0 :type :invoke :f :read}', /line 2.*before that of line 1 has returned/],
+      ['{:process 0 :type :invoke :f :read}', /line 2.*before the one in line 1 has returned/],
       ['}', /line 2, column 1: this bracket was never opened/],
       [
         '{:process 1 :type :invoke :f :write :value "a',

@@ -20,7 +20,7 @@ describe('the order by time', () => {
     expect(() => told(joined)).toThrow(OutOfOrder);
     const { steps, times, notes } = told(joined, 'times');
     expect([steps, times]).toEqual(['0+ 1+ 0- 1-', [0, 1, 8, 8.5]]);
-    expect(notes).toContain('1 record is older than records before it: ordered all by their times');
+    expect(notes).toContain('1 record is older than the records before it: sorted all records by time');
   });
 
   it('makes events with equal times concurrent', () => {

@@ -38,7 +38,7 @@ describe('a register is judged by the promise of its system', () => {
   it('the verdict names the promise', async () => {
     const kept = await judge('sequential', STALE);
     expect(kept.summary).toBe(
-      'The history keeps sequential consistency, which the system promises. It is not linearizable.',
+      'The history satisfies sequential consistency, which the system promises. It is not linearizable.',
     );
     const broken = await judge('sequential', BACKWARDS);
     expect(broken.summary).toMatch(

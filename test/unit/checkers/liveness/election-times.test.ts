@@ -44,7 +44,7 @@ const every = (nth: number, all: number) => Array.from({ length: all }, (_, at) 
 describe('the times of elections', () => {
   it('are a violation if half of many are slow', () => {
     expect(timed(every(2, 80)).anomaly(LEADER_WORDS)?.title).toBe(
-      '40 of 80 leader changes took longer than 1.05 s, which the timeouts allow for one',
+      '40 of 80 leader changes took longer than 1.05 s, the longest that the timeouts allow',
     );
   });
 

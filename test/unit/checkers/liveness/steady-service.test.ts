@@ -52,7 +52,7 @@ it('a leader may be replaced soon after a fault began', async () => {
 
 it('gives a tick only if an outage could have been found, and claims only what it saw', async () => {
   const short = [phase(0, 'load'), leads(100, 'n1', 1), ...served(0, 3000), phase(3000, 'heal')];
-  const summary = expect.stringMatching(/^Outages were not judged: that takes 4.00 s/);
+  const summary = expect.stringMatching(/^Outages were not judged: that requires 4.00 s/);
   expect(await judge(...short)).toMatchObject({ verdict: 'valid', caveat: 'not-judged', summary });
   expect(await judge(...RUN)).toMatchObject({ verdict: 'valid', caveat: 'not-judged' });
   const calm = await judge(...RUN, ...served(0, 30_000));
@@ -67,7 +67,7 @@ it('a leader that serves clients may not be replaced while a minority is paused'
   expect(result.verdict).toBe('invalid');
   expect(result.anomalies.map(({ kind }) => kind)).toEqual(['needless-leader-change']);
   expect(result.anomalies[0]?.title).toBe(
-    'n2 became leader at 3.800 s without need: n1 and n2 were healthy and connected, and served clients',
+    'n2 became leader at 3.800 s needlessly: n1 and n2 were healthy and connected, and served clients',
   );
 });
 

@@ -112,7 +112,7 @@ describe('a service', () => {
     const { leftOut } = only(
       'cap_add: [A]\nx-mine: 1\ndeploy: { resources: {} }\nnetworks: { n: { ipv4_address: 10.0.0.2 } }',
     );
-    expect(leftOut).toEqual(['cap_add', 'deploy.resources', 'fixed addresses: write host names in their place']);
+    expect(leftOut).toEqual(['cap_add', 'deploy.resources', 'fixed addresses: use host names instead']);
   });
 
   it('merges with what it extends, includes and overrides', () => {
@@ -185,8 +185,8 @@ describe('a file', () => {
 
   it.each([
     ['services:\n\ta:\n\t\timage: i', 'line 2: Tabs are not allowed'],
-    ['services:\n  a:\n    ports: [http]', 'line 3: services.a.ports.0: has "http", which is no port'],
-    ['services:\n  a:\n    command: a "b', 'line 3: services.a.command: has a quote that never ends'],
+    ['services:\n  a:\n    ports: [http]', 'line 3: services.a.ports.0: has "http", which is not a port'],
+    ['services:\n  a:\n    command: a "b', 'line 3: services.a.command: has an unclosed quote'],
     ['services:\n  a:\n    image: ${TAG:?choose one}', 'line 3 needs the variable TAG: choose one'],
     ['services:\n  a:\n    image: ${A/b}', 'line 3: ${A/b} is no variable'],
     ['services: { a: { extends: a } }', 'the service a extends itself'],

@@ -147,7 +147,7 @@ describe('the engine', () => {
   it('reports a violated invariant, unless the second opinion differs', () => {
     const twice = pass('a', 'b', 1);
     expect(judge(twice, keeping()).summary).toBe(
-      'Against the invariants of the token ring (OneHolder): a and b have the token.',
+      'Violations of the invariants of the token ring (OneHolder): a and b have the token.',
     );
     expect(judge(twice, keeping(), { secondOpinion: second('OneHolder') }).verdict).toBe('invalid');
     expect(judge(twice, keeping(), { secondOpinion: second() })).toMatchObject({

@@ -61,7 +61,7 @@ describe('decisions learnt from other replicas, in the steps of PBFT', () => {
     await diverges(
       'LearnDecision',
       [...heard, turns('n2'), ...says('n2', 5, 'x'), decides(['n1', 'n2'])],
-      'that of n2 came with digest x',
+      'the one from n2 came with digest x',
     );
   });
 

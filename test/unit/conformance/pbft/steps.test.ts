@@ -202,7 +202,7 @@ describe('PrePrepare and AcceptPrePrepare', () => {
     await diverges(
       'AcceptPrePrepare',
       [turns('n3'), receive('n2', 'n3', prePrepare(0, 4, 'd4', 'n3')), accepted],
-      'only one of n1, the primary of view 0; this one is of n3',
+      'only one from n1, the primary of view 0; this one is from n3',
     );
     await diverges(
       'AcceptPrePrepare',
@@ -723,7 +723,7 @@ describe('new views', () => {
     await diverges(
       'NewView',
       [...left, ...multicast('n3', newView(1, changes, THIRD, 'n3'), [])],
-      'only one of n2, the primary of view 1; this one is of n3',
+      'only one from n2, the primary of view 1; this one is from n3',
     );
   });
 

@@ -62,7 +62,7 @@ describe('a specification', () => {
     [{}, 'needs a value for PARTICIPANTS', '--main two'],
     [{ main: 'tow' }, 'has no module "tow"', 'Did you mean "two"?'],
     [{ constants: { PARTICIPANT: '1' } }, 'declares no const or pure val of this name', '"PARTICIPANTS"'],
-    [{ constants: { PARTICIPANTS: 'Set(' } }, 'Set( is not an expression of Quint', 'quote it'],
+    [{ constants: { PARTICIPANTS: 'Set(' } }, 'Set( is not a Quint expression', 'quote it'],
     [{ constants: { PARTICIPANTS: '3' } }, '--const PARTICIPANTS', ''],
   ])('says what is wrong with the choice %j', (choice, message, wayOut) => {
     expect(() => new QuintSpecification(COMMIT, choice)).toThrow(failure(message, wayOut));

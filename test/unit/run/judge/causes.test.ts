@@ -110,7 +110,7 @@ describe('a node that serves nobody', () => {
 
   it('has the line quoted that it repeats most, and its most frequent error', () => {
     expect(lead('n2 did not come back.', 'ok')).toEqual([
-      'n2 served nobody. The line that its log repeats most is “got request 8” (9 times); of its errors, “cannot reach peer in try 3” (4 times).',
+      'n2 served nobody. The most frequent line in its log is “got request 8” (9 times); the most frequent error is “cannot reach peer in try 3” (4 times).',
     ]);
     expect(lead('The cluster stands still.', 'fail')[0]).toMatch(
       /^n1 served nobody after 0\.001 s\. .*“all is well” \(50 times\)/,

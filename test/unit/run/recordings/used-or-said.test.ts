@@ -226,8 +226,8 @@ describe('the answer of another operation', () => {
       ['add', '1'],
       ['read', 'nil', '"one"'],
     ];
-    await expect(check(reads, { model: 'set-full' })).rejects.toThrow(/line 3, .* must answer a list/);
-    await expect(check(reads, { model: 'bounded-counter' })).rejects.toThrow(/line 3, .* must answer a number/);
+    await expect(check(reads, { model: 'set-full' })).rejects.toThrow(/line 3, .* must return a list/);
+    await expect(check(reads, { model: 'bounded-counter' })).rejects.toThrow(/line 3, .* must return a number/);
   });
 });
 

@@ -23,7 +23,7 @@ export async function standInFor(
   if (!opens) return system;
   throw new AssayError(
     'unsupported',
-    `the clients of ${system.name} open connections, so the simulator runs them in a process of their own, which loads the adapter from its file. This system has none`,
+    `the clients of ${system.name} open connections, so the simulator runs them in a process of their own, which loads the adapter from its file. This system has no adapter file`,
     'Put it into a file in systems/, or try --backend docker.',
   );
 }

@@ -29,7 +29,7 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
   },
   {
     says: /undefined: (syscall|unix)\./,
-    wayOut: `WASI lacks this part of Unix, as it lacks file locks and options of sockets. ${BY_TAG}`,
+    wayOut: `WASI lacks this part of Unix, just as it lacks file locks and socket options. ${BY_TAG}`,
   },
 ];
 
@@ -42,7 +42,7 @@ export function failureOf(folder: string, stderr: string, { missing }: Lookup, t
     missing.length > 0
       ? `It needs Debian's ${missing.join(' and ')} (\`apt-get install ${names}\`), or a module proxy (GOPROXY).`
       : (HINTS.find(({ says }) => says.test(stderr))?.wayOut ??
-        `Mend what Go names. If only this build fails, some files are for other systems or for cgo. ${BY_TAG}`);
+        `Fix the errors that Go reports. If only this build fails, some files are for other systems or for cgo. ${BY_TAG}`);
   return new AssayError('bad-file', `Go cannot compile ${folder} for WASI:\n${said}`, wayOut);
 }
 
@@ -50,6 +50,6 @@ export function notMain(folder: string): AssayError {
   return new AssayError(
     'bad-file',
     `${folder} has a library, not a program`,
-    'Name the folder with `package main`, such as ./cmd/server.',
+    'Name the folder that contains `package main`, such as ./cmd/server.',
   );
 }

@@ -94,7 +94,7 @@ export function writeOverlay(overlay: Overlay, root: string, scratch: string): s
 export function misfit({ version }: Pick<Toolchain, 'version'>, reason: string): AssayError {
   return new AssayError(
     'unsupported',
-    `Assay cannot give the simulator's streams to ${version}: ${reason}`,
-    'It was tried with go1.21 to go1.26. Choose one of them, for example with GOTOOLCHAIN=go1.26.3, or update Assay.',
+    `Assay cannot add the simulator's networking to ${version}: ${reason}`,
+    'It was tested with go1.21 to go1.26. Choose one of them, for example with GOTOOLCHAIN=go1.26.3, or update Assay.',
   );
 }

@@ -36,7 +36,7 @@ export class Toolchain {
    */
   static async find(folder: string, scratch: string): Promise<Toolchain> {
     const refuse = (reason: string) =>
-      new AssayError('unsupported', `${folder} is a program in Go, but ${reason}`, HOW_TO_GET);
+      new AssayError('unsupported', `${folder} is a Go program, but ${reason}`, HOW_TO_GET);
     const asked = ['env', 'GOVERSION', 'GOROOT', 'GOMODCACHE'];
     const { failed, code, stdout, stderr } = await execa('go', asked, { cwd: folder, reject: false });
     if (failed) throw refuse(code === 'ENOENT' ? 'there is no command `go`' : `\`go env\` fails: ${stderr}`);

@@ -122,7 +122,7 @@ export class LineGuests implements GuestRole {
       const wayOut = 'A node must read stdin, flush stdout after each line, and run until it is killed.';
       throw new AssayError(
         'not-ready',
-        [`The cluster does not come up: ${id} ${start.detail}`, ...told].join('\n'),
+        [`The cluster did not come up: ${id} ${start.detail}`, ...told].join('\n'),
         wayOut,
       );
     }

@@ -98,6 +98,6 @@ export class ServerGuests implements GuestRole {
     const lines = log.tail(LINES_SHOWN);
     const told = lines.length > 0 ? [`The last lines of ${id}'s log:`, ...lines] : [`${id} logged nothing.`];
     const wayOut = "Check the adapter's `command` and `clientPort`.";
-    return new AssayError('not-ready', [`The cluster does not come up: ${id} ${what}`, ...told].join('\n'), wayOut);
+    return new AssayError('not-ready', [`The cluster did not come up: ${id} ${what}`, ...told].join('\n'), wayOut);
   }
 }

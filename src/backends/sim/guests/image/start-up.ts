@@ -92,8 +92,8 @@ function notReady(what: string, node: GuestNode): AssayError {
   const log = lastLines(node);
   const wayOut = READ_ONLY.pattern.test(log)
     ? READ_ONLY.wayOut
-    : `If the server needs longer, raise --start-timeout. ${TRY_DOCKER}`;
-  return new AssayError('not-ready', `The cluster does not come up: ${what}\n${log}`, wayOut);
+    : `If the server needs more time, raise --start-timeout. ${TRY_DOCKER}`;
+  return new AssayError('not-ready', `The cluster did not come up: ${what}\n${log}`, wayOut);
 }
 
 function lastLines({ id, log }: GuestNode): string {

@@ -50,7 +50,7 @@ function requireX64({ name, binary }: Command): void {
   if (head.toString('latin1', 0, 2) === '#!' || (isElf && head.readUInt16LE(18) === X64)) return;
   const what = isElf
     ? `is built for ${PROCESSORS[head.readUInt16LE(18)] ?? 'another processor'}`
-    : 'is no program for Linux';
+    : 'is not a Linux program';
   throw new AssayError(
     'unsupported',
     `the simulator cannot run ${name}, which ${what}`,

@@ -168,6 +168,6 @@ function givenUp(message: Message): Halt {
   return {
     kind: 'unsupported',
     what: `lost its supervisor: ${what}`,
-    wayOut: 'That is no bug of the program. If `assay doctor` finds nothing missing, please report it.',
+    wayOut: 'This is not a bug in the program. If `assay doctor` finds nothing missing, please report it.',
   };
 }

@@ -62,7 +62,7 @@ export async function loadWasi(bytes: Uint8Array, file: string, options: WasiOpt
       const wayOut = `Build it again, or try a newer Node. ${HOW_TO_COMPILE}`;
       throw new AssayError(
         'bad-file',
-        `${file} is no valid WebAssembly for Node ${process.version}: ${reason}`,
+        `${file} is not valid WebAssembly for Node ${process.version}: ${reason}`,
         wayOut,
       );
     });

@@ -58,7 +58,7 @@ export function agreesWithEarlierLeaders(sighting: Sighting, leader: LeaderLog):
     report(sighting, {
       rule: PARTIAL_RULES.logMatching,
       evidence: [
-        `${maker.leader} made the entries of term ${maker.term}. Its entry at index ${other.index} was of term ${term}.`,
+        `${maker.leader} created the entries of term ${maker.term}. Its entry at index ${other.index} was of term ${term}.`,
       ],
       allowed: `up to an entry of term ${maker.term}, the same log as ${maker.leader} had`,
       did: `led term ${leader.term} with a log that has ${[...new Set([other, entry])].map(inWords).join(' and ')}`,

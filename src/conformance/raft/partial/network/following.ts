@@ -117,7 +117,7 @@ function accepts(
  */
 function acceptsWithout(sighting: Sighting, term: number, lacked: Point, hasAppended: boolean): void {
   const { context, node, peer } = sighting;
-  const never = `No message had brought ${node.id} the entry at ${inWords(lacked)}.`;
+  const never = `No message to ${node.id} had contained the entry at ${inWords(lacked)}.`;
   const hasOther = ({ term: then, entry }: WatchedNode['holdings'][number]) => {
     const leader = context.logs.sound(then);
     return entry.index >= lacked.index && leader && !includes(context.logs.termAt(leader, lacked.index), lacked.term);
@@ -157,7 +157,7 @@ function rejects(sighting: Sighting, { holdings, line }: Receipt, request: Reque
     rule,
     evidence: [
       describeHolding(node, held),
-      `After that, it got the request (line ${line}). So it has lost entries, as by truncating its log for an older request, or it compares them wrongly.`,
+      `After that, it got the request (line ${line}). So it has either lost entries, for example by truncating its log for an older request, or compared them wrongly.`,
     ],
     allowed: `to keep the entries that it has acknowledged, and to accept those after ${inWords(previous)}`,
     did: `rejected the entries after ${inWords(previous)}, which it had acknowledged`,

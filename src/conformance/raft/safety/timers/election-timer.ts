@@ -63,7 +63,7 @@ export class ElectionTimer {
       atUs: timeUs,
       title: `${id} campaigned only ${formatDuration(tookUs)} after it had ${cause}`,
       story: [
-        `${showTime(fromUs)}: ${id} ${cause}. That starts its election timeout anew (Figure 2).`,
+        `${showTime(fromUs)}: ${id} ${cause}. That restarts its election timeout (Figure 2).`,
         `${showTime(timeUs)}: it campaigned. The shortest election timeout is ${formatDuration(timing.electionUs)}.`,
       ],
     }));

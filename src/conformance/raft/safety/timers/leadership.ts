@@ -203,7 +203,7 @@ export class Leadership {
       story: [
         `From ${showTime(heardUs)} on, ${id} got no answer from ${enumerated(silent)}, and so from no majority.`,
         ...this.voters.explain(id),
-        `${showTime(dueUs)}: it had not stepped down. It must after ${formatDuration(electionUs)}: nodes that hear it vote for no other (thesis §6.2).`,
+        `${showTime(dueUs)}: it had not stepped down. It must step down after ${formatDuration(electionUs)}, because nodes that hear from it vote for no other candidate (thesis §6.2).`,
       ],
     }));
     return NEVER;

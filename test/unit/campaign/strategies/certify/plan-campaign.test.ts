@@ -156,7 +156,7 @@ it.each(['raft', 'pbft'])(
     const step = steps.find(({ title }) => title.includes('the leader stays cut off'));
     const { checks } = await run({ system, ...step?.options });
     expect(checks.find(({ checker }) => checker === 'steady-service')?.summary).toMatch(
-      /^For .* a healthy majority was left alone/,
+      /^For .* a healthy majority was undisturbed/,
     );
   },
 );

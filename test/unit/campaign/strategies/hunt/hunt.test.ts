@@ -45,7 +45,7 @@ describe('the runs of a hunt', () => {
       const pool = imaginaryPool(
         1,
         () => 'valid',
-        (_, request) => (request.number === good ? {} : notPerformed(request, 'It does not come up.', false)),
+        (_, request) => (request.number === good ? {} : notPerformed(request, 'It did not come up.', false)),
       );
       const { record } = await hunted({}, { pool, runs: 20 });
       return [record.verdict, runsIn(record.tally ?? [])];

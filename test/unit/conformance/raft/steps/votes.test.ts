@@ -155,7 +155,7 @@ describe('roles', () => {
       [receive('n3', 'n2', asksVote(2, 2, 1)), enters('n3', 2), votes('n3', 2, 'n1')],
     ],
     [
-      'n3 voted for n1 in term 0: to give no vote in term 0, because the last message is no request that it may grant.',
+      'n3 voted for n1 in term 0: to give no vote in term 0, because the last message is not a request that it may grant.',
       [votes('n3', 0, 'n1')],
     ],
     [
@@ -163,11 +163,11 @@ describe('roles', () => {
       [become.leader('n3', 0)],
     ],
     [
-      'n2 became leader of term 2 by the votes of n2: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had those of n2.',
+      'n2 became leader of term 2 by the votes of n2: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had votes from n2.',
       [become.candidate('n2', 2), votes('n2', 2, 'n2'), become.leader('n2', 2, 'n2')],
     ],
     [
-      'n2 became leader of term 2 by the votes of n2, n1: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had those of n2, n3.',
+      'n2 became leader of term 2 by the votes of n2, n1: to become leader of term 2 with the votes of a majority of n1, n2, n3; it had votes from n2, n3.',
       [...n2Leads.slice(0, 10), become.leader('n2', 2, 'n2', 'n1')],
     ],
   ])('violations are described with the allowed step: %s', async (does, lines) => {
@@ -182,7 +182,7 @@ describe('roles', () => {
         story[1],
       ]);
     const allows =
-      'Allowed by the specification: to campaign in term 2 only with the pre-votes of a majority of n1, n2, n3; it had those of';
+      'Allowed by the specification: to campaign in term 2 only with the pre-votes of a majority of n1, n2, n3; it had pre-votes from';
     expect(await told(become.candidate('n2', 2))).toEqual([['n2 campaigned in term 2 (its event 3)', `${allows} n2.`]]);
     const alone = await judgeSteps([init('n2', { term: 1 }), become.candidate('n2', 2)], { preVote: true });
     expect(alone.anomalies.map(({ title, story }) => [title, story[1]])).toEqual([

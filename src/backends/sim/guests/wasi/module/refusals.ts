@@ -17,9 +17,9 @@ export function checkHeader(bytes: Uint8Array, file: string): void {
   if (matches(4) && bytes[6] === 1)
     throw new AssayError('unsupported', `${file} is a component (WASI preview 2 or later).`, HOW_TO_COMPILE);
   const start = Buffer.from(bytes.subarray(0, 8)).toString('latin1');
-  let what = 'is no WebAssembly module';
+  let what = 'is not a WebAssembly module';
   if (bytes.length === 0) what = 'is empty';
-  else if (start === '!<arch>\n') what = "is an archive, as Go makes of a package that is not 'main'";
+  else if (start === '!<arch>\n') what = "is an archive, which Go builds from a package other than 'main'";
   else if (/^(.ELF|MZ|\xcf\xfa\xed\xfe)/s.test(start)) what = 'is a native program, not WebAssembly';
   throw new AssayError('bad-file', `${file} ${what}.`, HOW_TO_COMPILE);
 }
@@ -50,9 +50,9 @@ export function checkCommand({ imports, exports, memories }: Outline, file: stri
   }
   for (const { name, signature } of imports)
     if (signature !== undefined && signature !== `${PARAMETERS[name as CallName]}:${name === 'proc_exit' ? '' : 'i'}`)
-      refuse(`imports ${name} with other parameters or results than WASI preview 1 gives it`);
+      refuse(`imports ${name} with parameters or results that differ from WASI preview 1`);
   if (exports.get('_start')?.kind !== EXTERNAL.function)
-    refuse('exports no _start, so it is a library and no program', `Give it a main function. ${HOW_TO_COMPILE}`);
+    refuse('exports no _start, so it is a library, not a program', `Give it a main function. ${HOW_TO_COMPILE}`);
   const [memory] = memories;
   if (memory === undefined || exports.get('memory')?.kind !== EXTERNAL.memory) refuse('exports no memory');
   else if (memories.length > 1) refuse('has several memories');
