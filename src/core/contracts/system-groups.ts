@@ -51,7 +51,7 @@ export interface Promises<Options> {
    *
    * @returns how long the system's timeouts may keep such a node from making progress, in milliseconds
    */
-  catchUpMs?(options: Options): number;
+  catchUpMs?(options: Options): number | undefined;
   /**
    * Promises that a healthy cluster carries out every change that `changeMembership` asks for. Simulated runs then check that.
    *
