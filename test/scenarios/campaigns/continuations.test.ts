@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
+import { CONTINUATIONS } from '../../../src/campaign/strategies/hunt/continuations.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import { Random } from '../../../src/core/kernel/random.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { lacksSupervisor } from '../../support/native.js';
@@ -38,4 +40,16 @@ it.skipIf(await lacksSupervisor())('a hunt goes on from the step at which a chec
   expect(continued.counts.faults.cut?.injected, continued.headline).toBeGreaterThan(0);
   // The continuation repeats the step that caused the warning. With the new fault, that step may now cause a violation.
   expect(continued.verdict === 'invalid' || continued.warned?.atUs === calm.warned?.atUs).toBe(true);
+});
+
+it('every second continuation silences the warned node from before its step, and lets it hear the others', () => {
+  const pause = { nemesis: 'pause', fault: { kind: 'pause', nodes: ['n2'] } } as const;
+  const faults = [1e6, 6e6].map((fromUs) => ({ ...pause, fromUs, untilUs: 9e6 }));
+  const warned = { run: { ...CALM, schedule: { faults } }, nodes: ['n0', 'n1', 'n2'], atUs: 5e6, node: 'n1' };
+  const [earlier, silence, ...later] = CONTINUATIONS[1]?.(warned, 1000, new Random(1)).schedule.faults ?? [];
+  expect(earlier).toMatchObject({ fromUs: 1e6, untilUs: 5e6 + 1 });
+  expect(silence?.fault).toEqual({ kind: 'cut', links: ['n0', 'n2'].map((to) => ({ from: 'n1', to })) });
+  expect(silence?.fromUs).toBeLessThan(5e6);
+  expect(silence?.untilUs).toBeGreaterThanOrEqual(7e6);
+  expect(later).toEqual([]);
 });

@@ -61,6 +61,8 @@ export const CONTESTED_SCHEDULES: readonly DirectedSchedule[] = [
   UNDER_WAY,
   STALE_MESSAGES,
   ECHOES,
+  // Most messages are about one election late, so a node gets answers to its requests of an earlier term.
+  [packet({ kind: 'reorder', links: 'all', delay: [700, 1100], probability: [0.65, 0.8] }, { ...LONG, nodes: 3 })],
   // A minority campaigns, and receives every message twice.
   [partition({ shape: 'halves' }, { lastsMs: [1100, 1800], pausesMs: [300, 700], rounds: 4, nodes: 5 }), DUPLICATES],
   // Vote requests are delayed so long that rivals campaign in the same term. Logs have not grown by the time the

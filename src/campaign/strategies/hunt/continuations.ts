@@ -1,13 +1,15 @@
 import type { Random } from '../../../core/kernel/random.js';
-import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
+import { type Micros, msFromUs, usFromMs } from '../../../core/kernel/units.js';
 import { linksBetween } from '../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { Warned } from '../../run-summary.js';
-import { between } from './option-space.js';
+import { type Bounds, between } from './option-space.js';
 
-/** How many follow-up runs a hunt makes from one warning. */
-export const CONTINUATIONS = 3;
+type Continuation = (warned: Warned, electionMs: number, random: Random) => ScheduledRun;
+
+/** The follow-up runs that a hunt makes from one warning, in their order. */
+export const CONTINUATIONS: readonly Continuation[] = [chasingLeaders, hidingStep, chasingLeaders, hidingStep];
 
 /**
  * The number of leaders to cut off in a row. Losing an entry takes two more leaders (Raft, figure 8), and a third one
@@ -20,11 +22,14 @@ const CUTS = 3;
  */
 const LASTS = { from: 0.9, to: 2 } as const;
 
+/** How long before its step a node is silenced, and for how long after it, in election times. */
+const SILENCE = { before: { from: 0.3, to: 1 }, after: { from: 2, to: 3 } } as const;
+
 /**
  * Repeats a run up to the step at which a checker warned, and then cuts off one leader after another, so that no leader
  * repairs the step's damage. Earlier faults end at that step, except that faults of the nemesis `packet` may stay.
  */
-export function continuation({ run, nodes, atUs, node }: Warned, electionMs: number, random: Random): ScheduledRun {
+function chasingLeaders({ run, nodes, atUs, node }: Warned, electionMs: number, random: Random): ScheduledRun {
   const cuts: ScheduledFault[] = [];
   let fromUs = atUs + 1;
   for (let number = 0; number < CUTS; number++) {
@@ -38,13 +43,37 @@ export function continuation({ run, nodes, atUs, node }: Warned, electionMs: num
     cuts.push({ fromUs, untilUs, nemesis: 'partition', fault, ...(!isOwn && { leader: victim }) });
     fromUs = untilUs;
   }
-  const keepsNetwork = random.chance(0.5);
-  const earlier = run.schedule.faults
+  const earlier = faultsUpTo(run, atUs, random.chance(0.5) ? fromUs : atUs + 1);
+  const timeLimitMs = Math.ceil(msFromUs(fromUs) + electionMs);
+  return { ...run, timeLimitMs, schedule: { faults: [...earlier, ...cuts] } };
+}
+
+/**
+ * Repeats a run, but drops what the warned node sends from shortly before its step. The node still hears the others, so
+ * it can take the same step, and they proceed without knowing of it. For example, they elect a second leader in its term.
+ */
+function hidingStep(warned: Warned, electionMs: number, random: Random): ScheduledRun {
+  const { run, nodes, atUs, node } = warned;
+  if (node === undefined) return chasingLeaders(warned, electionMs, random);
+  const drawUs = (elections: Bounds) => usFromMs(Math.round(electionMs * between(random, elections)));
+  const links = nodes.filter((to) => to !== node).map((to) => ({ from: node, to }));
+  const untilUs = atUs + drawUs(SILENCE.after);
+  const silence: ScheduledFault = {
+    fromUs: Math.max(0, atUs - drawUs(SILENCE.before)),
+    untilUs,
+    nemesis: 'partition',
+    fault: { kind: 'cut', links },
+  };
+  const faults = [...faultsUpTo(run, atUs, atUs + 1), silence].sort((left, right) => left.fromUs - right.fromUs);
+  return { ...run, timeLimitMs: Math.ceil(msFromUs(untilUs) + electionMs), schedule: { faults } };
+}
+
+/** The faults that began by `atUs`. Those still in force end then, and those of `packet` at `packetsUntilUs`. */
+function faultsUpTo({ schedule }: ScheduledRun, atUs: Micros, packetsUntilUs: Micros): ScheduledFault[] {
+  return schedule.faults
     .filter((each) => each.fromUs <= atUs)
     .map((each) => {
       if (each.untilUs === null || each.untilUs <= atUs) return each;
-      return { ...each, untilUs: keepsNetwork && each.nemesis === 'packet' ? fromUs : atUs + 1 };
+      return { ...each, untilUs: each.nemesis === 'packet' ? packetsUntilUs : atUs + 1 };
     });
-  const timeLimitMs = Math.ceil(msFromUs(fromUs) + electionMs);
-  return { ...run, timeLimitMs, schedule: { faults: [...earlier, ...cuts] } };
 }

@@ -23,7 +23,7 @@ import type { RunSummary, Warned } from '../../run-summary.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import type { Rules, Strategy, Turn } from '../../strategy.js';
 import { type TimeBudget, withBudget } from '../../time-budget.js';
-import { CONTINUATIONS, continuation } from './continuations.js';
+import { CONTINUATIONS } from './continuations.js';
 import { RunDrawer } from './draw-run.js';
 import { huntFileOf } from './hunt-file.js';
 import { requireFaultNames } from './left-out.js';
@@ -247,7 +247,7 @@ class RandomStrategy implements Strategy {
   ) {
     this.ahead = pace.ahead;
     this.isUnordered = pace.isUnordered ?? false;
-    this.runsPerTurn = guests ? 1 + CONTINUATIONS : 1;
+    this.runsPerTurn = guests ? 1 + CONTINUATIONS.length : 1;
     if (state.timing && drawer.adapts) drawer.adapt(state.timing);
     this.lanes = Array.from(
       { length: pace.lanes },
@@ -287,7 +287,8 @@ class RandomStrategy implements Strategy {
       }
       const { timing } = this.state;
       if (made === 0 && before.warned && (await this.drawer.mayCutLeader(before.options))) warned = before.warned;
-      if (!warned || !timing || before.verdict === 'invalid' || made++ === CONTINUATIONS) return undefined;
+      const continuation = CONTINUATIONS[made++];
+      if (!warned || !timing || !continuation || before.verdict === 'invalid') return undefined;
       if (!this.budget.hasTime()) return undefined;
       const random = new Random(this.seed).fork(`continuation ${made} of run ${number}`);
       const title = `${first.title}, continuation ${made}`;
