@@ -175,7 +175,7 @@ export class RunPhases {
   async run(): Promise<void> {
     const { plan, cluster, workload, liveness, recorder, enter, note, signal } = this.context;
     const { clock } = cluster;
-    const { timeLimitMs, recoveryMs, schedule } = plan.options;
+    const { timeLimitMs, recoveryMs, schedule, pacesFinalReads } = plan.options;
 
     enter('setup');
     void this.poller.watch().catch((error) => note(`the nodes' status is no longer polled: ${messageOf(error)}`));
@@ -227,10 +227,10 @@ export class RunPhases {
     const retries = {
       untilUs: clock.nowUs() + usFromMs(recoveryMs),
       pauseUs: isSticky ? RETRY_PAUSES_US.sticky : RETRY_PAUSES_US.usual,
+      ...(pacesFinalReads && { longestPauseUs: RETRY_PAUSES_US.longest }),
       isSticky,
-      // In virtual time, keep retrying at the same node: waiting costs nothing there, and leaving would change the
-      // events of existing seeds.
-      leavesNodeAtOnce: !plan.traits.virtualTime,
+      // Other simulated runs keep retrying at the same node, because leaving would change the events of existing seeds.
+      leavesNodeAtOnce: !plan.traits.virtualTime || (isSticky && pacesFinalReads === true),
     };
     const refused = await load.performAll(this.finalReads, retries);
     while ((hasRecovered || recovery.isDone) && liveness.catchUp?.isWaiting(clock.nowUs()))

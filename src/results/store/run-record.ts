@@ -123,6 +123,11 @@ export const runOptionsSchema = z.object({
    * with a schedule that `shows` a violation.
    */
   judgesChanges: z.boolean().optional(),
+  /**
+   * Whether a failed final read is retried less and less often, and at another node if its client stays with one. Only for guests,
+   * whose requests are costly. Older runs and schedules have other events. Default: true, except with a schedule that `shows` a violation.
+   */
+  pacesFinalReads: z.boolean().optional(),
   /** Operations per second of all processes together, on an open-loop schedule. */
   rate: z.number().positive().max(1_000_000),
   operationTimeoutMs: z.number().positive(),

@@ -6,7 +6,7 @@ import { messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { type Clock, sleep } from '../../core/ports/clock.js';
+import { type Clock, sleep, type TimerHandle } from '../../core/ports/clock.js';
 import type { Recorder } from '../record/recorder.js';
 
 /**
@@ -23,6 +23,8 @@ export const RETRY_PAUSES_US = {
    * second.
    */
   sticky: 250_000,
+  /** Where the pauses grow. */
+  longest: 2_000_000,
 } as const;
 
 const OVERDUE: Answer = { type: 'info', error: 'the client did not answer within twice the timeout' };
@@ -50,6 +52,8 @@ export interface ClientLoadContext {
 export interface Retries {
   readonly untilUs: Micros;
   readonly pauseUs: Micros;
+  /** The pause doubles up to this. Default: it stays the same. */
+  readonly longestPauseUs?: Micros;
   /**
    * Whether each client is sticky, that is, asks only one node. Default: a client counts as sticky if the same node
    * repeatedly refuses it at once.
@@ -158,14 +162,14 @@ export class ClientLoad {
    */
   async performAll(operations: readonly Operation[], retries: Retries): Promise<Operation[]> {
     const { clock, operationTimeoutMs } = this.context;
-    const { untilUs, pauseUs, isSticky, leavesNodeAtOnce } = retries;
+    const { untilUs, isSticky, leavesNodeAtOnce } = retries;
     const queue = [...operations];
     const refused: Operation[] = [];
     await Promise.all(
       this.workers.map(async (worker) => {
         for (let operation = queue.shift(); operation !== undefined; operation = queue.shift()) {
           let isAtOneNode = operation.node === undefined && onlyReads(operation);
-          for (let node: NodeId | undefined; ; await sleep(clock, pauseUs)) {
+          for (let node: NodeId | undefined, failed = 1; ; await sleep(clock, pauseAfter(failed++, retries))) {
             const invokedUs = clock.nowUs();
             const answer = await this.attempt(worker, operation);
             if (answer.type === 'ok') break;
@@ -186,11 +190,7 @@ export class ClientLoad {
    * Retries each operation until it succeeds, moving on to the next client and node after each failure. Even after
    * `untilUs`, each node still gets one try.
    */
-  async performAnywhere(
-    operations: readonly Operation[],
-    nodes: readonly NodeId[],
-    { untilUs, pauseUs }: Retries,
-  ): Promise<void> {
+  async performAnywhere(operations: readonly Operation[], nodes: readonly NodeId[], retries: Retries): Promise<void> {
     const { workers, context } = this;
     let place = 0;
     for (const operation of operations) {
@@ -199,8 +199,8 @@ export class ClientLoad {
         const answer = await this.attempt(workers[place % workers.length] as Worker, { ...operation, node });
         if (answer.type === 'ok') break;
         if (failed % nodes.length !== 0) continue;
-        if (context.clock.nowUs() >= untilUs) return;
-        await sleep(context.clock, pauseUs);
+        if (context.clock.nowUs() >= retries.untilUs) return;
+        await sleep(context.clock, pauseAfter(failed / nodes.length, retries));
       }
     }
   }
@@ -272,6 +272,10 @@ export class ClientLoad {
   }
 }
 
+function pauseAfter(failures: number, { pauseUs, longestPauseUs = pauseUs }: Retries): Micros {
+  return Math.min(longestPauseUs, pauseUs * 2 ** (failures - 1));
+}
+
 /** Invokes an operation. If the client throws, the outcome is unknown (`info`). */
 export function answerOf(client: Client, operation: Operation, done: (answer: Answer) => void): void {
   const threw = (error: unknown) => done({ type: 'info', error: `the client threw: ${messageOf(error)}` });
@@ -325,9 +329,16 @@ function completionEvent(process: ProcessId, operation: Operation, timeUs: Micro
  * run.
  */
 export function askInTime(client: Client, operation: Operation, timeoutMs: number, clock: Clock): Promise<Answer> {
-  const overdue = sleep(clock, 2 * usFromMs(timeoutMs));
-  return Promise.race([
-    new Promise<Answer>((done) => answerOf(client, operation, done)),
-    overdue.then((): Answer => ({ type: 'info', error: 'no answer' })),
-  ]);
+  let timer: TimerHandle;
+  const overdue = new Promise<void>((resolve) => {
+    timer = clock.setTimer(2 * usFromMs(timeoutMs), resolve);
+  });
+  const answered = new Promise<Answer>((done) =>
+    answerOf(client, operation, (answer) => {
+      // A simulation would run on to this timer before the caller continues.
+      clock.clearTimer(timer);
+      done(answer);
+    }),
+  );
+  return Promise.race([answered, overdue.then((): Answer => ({ type: 'info', error: 'no answer' }))]);
 }

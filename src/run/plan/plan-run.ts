@@ -1,5 +1,6 @@
 import type { Backend } from '../../backends/cluster.js';
 import { flatSystem } from '../../core/contracts/flat-system.js';
+import { areGuests } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { Workload } from '../../core/contracts/workload.js';
@@ -68,7 +69,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const path = fileOf(system);
   const file = path === undefined ? undefined : { path, isBuiltIn: isBuiltInFile(path) };
   const standIn = await backend.standIn?.(system, systemOptions, file);
-  const { usersPlugins: _, firstNode: _first, ...given } = options;
+  const { usersPlugins: _, firstNode: _first, pacesFinalReads = !options.schedule?.shows, ...given } = options;
   const specs = nemeses.map(({ spec }) => spec);
   const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
   return {
@@ -78,6 +79,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
       workloadOptions: asWritten(workload.options, options.workloadOptions),
       nemeses: specs,
       ...names,
+      ...(pacesFinalReads && areGuests(system, traits) && { pacesFinalReads }),
       ...(usersPlugins.length > 0 && { usersPlugins }),
     },
     backend,

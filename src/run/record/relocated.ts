@@ -8,10 +8,16 @@ import { quote } from './replay-command.js';
  * The options that reproduce the events of a stored run. Before Assay had the check `membership`, runs waited longer
  * for a stuck membership change. The replay of such a run must wait as long, so it gets `judgesChanges: false`.
  */
-export function optionsToRepeat({ options, checks, counts }: RunRecord): RunOptions {
-  const mayHaveWaited = 'remove-member' in counts.faults && checks.some(({ facts }) => Number(facts.failedProbes) > 0);
+export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): RunOptions {
+  const mayHaveWaited =
+    'remove-member' in counts.faults && checks.some((check) => Number(check.facts.failedProbes) > 0);
   const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
-  return mayHaveWaited && !wasJudged ? { ...options, judgesChanges: false } : options;
+  const hadGuests = facts.programHash !== undefined;
+  return {
+    ...(hadGuests && { pacesFinalReads: false }),
+    ...options,
+    ...(mayHaveWaited && !wasJudged && { judgesChanges: false }),
+  };
 }
 
 /**

@@ -65,6 +65,21 @@ describe('a cluster that does not recover in time', () => {
     expect(record.narrative[1]).toMatch(new RegExp(`the cluster was stuck, not slow: without load, ${said}`));
   });
 
+  it('is asked for the next operation as soon as it has answered', async () => {
+    const load = { timeLimitMs: 1000, recoveryMs: 3000, rate: 380, concurrency: 2, operationTimeoutMs: 2000 };
+    const { checks } = await runWith({ workMs: 400 }, { ...load, workloadOptions: { keys: 3 }, seed: 2211026258 });
+    const restedMs = checks.find(({ checker }) => checker === 'at-rest')?.facts.restedMs;
+    expect(restedMs).toBeGreaterThan(400);
+    expect(restedMs).toBeLessThan(15_000);
+  });
+
+  it('gets no time for a backlog of requests that it has refused', async () => {
+    const load = { nodes: 1, rate: 200, workloadOptions: { reads: 1 }, operationTimeoutMs: 5000 };
+    const record = await runWith({ workMs: 1, wedges: () => true, refuses: true }, load);
+    expect(record.counts.fail).toBeGreaterThan(1000);
+    expect(record.narrative[1]).toMatch(/stuck, not slow: .* tried for [5-9] min/);
+  });
+
   const WRITES_OF_K2 = ({ f, key }: Operation) => f === 'write' && key === 'k2';
   /** Options with so short a recovery time that no client sends a request during it. */
   const UNASKED = { nodes: 1, rate: 3, recoveryMs: 10, operationTimeoutMs: 100 };

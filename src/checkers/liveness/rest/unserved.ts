@@ -15,6 +15,9 @@ const BACKLOG_US = {
   answered: usFromMs(500),
 } as const;
 
+/** A failure within this share of the timeout leaves nothing behind. A read that fails later may still wait in one node's queue. */
+const PROMPT = 1 / 20;
+
 const MOST_REPEATED = 200;
 
 /** Statistics of the operations with the same `f`. */
@@ -89,7 +92,10 @@ export class Unserved {
     const { kind: type, timeUs: endUs, f } = event;
     const isGivenUp =
       type === 'info' || (type === 'fail' && endUs - invoke.timeUs >= usFromMs(this.operationTimeoutMs) / 2);
-    this.backlogUs += isGivenUp ? BACKLOG_US.givenUp : BACKLOG_US.answered;
+    // Other failures may have gone through the log, such as a mismatch.
+    const isRefused =
+      type === 'fail' && UNCONDITIONAL.has(f) && endUs - invoke.timeUs < PROMPT * usFromMs(this.operationTimeoutMs);
+    this.backlogUs += isGivenUp ? BACKLOG_US.givenUp : isRefused ? 0 : BACKLOG_US.answered;
     if (type === 'info') this.nodeOf?.delete(event.process);
     else if ((this.nodeOf?.get(event.process) ?? event.node) === event.node)
       this.nodeOf?.set(event.process, event.node);
