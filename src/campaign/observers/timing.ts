@@ -1,3 +1,4 @@
+import { UNCONDITIONAL } from '../../checkers/liveness/rest/unserved.js';
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -12,6 +13,9 @@ import type { Observer } from './observer.js';
  * code compiled.
  */
 const WARM_UP_US = 500_000;
+
+/** Fewer refusals may come from a follower that has not yet heard of the first leader. */
+const LEAST_REFUSALS = 3;
 
 /** Measures how fast the nodes are, in a run that cuts off one leader after the other. It may also restart a node. */
 export class TimingMeter {
@@ -35,6 +39,8 @@ export class TimingMeter {
   private restartUs: Micros | undefined;
   /** The times of successful operations before the first fault, and the start of that fault. */
   private readonly calm: { readonly successesUs: Micros[]; untilUs?: Micros } = { successesUs: [] };
+  /** Between the first success and the first fault: the nodes that served, and the number of reads and writes that failed. */
+  private readonly service = { nodes: new Set<NodeId | undefined>(), refusals: 0 };
 
   readonly onEvent = (event: RunEvent): void => {
     const { timeUs } = event;
@@ -47,7 +53,10 @@ export class TimingMeter {
       this.hasSuccessor ||= event.status.role === 'leader' && event.node !== this.cutOff;
     else if (event.kind === 'invoke') this.invokedUs.set(event.process, timeUs);
     else if (event.kind === 'ok') this.succeeded(this.invokedUs.get(event.process) ?? timeUs, event);
-    else if (event.kind === 'fault' && event.fault.kind === 'kill') {
+    else if (event.kind === 'fail') {
+      if (this.calm.untilUs === undefined && this.service.nodes.size > 0 && UNCONDITIONAL.has(event.f))
+        this.service.refusals++;
+    } else if (event.kind === 'fault' && event.fault.kind === 'kill') {
       if (event.phase === 'heal') this.restartUs = timeUs - (event.beganUs ?? timeUs);
       this.calmFromUs = event.phase === 'heal' ? timeUs : Number.POSITIVE_INFINITY;
     } else if (event.kind === 'fault' && event.phase === 'inject') {
@@ -79,6 +88,7 @@ export class TimingMeter {
       electionMs: Math.round(msFromUs(electionUs)),
       answerMs: Math.round(msFromUs(answerUs)),
       ...(!this.hadCut && { leaderless: true }),
+      ...(this.service.nodes.size === 1 && this.service.refusals >= LEAST_REFUSALS && { followersRefuse: true }),
     };
   }
 
@@ -99,7 +109,10 @@ export class TimingMeter {
 
   private succeeded(invokedUs: Micros, event: CompletionEvent): void {
     const { timeUs, node } = event;
-    if (this.calm.untilUs === undefined) this.calm.successesUs.push(timeUs);
+    if (this.calm.untilUs === undefined) {
+      this.calm.successesUs.push(timeUs);
+      this.service.nodes.add(node);
+    }
     if (invokedUs >= this.calmFromUs && this.firstSuccessUs !== undefined) this.answersUs.push(timeUs - invokedUs);
     this.firstSuccessUs ??= timeUs - (this.loadUs ?? 0);
     // Only an update that was invoked after the cut ends the outage. Nodes may answer reads without a leader.

@@ -11,6 +11,9 @@ const WHAT: Readonly<Record<CrashCause, (code: string) => string>> = {
   'no-space': (code) => `ended${code} for lack of disk space`,
 };
 
+/** The most characters quoted from a line of the log. */
+const MOST_QUOTED = 200;
+
 /** Signals by the exit codes that shells give them. */
 const SIGNALS: Readonly<Record<number, string>> = {
   129: 'SIGHUP',
@@ -31,9 +34,13 @@ const SIGNALS: Readonly<Record<number, string>> = {
  *
  * @param when the time, inserted before the reason: "at 12.310 s"
  */
-export function describeCrash({ node, cause, exitCode, reason }: CrashEvent, when?: string): string {
+export function describeCrash({ node, cause, exitCode, reason, log }: CrashEvent, when?: string): string {
   const signal = exitCode === undefined ? undefined : SIGNALS[exitCode];
   const code = exitCode === undefined ? '' : ` with code ${exitCode}${signal ? ` (${signal})` : ''}`;
   const what = `${node} ${WHAT[cause](code)}${when === undefined ? '' : ` ${when}`}`;
-  return reason === undefined ? what : `${what}: ${reason}`;
+  if (reason !== undefined) return `${what}: ${reason}`;
+  // A server that gives up usually says why, but in no form that tells the line from any other.
+  const last = cause === 'exit' ? log.at(-1)?.trim() : undefined;
+  if (!last) return what;
+  return `${what}, after it had logged "${last.length > MOST_QUOTED ? `${last.slice(0, MOST_QUOTED)}…` : last}"`;
 }

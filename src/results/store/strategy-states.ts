@@ -15,6 +15,8 @@ const timingSchema = z.object({
   answerMs: natural,
   /** Present if no leader could be found. */
   leaderless: z.boolean().optional(),
+  /** Present if only the leader serves, and the operations of clients at other nodes fail. */
+  followersRefuse: z.boolean().optional(),
 });
 
 /** The runs of a search in which one checker warned, and the first of them. */

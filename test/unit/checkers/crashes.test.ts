@@ -46,6 +46,13 @@ describe('the checker of crashes', () => {
     ]);
   });
 
+  it('quotes the last line of a node that exits without a panic', async () => {
+    const { summary } = await judge(crash(500, { exitCode: 1, log: ['starting', 'segment 5 should begin at 2'] }));
+    expect(summary).toBe(
+      'n3 exited by itself with code 1 at 0.500 s, after it had logged "segment 5 should begin at 2".',
+    );
+  });
+
   it('is invalid if a node panics and continues', async () => {
     const { exitCode: _, ...panic } = crash(500, { cause: 'panic', reason: 'panic: no' });
     expect(await judge(panic)).toMatchObject({ verdict: 'invalid', summary: 'n3 panicked at 0.500 s: panic: no.' });

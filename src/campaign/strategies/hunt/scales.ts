@@ -205,7 +205,10 @@ const GUEST_TEMPOS: Bounds = { from: 0.2, to: 8 };
  *
  * @param promisesService whether the system says how soon it serves under a fault
  */
-export function guestScale({ electionMs, answerMs, leaderless }: Timing, promisesService: boolean): Scale {
+export function guestScale(timing: Timing, promisesService: boolean): Scale {
+  const { electionMs, answerMs, leaderless, followersRefuse } = timing;
+  // Refusals cost little and test nothing. The leader of three nodes then gets as many operations as it otherwise would.
+  const load = followersRefuse ? 3 : 1;
   const tempo = within(GUEST_TEMPOS, (leaderless ? UNMEASURED.electionMs : electionMs) / WRITTEN_FOR_MS);
   const timeoutMs = Math.round(within({ from: 1000, to: 20_000 }, Math.max(5 * answerMs, 1000 * tempo)));
   return {
@@ -223,8 +226,8 @@ export function guestScale({ electionMs, answerMs, leaderless }: Timing, promise
     outageFactor: Math.max(1, tempo),
     longFaults: 0,
     workloadOptions: { uses: '60' },
-    rates: { from: Math.ceil(12 / tempo), to: Math.ceil(45 / tempo) },
-    mostOperations: 250,
+    rates: { from: Math.ceil((12 * load) / tempo), to: Math.ceil((45 * load) / tempo) },
+    mostOperations: 250 * load,
     // Enough clients that some are free for the other nodes while the rest wait for a node that is cut off.
     clients: { from: 10, to: 30 },
     operationTimeoutsMs: [timeoutMs, 2 * timeoutMs],

@@ -1,6 +1,7 @@
 import { linksBetween } from 'assay/plugin';
 import { expect, it } from 'vitest';
 import { TimingMeter } from '../../../../src/campaign/observers/timing.js';
+import { guestScale } from '../../../../src/campaign/strategies/hunt/scales.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 
@@ -40,6 +41,18 @@ it('a cut before the first success is no measure, so the first election counts',
 it('nodes are leaderless if no leader could be cut off, and unmeasured if they never serve', () => {
   expect(timingOf(START)?.leaderless).toBe(true);
   expect(timingOf(cut(1000, 7000))).toBeUndefined();
+});
+
+it('nodes whose followers refuse get three times the load in a hunt', () => {
+  const writes = (kind: 'ok' | 'fail', node: string, fromMs: number): RunEvent[] =>
+    [0, 1, 2].map((place) => ({ kind, node, timeUs: 1000 * (fromMs + place), process: place, f: 'write' }));
+  const most = (...others: RunEvent[][]) => {
+    const timing = timingOf(writes('ok', 'n1', 100), cut(1000, 2000), ...others);
+    return timing && guestScale(timing, false).mostOperations;
+  };
+  expect(most(writes('fail', 'n2', 200))).toBe(750);
+  expect(most(writes('fail', 'n2', 200), writes('ok', 'n2', 300))).toBe(250);
+  expect(most(writes('fail', 'n2', 10), writes('fail', 'n2', 1100))).toBe(250);
 });
 
 it("a server's figures are its start, its restart, its rate before the first fault, and the time until another node serves", () => {
