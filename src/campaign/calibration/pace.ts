@@ -34,7 +34,7 @@ export interface Pace {
   readonly rate: number;
   /**
    * The rate of the fastest runs. It exceeds the measured rate, because other workloads may be lighter and the machine
-   * less busy. Operations for which no client is free are dropped.
+   * less busy. Too high a rate is harmless: an operation is dropped if no client is free.
    */
   readonly highestRate: number;
   readonly operationTimeoutMs: number;

@@ -104,7 +104,7 @@ export interface Wires {
 
 /** A message between nodes. */
 export interface Parcel {
-  /** The message as cues and hunts see it. They read its `type`. */
+  /** The message's body, which `onSend` listeners get. Faults that wait for a message read its `type`. */
   readonly content: unknown;
   /** Its size in characters. A backend limits how much may be in flight. */
   readonly size: number;

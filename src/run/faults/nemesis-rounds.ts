@@ -44,7 +44,10 @@ const COURTESY_MS = 30_000;
  */
 const SKIPPED_CUES_PER_NODE = 4;
 
-/** Number of rounds in a row that the backend cannot inject, after which the nemesis counts as having no target. */
+/**
+ * How many times to draw a round in search of one that the backend can inject. After that, the nemesis counts as having
+ * no target.
+ */
 const MAX_DRAWS = 100;
 
 /**

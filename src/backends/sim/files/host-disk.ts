@@ -91,8 +91,8 @@ export class HostDisk implements Disk {
   }
 
   /**
-   * Settles the `replace` calls that were in progress when the process died. Each may or may not have taken effect, and
-   * data appended to its new file is lost.
+   * Decides at random how many of a file's unfinished `replace` calls took effect before the process died. Anything
+   * appended after such a call is lost.
    */
   close(): void {
     const { system, random } = this.disk;

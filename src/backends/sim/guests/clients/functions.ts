@@ -35,7 +35,7 @@ export type OfClients = {
   changeMembership(via: number, leader: NodeId, change: MembershipChange): Promise<MembershipReply>;
 };
 
-/** The functions that the clients' process calls in the simulator. */
+/** The simulator's functions, which the clients' process can call. */
 export type OfSimulator = {
   request(via: number, node: NodeId, request: RequestOptions): Promise<Reply>;
   execute(node: NodeId, command: readonly string[]): Promise<Executed>;
