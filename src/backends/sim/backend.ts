@@ -41,13 +41,11 @@ export const simBackend: Backend = {
   async abilities(system, wanted, systemOptions): Promise<Abilities> {
     const { hosted, image } = nodeTraitsOf(system);
     if (hosted) return abilitiesFor(system);
-    if (image) {
-      const { opensConnections } = await import('./guests/clients/opens-connections.js');
-      const opens = await opensConnections(system, image, systemOptions ?? system.options.safeParse({}).data);
-      return abilitiesFor(system, { hasThreads: true, opensConnections: opens, wanted });
-    }
+    const { opensConnections } = await import('./guests/clients/opens-connections.js');
+    const opens = await opensConnections(system, systemOptions ?? system.options.safeParse({}).data);
+    if (image) return abilitiesFor(system, { hasThreads: true, opensConnections: opens, wanted });
     const { mayHaveThreads } = await import('./guests/hosting/programs.js');
-    return abilitiesFor(system, { hasThreads: mayHaveThreads(system, systemOptions) });
+    return abilitiesFor(system, { hasThreads: mayHaveThreads(system, systemOptions), opensConnections: opens });
   },
 
   async unavailable() {
@@ -64,9 +62,9 @@ export const simBackend: Backend = {
   },
 
   async standIn(system, systemOptions, file): Promise<System> {
-    const { image } = nodeTraitsOf(system);
-    if (!image) return system;
-    return (await import('./guests/clients/stand-in.js')).standInFor(system, image, systemOptions, file);
+    const { image, guest } = nodeTraitsOf(system);
+    if (!image && !guest) return system;
+    return (await import('./guests/clients/stand-in.js')).standInFor(system, systemOptions, file);
   },
 
   async start(options: ClusterOptions): Promise<Cluster> {
@@ -85,7 +83,8 @@ class SimCluster implements Cluster {
   readonly clock: Clock;
   readonly requests: Requests;
   readonly address: AddressOf = () => {
-    if (nodeTraitsOf(this.options.system).image) {
+    const { image, guest, runsInContainer } = nodeTraitsOf(this.options.system);
+    if (image || (guest && !runsInContainer)) {
       const wayOut = "Name the port in `ports` of the adapter's node: its clients then run in a process of their own.";
       throw new AssayError('unsupported', 'the simulator did not expect this adapter to open connections', wayOut);
     }

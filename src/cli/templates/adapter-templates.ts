@@ -20,7 +20,7 @@ interface Place {
 /** The adapter of a server that runs in the simulator. */
 export function guestSource({ name, folder }: Place, program: string, isPath: boolean): string {
   const known = knownServer([program]);
-  // Other client libraries open real sockets.
+  // A client with further ports also needs the server's settings, which only a compose file tells.
   const lender = known?.ports ? undefined : known;
   return `${importsOf(lender, [])}
 

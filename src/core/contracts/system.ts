@@ -227,8 +227,9 @@ export interface OwnOfNode extends Partial<Pick<ContainerNode, 'image' | 'client
 
 type ProgramFile = string | URL;
 
-/** A server that runs in the simulator, with its own transport, files and HTTP API. */
-export interface GuestServer extends Pick<ContainerNode, 'command' | 'clientPort' | 'checksummedFiles' | 'perNode'> {
+/** A server that runs in the simulator, with its own transport, files and API. */
+export interface GuestServer
+  extends Pick<ContainerNode, 'command' | 'clientPort' | 'ports' | 'checksummedFiles' | 'perNode'> {
   /**
    * A Linux executable, a WebAssembly module or a script: a path from the current folder, a command in `PATH`, or `new
    * URL('server.wasm', import.meta.url)`. Use a function if it depends on the options. The program gets `command` as

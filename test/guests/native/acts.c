@@ -135,6 +135,11 @@ int main(int count, char **words) {
   } else if (!strcmp(act, "crash")) {
     puts("last words");
     *(volatile int *)flag = 1;
+  } else if (!strcmp(act, "refused")) {
+    if (!strcmp(words[2], "ipv6")) tell("ipv6", socket(AF_INET6, SOCK_STREAM, 0));
+    else tell(words[2], open(words[2], strstr(words[2], "/proc/") ? O_RDONLY : O_CREAT, 0600));
+    if (count > 3) puts(words[3]);
+    exit(1);
   } else if (!strcmp(act, "semget")) {
     semget(IPC_PRIVATE, 1, 0600);
   } else if (!strcmp(act, "fifo")) {

@@ -17,8 +17,16 @@ export interface GuestProgram {
   readonly facts?: Readonly<Record<string, string>>;
   /** Present if the program definitely cannot use {@link Machine.streams}, and so cannot be a server. */
   readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
+  /** The limit of the simulator that has ended a process, if the line with its cause tells of one. */
+  limitIn?(cause: string): Limit | undefined;
   /** A new process. None of its code runs before its first turn. */
   start(machine: Machine): Guest;
+}
+
+/** What a program needs and the simulator lacks. `what` continues "n1 …". */
+export interface Limit {
+  readonly what: string;
+  readonly wayOut: string;
 }
 
 /** One process. What it does depends only on its code and on its {@link Machine}. */

@@ -71,9 +71,13 @@ export class ClientsProcess {
 
   static of(address: AddressOf, adapter: Adapter): ClientsProcess {
     const found = processes.get(address);
-    invariant(found, () => 'the address is not that of a cluster of images');
+    invariant(found, () => 'the address is not that of a cluster of servers');
     found.loaded ??= found.start(adapter);
     return found;
+  }
+
+  get isInUse(): boolean {
+    return this.loaded !== undefined;
   }
 
   /** The id by which the clients' process refers to this `Requests` object. */

@@ -1,25 +1,24 @@
-import type { ContainerNode, System } from '../../../../core/contracts/system.js';
+import { nodeTraitsOf } from '../../../../core/contracts/node-traits.js';
+import type { System } from '../../../../core/contracts/system.js';
 import { AssayError } from '../../../../core/kernel/errors.js';
 import type { AddressOf } from '../../../../core/ports/requests.js';
 import type { AdapterFile } from '../../../cluster.js';
 import { buildSupervisor } from '../native/build.js';
+import { workingSupervisor } from '../native/supervisor.js';
 import { type Adapter, ClientsProcess } from './clients-process.js';
 import { opensConnections } from './opens-connections.js';
 
 /**
- * Returns the system itself if its code can run on the simulator's thread, otherwise a proxy. A system with `setUp`
+ * Returns the system itself if its code can run on the simulator's thread, otherwise a proxy. An image with `setUp`
  * always gets a proxy, because `setUp` may sleep in real time.
  *
  * @throws AssayError `unsupported` if the system opens connections but was not loaded from a file
  */
-export async function standInFor(
-  system: System,
-  container: ContainerNode,
-  options: unknown,
-  file: AdapterFile | undefined,
-): Promise<System> {
-  const opens = await opensConnections(system, container, options);
-  if (file && (opens || system.setUp)) return remote(system, { file, supervisor: await buildSupervisor() });
+export async function standInFor(system: System, options: unknown, file: AdapterFile | undefined): Promise<System> {
+  const opens = await opensConnections(system, options);
+  const { image } = nodeTraitsOf(system);
+  if (file && (opens || (image && system.setUp)))
+    return remote(system, { file, supervisor: await (image ? buildSupervisor() : workingSupervisor()) });
   if (!opens) return system;
   throw new AssayError(
     'unsupported',

@@ -29,6 +29,12 @@ export function crashOf(
   return { cause, exitCode: ending.code, ...(said !== undefined && { reason: said }), log: lines };
 }
 
+/** The line in which a process has said why it ends, if any. Earlier lines may tell of troubles that it has coped with. */
+export function causeOf({ cause, reason }: Pick<CrashEvent, 'cause' | 'reason'>, log: readonly string[]): string {
+  // The frames of a stack are indented.
+  return cause === 'crash' ? '' : (reason ?? log.findLast((line) => /^\S/.test(line)) ?? '');
+}
+
 /** The error that ends the run when a guest meets a limit of the simulator. What happened until then is still judged. */
 export function limitMetBy(node: string, ending: Extract<Ending, { kind: 'unsupported' | 'spun' }>): AssayError {
   const { stack = [] } = ending;

@@ -14,8 +14,8 @@ import type { Outlet } from '../../files/process-files.js';
 import { SimNode, type Stall } from '../../node.js';
 import type { Host, Tcp } from '../../streams/tcp.js';
 import type { World } from '../../world.js';
-import type { GuestProgram, Spawned } from '../guest.js';
-import { crashOf, limitMetBy } from './guest-crash.js';
+import type { GuestProgram, Limit, Spawned } from '../guest.js';
+import { causeOf, crashOf, limitMetBy } from './guest-crash.js';
 import { GuestLog } from './guest-log.js';
 import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
 
@@ -63,7 +63,7 @@ export interface Role {
    * Checks the last log lines of an ended process for signs that it hit a limit of the simulator, and describes that
    * limit.
    */
-  limitIn?(lastWords: readonly string[]): { readonly what: string; readonly wayOut: string } | undefined;
+  limitIn?(lastWords: readonly string[]): Limit | undefined;
   readonly checksummedFiles?: string | undefined;
 }
 
@@ -139,7 +139,7 @@ export class GuestNode extends SimNode {
       onDiskStep: (step, path) => options.onDiskStep?.(world.nowUs, id, step, path),
       onCalls: (...calls) => this.calls.set(this.incarnation, calls),
       onCall: options.onCall && ((timeUs, text) => options.onCall?.(timeUs, id, text)),
-      onEnd: (ending) => this.ended(ending),
+      onEnd: (ending) => this.ended(ending, launch.program),
     });
     role.started?.(id);
   }
@@ -229,16 +229,16 @@ export class GuestNode extends SimNode {
     return { file, onWrite: (bytes) => sink(bytes, world.nowUs) };
   }
 
-  private ended(ending: Ending): void {
+  private ended(ending: Ending, program: GuestProgram): void {
     const { id, disk } = this;
     const { world, options } = this.cluster;
     if (ending.kind === 'unsupported' || ending.kind === 'spun') throw limitMetBy(id, ending);
     this.outputs?.stdout.finish();
     this.kill();
     const lastWords = this.log.tail(LAST_WORDS, this.startedUs);
-    const limit = this.role.limitIn?.(lastWords);
-    if (limit) throw limitMetBy(id, { kind: 'unsupported', ...limit });
     const crash = crashOf(ending, lastWords, this.hasServed);
+    const limit = this.role.limitIn?.(lastWords) ?? program.limitIn?.(causeOf(crash, lastWords));
+    if (limit) throw limitMetBy(id, { kind: 'unsupported', ...limit });
     // Only note the exit if the node's disk has failed or it has been removed from the cluster: a correct node may stop
     // then.
     const excuse = disk.faults.full > 0 || disk.isDamaged ? 'on a bad disk' : this.mayLeave ? 'after its removal' : '';

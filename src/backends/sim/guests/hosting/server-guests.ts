@@ -1,27 +1,27 @@
 import { forNode, type GuestServer } from '../../../../core/contracts/system.js';
 import type { OptionValues } from '../../../../core/contracts/upgrades.js';
+import type { NodeStatus } from '../../../../core/history/events.js';
 import { AssayError } from '../../../../core/kernel/errors.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
-import type { Clock } from '../../../../core/ports/clock.js';
-import type { AddressOf, Requests } from '../../../../core/ports/requests.js';
+import type { Requests } from '../../../../core/ports/requests.js';
 import { simulatedHttp } from '../../streams/http-requests.js';
-import { type GuestNode, type GuestWorld, type Launch, START_US } from './guest-node.js';
-import type { GuestRole } from './guest-role.js';
+import { ClientsProcess } from '../clients/clients-process.js';
+import { type GuestNode, type Launch, START_US } from './guest-node.js';
+import type { GuestRole, RoleContext } from './guest-role.js';
 import { type Programs, programOfServer } from './programs.js';
+import { statusInTime } from './within.js';
 
 const LINES_SHOWN = 16;
 
-interface Context extends GuestWorld {
-  readonly clock: Clock;
+interface Context extends RoleContext {
   readonly programs: Programs;
-  readonly address: AddressOf;
-  readonly nodes: ReadonlyMap<NodeId, GuestNode>;
 }
 
-/** Guests that are servers: they reach each other over streams, and clients reach them over HTTP. */
+/** Guests that are servers: they reach each other over streams, and clients reach them over HTTP or from a process of their own. */
 export class ServerGuests implements GuestRole {
   readonly requests: Requests;
   readonly checksummedFiles: string | undefined;
+  private readonly clients: ClientsProcess;
 
   constructor(
     private readonly context: Context,
@@ -30,6 +30,7 @@ export class ServerGuests implements GuestRole {
     this.checksummedFiles = server.checksummedFiles;
     this.requests = simulatedHttp({ ...context, portOf: (id) => forNode(server, id).clientPort });
     for (const id of context.options.nodes) context.tcp.alias(id, forNode(server, id).hostNames ?? []);
+    this.clients = new ClientsProcess(context, (id) => forNode(server, id));
   }
 
   launch(id: NodeId, options: OptionValues): Launch {
@@ -64,6 +65,16 @@ export class ServerGuests implements GuestRole {
     const listens = node.host.listeners.has(forNode(this.server, node.id).clientPort);
     if (listens) node.served();
     return listens;
+  }
+
+  status(id: NodeId): Promise<NodeStatus> {
+    const { options, clock, address } = this.context;
+    const status = options.system.status(this.requests, id, options.nodes, address);
+    return this.clients.isInUse ? statusInTime(clock, status) : status;
+  }
+
+  stop(): void {
+    this.clients.stop();
   }
 
   /** @throws AssayError `not-ready` if a node has failed to start */

@@ -6,24 +6,24 @@ import type { OptionValues } from '../../../../core/contracts/upgrades.js';
 import type { NodeStatus } from '../../../../core/history/events.js';
 import { AssayError } from '../../../../core/kernel/errors.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
-import { usFromMs } from '../../../../core/kernel/units.js';
 import { sleep } from '../../../../core/ports/clock.js';
 import type { Requests } from '../../../../core/ports/requests.js';
 import { findPanics } from '../../../crashes/find-panics.js';
 import { hasName } from '../../../docker/containers/data-files.js';
 import { firstFiles } from '../../../docker/containers/first-files.js';
 import { LineSplitter } from '../../../lines/line-splitter.js';
-import { STATUS_TIMEOUT_MS } from '../../../status-within.js';
 import type { FileSystem } from '../../files/file-system.js';
 import { simulatedHttp } from '../../streams/http-requests.js';
 import { ClientsProcess } from '../clients/clients-process.js';
+import type { Limit } from '../guest.js';
 import type { GuestNode, Launch } from '../hosting/guest-node.js';
 import type { GuestRole, RoleContext } from '../hosting/guest-role.js';
+import { statusInTime } from '../hosting/within.js';
 import { afterShellHasRead, plainVariables } from './env-file.js';
 import { READ_ONLY } from './read-only.js';
 import { commandLineOf, furnish, realPath } from './root.js';
 import type { Roots } from './roots.js';
-import { startUp, TRY_DOCKER, within } from './start-up.js';
+import { startUp, TRY_DOCKER } from './start-up.js';
 
 const DOCKERS_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const MOST_LINE_BYTES = 2 ** 20;
@@ -101,7 +101,7 @@ export class ContainerGuests implements GuestRole {
     }
   }
 
-  limitIn(lastWords: readonly string[]): { what: string; wayOut: string } | undefined {
+  limitIn(lastWords: readonly string[]): Limit | undefined {
     const line = lastWords.slice(-LAST_WORDS).findLast((each) => READ_ONLY.pattern.test(each));
     if (line !== undefined) return { ...READ_ONLY, what: `${READ_ONLY.what}:\n${line}` };
     if (this.isUp) return undefined;
@@ -118,9 +118,7 @@ export class ContainerGuests implements GuestRole {
 
   status(id: NodeId): Promise<NodeStatus> {
     const { options, clock, address } = this.context;
-    // Apply a timeout, because a client library may wait forever for a paused server.
-    const status = options.system.status(this.requests, id, options.nodes, address);
-    return within(clock, usFromMs(STATUS_TIMEOUT_MS), status, () => ({ up: false }));
+    return statusInTime(clock, options.system.status(this.requests, id, options.nodes, address));
   }
 
   async haveStarted(): Promise<boolean> {

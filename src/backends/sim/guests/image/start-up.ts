@@ -2,11 +2,12 @@ import type { SetUpContext } from '../../../../core/contracts/system-groups.js';
 import type { NodeStatus } from '../../../../core/history/events.js';
 import { AssayError, messageOf } from '../../../../core/kernel/errors.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
-import { type Micros, usFromMs } from '../../../../core/kernel/units.js';
+import { usFromMs } from '../../../../core/kernel/units.js';
 import { type Clock, sleep } from '../../../../core/ports/clock.js';
 import type { ClusterOptions } from '../../../cluster.js';
 import { agreedLeader, describeAnswers } from '../../../docker/readiness.js';
 import { type GuestNode, START_US } from '../hosting/guest-node.js';
+import { within } from '../hosting/within.js';
 import { READ_ONLY } from './read-only.js';
 
 const ASK_AGAIN_US = 100_000;
@@ -38,19 +39,6 @@ export async function startUp(parts: Parts): Promise<void> {
     await setUp(parts);
   }
   await untilReady(parts, (statuses) => system.leaderless === true || agreedLeader(statuses) !== undefined);
-}
-
-/** The result of `work`, or of `late` if `limitUs` of virtual time passes first. */
-export async function within<T>(clock: Clock, limitUs: Micros, work: Promise<T>, late: () => T): Promise<T> {
-  let timer: unknown;
-  const limit = new Promise<void>((resolve) => {
-    timer = clock.setTimer(limitUs, resolve);
-  });
-  try {
-    return await Promise.race([work, limit.then(late)]);
-  } finally {
-    clock.clearTimer(timer);
-  }
 }
 
 async function untilReady({ options, clock, nodes, status }: Parts, isReady: (statuses: Statuses) => boolean) {

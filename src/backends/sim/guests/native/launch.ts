@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import type { Command } from '../../../process/command.js';
 import type { Machine } from '../guest.js';
@@ -24,6 +24,7 @@ export interface Launch {
 }
 
 const USUAL_PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
+const SEARCH_PATH = /^((PYTHON|CLASS|NODE_|GEM_|LD_LIBRARY_)PATH|RUBYLIB|PERL5LIB)$/;
 
 /** The files that a shell script names by absolute path, such as the program that it starts. */
 export function filesNamedBy({ file, binary }: Command): string[] {
@@ -41,10 +42,22 @@ export function launchOf(command: Command, machine: Machine): Launch {
     ...word.split(/[=:,]/),
   ]);
   const files = words.filter((word) => word.startsWith('/') && isFile(word));
-  const shared = files.flatMap((path) => [path, realpathSync(path)]).flatMap(surroundingsOf);
+  const shared = [...files, ...searchedFolders(args, machine.env)]
+    .flatMap((path) => [path, realpathSync(path)])
+    .flatMap(surroundingsOf);
   // argv[0]: a plain file name becomes the full path, from which an interpreter finds its library. Any other name is
   // kept, since it may select the program's behaviour.
   return { file, args: [name === basename(file) ? file : name, ...args], env, shared: [...new Set(shared)].sort() };
+}
+
+/** The folders in which a runtime looks for code. Any other folder may be one that the program wants to write to. */
+function searchedFolders(args: readonly string[], env: Machine['env']): string[] {
+  const lists = [
+    ...args.filter((_, at) => /^(-cp|-classpath|--class-path|--module-path)$/.test(args[at - 1] ?? '')),
+    ...Object.entries(env).flatMap(([name, value]) => (SEARCH_PATH.test(name) ? [value] : [])),
+  ];
+  const paths = lists.flatMap((list) => list.split(':')).map((path) => path.replace(/\/\*$/, ''));
+  return paths.filter((path) => path.startsWith('/') && existsSync(path));
 }
 
 /**

@@ -8,6 +8,7 @@ import type { GuestProgram } from '../guest.js';
 import { sourcesOf } from '../lock-step/sources.js';
 import { filesNamedBy, launchOf } from './launch.js';
 import { NativeProcess } from './process.js';
+import { refusalIn } from './refusals.js';
 import { workingSupervisor } from './supervisor.js';
 
 /** Processor names, keyed by the `e_machine` field of an ELF header. */
@@ -33,6 +34,7 @@ export async function loadNative(program: Program): Promise<GuestProgram> {
     way: 'a Linux program under the supervisor',
     sources,
     facts: { librariesHash: hashOf(libraries), processor: describeProcessor() },
+    limitIn: refusalIn,
     start(machine) {
       // Append a server's arguments here, because they are not known until its node starts.
       const args = [...command.args, ...machine.args.slice(1 + program.args.length)];

@@ -172,6 +172,15 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       await expect(outcomeOf(await act('semget'), 1)).rejects.toThrow(/^n1 called semget, which/);
     });
 
+    it.each([
+      ['ipv6', /^n1 needs IPv6.*\nipv6: Address family not supported/],
+      ['/var/state', /^n1 wants to change a file of the machine/],
+      ['/proc/vmstat', /^n1 needs a file in \/proc or \/sys/],
+    ])('is not blamed if it ends because %s is refused, but for a later error', async (what, message) => {
+      await expect(outcomeOf(await act('refused', what), 1)).rejects.toThrow(message);
+      expect((await outcomeOf(await act('refused', what, 'bad checksum'), 1)).end?.exitCode).toBe(1);
+    });
+
     nightly(
       it.each([
         ['fifo', /^n1 waits inside the call openat/],
