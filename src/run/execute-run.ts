@@ -26,7 +26,7 @@ import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { withPluginStack } from './catalogue/plugin-stack.js';
 import { CutOff } from './cut-off.js';
 import type { RunEnvironment } from './environment.js';
-import { Cues } from './faults/cues.js';
+import { Cues, DISK_CUES } from './faults/cues.js';
 import { Circumstances } from './judge/circumstances.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { LikelyCause } from './judge/likely-cause.js';
@@ -309,9 +309,10 @@ class Run {
   private nodeListeners(): Pick<ClusterOptions, 'onSend' | 'onLogLine' | 'onDiskStep' | 'onDiskLoss' | 'onCall'> {
     const { cues, recorder } = this;
     const awaited = new Set(this.plan.nemeses.map(({ cue }) => cue));
+    const awaitsDisk = DISK_CUES.some((cue) => awaited.has(cue));
     const ofCues: Listeners = {
-      ...((awaited.has('message') || awaited.has('disk')) && { onSend: (_, link, sent) => cues.sent(link, sent) }),
-      ...(awaited.has('disk') && { onDiskStep: (_, node, step, path) => cues.stepped(node, step, path) }),
+      ...((awaited.has('message') || awaitsDisk) && { onSend: (_, link, sent) => cues.sent(link, sent) }),
+      ...(awaitsDisk && { onDiskStep: (_, node, step, path) => cues.stepped(node, step, path) }),
     };
     const ofOrders: Listeners = awaited.has('rare')
       ? { onSend: (_, { from }, sent) => cues.orders.sent(from, sent) }

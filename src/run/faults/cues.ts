@@ -12,10 +12,14 @@ import { MessageOrders, orderOption } from './message-orders.js';
  * - `ack`: a node has told a client that its update succeeded.
  * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
  * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
+ * - `between`: a guest has synced one change, and begun the next before it has sent a message.
  * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
  */
-export const CUES = ['ack', 'message', 'disk', 'rare'] as const;
+export const CUES = ['ack', 'message', 'disk', 'between', 'rare'] as const;
 export type Cue = (typeof CUES)[number];
+
+/** The cues that only guests give. */
+export const DISK_CUES: readonly Cue[] = ['disk', 'between'];
 
 /**
  * How many consecutive messages of one type on a link count as cues. It is more than one because the second and third
@@ -57,8 +61,14 @@ export class Cues {
   private readonly streaks = new Map<string, { readonly type: string; length: number }>();
   /** By node: its disk steps since it last sent a message. */
   private readonly bursts = new Map<NodeId, number>();
+  /** Nodes whose latest step since they sent a message was a sync. */
+  private readonly synced = new Set<NodeId>();
+  /** Nodes that have sent a message since they were last hit between two changes. The others are still starting. */
+  private readonly working = new Set<NodeId>();
   /** How often each kind of disk step was taken at each position in a burst. */
   private readonly steps = new Map<string, number>();
+  /** The same for the steps that followed a sync. */
+  private readonly gaps = new Map<string, number>();
   /** How often each order of messages was sent. */
   private readonly orderTimes = new Map<string, number>();
   readonly orders = new MessageOrders((order, from) => this.ordered(order, from));
@@ -69,6 +79,8 @@ export class Cues {
 
   sent({ from, to }: Link, message: unknown): void {
     this.bursts.delete(from);
+    this.synced.delete(from);
+    this.working.add(from);
     const link = `${from} ${to}`;
     const type = messageType(message);
     const streak = this.streaks.get(link);
@@ -85,12 +97,18 @@ export class Cues {
     const place = Math.min(LONGEST_BURST, (this.bursts.get(node) ?? 0) + 1);
     this.bursts.set(node, place);
     const kind = `${place} ${kindOfStep(step, path)}`;
-    const times = (this.steps.get(kind) ?? 0) + 1;
-    this.steps.set(kind, times);
+    this.giveByRarity('disk', node, kind, this.steps);
+    if (step === 'sync') this.synced.add(node);
+    else if (this.synced.delete(node) && this.working.has(node)) this.giveByRarity('between', node, kind, this.gaps);
+  }
+
+  private giveByRarity(cue: Cue, node: NodeId, kind: string, counts: Map<string, number>): void {
+    const times = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, times);
     if (this.waiters.size === 0) return;
-    const all = [...this.steps.values()].sort((left, right) => left - right);
+    const all = [...counts.values()].sort((left, right) => left - right);
     const usual = all[Math.floor((all.length - 1) / 2)] ?? times;
-    this.give('disk', node, Math.min(1, Math.max(LEAST_WEIGHT, usual / times)));
+    this.give(cue, node, Math.min(1, Math.max(LEAST_WEIGHT, usual / times)));
   }
 
   /**
@@ -139,6 +157,7 @@ export class Cues {
       if (waiter.cue !== cue) continue;
       waiter.skips -= weight;
       if (waiter.skips > -1) return;
+      if (cue === 'between' && node !== undefined) this.working.delete(node);
       this.waiters.delete(waiter);
       waiter.wake({ node });
       return;

@@ -44,6 +44,9 @@ const COURTESY_MS = 30_000;
  */
 const SKIPPED_CUES_PER_NODE = 4;
 
+/** The same for `cue=between`, whose cues are few: a burst of disk steps has about this many. */
+const SKIPPED_GAPS = 3;
+
 /**
  * How many times to draw a round in search of one that the backend can inject. After that, the nemesis counts as having
  * no target.
@@ -120,7 +123,8 @@ export class NemesisRounds {
         continue;
       }
       if (cue !== undefined) {
-        cued = await cues.next(cue, pace.int(0, SKIPPED_CUES_PER_NODE * nodes.length), clock, untilUs, order);
+        const mostSkips = cue === 'between' ? SKIPPED_GAPS : SKIPPED_CUES_PER_NODE * nodes.length;
+        cued = await cues.next(cue, pace.int(0, mostSkips), clock, untilUs, order);
         if (cued === undefined && played === 0)
           note(`nemesis ${nemesis.name} waited in vain for ${order ? `order=${order}` : `cue=${cue}`}`);
         if (cued === undefined || signal.aborted) break;

@@ -9,7 +9,7 @@ import { FAULT_KINDS, type FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import { requireStage } from '../faults/change-stages.js';
-import type { Cue } from '../faults/cues.js';
+import { type Cue, DISK_CUES } from '../faults/cues.js';
 import { cannotDamageFiles } from '../faults/file-damage.js';
 import { ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
@@ -137,8 +137,8 @@ function hasOwn({ options }: Nemesis, option: string): boolean {
 
 function cueOf(nemesis: Nemesis, { cue }: RoundOptions, { run, traits, system }: UpgradedRun): Cue | undefined {
   if (cue === 'none' || hasOwn(nemesis, 'cue')) return undefined;
-  if (cue === 'disk' && !areGuests(system, traits)) {
-    const message = `nemesis ${nemesis.name} cannot wait for cue=disk: only guests in the simulator show their disk steps`;
+  if (DISK_CUES.includes(cue) && !areGuests(system, traits)) {
+    const message = `nemesis ${nemesis.name} cannot wait for cue=${cue}: only guests in the simulator show their disk steps`;
     throw new AssayError('unsupported', message, 'Try cue=ack.');
   }
   if (cue === 'ack' || traits.seesMessages) return cue;

@@ -59,6 +59,18 @@ export const CRASH_SCHEDULES: readonly DirectedSchedule[] = [
   [BETWEEN_WRITES, transfer({}, { lastsMs: [50, 300], pausesMs: [50, 300] }), ELECTIONS],
 ];
 
+/** The other kinds of damage would more often keep the second write. */
+const PARTED_WRITES = power({ target: 'one', cue: 'between', damage: 'backlog' }, { ...AT_ONCE, pausesMs: [1, 20] });
+
+/**
+ * Crashes that keep only the first of two synced writes, such as a vote without its term. They are for Linux programs,
+ * whose restarts cost too much to hit that moment by chance. Only the nodes' messages show the damage.
+ */
+export const PARTING_SCHEDULES: readonly DirectedSchedule[] = [
+  // No leader is elected first, so the logs stay equal and every rival can get a vote.
+  [PARTED_WRITES, PARTED_WRITES, partition({ shape: 'funnel' }, { ...THROUGHOUT, rounds: 1, nodes: 3 }), SOME_LOSS],
+];
+
 /**
  * Shortens the delay of a nemesis that slows all disks, for use with guests. An fsync blocks a guest, and one vote may
  * take eight fsyncs. With the delays that the reference protocols get, no election would finish.

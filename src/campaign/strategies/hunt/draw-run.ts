@@ -17,7 +17,7 @@ import { isLeaderless, planRun, workloadsFor } from '../../../run/plan/plan-run.
 import { byDefault, sparedFaults } from '../../../run/plan/unsupported-faults.js';
 import { evenClients } from '../../even-clients.js';
 import { CONTESTED_SCHEDULES, PURSUITS, RACING_SCHEDULES, sparseLoad } from './contested-schedules.js';
-import { CRASH_SCHEDULES, forBlockingSyncs } from './crash-schedules.js';
+import { CRASH_SCHEDULES, forBlockingSyncs, PARTING_SCHEDULES } from './crash-schedules.js';
 import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Range } from './directed-nemesis.js';
 import { BACKGROUNDS, DIRECTED_SCHEDULES, OUTAGE_SCHEDULES } from './directed-schedules.js';
 import { drawSequences, takesHighestRate } from './draw-sequences.js';
@@ -96,6 +96,9 @@ const TREASON = 0.7;
 
 /** Share of the runs of Linux programs in which threads race while leaders change. */
 const RACES = 0.12;
+
+/** Share of their other runs in which crashes fall between two synced writes. */
+const PARTINGS = 0.2;
 
 /**
  * Shares for a hunt without traces. `schedules` and `treason`: runs whose schedule exposes damage to clients, without
@@ -511,7 +514,11 @@ export class RunDrawer {
 
   /** The special schedules from which this run draws instead of the usual ones. Empty for most runs. */
   private contestsFor(random: Random): readonly DirectedSchedule[] {
-    if (this.hasGuests && this.supports('stall') && random.fork('races').chance(RACES)) return RACING_SCHEDULES;
+    if (this.hasGuests && this.supports('stall')) {
+      if (random.fork('races').chance(RACES)) return RACING_SCHEDULES;
+      const showsMessages = nodeTraitsOf(this.system).program !== undefined;
+      if (showsMessages && this.supports('power') && random.fork('partings').chance(PARTINGS)) return PARTING_SCHEDULES;
+    }
     // Guests with disks spend their runs on crash schedules instead.
     if (this.hasGuests && this.supports('power')) return [];
     if (!this.exposure) return random.chance(this.scale.contests ?? 0) ? CONTESTED_SCHEDULES : [];
@@ -524,7 +531,9 @@ export class RunDrawer {
     if (!this.hasGuests || !plugin?.damagesFiles) return nemesis;
     const { without = [], posixDisk = false } = this.quarry;
     const damage = acceptedBy(plugin.options, random.pick(damageChoices(without, posixDisk)));
-    return { ...nemesis, options: { ...nemesis.options, ...damage } };
+    const own = nemesis.options.damage;
+    const kept = own !== undefined && { damage: without.includes(String(own)) ? 'none' : own };
+    return { ...nemesis, options: { ...nemesis.options, ...damage, ...kept } };
   }
 
   private drawSystemOptions(random: Random, { outrunsLog, favours }: Schedule, tempo: number): Record<string, string> {
