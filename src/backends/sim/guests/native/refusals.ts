@@ -27,5 +27,5 @@ const REFUSALS: readonly (Limit & { readonly pattern: RegExp })[] = [
 /** The refusal that this line of a log tells of. */
 export function refusalIn(line: string): Limit | undefined {
   const refusal = REFUSALS.find(({ pattern }) => pattern.test(line));
-  return refusal && { what: `${refusal.what}:\n${line}`, wayOut: refusal.wayOut };
+  return refusal && { what: `${refusal.what}. It logged: ${line}`, wayOut: refusal.wayOut };
 }

@@ -173,7 +173,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     });
 
     it.each([
-      ['ipv6', /^n1 needs IPv6.*\nipv6: Address family not supported/],
+      ['ipv6', /^n1 needs IPv6.*It logged: ipv6: Address family not supported/],
       ['/var/state', /^n1 wants to change a file of the machine/],
       ['/proc/vmstat', /^n1 needs a file in \/proc or \/sys/],
     ])('is not blamed if it ends because %s is refused, but for a later error', async (what, message) => {
