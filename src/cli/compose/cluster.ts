@@ -30,7 +30,10 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
     : likelyCluster(all.filter(({ service }) => staysUp(service, project)));
   if (members.length === 0 || members.length > MOST_NODES) {
     const wayOut = `Name the services of 1 to ${MOST_NODES} nodes with --services. The services are ${enumerated(names)}.`;
-    throw new AssayError('bad-file', `the compose file starts ${members.length} such containers`, wayOut);
+    const needsProfile =
+      !wanted && members.length === 0 && [...project.services.values()].some((each) => each.profiles);
+    const what = `the compose file starts ${members.length} such containers${needsProfile ? ' unless COMPOSE_PROFILES enables a profile' : ''}`;
+    throw new AssayError('bad-file', what, wayOut);
   }
   const bare = members.find(({ image }) => image === undefined);
   if (bare) {
@@ -75,9 +78,11 @@ function servicesOf(members: readonly Member[]): string {
 /**
  * Whether the service is long-running: `docker compose up` starts it, and no other service waits for it to complete.
  */
-function staysUp(name: string, { services }: Project): boolean {
+function staysUp(name: string, { services, profiles }: Project): boolean {
+  const own = services.get(name)?.profiles ?? [];
+  const isEnabled = own.length === 0 || profiles.some((each) => each === '*' || own.includes(each));
   const awaited = [...services.values()].map(({ depends_on }) => depends_on?.[name]?.condition);
-  return !services.get(name)?.profiles?.length && !awaited.includes('service_completed_successfully');
+  return isEnabled && !awaited.includes('service_completed_successfully');
 }
 
 function needs(member: Member, other: Member, { services }: Project): boolean {

@@ -12,6 +12,8 @@ import { readYaml } from './yaml-file.js';
 export interface Project {
   readonly name: string;
   readonly folder: string;
+  /** The profiles that `COMPOSE_PROFILES` enables. `*` stands for all. */
+  readonly profiles: readonly string[];
   /** Each service's `environment` includes the values from `env_file`, and has no null values. */
   readonly services: ReadonlyMap<string, Service>;
   readonly configs: Readonly<Record<string, Text>>;
@@ -29,6 +31,8 @@ type Shell = Readonly<Record<string, string | undefined>>;
 
 /** The names that Compose looks for in a folder, in its order. */
 const USUAL_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+
+const PROJECT_NAME = 'COMPOSE_PROJECT_NAME';
 
 function fileSchema(folder: string) {
   const path = pathSchema(folder);
@@ -57,8 +61,17 @@ function fileSchema(folder: string) {
 export function readProject(places: readonly string[], shell: Shell): Project {
   const files = places.flatMap(filesAt);
   const folder = dirname(files[0] as string);
-  const reader = new Reader(shell);
-  reader.readGroup(files, { folder });
+  const readAs = (name: string) => {
+    const reader = new Reader(shell, name);
+    reader.readGroup(files, { folder });
+    return reader;
+  };
+  const ofFolder = basename(folder)
+    .toLowerCase()
+    .replace(/[^a-z0-9_-]/g, '');
+  // The files may both set the project's name and use it as a variable, so they may have to be read again.
+  const first = readAs(ofFolder);
+  const reader = first.name === ofFolder ? first : readAs(first.name);
   if (reader.services.size === 0) {
     throw new AssayError(
       'bad-file',
@@ -66,13 +79,7 @@ export function readProject(places: readonly string[], shell: Shell): Project {
       'Name a compose file with the key `services`.',
     );
   }
-  const {
-    name = basename(folder)
-      .toLowerCase()
-      .replace(/[^a-z0-9_-]/g, ''),
-    ...read
-  } = reader;
-  return { ...read, name, folder };
+  return { ...reader, folder };
 }
 
 function filesAt(place: string): string[] {
@@ -105,7 +112,7 @@ interface Group {
 }
 
 class Reader {
-  name: string | undefined;
+  profiles: string[] = [];
   readonly services = new Map<string, Service>();
   readonly configs: Record<string, Text> = {};
   readonly secrets: Record<string, Text> = {};
@@ -113,19 +120,27 @@ class Reader {
   readonly missingFiles = new Map<string, string[]>();
   readonly #shell: Shell;
 
-  constructor(shell: Shell) {
+  /** @param name the project's name, unless the files or `COMPOSE_PROJECT_NAME` give one */
+  constructor(
+    shell: Shell,
+    public name: string,
+  ) {
     this.#shell = shell;
   }
 
   /** Reads files in order. Each overrides the earlier ones. */
   readGroup(files: readonly string[], group: Group): void {
     const { folder, above = [] } = group;
-    const variables = this.variablesOf(group);
+    const given = this.variablesOf(group);
+    const chosenName = given.get(PROJECT_NAME) || undefined;
+    const projectName = chosenName ?? this.name;
+    const variables = { ...given, get: (name: string) => (name === PROJECT_NAME ? projectName : given.get(name)) };
+    if (above.length === 0) this.profiles = (given.get('COMPOSE_PROFILES') ?? '').split(',').map((each) => each.trim());
     const services = new Map<string, Service>();
     for (const path of files) {
       if (above.includes(path)) throw new AssayError('bad-file', `${path} includes itself`, 'Correct its `include`.');
       const file = readFile(path, folder, variables);
-      if (above.length === 0) this.name = file.name ?? this.name;
+      if (above.length === 0) this.name = chosenName ?? file.name ?? this.name;
       Object.assign(this.configs, file.configs);
       Object.assign(this.secrets, file.secrets);
       for (const { path: paths, env_file: envFiles, project_directory } of file.include) {
@@ -195,6 +210,8 @@ function readFile(path: string, folder: string, variables: Variables) {
      */
     without(name: string, earlier: Service): Service {
       const left = structuredClone(earlier);
+      // A null command means that of the image.
+      for (const key of ['command', 'entrypoint'] as const) if (top.services?.[name]?.[key] === null) delete left[key];
       for (const [, , ...keys] of cleared.filter(([part, service]) => part === 'services' && service === name)) {
         const last = keys.pop();
         if (last === undefined) return {};

@@ -36,6 +36,27 @@ function chosen(services: Readonly<Record<string, object>>): string[] {
   return cluster(JSON.stringify({ services })).members.map(({ service }) => service);
 }
 
+describe('a project', () => {
+  const NAMED = 'services:\n  a:\n    image: i\n    command: ${COMPOSE_PROJECT_NAME}-a-1';
+
+  it('has the name that its variable or its file gives, also as a variable', () => {
+    expect(cluster(`name: p\n${NAMED}`).members).toMatchObject([{ command: ['p-a-1'], hostNames: ['a', 'p-a-1'] }]);
+    const { members } = cluster(`name: p\n${NAMED}`, { '.env': 'COMPOSE_PROJECT_NAME=q' });
+    expect(members).toMatchObject([{ command: ['q-a-1'], hostNames: ['a', 'q-a-1'] }]);
+  });
+
+  it('starts the services of the profiles that are enabled', () => {
+    const compose = 'services: { a: { image: i, profiles: [x] }, b: { image: i, profiles: [y] } }';
+    expect(cluster(compose, { '.env': 'COMPOSE_PROFILES=y,z' }).members).toMatchObject([{ service: 'b' }]);
+    expect(() => cluster(compose)).toThrow('unless COMPOSE_PROFILES enables a profile');
+  });
+
+  it("returns to the image's command with null", () => {
+    const compose = 'services: { a: { image: i, command: x }, b: { extends: a, command: null } }';
+    expect(cluster(compose).members).toMatchObject([{ command: ['x'] }, { command: [] }]);
+  });
+});
+
 describe('variables', () => {
   it.each([
     ['$A ${A}x $$A a$ b', '1 1x $A a$ b'],
