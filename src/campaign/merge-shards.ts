@@ -15,6 +15,7 @@ import type { ResultsStore } from '../results/store/results.js';
 import { SCHEDULE_FILE } from '../results/store/schedule-file.js';
 import type { SearchWarning } from '../results/store/strategy-states.js';
 import { sameFailure } from '../results/verdict/failure.js';
+import { addPlaces } from '../results/verdict/known.js';
 import { sumOfReadings } from '../results/verdict/read-messages.js';
 import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
@@ -131,6 +132,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     .sort((left, right) => left.firstRun - right.firstRun)) {
     const known = failures.find((each) => sameFailure(each, seen));
     if (known && known.after !== seen.after) delete known.after;
+    if (known) addPlaces(known, seen.places);
     if (known) known.runs += seen.runs;
     else failures.push(seen);
   }

@@ -1,5 +1,4 @@
 import { deleteResult } from '../results/store/clean-results.js';
-import type { KnownFailure } from '../results/store/known-failures.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import { causeAndHarm, type Failure, firstFailureOf, sameFailure } from '../results/verdict/failure.js';
@@ -62,11 +61,13 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   const once = { ...given, ...listeners, catalogue, limits, needsOnlyVerdict, dropReplayableTrace: true };
   const environment = request.twice ? await comparing(options, once) : once;
   const newIn = (record: RunRecord): RunRecord =>
-    known.length === 0 ? record : { ...record, checks: setAside(record.checks, known).checks };
+    known.length === 0 ? record : { ...record, checks: setAside(record.checks, known, judgesService).checks };
   // An exploration injects faults to expose the harm that a broken rule does, so it counts both the broken rule and the
-  // harm as failures. Other runs count only their first failure.
-  const failuresOf = (record: RunRecord): Failure[] =>
+  // harm as failures, once for all places. Other runs count only their first failure.
+  const placedIn = (record: RunRecord): Failure[] =>
     observes === 'moments' ? causeAndHarm(newIn(record)) : [firstFailureOf(newIn(record)) ?? []].flat();
+  const failuresOf = (record: RunRecord): Failure[] =>
+    observes === 'moments' ? withoutPlaces(placedIn(record)) : placedIn(record);
   const isExcused = (record: RunRecord): boolean => !judgesService && isOnlySlow(record);
   const isKept = (record: RunRecord): boolean => {
     if (keeps === 'never' || isExcused(record)) return false;
@@ -103,7 +104,8 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
     ...(request.number && { number: request.number }),
     ...(!judgesService && { judgesService }),
     failures: failuresOf(record),
-    ...(known.length > 0 && !isExcused(record) && apartFromKnown(record, known, title)),
+    ...(observes === 'moments' && { placed: placedIn(record) }),
+    ...(known.length > 0 && !isExcused(record) && apartFromKnown(record, request)),
     ...conclude(record),
   };
   if (isStored) return { ...summary, runId, record };
@@ -118,9 +120,13 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt };
 }
 
+function withoutPlaces(failures: readonly Failure[]): Failure[] {
+  return [...new Map(failures.map(({ rule, checker }) => [`${checker} ${rule}`, { rule, checker }])).values()];
+}
+
 /** The fields to override in the summary of a run that had known failures. */
-function apartFromKnown(record: RunRecord, list: readonly KnownFailure[], title: string) {
-  const { known, checks, after } = setAside(record.checks, list);
+function apartFromKnown(record: RunRecord, { known: list = [], judgesService, title }: RunRequest) {
+  const { known, checks, after } = setAside(record.checks, list, judgesService);
   if (known.length === 0) return {};
   const { failure, cause, headline } = summaryOfRun({ ...record, checks }, title, false);
   return failure ? { known, failure, cause, headline, ...(after && { after }) } : { known, isKnown: true };

@@ -22,6 +22,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly options: RunOptions;
   /** The failures that the campaign attributes to this run. */
   readonly failures: readonly Failure[];
+  /** In an exploration, whose `failures` have no places: the same failures with their places. */
+  readonly placed?: readonly Failure[];
   /** The known failures that occurred, as indexes into the request's list. */
   readonly known?: readonly number[];
   /** Present only if the run has a folder, or if the request has no `observes`. */

@@ -9,7 +9,10 @@ import { placeOfCrash } from './crash-place.js';
 
 export const CRASHES = 'crashes';
 
-/** Maximum number of crashes to list one by one. A server that cannot start may crash very often. */
+/**
+ * Maximum number of crashes to list one by one. A server that cannot start may crash very often. After these, up to as
+ * many more are listed if each is the first of its kind and place, so that a frequent crash does not hide another.
+ */
 const MAX_LISTED = 20;
 
 /**
@@ -87,7 +90,7 @@ class CrashChecker implements Checker {
     const [first] = own;
     if (first !== undefined) {
       const more = own.length > 1 ? ` (and ${count(own.length - 1, 'more crash', 'more crashes')})` : '';
-      const anomalies = own.slice(0, MAX_LISTED).map((crash) => this.anomalyOf(crash));
+      const anomalies = listed(own).map((crash) => this.anomalyOf(crash));
       return { ...base, verdict: 'invalid', summary: `${titleOf(first)}${more}.`, anomalies };
     }
     const [outside] = foreign;
@@ -115,7 +118,7 @@ class CrashChecker implements Checker {
   }
 
   private anomalyOf(crash: CrashEvent): Anomaly {
-    const { node, timeUs, cause } = crash;
+    const { node, timeUs } = crash;
     const log = [...crash.log, ...(crash.sampledStack ?? [])];
     const faults = [...this.faults.values()].filter(
       (fault) => fault.timeUs <= timeUs + NEAR_US && fault.toUs >= timeUs - NEAR_US,
@@ -123,7 +126,7 @@ class CrashChecker implements Checker {
     const place = placeOfCrash(crash);
     return {
       ...(place !== undefined && { place }),
-      kind: cause === 'panic' || cause === 'crash' ? 'panic' : 'unexpected-exit',
+      kind: kindOf(crash),
       title: titleOf(crash),
       story: [
         `Faults within ${NEAR_US / 1e6} s of the crash: ${faults.map(describeFault).join(', ') || 'none'}.`,
@@ -135,6 +138,21 @@ class CrashChecker implements Checker {
       toUs: timeUs,
     };
   }
+}
+
+function listed(all: readonly CrashEvent[]): CrashEvent[] {
+  const seen = new Set<string>();
+  const chosen = all.filter((crash, index) => {
+    const name = `${kindOf(crash)} ${placeOfCrash(crash)}`;
+    const isListed = index < MAX_LISTED || !seen.has(name);
+    seen.add(name);
+    return isListed;
+  });
+  return chosen.slice(0, 2 * MAX_LISTED);
+}
+
+function kindOf({ cause }: CrashEvent): string {
+  return cause === 'panic' || cause === 'crash' ? 'panic' : 'unexpected-exit';
 }
 
 function titleOf(crash: CrashEvent): string {

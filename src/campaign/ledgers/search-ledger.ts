@@ -6,6 +6,7 @@ import { type RunRecord, sequencesIn } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
 import { mayRepeat } from '../../results/verdict/doubt.js';
 import { type Failure, failureOf, nameOf, sameFailure } from '../../results/verdict/failure.js';
+import { addPlaces } from '../../results/verdict/known.js';
 import { readingOf, sumOfReadings } from '../../results/verdict/read-messages.js';
 import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
@@ -116,7 +117,7 @@ export class SearchLedger implements Ledger {
 
   private addFailure(
     seen: Failure,
-    { number, headline, after, reproduced, options, runId, replay, record: found }: RunSummary,
+    { number, headline, after, placed = [], reproduced, options, runId, replay, record: found }: RunSummary,
   ): void {
     const { record, environment } = this;
     const first = { firstRun: number ?? this.made(), afterMs: environment.elapsedMs() };
@@ -129,6 +130,10 @@ export class SearchLedger implements Ledger {
       ...(reproduced !== undefined && { reproduced }),
     };
     if (failure.after !== after) delete failure.after;
+    addPlaces(
+      failure,
+      placed.flatMap((each) => (sameFailure(seen, each) && each.place) || []),
+    );
     if (failure.runs++ === 0) record.failures = [...(record.failures ?? []), failure];
     // Test `isStored`, not the number of runs: an earlier search may have recorded this failure and been killed before
     // it stored the run.

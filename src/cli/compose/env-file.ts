@@ -1,5 +1,5 @@
-import { readText } from '../../backends/read-text.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { readText } from '../../core/reading/read-text.js';
 import { interpolate, type Variables } from './interpolation.js';
 
 const KEY = /[ \t]*(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t]*(?:([=:])[ \t]*|(?=\n|$))/uy;

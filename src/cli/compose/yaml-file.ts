@@ -1,7 +1,7 @@
 import { isNode, isPair, isScalar, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
 import type { z } from 'zod';
-import { readText } from '../../backends/read-text.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { readText } from '../../core/reading/read-text.js';
 import { interpolate, type Variables } from './interpolation.js';
 
 /** One compose file, with its anchors resolved and its variables replaced. */

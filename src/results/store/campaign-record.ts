@@ -52,6 +52,8 @@ export const foundFailureSchema = failureSchema.extend({
   headline: z.string(),
   /** The name of a known failure that preceded this one in each of its runs, if any. */
   after: z.string().optional(),
+  /** In an exploration, which counts a rule once for all places: the places at which it was broken. */
+  places: z.array(z.string()).optional(),
   /** Number of runs that ended with it. */
   runs: z.number().int().positive(),
   /** The number of the first such run, and the time that the search had taken by then. */

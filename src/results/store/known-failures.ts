@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { readText } from '../../core/reading/read-text.js';
 import { parseRecord } from './parse-record.js';
 import { failureSchema } from './schedule.js';
 
@@ -42,11 +42,20 @@ export interface KnownFailures {
 
 const WAY_OUT = `A campaign with a violation writes ${KNOWN_FILE}. Copy it, and give each entry a reason.`;
 
+/** Replaces comments and trailing commas with spaces, so that errors keep their positions. People edit this file by hand. */
+function asPlainJson(text: string): string {
+  const blanked = (match: string) => (match.startsWith('"') ? match : match.replace(/\S/g, ' '));
+  return text
+    .replace(/"(?:\\.|[^"\\\n])*"|\/\/.*|\/\*[\s\S]*?\*\//g, blanked)
+    .replace(/"(?:\\.|[^"\\\n])*"|,(?=\s*[\]}])/g, blanked);
+}
+
 /** @throws AssayError `bad-file` */
 export function readKnownFailures(file: string): KnownFailures {
+  const text = readText(file);
   let content: unknown;
   try {
-    content = parseRecord(readFileSync(file, 'utf8'));
+    content = parseRecord(asPlainJson(text));
   } catch (error) {
     throw new AssayError('bad-file', `${file} cannot be read as JSON: ${messageOf(error)}`, WAY_OUT, { cause: error });
   }

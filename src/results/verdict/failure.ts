@@ -37,7 +37,7 @@ export function failureIn({ checker, anomaly }: Finding): Failure {
 }
 
 /**
- * Up to three failures, without their places: the rule that was broken first, the worst violation that its checker
+ * Up to three failures: the rule that was broken first, the worst violation that its checker
  * found, and the first violation that clients saw.
  */
 export function causeAndHarm({ checks }: Pick<RunRecord, 'checks'>): Failure[] {
@@ -51,5 +51,5 @@ export function causeAndHarm({ checks }: Pick<RunRecord, 'checks'>): Failure[] {
       (each) =>
         each === cause || each === seen || (each.checker === cause.checker && each.anomaly.kind === worst?.kind),
     )
-    .map(({ checker, anomaly }) => ({ rule: anomaly.kind, checker }));
+    .map(failureIn);
 }

@@ -1,3 +1,4 @@
+import { CRASHES } from '../../checkers/crashes.js';
 import { JUDGED_BY, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
@@ -10,7 +11,7 @@ import { restsOnStatusAlone, STATUS_ALONE } from './status-alone.js';
 type Check = RunRecord['checks'][number];
 type Anomaly = Check['anomalies'][number];
 
-/** All anomalies of one kind that one checker found, reported as one. */
+/** All anomalies of one kind that one checker found, reported as one. Crashes must also have the same place. */
 export interface Finding {
   readonly checker: string;
   /** The earliest of them. */
@@ -29,9 +30,10 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
   const findings = checks.flatMap(({ checker, anomalies, facts }) => {
     const kinds = new Map<string, Anomaly[]>();
     for (const anomaly of anomalies) {
-      const alike = kinds.get(anomaly.kind);
+      const key = checker === CRASHES ? `${anomaly.kind} ${anomaly.place}` : anomaly.kind;
+      const alike = kinds.get(key);
       if (alike) alike.push(anomaly);
-      else kinds.set(anomaly.kind, [anomaly]);
+      else kinds.set(key, [anomaly]);
     }
     return [...kinds.values()].map((alike): Finding => {
       const [anomaly, ...others] = inTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];

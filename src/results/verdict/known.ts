@@ -2,12 +2,13 @@ import { CRASHES } from '../../checkers/crashes.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { Verdict } from '../../core/contracts/checker.js';
 import { count, grouped } from '../../core/kernel/count.js';
-import type { CampaignRecord } from '../store/campaign-record.js';
+import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import type { KnownFailure, KnownState } from '../store/known-failures.js';
 import type { RunRecord } from '../store/run-record.js';
 import { type Failure, failureOf, nameOf, sameFailure } from './failure.js';
 import { inTime } from './findings.js';
 import { judge, type Standard } from './judge.js';
+import { isOnlySlow } from './slow-service.js';
 import { byVerdict, runsIn, type Tally, tallyOf } from './tally.js';
 
 type Checks = RunRecord['checks'];
@@ -28,8 +29,10 @@ export interface SetAside {
  * After a known failure, its checker no longer knows the nodes' state, and service may suffer. Later findings of that
  * checker and of the service checkers therefore count as consequences. Every other violation stays, and so does every
  * other crash.
+ *
+ * @param judgesService false if the run excuses slow service. That also holds for slow service before a known failure.
  */
-export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAside {
+export function setAside(checks: Checks, list: readonly KnownFailure[], judgesService = true): SetAside {
   const all = checks.flatMap(({ checker, verdict, anomalies }) =>
     verdict === 'invalid' ? anomalies.map((anomaly) => ({ checker, anomaly })) : [],
   );
@@ -73,7 +76,8 @@ export function setAside(checks: Checks, list: readonly KnownFailure[]): SetAsid
     const kept = anomalies.filter((anomaly) => left.has(anomaly));
     return kept.length === 0 ? [] : [{ ...check, anomalies: kept }];
   });
-  return { known: [...known], checks: rest, after };
+  const isExcused = !judgesService && known.size > 0 && isOnlySlow({ verdict: 'invalid', checks: rest });
+  return { known: [...known], checks: rest.filter(({ verdict }) => !isExcused || verdict !== 'invalid'), after };
 }
 
 /** The verdict without the runs that had only known failures. It is unknown if no other run is left. */
@@ -107,6 +111,11 @@ export function describeKnown(entry: KnownState['failures'][number], campaign: C
   return `${name} did not occur in ${count(runsIn(tallyOf(campaign)), 'run')}; if it is fixed, remove it from the file`;
 }
 
+/** Records places of an exploration's failure. An entry for `--known` matches only with its place. */
+export function addPlaces(failure: FoundFailure, places: readonly string[] = []): void {
+  if (places.length > 0) failure.places = [...new Set([...(failure.places ?? []), ...places])].sort();
+}
+
 /**
  * The entries to offer for `--known`: the known failures, plus an entry without a reason for each new one. Empty if
  * there is no new one.
@@ -115,8 +124,9 @@ export function offeredEntries({ known, failures = [], runs }: CampaignRecord): 
   const listed = runs.flatMap(({ failure, after, headline, isKnown }) =>
     failure && !isKnown ? [{ ...failure, after, headline }] : [],
   );
+  const placed = failures.flatMap((failure) => failure.places?.map((place) => ({ ...failure, place })) ?? failure);
   const offered = new Map<string, KnownFailure>();
-  for (const { after, headline, ...found } of [...failures, ...listed]) {
+  for (const { after, headline, ...found } of [...placed, ...listed]) {
     const entry = { ...failureOf(found), ...(after && { after }) };
     const key = JSON.stringify(entry);
     if (!offered.has(key)) offered.set(key, { ...entry, reason: '', example: headline });

@@ -3,16 +3,21 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Campaign } from '../../../src/campaign/campaign-files.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import { crashes } from '../../../src/checkers/crashes.js';
 import { exitCodeOfCampaign } from '../../../src/cli/exit-codes.js';
 import { printCampaign } from '../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../src/cli/session.js';
 import { KNOWN_FILE, type KnownFailures, readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
+import { findingOf } from '../../../src/results/verdict/failure.js';
 import { setAside } from '../../../src/results/verdict/known.js';
 import { type Ending, imaginaryPool } from '../../support/campaign-runs.js';
-import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { temporaryFolder } from '../../support/program.js';
+import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
 
 const FORGETFUL = { system: 'raft', systemOptions: { mutant: 'persist-nothing' }, nodes: 3, seed: 1 };
 
@@ -82,6 +87,21 @@ describe('known failures', () => {
     expect(certificate).toMatchObject({ verdict: 'invalid' });
     expect(printed(campaign)).toContain('The certificate is invalid.');
   });
+
+  it('that an exploration offers have their places, and so match its next runs', async () => {
+    const environment = await smallEnvironment({ runs: 1, pool: new RunPool(0, await smallCatalogue()) });
+    const known = accepted(await explore(FORGETFUL, environment));
+    const { record } = await explore(FORGETFUL, { ...environment, known });
+    expect(record.known?.failures[0]).toMatchObject({ place: expect.any(String), runs: 1 });
+  });
+
+  it.each(['utf8', 'utf16le'] as const)('are read as people save them, in %s', (encoding) => {
+    const file = join(temporaryFolder(), KNOWN_FILE);
+    const reason = 'see https://example.org/1 /* or "2",] */';
+    const entry = `{ "rule": "panic", "checker": "crashes", /* why: */ "reason": ${JSON.stringify(reason)}, }`;
+    writeFileSync(file, `\uFEFF{ "failures": [\r\n${entry},\r\n// { "rule": "mended }\r\n] }\r\n`, encoding);
+    expect(readKnownFailures(file).failures).toEqual([{ ...OLD, reason }]);
+  });
 });
 
 describe('a run with a known failure', () => {
@@ -92,12 +112,12 @@ describe('a run with a known failure', () => {
    * Sets aside the known failures among these anomalies, which happen in this order. Returns those that are left, and
    * `after`.
    */
-  function newIn(seen: Seen[], list = [KNOWN as KnownFailures['failures'][number]]) {
+  function newIn(seen: Seen[], list = [KNOWN as KnownFailures['failures'][number]], judgesService = true) {
     const checks = seen.map(([checker, kind, place], fromUs): RunRecord['checks'][number] => ({
       ...{ checker, verdict: 'invalid', summary: '', facts: {} },
       anomalies: [{ kind, ...(place && { place }), title: '', story: [], operations: [], fromUs }],
     }));
-    const { checks: left, after } = setAside(checks, list);
+    const { checks: left, after } = setAside(checks, list, judgesService);
     return [left.flatMap(({ anomalies }) => anomalies.map(({ kind, place }) => place ?? kind)), after];
   }
   const PANIC: Seen = ['crashes', 'panic', 'apply'];
@@ -108,6 +128,20 @@ describe('a run with a known failure', () => {
     const seen: Seen[] = [PANIC, OUTAGE, ['crashes', 'panic', 'vote'], STALE];
     expect(newIn(seen)).toEqual([['vote', 'stale-read'], 'panic at apply']);
     expect(newIn([OUTAGE, PANIC])).toEqual([['lagging'], undefined]);
+  });
+
+  it('keeps its excuse for slow service', () => {
+    expect(newIn([OUTAGE, PANIC], [KNOWN], false)[0]).toEqual([]);
+    expect(newIn([OUTAGE, PANIC, STALE], [KNOWN], false)[0]).toContain('stale-read');
+  });
+
+  it('shows another crash after a hundred known ones, and shrinking can find it', async () => {
+    const checker = crashes();
+    for (const [timeUs, reason] of [...Array<string>(100).fill('apply'), 'vote'].entries())
+      checker.observe({ kind: 'crash', timeUs, node: 'n1', cause: 'panic', log: [], reason });
+    const checks = [await checker.conclude(1000)] as RunRecord['checks'];
+    expect(setAside(checks, [KNOWN]).checks).toMatchObject([{ anomalies: [{ place: 'vote' }] }]);
+    expect(findingOf(checks, { ...OLD, place: 'vote' })?.anomaly.fromUs).toBe(100);
   });
 
   it('has a harm that is known only after its cause', () => {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { AssayError, messageOf } from '../core/kernel/errors.js';
+import { AssayError, messageOf } from '../kernel/errors.js';
 
 const MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readText } from '../../../src/backends/read-text.js';
-import { temporaryFolder } from '../../support/program.js';
+import { readText } from '../../../../src/core/reading/read-text.js';
+import { temporaryFolder } from '../../../support/program.js';
 
 const TEXT = '{"type": "wähle"}\r\n';
 
