@@ -16,6 +16,7 @@ export async function checkEvents(
     for (const checker of checkers) {
       if (checker.reads === stream) checker.observe(event);
       else if (event.kind === 'fault') checker.afterFault?.(event);
+      if (stream === 'history') checker.observeHistory?.(event);
     }
   }
   const results: CheckResult[] = [];

@@ -166,6 +166,8 @@ export interface Checker {
    * with the trace events.
    */
   afterFault?(event: FaultEvent): void;
+  /** For a checker that reads the trace: called with each event of the history, likewise not synchronized. */
+  readonly observeHistory?: ((event: RunEvent) => void) | undefined;
   /**
    * Called once, after the last event.
    *

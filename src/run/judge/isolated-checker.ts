@@ -22,6 +22,7 @@ export class IsolatedChecker implements Checker {
   readonly reads: Checker['reads'];
   readonly isSafety: Checker['isSafety'];
   readonly hasViolation: Checker['hasViolation'];
+  readonly observeHistory: Checker['observeHistory'];
   private failure: unknown;
   private readonly memory = watchNodeMemory();
   private events = 0;
@@ -35,6 +36,7 @@ export class IsolatedChecker implements Checker {
     this.reads = checker.reads;
     this.isSafety = checker.isSafety;
     this.hasViolation = checker.hasViolation?.bind(checker);
+    this.observeHistory = checker.observeHistory?.bind(checker);
   }
 
   observe(event: RunEvent): void {

@@ -55,6 +55,7 @@ export class Recorder {
     for (const observer of this.options.observers) observer.observe(event);
     for (const checker of this.historyCheckers) checker.observe(event);
     if (event.kind === 'fault') for (const checker of this.traceCheckers) checker.afterFault?.(event);
+    for (const checker of this.traceCheckers) checker.observeHistory?.(event);
     this.write(event, this.history);
   }
 

@@ -9,6 +9,7 @@ import {
   checkersOf,
   type NamedSpecification,
   ownStepsOf,
+  recordsAllSteps,
   requireSpecification,
   specificationName,
 } from './named-specification.js';
@@ -65,7 +66,7 @@ export function withSpecification<Schema extends OptionsSchema>(flat: System<Sch
     const checkers = checkersOf(chosen, context, flat.name);
     const judges = nodeTraitsOf(flat).hosted
       ? checkers
-      : checkers.map((each) => ofWrittenSteps(each, specificationName(chosen)));
+      : checkers.map((each) => ofWrittenSteps(each, specificationName(chosen), recordsAllSteps(chosen)));
     return [...judges, ...(given?.call(flat, context) ?? [])];
   };
   GIVEN.set(traceCheckers, given as System['traceCheckers'] | undefined);

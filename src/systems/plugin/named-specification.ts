@@ -70,6 +70,11 @@ export function specificationName(named: NamedSpecification): string {
   return isOwn(named) ? nameOf(named) : typeof named === 'string' ? named : named.name;
 }
 
+/** Whether the specification is built in, and the nodes claim to record every step of each kind that they record. */
+export function recordsAllSteps(named: NamedSpecification): boolean {
+  return !isQuint(named) && !isOwn(named) && Object(named).recorded === undefined;
+}
+
 /** How to describe the steps of a user's own specification. Undefined for a built-in one. */
 export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
   if (isQuint(named)) return quintSteps(named);

@@ -6,6 +6,7 @@ const { ASSAY_TRACE, AT_START = '', AT_WRITE = '' } = process.env;
 const record = (text) => ASSAY_TRACE && appendFileSync(ASSAY_TRACE, text);
 const registers = existsSync('registers') ? JSON.parse(readFileSync('registers', 'utf8')) : {};
 record(AT_START);
+if (process.env.ROTATES) renameSync(ASSAY_TRACE, `${ASSAY_TRACE}.1`);
 
 createServer(async (request, response) => {
   let body = '';

@@ -32,7 +32,7 @@ async function runOf(system: System, options: Partial<RunOptions> = {}) {
 
 function recording(
   specification: NamedSpecification | undefined,
-  env: { AT_START?: string; AT_WRITE?: string },
+  env: { AT_START?: string; AT_WRITE?: string; ROTATES?: string },
 ): System {
   return defineSystem({
     ...{ name: 'recording', description: '', options: z.object({}), offers: ['read', 'write'], defaultNodes: 1 },
@@ -120,6 +120,18 @@ describe('the steps that a guest writes to its file', () => {
     expect((await runOf(recording(undefined, WRITES))).trace).toEqual([]);
   });
 
+  it('are missed if the node replaces the file', async () => {
+    const AT_START = '{"name":"Write","value":1}\n';
+    const { checks } = await runOf(recording(bounded(5), { ...WRITES, AT_START, ROTATES: 'yes' }));
+    expect(checks).toMatchObject([{ verdict: 'unknown', summary: expect.stringContaining('it replaced the file') }]);
+  });
+
+  it('are missed if writes succeed after the last one', async () => {
+    const AT_START = '{"name":"BecomeLeader","term":1}\n{"name":"AdvanceCommit","commitIndex":1}\n';
+    const { checks } = await runOf(recording('raft', { AT_START }));
+    expect(checks).toMatchObject([{ verdict: 'unknown', summary: expect.stringContaining('later writes succeeded') }]);
+  });
+
   it('are judged by raft-partial if some are missing, and the result names these', async () => {
     const AT_START = '{"name":"BecomeCandidate","term":1}\n{"name":"BecomeLeader","term":1}\n';
     const { record, checks } = await runOf(recording('raft', { AT_START }));
@@ -150,9 +162,18 @@ describe.skipIf(await lacksGo())('a Raft in Go', () => {
 
   it('is a Raft of the specification, although it syncs its term before it votes', async () => {
     const nemeses = ['partition', 'kill', 'power'].map((name) => ({ name, options: { interval: '1s' } }));
-    const { record, checks } = await runOf(goRaft, { nemeses, timeLimitMs: 8000, rate: 10 });
+    const { record, checks, trace } = await runOf(goRaft, { nemeses, timeLimitMs: 8000, rate: 10 });
     expect(checks.map(({ verdict, summary }) => (verdict === 'valid' ? verdict : summary))).toEqual(['valid', 'valid']);
     expect(record.narrative).toContain('The specification raft was executed.');
+
+    const context = { nodes: ['n1', 'n2', 'n3'], options: goRaft.options.parse({}), inOrder: true };
+    for (const checker of goRaft.traceCheckers(context)) {
+      for (const step of trace) if (step.node !== 'n2' || step.timeUs < 3e6) checker.observe(step);
+      expect(await checker.conclude(10_000)).toMatchObject({
+        verdict: 'unknown',
+        summary: expect.stringContaining('the last step of n2'),
+      });
+    }
   });
 
   it('is refused at the vote for a stale candidate, by both specifications', async () => {

@@ -87,6 +87,7 @@ export class GuestNode extends SimNode {
   private startedUs: Micros = 0;
   private hasServed = false;
   private mayLeave = false;
+  private outlet: Outlet | undefined;
   private outputs: Readonly<Record<'stdout' | 'stderr', LineSplitter>> | undefined;
 
   constructor(
@@ -120,10 +121,11 @@ export class GuestNode extends SimNode {
       stderr: new LineSplitter(MOST_LINE_BYTES, toLog),
     };
     this.outputs = outputs;
+    this.outlet = this.stepsOutlet();
     this.process = new GuestProcess({
       ...launch,
       env: { ...launch.env, ...stepsVariable(options.system) },
-      outlet: this.stepsOutlet(),
+      outlet: this.outlet,
       world,
       tcp,
       host,
@@ -218,7 +220,17 @@ export class GuestNode extends SimNode {
     this.process?.kill();
     this.process = undefined;
     this.outputs?.stderr.finish();
+    this.closeOutlet();
     this.role.ended?.(this.id);
+  }
+
+  /** Reports steps that were lost because the process wrote them to another file of the same name. */
+  closeOutlet(): void {
+    const { outlet, disk, cluster, id } = this;
+    this.outlet = undefined;
+    const file = outlet && disk.system.files().find(([path]) => path === STEPS_FILE)?.[1];
+    if (file && file.current.size > 0)
+      cluster.steps?.fail(id, cluster.world.nowUs, 'it replaced the file; open it for appending');
   }
 
   private stepsOutlet(): Outlet | undefined {

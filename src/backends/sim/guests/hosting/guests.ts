@@ -72,6 +72,7 @@ export class Guests implements Population {
   }
 
   handOverLogs(): void {
+    for (const node of this.nodes.values()) node.closeOutlet();
     this.cluster.steps?.flush();
     const { folder, onLog, onDataFiles } = this.surroundings.options;
     for (const [id, { log }] of this.nodes) {
