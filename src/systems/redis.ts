@@ -1,5 +1,5 @@
 import { defineSystem, flag, LEADER_WORDS, type NodeId, z } from 'assay/plugin';
-import { connect, redisClient, roleOf } from './redis/client.js';
+import { connect, redisClient, roleOf, untilInSync } from './redis/client.js';
 import { WATCHDOG } from './redis/watchdog.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
@@ -35,11 +35,17 @@ type Options = z.output<typeof optionsSchema>;
 
 const failoverOf = ({ failover, sentinel }: Options) => (sentinel || failover !== 'sentinel' ? failover : 'none');
 
+/** It names all replicas and Sentinels. A new Sentinel would need up to 10 s to find them, and could not fail over until then. */
 function sentinelConfig(id: NodeId, nodes: readonly NodeId[]): string {
+  const runId = (node: NodeId) => String(nodes.indexOf(node) + 1).padStart(40, '0');
+  const others = nodes.filter((node) => node !== id);
   return [
     `port ${SENTINEL_PORT}\nbind 0.0.0.0\nprotected-mode no\ndir /tmp\nsentinel announce-ip ${id}`,
     `sentinel resolve-hostnames yes\nsentinel announce-hostnames yes`,
     `sentinel monitor assay n1 ${PORT} ${Math.floor(nodes.length / 2) + 1}`,
+    `sentinel myid ${runId(id)}`,
+    ...nodes.slice(1).map((node) => `sentinel known-replica assay ${node} ${PORT}`),
+    ...others.map((node) => `sentinel known-sentinel assay ${node} ${SENTINEL_PORT} ${runId(node)}`),
     `sentinel down-after-milliseconds assay 1000\nsentinel failover-timeout assay 3000\n`,
   ].join('\n');
 }
@@ -65,7 +71,7 @@ export default defineSystem({
       const parsed = optionsSchema.parse(options);
       const redis = [
         `port ${PORT}\nbind 0.0.0.0\nprotected-mode no\ndir /assay/data\nappendonly yes\nappendfsync ${parsed.appendfsync}`,
-        `replica-announce-ip ${id}\nmin-replicas-to-write ${parsed.replicas}\nrepl-timeout 5`,
+        `replica-announce-ip ${id}\nmin-replicas-to-write ${parsed.replicas}\nrepl-timeout 5\nrepl-diskless-sync-delay 0`,
         id === 'n1' ? '' : `replicaof n1 ${PORT}\n`,
       ];
       const common = { command: ['redis-server', '/assay/data/redis.conf'] };
@@ -99,6 +105,12 @@ export default defineSystem({
   },
   limits: {
     ignores: ({ failover }) => ({ sentinel: failover !== 'sentinel' && `--failover is ${failover}` }),
+  },
+  administration: {
+    // Sentinel promotes no replica that has never had the master's data.
+    async setUp({ nodes, address, clock }) {
+      for (const node of nodes) await untilInSync(address(node), clock);
+    },
   },
   observation: {
     words: { ...LEADER_WORDS, leader: 'master', follower: 'replica', term: 'epoch', change: 'failover' },

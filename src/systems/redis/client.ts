@@ -1,11 +1,14 @@
 import {
+  type Address,
   attempt,
   type Client,
   type ClientContext,
+  type Clock,
   connectedClient,
   type NodeId,
   type Operation,
   outcomes,
+  sleep,
 } from 'assay/plugin';
 import type { Redis } from 'ioredis';
 import { clientLibrary } from '../shared/client-library.js';
@@ -27,6 +30,8 @@ return 'done'`;
 /** Errors with which a server refuses a script before it runs (src/script.c and src/server.c of 7.0). */
 const SURELY_NOT = ['READONLY', 'LOADING', 'MASTERDOWN', 'NOREPLICAS', 'MISCONF'];
 
+const ASK_AGAIN_US = 100_000;
+
 interface Options {
   /** Number of replicas that must have an update before it counts. */
   readonly wait: number;
@@ -34,7 +39,7 @@ interface Options {
   readonly staysLocal: boolean;
 }
 
-export async function connect(address: { readonly host: string; readonly port: number }): Promise<Redis> {
+export async function connect(address: Address): Promise<Redis> {
   const { Redis } = await clientLibrary('ioredis', () => import('ioredis'));
   const redis = new Redis({ ...address, lazyConnect: true, retryStrategy: () => null, commandTimeout: 5000 });
   redis.on('error', () => undefined);
@@ -46,6 +51,16 @@ export async function connect(address: { readonly host: string; readonly port: n
 export async function roleOf(redis: Redis): Promise<{ isMaster: boolean; master: string | undefined } | undefined> {
   const role = (await redis.role().catch(() => undefined)) as [string, string] | undefined;
   return role && { isMaster: role[0] === 'master', master: role[0] === 'master' ? undefined : role[1] };
+}
+
+/** Waits until the node is a master, or a replica that has its master's data. */
+export async function untilInSync(address: Address, clock: Clock): Promise<void> {
+  const redis = await connect(address);
+  try {
+    while ((await redis.info('replication')).includes('master_link_status:down')) await sleep(clock, ASK_AGAIN_US);
+  } finally {
+    redis.disconnect();
+  }
 }
 
 export function redisClient(context: ClientContext<unknown>, { wait, staysLocal }: Options): Client {
