@@ -12,6 +12,7 @@ import { descriptionOf, stampOf } from './description.js';
 import { machineRoot } from './machine-root.js';
 import type { Root } from './root.js';
 import { unpack } from './unpack.js';
+import { usersOf } from './users.js';
 
 interface Wanted {
   readonly system: string;
@@ -120,6 +121,7 @@ async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted)
 }
 
 function rootOf(build: Build, { root: folder, digest, ...settings }: CachedImage): Root {
+  const texts = usersOf(folder);
   return {
     ...settings,
     folder,
@@ -130,7 +132,7 @@ function rootOf(build: Build, { root: folder, digest, ...settings }: CachedImage
       facts: { processor: describeProcessor() },
       start(machine) {
         const { args, env } = machine;
-        const launch = { file: args[0] ?? '', args, env, shared: [], image: folder, folder: env.PWD as string };
+        const launch = { file: args[0] ?? '', args, env, shared: [], image: folder, texts, folder: env.PWD as string };
         return new NativeProcess(build, launch, machine);
       },
     },

@@ -19,6 +19,8 @@ export interface Launch {
   readonly mounted?: Readonly<Record<string, string>>;
   /** The folder of an unpacked image, whose files the program sees instead of the host's. */
   readonly image?: string | undefined;
+  /** Texts in place of the usual system files, such as /etc/passwd. */
+  readonly texts?: Readonly<Record<string, string>>;
   /** The working directory. Default: the machine's `folder`. */
   readonly folder?: string;
 }

@@ -49,7 +49,7 @@ export class NativeProcess implements Guest {
     this.mirror = new Mirror(kernel.files, wire);
     this.sockets = new Sockets(kernel.streams, wire, address);
     this.mirror.restore();
-    for (const file of Object.entries(systemFiles(name, kernel.streams.addresses)))
+    for (const file of Object.entries({ ...systemFiles(name, kernel.streams.addresses), ...launch.texts }))
       wire.send('PUT_TEXT', { bytes: joined(...file) });
     for (const path of launch.shared) wire.send('SHARE', { bytes: joined(path, path) });
     for (const paths of Object.entries(launch.mounted ?? {})) wire.send('SHARE', { bytes: joined(...paths) });

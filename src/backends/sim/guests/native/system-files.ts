@@ -1,3 +1,8 @@
+export const OWN_USERS = {
+  '/etc/passwd': 'root:x:0:0::/root:/bin/sh\nassay:x:1000:1000::/assay/data:/bin/sh\n',
+  '/etc/group': 'root:x:0:\nassay:x:1000:\n',
+} as const;
+
 /**
  * Fixed contents for the files from which a program learns about its machine, by path. The real files differ between
  * machines and over time, which would break replays.
@@ -9,8 +14,7 @@ export function systemFiles(name: string, addresses: ReadonlyMap<string, string>
     '/etc/hosts': `127.0.0.1 localhost\n${hosts.join('')}`,
     '/etc/resolv.conf': '',
     '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files\n',
-    '/etc/passwd': 'root:x:0:0::/root:/bin/sh\nassay:x:1000:1000::/assay/data:/bin/sh\n',
-    '/etc/group': 'root:x:0:\nassay:x:1000:\n',
+    ...OWN_USERS,
     '/proc/cpuinfo': 'processor\t: 0\nphysical id\t: 0\ncore id\t\t: 0\ncpu cores\t: 1\n\n',
     '/proc/loadavg': '0.00 0.00 0.00 1/1 1\n',
     '/proc/meminfo': 'MemTotal: 4194304 kB\nMemFree: 3145728 kB\nMemAvailable: 3145728 kB\n',

@@ -102,9 +102,12 @@ const Rule RULES[CALL_NUMBERS] = {
   RETURN(removexattr, -EOPNOTSUPP), RETURN(lremovexattr, -EOPNOTSUPP), RETURN(fremovexattr, -EOPNOTSUPP),
   RETURN(name_to_handle_at, -EOPNOTSUPP),
 
+  // There is only one group. A program calls this when it gives up the rights of root.
+  RETURN(setgroups, 0),
+
   // These fail as for an unprivileged user.
   RETURN(mount, -EPERM), RETURN(umount2, -EPERM), RETURN(pivot_root, -EPERM), RETURN(chroot, -EPERM),
-  RETURN(unshare, -EPERM), RETURN(setns, -EPERM), RETURN(ptrace, -EPERM), RETURN(setgroups, -EPERM),
+  RETURN(unshare, -EPERM), RETURN(setns, -EPERM), RETURN(ptrace, -EPERM),
   RETURN(sethostname, -EPERM), RETURN(setdomainname, -EPERM), RETURN(settimeofday, -EPERM),
   RETURN(clock_settime, -EPERM), RETURN(adjtimex, -EPERM), RETURN(clock_adjtime, -EPERM),
   RETURN(sched_setscheduler, -EPERM), RETURN(sched_setparam, -EPERM), RETURN(sched_setattr, -EPERM),
