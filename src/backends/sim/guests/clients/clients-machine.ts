@@ -59,7 +59,7 @@ export class ClientsMachine implements Machine {
   constructor(private readonly context: Context) {
     const { world, tcp, random } = context;
     const disk = new SimDisk(world, random.fork('disk'));
-    for (const folder of [DATA_FOLDER, '/tmp']) disk.system.putFolder(folder, 0);
+    disk.system.putFolder(DATA_FOLDER, 0);
     this.env = context.env;
     this.random = random;
     this.time = new ProcessTime(world, { deliver: (event) => event.handle() }, () => this.turn());

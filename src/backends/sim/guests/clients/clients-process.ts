@@ -13,6 +13,7 @@ import { packageFolder, runsFromSource } from '../../../package-files.js';
 import type { Halt } from '../guest.js';
 import { limitMetBy } from '../hosting/guest-crash.js';
 import { GuestLog } from '../hosting/guest-log.js';
+import { DATA_FOLDER } from '../hosting/guest-process.js';
 import type { RoleContext } from '../hosting/guest-role.js';
 import type { Build } from '../native/build.js';
 import { launchOf } from '../native/launch.js';
@@ -146,10 +147,11 @@ export class ClientsProcess {
     const command = { name: 'node', file: process.execPath, binary: process.execPath, args };
     this.machine = new ClientsMachine({
       ...{ world, clock, tcp, random: options.random.fork('clients process') },
-      env: { ...env, TMPDIR: '/tmp', UV_THREADPOOL_SIZE: '1' },
+      env: { ...env, TMPDIR: DATA_FOLDER, UV_THREADPOOL_SIZE: '1' },
       start(machine) {
         const launch = launchOf(command, machine);
-        const shared = [...launch.shared, ...hiddenFolders(file)];
+        // An adapter may read any file, such as a server's configuration.
+        const shared = ['/tmp', ...launch.shared, ...hiddenFolders(file)];
         return new NativeProcess(supervisor, { ...launch, shared, folder: process.cwd() }, machine);
       },
       onOutput: (to, bytes) => outputs[to].push(bytes, Number.POSITIVE_INFINITY),
@@ -191,13 +193,13 @@ export class ClientsProcess {
 }
 
 /**
- * The folders under /tmp and /run that the process needs but would not see, because it has its own /tmp and /run: the
- * current folder, and package folders, including those behind symbolic links.
+ * The folders under /run that the process needs but would not see: the current folder, and package folders, including those
+ * behind symbolic links.
  */
 function hiddenFolders({ path }: AdapterFile): string[] {
   const folders = [dirname(path), packageFolder()].flatMap(
     (folder) => createRequire(`${folder}/`).resolve.paths('any') ?? [],
   );
   const packages = folders.filter((folder) => existsSync(folder)).flatMap((folder) => [folder, realpathSync(folder)]);
-  return [process.cwd(), ...packages].filter((each) => /^\/(tmp|run)\/./.test(each));
+  return [process.cwd(), ...packages].filter((each) => each.startsWith('/run/'));
 }
