@@ -1,12 +1,15 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
+import { simBackend } from '../../src/backends/sim/backend.js';
 import type { System } from '../../src/core/contracts/system.js';
 import { Random } from '../../src/core/kernel/random.js';
 import etcd from '../../src/systems/etcd.js';
 import { listEverything, removeImagesOf } from '../support/docker.js';
 import { answerOf, startWith, systemOf, THEIRS, theirImage, under } from '../support/named-images.js';
+import { lacksSupervisor } from '../support/native.js';
 import { lacksDocker } from '../support/requirements.js';
+import { runInSimulator } from '../support/run-in-docker.js';
 
 /** `/synced` and `/unsynced` append their name to a file. Other paths describe the server. */
 const SERVER = `
@@ -23,7 +26,10 @@ require('node:http').createServer(({ url }, response) => {
     error = code;
   }
   const log = fs.readFileSync('/data/log', 'utf8');
-  const mayMount = (BigInt('0x' + /CapBnd:\\s*(\\w+)/.exec(fs.readFileSync('/proc/self/status'))[1]) >> 21n & 1n) === 1n;
+  let mayMount;
+  try {
+    mayMount = (BigInt('0x' + /CapBnd:\\s*(\\w+)/.exec(fs.readFileSync('/proc/self/status'))[1]) >> 21n & 1n) === 1n;
+  } catch {} // The simulator has no such file.
   const facts = { log, error, mayMount, uid: process.getuid(), env: process.env, now: Date.now(), tookMs: performance.now() - began };
   response.setHeader('content-type', 'application/json').end(JSON.stringify(facts));
 }).listen(8080);
@@ -57,6 +63,8 @@ USER nonroot
 ENTRYPOINT ["/etcd"]`;
 
 const nodes = ['n1'];
+
+const noSupervisor = await lacksSupervisor();
 
 describe.skipIf(await lacksDocker())('an unmodified image that an adapter names', () => {
   const engine = new Engine();
@@ -94,6 +102,23 @@ describe.skipIf(await lacksDocker())('an unmodified image that an adapter names'
       expect(await ask()).toMatchObject({ log });
     }
     expect(await listEverything(engine.docker)).toEqual(before);
+  });
+
+  it.skipIf(noSupervisor)('runs in the simulator, although its entry point changes the user', async () => {
+    const name = await theirImage(DATABASE, { 'server.js': SERVER, entrypoint: ENTRYPOINT });
+    await using cluster = await startWith(systemOf(name), {}, simBackend);
+    await cluster.run(async () => {
+      expect(await answerOf(cluster, '/synced')).toMatchObject({ uid: 1000, env: { 'discovery.type': 'single' } });
+      await under(cluster, { kind: 'power', nodes });
+      expect(await answerOf(cluster, '/')).toMatchObject({ log: 'from the image/synced' });
+    });
+  });
+
+  it.skipIf(noSupervisor)('needs no shell in the simulator, where etcd gets a new member', async () => {
+    const faults = ['--nemesis', 'membership:interval=1s,rounds=1', '--time-limit', '8s', '--rate', '10'];
+    const { counts, checks } = await runInSimulator(['etcd', '--image', await theirImage(DISTROLESS), ...faults]);
+    expect(Object.values(counts.faults)).toContainEqual(expect.objectContaining({ confirmed: 1 }));
+    expect(checks.find(({ checker }) => checker === 'linearizability')?.verdict).toBe('valid');
   });
 
   it('needs no shell, keeps its user, and gets no clock jump that its server would not see', async () => {

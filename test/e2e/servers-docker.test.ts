@@ -10,9 +10,12 @@ import nats from '../../src/systems/nats.js';
 import pysyncobj from '../../src/systems/pysyncobj.js';
 import redis from '../../src/systems/redis.js';
 import zookeeper from '../../src/systems/zookeeper.js';
+import { lacksSupervisor } from '../support/native.js';
 import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
-import { runInDocker } from '../support/run-in-docker.js';
+import { runInDocker, runInSimulator } from '../support/run-in-docker.js';
+
+const noSupervisor = await lacksSupervisor();
 
 describe.skipIf(await lacksDocker())('a real server', () => {
   // Build all images in parallel, because a build mostly waits for downloads.
@@ -25,6 +28,13 @@ describe.skipIf(await lacksDocker())('a real server', () => {
     const args = [system, '--nodes', '3', '--nemesis', 'none', '--rate', '30', '--time-limit', '2'];
     const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args));
     expect(verdict, narrative.join(' ')).toBe('valid');
+  });
+
+  it.skipIf(noSupervisor)('redis fails over in the first seconds of a simulated run', async () => {
+    const kill = ['--nemesis', 'kill:target=leader,interval=0s,duration=5s,rounds=1'];
+    const { counts } = await runInSimulator(['redis', ...kill, '--time-limit', '5s', '--rate', '20']);
+    expect(counts.leaderChanges).toBeGreaterThan(0);
+    expect(counts.okDuringFaults).toBeGreaterThan(0);
   });
 
   it.each([nats, zookeeper] as System[])(

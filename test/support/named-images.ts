@@ -36,8 +36,12 @@ export function systemOf(name: string, more: Partial<ContainerNode> = {}): Syste
   } as System;
 }
 
-export function startWith(system: System, more: Partial<ClusterOptions> = {}): Promise<Cluster> {
-  return dockerBackend.start({
+export function startWith(
+  system: System,
+  more: Partial<ClusterOptions> = {},
+  backend = dockerBackend,
+): Promise<Cluster> {
+  return backend.start({
     system,
     systemOptions: system.options.parse({}),
     nodes: ['n1'],

@@ -5,12 +5,17 @@ import { assay, temporaryFolder } from './program.js';
 const EXIT_CODES = { valid: 0, invalid: 1, unknown: 2 };
 
 /** Runs `assay run` in containers, expects the exit code of its verdict, and returns its record. */
-export async function runInDocker(
-  seed: number,
-  args: readonly string[],
-  folder = temporaryFolder(),
-): Promise<RunRecord> {
-  const flags = ['--backend', 'docker', '--seed', String(seed), '--json'];
+export function runInDocker(seed: number, args: readonly string[], folder = temporaryFolder()): Promise<RunRecord> {
+  return runIn('docker', seed, args, folder);
+}
+
+/** The same in the simulator. */
+export function runInSimulator(args: readonly string[], folder = temporaryFolder()): Promise<RunRecord> {
+  return runIn('sim', 1, args, folder);
+}
+
+async function runIn(backend: string, seed: number, args: readonly string[], folder: string): Promise<RunRecord> {
+  const flags = ['--backend', backend, '--seed', String(seed), '--json'];
   const { exitCode, stdout, stderr } = await assay(folder, ['run', ...args, ...flags]);
   expect(stdout, stderr).not.toBe('');
   const record = runRecordSchema.parse(JSON.parse(stdout));

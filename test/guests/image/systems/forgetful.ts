@@ -1,5 +1,7 @@
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Address, connectedClient, defineSystem, outcomes, z } from 'assay/plugin';
 
@@ -29,6 +31,9 @@ async function open(address: Address) {
   return { socket, ask };
 }
 
+/** As an adapter reads the configuration of a compose file, which may lie anywhere. */
+const GREETING = readFileSync(join(String(process.env.SETTINGS), 'greeting'), 'utf8').trim();
+
 const options = z.object({ trouble: z.enum(['none', 'crash', 'write']).default('none') });
 
 /** Uses all that an adapter of containers can, with a client that has real sockets and real timers. */
@@ -45,7 +50,7 @@ export default defineSystem({
     command: ({ id, options: given }) => ({
       command: ['node', '/app/server.js'],
       env: { TROUBLE: options.parse(given).trouble },
-      files: { '/assay/data/env': `GREETING="hello from ${id}"` },
+      files: { '/assay/data/env': `GREETING="${GREETING} from ${id}"` },
       envFile: '/assay/data/env',
       beside: { helper: ['sh', '-c', 'until [ -f /tmp/note ]; do sleep 1; done; cat /tmp/note; exit 3'] },
     }),
