@@ -1,6 +1,6 @@
 import { defineWorkload, mix, numberOption, type Value, watchedEvents, z } from 'assay/plugin';
 
-const publishedSchema = z.object({ revision: z.number() });
+const publishedSchema = z.object({ revision: z.number(), changed: z.array(z.string()).optional() });
 const watchedSchema = z.object({ next: z.number() });
 const fromSchema = z.object({ from: z.number() });
 
@@ -80,8 +80,9 @@ export default defineWorkload({
         const topic = topics.find(({ name }) => name === key);
         if (outcome.type !== 'ok' || topic === undefined) return;
         if (f === 'publish') {
-          const { revision } = publishedSchema.parse(outcome.value);
-          topic.latest = Math.max(topic.latest, revision);
+          const { revision, changed } = publishedSchema.parse(outcome.value);
+          // Deleting absent items changes nothing. The revision is then another update's, and may have no event in this topic.
+          if (changed?.length !== 0) topic.latest = Math.max(topic.latest, revision);
           topic.revisions.push(revision);
           if (topic.revisions.length > REMEMBERED) topic.revisions.shift();
         }

@@ -13,6 +13,7 @@ import register from '../../../workloads/register.js';
 import rwRegister from '../../../workloads/rw-register.js';
 import set from '../../../workloads/set.js';
 import transfer from '../../../workloads/transfer.js';
+import watch from '../../../workloads/watch.js';
 import { sized } from '../../support/nightly.js';
 
 function start(workload: Workload, given: object, seed: number): WorkloadRun {
@@ -216,4 +217,12 @@ describe('workload transfer', () => {
       expect(transfer.options.safeParse(given).success).toBe(false);
     }
   });
+});
+
+it('the final watches do not wait for the revision of an update that changed nothing', () => {
+  const run = start(watch as Workload, { topics: 1, watchers: 1 }, 1);
+  const publish = { f: 'publish', key: 'topic1', value: { item1: null } };
+  run.learn?.(publish, { type: 'ok', value: { revision: 4, changed: ['item1'] } });
+  run.learn?.(publish, { type: 'ok', value: { revision: 9, changed: [] } });
+  expect(run.finalReads?.()).toMatchObject([{ value: { until: 4 } }]);
 });
