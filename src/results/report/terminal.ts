@@ -75,7 +75,23 @@ export function paintsOf(colors: ReturnType<typeof pc.createColors>): Readonly<R
 
 /** The events of a story as a numbered list. */
 export function renderStory(story: readonly string[], columns = 100): string {
-  return story.map((step, index) => hanging(`${`${index + 1}.`.padStart(4)} `, step, columns)).join('\n');
+  return numbered(story, columns).join('\n');
+}
+
+/** A story with more steps than this shows only its first and last. It was not shrunk, or not for long enough. */
+const LONG_STORY = { steps: 30, first: 5, last: 15 } as const;
+
+/** As {@link renderStory}, but without the middle of a long story. */
+export function renderAbridgedStory(story: readonly string[], columns = 100): string {
+  const steps = numbered(story, columns);
+  const { first, last } = LONG_STORY;
+  const leftOut = steps.length - first - last;
+  if (steps.length > LONG_STORY.steps) steps.splice(first, leftOut, `     … ${leftOut} more steps, in campaign.json`);
+  return steps.join('\n');
+}
+
+function numbered(story: readonly string[], columns: number): string[] {
+  return story.map((step, index) => hanging(`${`${index + 1}.`.padStart(4)} `, step, columns));
 }
 
 /** A hanging indent: `head`, then the text, with further lines aligned below the text's start. */

@@ -64,6 +64,24 @@ describe('the end of a campaign on the terminal', () => {
     );
   });
 
+  it('leaves out the middle of a long story, except with --verbose', () => {
+    const stepsOf = (length: number, verbose = false) => {
+      const story = { runId: 'run', replay: '', events: Array.from({ length }, () => 'n1 restarts.') };
+      const failures = [
+        { rule: 'stuck', checker: 'availability', headline: '', runs: 1, firstRun: 1, afterMs: 0, story },
+      ];
+      const screen = screenOf({ ...VALID, verdict: 'invalid', failures }, verbose).flatMap((text) => text.split('\n'));
+      return screen.filter((line) => /n1 restarts|more steps/.test(line));
+    };
+    const abridged = stepsOf(160);
+    expect(abridged.slice(4, 7)).toEqual([
+      '  5. n1 restarts.',
+      '     … 140 more steps, in campaign.json',
+      '146. n1 restarts.',
+    ]);
+    expect([abridged.length, stepsOf(160, true).length, stepsOf(30).length]).toEqual([21, 160, 30]);
+  });
+
   it('replays a failure from its stored run', () => {
     const failed: CampaignRecord = { ...VALID, verdict: 'invalid', runs: [{ ...run, verdict: 'invalid' }] };
     expect(screenOf(failed)).toContain(`  Replay: npx assay replay ${run.runId}`);
