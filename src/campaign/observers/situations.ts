@@ -1,4 +1,4 @@
-import { kindOfLine } from '../../core/history/signs.js';
+import { kindOfLine, withoutNoise } from '../../core/history/signs.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, hasGuests } from '../../run/catalogue/catalogue.js';
@@ -21,7 +21,11 @@ export function situationsObserver({ options, traces = true }: RunRequest, catal
     return {
       ...joinListeners(orders, guests, { onEvent: recorder.observe }),
       conclude: (record) => ({
-        situations: [...reachedBy(record), ...(orders?.reached ?? []), ...guests.reached, ...warningsOf(record)],
+        situations: [
+          ...reachedBy(record),
+          ...withoutNoise([...(orders?.reached ?? []), ...guests.reached]),
+          ...warningsOf(record),
+        ],
         ...warnedIn(record, options, recorder),
       }),
     };

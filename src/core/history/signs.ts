@@ -15,6 +15,21 @@ export function kindOfMessage(message: unknown): string {
   return kind;
 }
 
+/** The type of the bytes that a guest sends over TCP. Their first byte stands in for it, because most protocols put the type first. */
+export function typeOfBytes(bytes: Uint8Array): string {
+  return `bytes from ${bytes[0]}`;
+}
+
+/** No protocol uses more types of messages in a short run. */
+const MOST_FIRST_BYTES = 24;
+
+/** Removes the signs that name a first byte, if that is a length or random. They would make every run look new. */
+export function withoutNoise(signs: readonly string[]): string[] {
+  const firstBytesIn = (sign: string) => sign.match(/\bbytes from \d+/g) ?? [];
+  const isNoise = new Set(signs.flatMap(firstBytesIn)).size > MOST_FIRST_BYTES;
+  return signs.filter((sign) => !isNoise || firstBytesIn(sign).length === 0);
+}
+
 /** The first words of the line, without those that have a digit: times, terms, names of nodes, hashes. */
 export function kindOfLine(line: string): string {
   const words = line.slice(0, 300).match(/[\p{L}\d_]+/gu) ?? [];

@@ -1,5 +1,6 @@
 import { loadCatalogue, runOptions } from 'assay';
 import { expect, it } from 'vitest';
+import { typeOfBytes, withoutNoise } from '../../../../src/core/history/signs.js';
 import { performHunted } from '../../../support/campaign-runs.js';
 
 it("without traces, the order of each node's messages guides a hunt", async () => {
@@ -14,4 +15,13 @@ it('the messages in a bundle guide a hunt, not the bundle', async () => {
   const run = runOptions({ system: 'multiraft', nodes: 3, nemeses: [], timeLimitMs: 3000, rate: 10, seed: 1 });
   const { situations } = await performHunted(run, await loadCatalogue('.'));
   expect(situations).toContain('sent RequestVoteResponse granted, then AppendEntriesResponse success');
+});
+
+it('the first bytes of TCP messages guide a hunt only if they can be types', () => {
+  const signs = (length: number) => [
+    'logged became leader',
+    ...Array.from({ length }, (_, byte) => `sent ${typeOfBytes(Uint8Array.of(byte))}, then crashed`),
+  ];
+  expect(withoutNoise(signs(8))).toEqual(signs(8));
+  expect(withoutNoise(signs(100))).toEqual(signs(0));
 });

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { CheckResult } from '../../../../core/contracts/checker.js';
 import type { NodeStatus } from '../../../../core/history/events.js';
+import { typeOfBytes } from '../../../../core/history/signs.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Random } from '../../../../core/kernel/random.js';
 import { sleep } from '../../../../core/ports/clock.js';
@@ -27,9 +28,8 @@ export class Guests implements Population {
     roleIn: (context: RoleContext) => GuestRole,
   ) {
     const { world, network, options } = surroundings;
-    // The first byte stands in for the message type, because most protocols put the type first.
     const tcp = new Tcp(world, network, options.nodes, options.random.fork('tcp'), (link, bytes) =>
-      options.onSend?.(world.nowUs, link, { type: `bytes from ${bytes[0]}`, bytes }),
+      options.onSend?.(world.nowUs, link, { type: typeOfBytes(bytes), bytes }),
     );
     const steps = stepsReader(options, (event) => options.onTrace?.(event));
     const context = { ...surroundings, steps, tcp, nodes: this.nodes };
