@@ -22,6 +22,9 @@ const FRAMES: readonly { readonly line: RegExp; readonly isReversed?: boolean }[
  */
 const MESSENGERS = /^runtime\.|^zap(core)?\.|(^|\.)([Pp]anic|[Ff]atal|[Mm]ust|assert|abort)(f|ln|w)?$/;
 
+/** Every uncaught exception of C++ begins with these words. Only its message, or else its type, tells it from others. */
+const UNCAUGHT_IN_CPP = /^terminate called after throwing an instance of (.*what\(\):)?/;
+
 /**
  * Names where a node crashed, in a form that stays the same when its code is edited: the innermost function of the
  * stack trace, or else the crash's reason with the numbers removed. Used to tell apart crashes with different causes.
@@ -35,5 +38,5 @@ export function placeOfCrash({ log, reason }: Pick<CrashEvent, 'log' | 'reason'>
     const name = (isReversed ? names.reverse() : names).find((each) => !MESSENGERS.test(each));
     if (name !== undefined) return name.replace(/\(\*?(\w+)\)/, '$1');
   }
-  return kindOfLine(reason) || undefined;
+  return kindOfLine(reason.replace(UNCAUGHT_IN_CPP, '')) || undefined;
 }

@@ -19,6 +19,7 @@ it.each([
   ['log.rs', "thread 'main' panicked at src/log.rs:4:5:\nno entry 7"],
   ['log_get', "node: log.c:12: log_get: Assertion `i < n' failed."],
   ['Log::get', "node: log.cc:12: Entry Log::get(int): Assertion `i < n' failed."],
+  ['wal not found', "terminate called after throwing an instance of 'std::runtime_error': what():  wal not found"],
   ['fatal no entry in term', 'fatal: no entry 7 in term 3'],
 ])('a crash is at %s', (place, text) => {
   const log = text.split('\n');
