@@ -20,7 +20,13 @@ const REFUSALS: readonly (Limit & { readonly pattern: RegExp })[] = [
   {
     pattern: /^(?=.*(no such file|NoSuchFile|\bENOENT\b)).*(?<![\w./])\/(proc|sys)\//i,
     what: 'needs a file in /proc or /sys that the simulator lacks',
-    wayOut: 'Try --backend process or docker.',
+    wayOut: "Give it that file in the `files` of the adapter's command. Or try --backend process or docker.",
+  },
+  {
+    // Java's `Files.getFileStore`.
+    pattern: /IOException: Mount point not found/,
+    what: 'needs /proc/mounts, which the simulator lacks',
+    wayOut: "Add to the `files` of the adapter's command: '/proc/mounts': 'disk / ext4 rw 0 0'.",
   },
 ];
 

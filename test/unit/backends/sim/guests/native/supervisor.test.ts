@@ -181,6 +181,13 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       expect((await outcomeOf(await act('refused', what, 'bad checksum'), 1)).end?.exitCode).toBe(1);
     });
 
+    it('finds a file of /proc that its adapter gives it', () =>
+      withGuests(1, async (guests) => {
+        guests.n1.putFile('/proc/mounts', 'disk / ext4 rw 0 0');
+        await guests.start(guests.n1, await act('refused', '/proc/mounts'));
+        expect(takeLog(guests.n1)).toEqual(['/proc/mounts: done']);
+      }));
+
     nightly(
       it.each([
         ['fifo', /^n1 waits inside the call openat/],
