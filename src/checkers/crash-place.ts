@@ -1,3 +1,4 @@
+import { lineBeforeAbort } from '../core/history/crash-words.js';
 import type { CrashEvent } from '../core/history/events.js';
 import { kindOfLine } from '../core/history/signs.js';
 
@@ -38,5 +39,5 @@ export function placeOfCrash({ log, reason }: Pick<CrashEvent, 'log' | 'reason'>
     const name = (isReversed ? names.reverse() : names).find((each) => !MESSENGERS.test(each));
     if (name !== undefined) return name.replace(/\(\*?(\w+)\)/, '$1');
   }
-  return kindOfLine(reason.replace(UNCAUGHT_IN_CPP, '')) || undefined;
+  return kindOfLine(lineBeforeAbort({ reason, log }) ?? reason.replace(UNCAUGHT_IN_CPP, '')) || undefined;
 }

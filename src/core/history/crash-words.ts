@@ -14,6 +14,9 @@ const WHAT: Readonly<Record<CrashCause, (code: string) => string>> = {
 /** The most characters quoted from a line of the log. */
 const MOST_QUOTED = 200;
 
+/** The line that the simulator adds to the log of a program that has aborted. */
+const ABORTED = 'was killed by SIGABRT';
+
 /** Signals by the exit codes that shells give them. */
 const SIGNALS: Readonly<Record<number, string>> = {
   129: 'SIGHUP',
@@ -34,13 +37,19 @@ const SIGNALS: Readonly<Record<number, string>> = {
  *
  * @param when the time, inserted before the reason: "at 12.310 s"
  */
-export function describeCrash({ node, cause, exitCode, reason, log }: CrashEvent, when?: string): string {
+export function describeCrash(crash: CrashEvent, when?: string): string {
+  const { node, cause, exitCode, reason, log } = crash;
   const signal = exitCode === undefined ? undefined : SIGNALS[exitCode];
   const code = exitCode === undefined ? '' : ` with code ${exitCode}${signal ? ` (${signal})` : ''}`;
   const what = `${node} ${WHAT[cause](code)}${when === undefined ? '' : ` ${when}`}`;
-  if (reason !== undefined) return `${what}: ${reason}`;
+  const said = reason === undefined ? what : `${what}: ${reason}`;
   // A server that gives up usually says why, but in no form that tells the line from any other.
-  const last = cause === 'exit' ? log.at(-1)?.trim() : undefined;
-  if (!last) return what;
-  return `${what}, after it had logged "${last.length > MOST_QUOTED ? `${last.slice(0, MOST_QUOTED)}…` : last}"`;
+  const last = (cause === 'exit' && reason === undefined ? log.at(-1) : lineBeforeAbort(crash))?.trim();
+  if (!last) return said;
+  return `${said}, after it had logged "${last.length > MOST_QUOTED ? `${last.slice(0, MOST_QUOTED)}…` : last}"`;
+}
+
+/** The last line that a program logged before it called `abort`, unless the crash has a better reason. */
+export function lineBeforeAbort({ reason, log }: Pick<CrashEvent, 'reason' | 'log'>): string | undefined {
+  return reason === `it ${ABORTED}` ? log[log.lastIndexOf(ABORTED) - 1] : undefined;
 }

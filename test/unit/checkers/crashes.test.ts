@@ -53,6 +53,15 @@ describe('the checker of crashes', () => {
     );
   });
 
+  it('tells aborts apart by the line before them', async () => {
+    const log = ['starting', 'isolated for 20 elections', 'was killed by SIGABRT', 'at libc.so.6+0x8aeec'];
+    const { exitCode: _, ...abort } = crash(500, { cause: 'crash', reason: 'it was killed by SIGABRT', log });
+    expect(await judge(abort)).toMatchObject({
+      summary: 'n3 crashed at 0.500 s: it was killed by SIGABRT, after it had logged "isolated for 20 elections".',
+      anomalies: [{ place: 'isolated for elections' }],
+    });
+  });
+
   it('is invalid if a node panics and continues', async () => {
     const { exitCode: _, ...panic } = crash(500, { cause: 'panic', reason: 'panic: no' });
     expect(await judge(panic)).toMatchObject({ verdict: 'invalid', summary: 'n3 panicked at 0.500 s: panic: no.' });
