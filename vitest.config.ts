@@ -24,6 +24,8 @@ const LEFT_OUT = IS_NIGHTLY ? [] : ['test/**/*.nightly.test.ts'];
 const patience = { testTimeout: 300_000, hookTimeout: 300_000 };
 /** Test files share the modules of their worker. Loading and compiling them for each file would take a third of the time. */
 const sharedModules = { isolate: false, unstubEnvs: true };
+/** Tests compare printed text, and `CI` or a terminal would turn colours on. */
+const env = { NO_COLOR: '1' };
 const execArgv = [...COMPILER_FLAGS];
 const setupFiles = ['test/support/seed-properties.ts'];
 const globalSetup = ['test/support/build.ts'];
@@ -41,6 +43,7 @@ export default defineConfig({
           ...patience,
           ...sharedModules,
           name: 'unit',
+          env,
           execArgv,
           setupFiles,
           include: ['test/unit/**/*.test.ts'],
@@ -53,6 +56,7 @@ export default defineConfig({
           ...patience,
           ...sharedModules,
           name: 'simulated',
+          env,
           execArgv,
           setupFiles,
           include: ['test/**/*.test.ts'],
@@ -69,7 +73,7 @@ export default defineConfig({
           exclude: [...DOCKER, ...LEFT_OUT],
           globalSetup,
           // These tests must not reach a Docker engine, because they would disturb the tests with containers.
-          env: { DOCKER_HOST: 'unix:///no/docker.sock', NO_COLOR: '1', ASSAY_DEBUG: '0' },
+          env: { ...env, DOCKER_HOST: 'unix:///no/docker.sock', ASSAY_DEBUG: '0' },
           // `quickAssay` loads the built program as Node does.
           server: { deps: { external: [/\/dist\/src\//] } },
         },
@@ -79,6 +83,7 @@ export default defineConfig({
         test: {
           ...patience,
           name: 'docker',
+          env,
           include: DOCKER,
           exclude: LEFT_OUT,
           globalSetup,
