@@ -88,7 +88,8 @@ function impossibleMessage(
 }
 
 function termsIn(message: PartialMessage): readonly Term[] {
-  if (message.type === 'AppendEntries') return [message.prevLogTerm, ...termsOf(message.entries)];
+  if (message.type === 'AppendEntries')
+    return [message.prevLogTerm, ...termsOf(message.entries ?? message.lastEntries)];
   if (message.type === 'InstallSnapshot') return [message.lastIncludedTerm];
   return message.type === 'RequestVote' ? [message.lastLogTerm] : [];
 }

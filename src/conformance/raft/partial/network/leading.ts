@@ -127,6 +127,10 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
     const asked =
       elected && `${node.id} asked for votes with a log that ends at ${inWords(elected.last)} (line ${elected.line}).`;
     const own = leader.log.termAt(point.index, leader.term);
+    const hasIt = (term: number) => {
+      const later = context.logs.sound(term);
+      return later !== undefined && includes(context.logs.termAt(later, point.index), point.term);
+    };
     if (log === undefined || (asked && point.term === leader.term && point.index <= elected.last.index)) {
       leader.isVoid = true;
       const shown = `By its earlier messages of term ${leader.term}, its entry at index ${point.index} is of term ${rangeInWords(own)}.`;
@@ -137,10 +141,6 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
         allowed: isReplaced ? 'to keep the entries of its log' : 'a log along which terms do not decrease',
         did,
       };
-      const hasIt = (term: number) => {
-        const later = context.logs.sound(term);
-        return later !== undefined && includes(context.logs.termAt(later, point.index), point.term);
-      };
       if (!reportsEcho(sighting, leader, finding, hasIt)) report(sighting, finding);
       return false;
     }
@@ -150,7 +150,9 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
       continue;
     leader.elected = undefined;
     const allowed = 'to ask for votes with the last entry of its log, and to append only entries of its own term';
-    report(sighting, { rule: PARTIAL_RULES.requestVote, evidence: [asked], allowed, did });
+    const finding = { rule: PARTIAL_RULES.requestVote, evidence: [asked], allowed, did };
+    if (reportsEcho(sighting, leader, finding, hasIt)) return false;
+    report(sighting, finding);
   }
   const { start } = leader;
   if (start !== undefined) leader.log = leader.log.withPoint(start.last.index, start.last.term) ?? leader.log;

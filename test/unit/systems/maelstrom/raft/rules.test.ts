@@ -292,6 +292,26 @@ describe('a trace of messages', () => {
     ]);
   });
 
+  it('blames a deposed leader in the same way for an older entry of its successor', () => {
+    const wire = new Wire({ mapping: {} }).replicated();
+    wire.agree(wire.ask('n1', 'n2', 2, [3, 1]));
+    wire.append('n1', 'n2', 2, [3, 1]);
+    wire.agree(wire.ask('n0', 'n2', 3, [4, 1]));
+    wire.append('n0', 'n1', 3, [3, 1], [1]);
+    wire.append('n1', 'n2', 2, [3, 1], [1]);
+    expect(wire.conclude()?.anomalies).toMatchObject([
+      { kind: 'AppendEntries', place: "a deposed leader's request", nodes: ['n1'] },
+    ]);
+  });
+
+  it('refuses an entry of a later term that follows entries which were sent before', () => {
+    const wire = new Wire({ mapping: {} }).replicated();
+    wire.append('n0', 'n2', 1, EMPTY, [1, 1, 2]);
+    expect(wire.conclude()?.anomalies).toMatchObject([
+      { kind: 'AppendEntries', title: expect.stringContaining('with an entry of term 2') },
+    ]);
+  });
+
   it('shows a commit of an entry that a later leader already lacks', () => {
     const wire = new Wire().replicated();
     wire.agree(wire.ask('n2', 'n1', 2));
