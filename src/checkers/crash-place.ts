@@ -27,13 +27,21 @@ const MESSENGERS = /^runtime\.|^zap(core)?\.|(^|\.)([Pp]anic|[Ff]atal|[Mm]ust|as
 const UNCAUGHT_IN_CPP = /^terminate called after throwing an instance of (.*what\(\):)?/;
 
 /**
+ * Words with which a program says why it exits. A last line without them may have nothing to do with the exit, and
+ * would split one defect into many.
+ */
+const COMPLAINT = /error|fail|fatal|corrupt|cannot|can't|could not|unable|invalid|unexpected/i;
+
+/**
  * Names where a node crashed, in a form that stays the same when its code is edited: the innermost function of the
- * stack trace, or else the crash's reason with the numbers removed. Used to tell apart crashes with different causes.
+ * stack trace, or else the crash's reason or the node's last complaint, with the numbers removed. Used to tell apart
+ * crashes with different causes.
  */
 export function placeOfCrash({ log, reason }: Pick<CrashEvent, 'log' | 'reason'>): string | undefined {
-  // Give up if the crash has no reason. The log is then only the node's last lines, which may have nothing to do with
-  // the crash.
-  if (reason === undefined) return undefined;
+  if (reason === undefined) {
+    const last = log.at(-1) ?? '';
+    return COMPLAINT.test(last) ? kindOfLine(last) : undefined;
+  }
   for (const { line, isReversed } of FRAMES) {
     const names = log.flatMap((text) => line.exec(text)?.[1] ?? []);
     const name = (isReversed ? names.reverse() : names).find((each) => !MESSENGERS.test(each));

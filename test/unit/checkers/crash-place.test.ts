@@ -26,6 +26,9 @@ it.each([
   expect(placeOfCrash({ log, reason: log[0] ?? '' })).toBe(place);
 });
 
-it('a crash without a reason has no place', () => {
+it('an exit without a reason is at its last line only if that is a complaint', () => {
+  const log = ['term 3: follower', 'start: segment 12 is corrupted'];
+  expect(placeOfCrash({ log })).toBe('start segment is corrupted');
+  expect(placeOfCrash({ log: log.toReversed() })).toBeUndefined();
   expect(placeOfCrash({ log: ['main.serve()'] })).toBeUndefined();
 });
