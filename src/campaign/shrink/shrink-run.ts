@@ -2,6 +2,7 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { STUCK } from '../../results/verdict/slow-service.js';
 import { type Catalogue, find, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { divergenceOf } from '../../run/judge/determinism.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
@@ -85,9 +86,13 @@ const WAITING_OPTIONS: Stage<RunOptions> = {
  * the same seed differ.
  */
 export async function whyNotShrinkable(found: FailingRun, environment: ShrinkEnvironment): Promise<string | undefined> {
-  const limits = { ...environment.limits, repeats: found.record.cutOff };
-  const divergence =
-    hasGuests(found.options, environment.catalogue) && (await divergenceOf(found.options, { ...environment, limits }));
+  const { catalogue, signal, onProgress = () => {} } = environment;
+  if (!hasGuests(found.options, catalogue)) return undefined;
+  const divergence = await divergenceOf(found.options, {
+    ...{ catalogue, signal, onProgress },
+    limits: { ...environment.limits, repeats: found.record.cutOff },
+    needsOnlyVerdict: found.failure.rule !== STUCK,
+  });
   return divergence ? `${divergence} So the run was not shrunk, and a replay may not show its violation.` : undefined;
 }
 

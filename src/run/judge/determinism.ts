@@ -59,12 +59,22 @@ export async function comparing<Environment extends TrialEnvironment>(
   options: RunOptions,
   environment: Environment,
 ): Promise<Environment> {
-  const { catalogue, signal, onProgress = () => {}, limits: { leftMs, ...limits } = {} } = environment;
+  const {
+    catalogue,
+    signal,
+    needsOnlyVerdict = false,
+    onProgress = () => {},
+    limits: { leftMs, ...limits } = {},
+  } = environment;
   const [first, second] = [new Happenings(), new Happenings()];
   // Leave half of the time for the second run, which is the one that counts.
   const sparedMs = Math.min(Number.MAX_VALUE, leftMs?.() ?? 0) / 2;
   const half = { ...limits, leftMs: leftMs && (() => leftMs() - sparedMs) };
-  const record = await performTrial(options, { catalogue, signal, onProgress, limits: half, ...first.listeners });
+  const record = await performTrial(options, {
+    ...{ catalogue, signal, needsOnlyVerdict, onProgress },
+    limits: half,
+    ...first.listeners,
+  });
   const review: RunEnvironment['review'] = (checks) =>
     record.error || signal.aborted || record.cutOff?.reason === 'time'
       ? checks
@@ -75,9 +85,9 @@ export async function comparing<Environment extends TrialEnvironment>(
 /** Why two runs with these options differ. Undefined if they do not. */
 export async function divergenceOf(
   options: RunOptions,
-  { catalogue, signal, limits }: Pick<RunEnvironment, 'catalogue' | 'signal' | 'limits'>,
+  environment: Pick<RunEnvironment, 'catalogue' | 'signal' | 'limits' | 'needsOnlyVerdict' | 'onProgress'>,
 ): Promise<string | undefined> {
-  const { checks } = await performTrial(options, await comparing(options, { catalogue, signal, limits }));
+  const { checks } = await performTrial(options, await comparing(options, environment));
   return checks.find(({ checker, verdict }) => checker === DETERMINISM && verdict !== 'valid')?.summary;
 }
 
