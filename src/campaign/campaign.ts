@@ -244,9 +244,12 @@ class Loop {
 
   private onPool(request: RunRequest, onProgress: (progress: Progress) => void): Promise<RunSummary> {
     const { catalogue, store, signal } = this.environment;
-    const hasGrace = this.record.search && traitsOf(request.options.backend, catalogue).virtualTime;
+    const { backend } = request.options;
+    const { virtualTime } = traitsOf(backend, catalogue);
+    const hasGrace = this.record.search && virtualTime;
     const known = this.record.known?.failures;
-    return this.pool.perform(known ? { ...request, known } : request, {
+    const patienceMs = request.endsEarly && virtualTime ? this.budget.outlierMs(backend) : undefined;
+    return this.pool.perform(known ? { ...request, known, patienceMs } : request, {
       ...{ catalogue, store, onProgress, leftMs: this.budget.leftMs, overdue: this.late.signal },
       signal: hasGrace ? this.late.signal : signal,
       onViolation: (violation) => this.tell(violation, request),

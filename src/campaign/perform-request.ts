@@ -48,10 +48,11 @@ export function performRequest(request: RunRequest, given: RequestEnvironment): 
 }
 
 async function perform(request: RunRequest, given: RequestEnvironment, endsAtViolation: boolean): Promise<RunSummary> {
-  const { title, options, keeps, judgesService = true, observes, known = [] } = request;
+  const { title, options, keeps, judgesService = true, observes, known = [], patienceMs } = request;
   const { signal, leftMs } = given;
   const { replayable } = traitsOf(options.backend, given.catalogue);
-  const limits = { leftMs, endsAtViolation, mostEvents: request.endsEarly && replayable ? MOST_EVENTS : undefined };
+  const mostEvents = request.endsEarly && replayable ? MOST_EVENTS : undefined;
+  const limits = { leftMs, endsAtViolation, mostEvents, patienceMs };
   const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
   const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
   const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
@@ -96,6 +97,8 @@ async function perform(request: RunRequest, given: RequestEnvironment, endsAtVio
   // it.
   if (cutOff?.reason === 'violation' && verdict !== 'invalid' && !isStored) return perform(request, given, false);
   const isLate = cutOff?.reason === 'time' && verdict !== 'invalid' && (leftMs?.() ?? 1) <= 0;
+  if (cutOff?.reason === 'time' && verdict !== 'invalid' && !isLate && !isStored && patienceMs !== undefined)
+    return perform({ ...request, patienceMs: undefined }, given, endsAtViolation);
   const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
   const summary = {
     ...run,

@@ -21,6 +21,11 @@ export interface RunRequest {
   /** Failures that do not end the run. Only its other failures count. */
   readonly known?: readonly KnownFailure[] | undefined;
   /**
+   * The real time after which the run is cut off. If it has no violation by then, it is repeated in full. So only the
+   * aftermath of a violation is left out, such as a flood of messages that a known failure has caused.
+   */
+  readonly patienceMs?: number | undefined;
+  /**
    * If false, slow service is excused, because the run's load and limits may be too hard even for a correct system.
    * Default: true.
    */

@@ -10,6 +10,9 @@ const JUDGING_MS = 1500;
 /** The assumed overhead of a real-time run beyond its time limit, until the first one has ended. */
 const USUAL_OVERHEAD_MS = 5000;
 
+/** A simulated run is an outlier once it has taken this many `times` as long as usual, and at least `leastMs`. */
+const OUTLIER = { times: 5, leastMs: 5000 } as const;
+
 /** The weight of the latest run in a moving average. */
 const LATEST = 0.3;
 
@@ -86,6 +89,12 @@ export class TimeBudget {
   /** The longest time limit that lets a real-time run, started now, end within the budget. */
   longestLoadMs(backend: string): number {
     return this.limitMs - this.spentMs() - (this.costs.get(backend)?.usualMs ?? USUAL_OVERHEAD_MS);
+  }
+
+  /** The real time after which a simulated run is an outlier. Undefined before the first run has ended. */
+  outlierMs(backend: string): number | undefined {
+    const costs = this.costs.get(backend);
+    return costs && Math.max(OUTLIER.leastMs, OUTLIER.times * costs.usualMs);
   }
 
   took({ backend, timeLimitMs }: RunOptions, wallMs: number, { virtualTime }: BackendTraits): void {

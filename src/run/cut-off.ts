@@ -18,6 +18,8 @@ export interface RunLimits {
   readonly endsAtViolation?: boolean | undefined;
   /** Returns how much real time the run has left. */
   readonly leftMs?: (() => number) | undefined;
+  /** The most real time for the run's phases. Unlike `leftMs`, it does not shorten the time of the checkers. */
+  readonly patienceMs?: number | undefined;
   /** For a replay: where the original run was cut off. This run ends after the same number of events. */
   readonly repeats?: Cut | undefined;
 }
@@ -41,6 +43,7 @@ export class CutOff {
   /** Aborted when the run is cut off, and when the user interrupts it. */
   readonly signal: AbortSignal;
   private readonly stop = new AbortController();
+  private readonly startedMs = performance.now();
   private events = 0;
   private latestUs: Micros = 0;
 
@@ -86,7 +89,7 @@ export class CutOff {
     this.look();
     if (this.cut) return;
     usersSignal.addEventListener('abort', interrupt);
-    const watch = limits.leftMs && setInterval(() => this.look(), LOOK_MS);
+    const watch = (limits.leftMs ?? limits.patienceMs) && setInterval(() => this.look(), LOOK_MS);
     try {
       await part();
     } catch (error) {
@@ -129,7 +132,8 @@ export class CutOff {
   }
 
   private isLate(): boolean {
-    return (this.limits.leftMs?.() ?? 1) <= 0;
+    const { leftMs, patienceMs = Number.POSITIVE_INFINITY } = this.limits;
+    return (leftMs?.() ?? 1) <= 0 || performance.now() - this.startedMs >= patienceMs;
   }
 }
 

@@ -54,7 +54,7 @@ export async function tryRun(
       : await performTrial(options, {
           ...{ catalogue, store, needsOnlyVerdict, signal: new AbortController().signal },
           ...(review && { review }),
-          limits: { ...limits, endsAtViolation: false, repeats: first.cutOff },
+          limits: { ...limits, endsAtViolation: false, patienceMs: undefined, repeats: first.cutOff },
           amend: (second) => (stands(second) ? comparedWith(second, first) : second),
           dropReplayableTrace: (second) => isSameRun(first, second) && dropsTrace(environment, second),
         }).catch(() => undefined);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Campaign } from '../../../src/campaign/campaign-files.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import { performRequest } from '../../../src/campaign/perform-request.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
@@ -11,10 +12,13 @@ import { crashes } from '../../../src/checkers/crashes.js';
 import { exitCodeOfCampaign } from '../../../src/cli/exit-codes.js';
 import { printCampaign } from '../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../src/cli/session.js';
+import type { Checker } from '../../../src/core/contracts/checker.js';
 import { KNOWN_FILE, type KnownFailures, readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { findingOf } from '../../../src/results/verdict/failure.js';
 import { setAside } from '../../../src/results/verdict/known.js';
+import { find } from '../../../src/run/catalogue/catalogue.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
 import { type Ending, imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
@@ -77,6 +81,20 @@ describe('known failures', () => {
     expect(printed(mended)).toContain('did not occur in 20 runs');
   });
 
+  it('limit the time of the runs of a hunt, once it knows how long they take', async () => {
+    const patienceWith = async (known?: KnownFailures) => {
+      const limits: (number | undefined)[] = [];
+      const pool = imaginaryPool(1, (_, { patienceMs }) => {
+        limits.push(patienceMs);
+        return 'valid';
+      });
+      await hunt(FORGETFUL, await smallEnvironment({ runs: 8, pool, ...(known && { known }) }));
+      return [limits[0], limits.at(-1)];
+    };
+    expect(await patienceWith(KNOWN_OLD)).toEqual([undefined, expect.any(Number)]);
+    expect(await patienceWith()).toEqual([undefined, undefined]);
+  });
+
   it('come from the file that a campaign offers, and leave a certificate invalid', async () => {
     const environment = await smallEnvironment();
     const options = { ...SMALL, systemOptions: FORGETFUL.systemOptions };
@@ -101,6 +119,31 @@ describe('known failures', () => {
     const entry = `{ "rule": "panic", "checker": "crashes", /* why: */ "reason": ${JSON.stringify(reason)}, }`;
     writeFileSync(file, `\uFEFF{ "failures": [\r\n${entry},\r\n// { "rule": "mended }\r\n] }\r\n`, encoding);
     expect(readKnownFailures(file).failures).toEqual([{ ...OLD, reason }]);
+  });
+});
+
+describe('a run that takes too long', () => {
+  const options = runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, seed: 1 });
+  const request = { title: 'run', options, keeps: 'never', known: KNOWN_OLD.failures } as const;
+
+  it('is repeated in full if it has no violation', async () => {
+    const { catalogue, store, signal } = await smallEnvironment();
+    const environment = { catalogue, store, signal };
+    const { counts, checks } = await performRequest(request, environment);
+    expect(counts.ok).toBeGreaterThan(0);
+    expect(await performRequest({ ...request, patienceMs: 0 }, environment)).toMatchObject({ counts, checks });
+  });
+
+  it('stays cut off if it has one', async () => {
+    const { catalogue, store, signal } = await smallEnvironment();
+    const broken: Checker = {
+      ...{ name: 'broken', reads: 'trace', isSafety: true, observe: () => {} },
+      conclude: () => ({ checker: 'broken', verdict: 'invalid', summary: '', anomalies: [], facts: {} }),
+    };
+    const raft = { ...find('system', 'raft', catalogue.systems), traceCheckers: () => [broken] };
+    const environment = { catalogue: { ...catalogue, systems: new Map([['raft', raft]]) }, store, signal };
+    const run = await performRequest({ ...request, patienceMs: 0 }, environment);
+    expect([run.verdict, run.counts.ok, run.stoppedBy]).toEqual(['invalid', 0, undefined]);
   });
 });
 
