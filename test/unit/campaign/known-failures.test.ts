@@ -128,7 +128,7 @@ describe('a run that takes too long', () => {
 
   it('is repeated in full if it has no violation', async () => {
     const { catalogue, store, signal } = await smallEnvironment();
-    const environment = { catalogue, store, signal };
+    const environment = { catalogue, store, signal, onProgress: () => {} };
     const { counts, checks } = await performRequest(request, environment);
     expect(counts.ok).toBeGreaterThan(0);
     expect(await performRequest({ ...request, patienceMs: 0 }, environment)).toMatchObject({ counts, checks });
@@ -141,7 +141,12 @@ describe('a run that takes too long', () => {
       conclude: () => ({ checker: 'broken', verdict: 'invalid', summary: '', anomalies: [], facts: {} }),
     };
     const raft = { ...find('system', 'raft', catalogue.systems), traceCheckers: () => [broken] };
-    const environment = { catalogue: { ...catalogue, systems: new Map([['raft', raft]]) }, store, signal };
+    const environment = {
+      catalogue: { ...catalogue, systems: new Map([['raft', raft]]) },
+      store,
+      signal,
+      onProgress: () => {},
+    };
     const run = await performRequest({ ...request, patienceMs: 0 }, environment);
     expect([run.verdict, run.counts.ok, run.stoppedBy]).toEqual(['invalid', 0, undefined]);
   });
