@@ -7,6 +7,10 @@ import { electionTimeoutUnfit } from './shared/election-timeout.js';
 
 const RAW_NODE = 'func (rn *RawNode) BasicStatus()';
 
+function progressMs({ electionTimeoutMs }: { electionTimeoutMs: number }): number {
+  return 20 * electionTimeoutMs;
+}
+
 export default defineSystem({
   name: 'etcd-raft',
   description: 'The unmodified Raft library of etcd 3.4.23 under a small key-value store, in the simulator. Needs Go.',
@@ -43,7 +47,7 @@ export default defineSystem({
   }),
   client: libraryClient,
   status: maelstrom.status,
-  promises: { consistency: 'linearizable', catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs },
+  promises: { consistency: 'linearizable', catchUpMs: progressMs, membershipChangeMs: progressMs },
   limits: {
     unfit({ electionTimeoutMs, heartbeatMs }, run) {
       if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };

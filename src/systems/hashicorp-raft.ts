@@ -8,6 +8,10 @@ import { electionTimeoutUnfit } from './shared/election-timeout.js';
 /** After many failures, a leader backs off this long before it retries a follower. */
 const BACKOFF_MS = 10_000;
 
+function progressMs({ electionTimeoutMs }: { electionTimeoutMs: number }): number {
+  return 2 * BACKOFF_MS + 20 * electionTimeoutMs;
+}
+
 export default defineSystem({
   name: 'hashicorp-raft',
   description: 'The unmodified library hashicorp/raft 1.1.2 under a small key-value store, in the simulator. Needs Go.',
@@ -42,10 +46,7 @@ export default defineSystem({
   }),
   client: libraryClient,
   status: maelstrom.status,
-  promises: {
-    consistency: 'linearizable',
-    catchUpMs: ({ electionTimeoutMs }) => 2 * BACKOFF_MS + 20 * electionTimeoutMs,
-  },
+  promises: { consistency: 'linearizable', catchUpMs: progressMs, membershipChangeMs: progressMs },
   limits: {
     unfit({ electionTimeoutMs, commitTimeoutMs, snapshotIntervalMs }, run) {
       if (commitTimeoutMs < 1) return { option: 'commitTimeoutMs', reason: 'the library requires at least 1ms' };

@@ -21,6 +21,12 @@ const LEAST_LIMIT_MS = 5000;
 const WITHOUT_LEADER = 4;
 
 /**
+ * If no node leads at all, this time suffices, unless the limit for a change is longer. The multiplied limit of a slow
+ * system would never expire, because the harness gives a change up after 60 s.
+ */
+const NO_LEADER_US = 50_000_000;
+
+/**
  * Extra time for each log entry if a node may need a snapshot. Such a node shows no progress until it has received the
  * whole snapshot.
  */
@@ -161,9 +167,12 @@ export class MembershipChanges implements ProgressRule {
     const fromUs = Math.max(calmUs, leadership?.sinceUs ?? nowUs);
     const overUs = fromUs + limitUs + this.snapshotUs(fromUs);
     if (leadership && nowUs > overUs) return { fromUs, overUs, leadership };
-    const withoutUs = this.keepsLeader ? calmUs : Math.max(calmUs, this.ledUs);
-    const laterUs = withoutUs + WITHOUT_LEADER * limitUs + this.snapshotUs(fromUs);
-    return nowUs > laterUs ? { fromUs: withoutUs, overUs: laterUs } : undefined;
+    const unledUs = Math.max(calmUs, this.ledUs);
+    const withoutUs = this.keepsLeader ? calmUs : unledUs;
+    return [
+      { fromUs: withoutUs, overUs: withoutUs + WITHOUT_LEADER * limitUs + this.snapshotUs(fromUs) },
+      { fromUs: unledUs, overUs: unledUs + Math.max(limitUs, NO_LEADER_US) },
+    ].find((standstill) => nowUs > standstill.overUs);
   }
 
   /** The extra time allowed for a snapshot that a leader began to send at `fromUs`. 0 if no node is behind. */
@@ -203,7 +212,8 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
 }
 
 function changeOf(who: string, { phase, fault }: FaultEvent): string {
-  if (fault.kind === 'remove-member' && fault.staysAt === 'joint')
-    return phase === 'inject' ? `begin to remove ${who}` : `remove ${who} and add it again`;
-  return phase === 'inject' ? `demote ${who} to a learner` : `make ${who} a voter again`;
+  const staysAt = fault.kind === 'remove-member' ? fault.staysAt : undefined;
+  if (staysAt === 'joint') return phase === 'inject' ? `begin to remove ${who}` : `remove ${who} and add it again`;
+  if (phase === 'heal') return `make ${who} a voter again`;
+  return staysAt === 'learner' ? `demote ${who} to a learner` : `remove ${who}`;
 }

@@ -28,6 +28,7 @@ interface Cluster {
   readonly leader?: (seconds: number) => Partial<NodeStatus>;
   readonly learner?: (seconds: number) => Partial<NodeStatus>;
   readonly keepsLeader?: boolean;
+  readonly limitMs?: number;
   readonly others?: readonly RunEvent[];
 }
 
@@ -35,7 +36,7 @@ interface Cluster {
  * Judges a run in which n3 is removed at 1 s. The harness requests its promotion from 2 s on, and gives up at
  * `untilSeconds`.
  */
-function judged(untilSeconds: number, { leader, learner, keepsLeader, others = [] }: Cluster = {}) {
+function judged(untilSeconds: number, { leader, learner, keepsLeader, limitMs = 10_000, others = [] }: Cluster = {}) {
   const events: RunEvent[] = [fault(1, REMOVAL, 'inject', [1, 1]), fault(1, REMOVAL, 'heal', [2, untilSeconds], false)];
   const level = { up: true, term: 1, commitIndex: 100, lastIndex: 100 };
   for (let seconds = 0; seconds < untilSeconds; seconds += 0.25) {
@@ -44,7 +45,7 @@ function judged(untilSeconds: number, { leader, learner, keepsLeader, others = [
     events.push({ ...at, node: 'n3', status: { ...level, role: 'follower', ...learner?.(seconds) } });
   }
   const health = new Health();
-  const checker = new MembershipChanges(health, 10_000, keepsLeader);
+  const checker = new MembershipChanges(health, limitMs, keepsLeader);
   for (const event of [...events, ...others].sort((left, right) => left.timeUs - right.timeUs))
     for (const each of [health, checker]) each.observe(event);
   return checker.conclude();
@@ -69,6 +70,18 @@ describe('a change of the members that does not finish', () => {
     expect(clusters.map((cluster) => judged(41.9, cluster).verdict)).toEqual(['valid', 'valid']);
     expect(clusters.map((cluster) => judged(42.1, cluster).verdict)).toEqual(['invalid', 'invalid']);
     expect(judged(60, { leader: changing }).verdict).toBe('valid');
+  });
+
+  it('is a violation before the harness gives up, if a slow system has no leader at all', () => {
+    const slow: Cluster = { leader: () => ({ role: 'candidate' }), limitMs: 30_000 };
+    expect([judged(51.9, slow).verdict, judged(52.1, slow).verdict]).toEqual(['valid', 'invalid']);
+    expect(judged(60, { ...slow, limitMs: 70_000 }).verdict).toBe('valid');
+  });
+
+  it('is called a removal unless it stops at a stage', () => {
+    const checker = new MembershipChanges(new Health(), 10_000);
+    checker.observe(fault(1, REMOVAL, 'inject', [1, 61], false));
+    expect(checker.conclude().summary).toContain('did not remove n3 in the next');
   });
 
   it.each<[string, Cluster]>([
