@@ -41,10 +41,12 @@ export function getsEntries(sighting: Sighting, request: Request): void {
 
 /**
  * Handles a delivered message of an unknown type. It may be a snapshot or carry entries in some other way, so the node
- * may now have any entry up to its term.
+ * may now have any entry up to its term. A deposed leader may also pass on what it got from later leaders, and its
+ * receiver is not to blame for that.
  */
 export function getsAnything({ context, node, peer }: Sighting, term: number): void {
-  node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
+  const sender = context.nodes.get(peer);
+  node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term, ...(sender?.offered.keys() ?? []));
   if (context.logs.of(term)?.leader === peer) offeredIn(node, term).end = Number.POSITIVE_INFINITY;
 }
 

@@ -183,6 +183,17 @@ const PAIRS: readonly Pair[] = [
     },
   },
   {
+    what: 'the same, unless a deposed leader sent a snapshot of what it got from its successor',
+    rule: 'AcceptAppendEntriesRequest',
+    title: 'n2 acknowledged the log of n1 in term 2',
+    play(wire, bug) {
+      wire.replicated().agree(wire.ask('n1', 'n2', 2, [3, 1]));
+      if (!bug) wire.append('n1', 'n0', 2, [3, 1], [2]);
+      wire.deliver(wire.write('n0', 'n2', { type: 'install_snapshot', term: 1 }));
+      wire.answer(wire.append('n1', 'n2', 2, [4, 2]));
+    },
+  },
+  {
     what: 'the same, unless the node made them in a term in which it sent nothing',
     rule: 'AcceptAppendEntriesRequest',
     title: 'n2 acknowledged the log of n1 in term 3, although it cannot have index 2 of term 1',
