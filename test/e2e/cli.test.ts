@@ -17,7 +17,7 @@ import { assay, installAssay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOu
 import { quickAssay } from '../support/quick-assay.js';
 import { readRecorded } from '../support/read-recorded.js';
 
-const SHORT = ['--nodes', '3', '--time-limit', '10s', '--seed', '1'];
+const SHORT = ['--nodes', '3', '--time-limit', '10s', '--seed', '1', ...sized(['--rate', '40'], [])];
 /** About 24 runs of a minute each. */
 const CERTIFY = ['certify', 'raft', '--backend', 'sim', '--seed', '7', '--jobs', '2', '--varied-runs', '4'];
 
@@ -133,7 +133,7 @@ describe('a plugin that throws during a run', () => {
     'is a failure of the harness, not a violation: %s',
     async (kind) => {
       const folder = temporaryFolder();
-      await assay(folder, ['new', kind, 'throws']);
+      await quickAssay(folder, ['new', kind, 'throws']);
       const file = join(folder, kind === 'workload' ? 'workloads/throws.mts' : 'nemeses/throws.mts');
       const broken = readFileSync(file, 'utf8').replace(
         /(context\.)?random\.pick\(/,
@@ -226,7 +226,7 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
 
   it('the error names the file of a plugin that does not load', async () => {
     const folder = temporaryFolder();
-    await assay(folder, ['new', 'nemesis', 'broken']);
+    await quickAssay(folder, ['new', 'nemesis', 'broken']);
     writeFileSync(join(folder, 'nemeses/broken.mts'), 'export default 42;\n');
     const { exitCode, stderr } = await assay(folder, ['run', 'raft', '--nemesis', 'broken']);
     expect(stderr).toMatch(/error: .*nemeses\/broken\.mts has no default export created with defineNemesis/);
@@ -422,7 +422,7 @@ describe('assay certify', () => {
     'exits with 255 on %s, reports the number of finished runs, and keeps their results',
     async (signal) => {
       const folder = temporaryFolder();
-      const running = assay(folder, [...CERTIFY, '--rate', '25']);
+      const running = assay(folder, [...CERTIFY, '--rate', sized('10', '25'), ...sized(['--nodes', '3'], [])]);
       await untilFirstRun(join(folder, 'results'));
       sendSignal(running, signal);
       const { exitCode, stdout } = await running;
@@ -459,7 +459,7 @@ describe('assay new', () => {
     'writes a %s and its test, which work without changes',
     async (kind) => {
       const folder = temporaryFolder();
-      const { stdout } = await assay(folder, ['new', kind, 'my-own', '--json']);
+      const { stdout } = await quickAssay(folder, ['new', kind, 'my-own', '--json']);
       const { written, tryIt } = JSON.parse(stdout);
       expect(written).toEqual([`${kind === 'workload' ? 'workloads' : 'nemeses'}/my-own.mts`, 'test/my-own.test.mts']);
 

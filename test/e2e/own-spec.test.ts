@@ -19,7 +19,7 @@ const MAPPED = TOKEN.replace(/\}\);\n$/, `${MAPPING}});`);
 
 async function project() {
   const folder = temporaryFolder();
-  const created = await assay(folder, ['new', 'spec', 'vote']);
+  const created = await quickAssay(folder, ['new', 'spec', 'vote']);
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
   const spec = (...args: string[]) => assay(folder, ['spec', ...args]);
   return { folder, created, write, spec, source: readFileSync(join(folder, FILE), 'utf8') };

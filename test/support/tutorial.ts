@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
+import { COMPILER_FLAGS } from './compiler-flags.js';
 import { IS_NIGHTLY } from './nightly.js';
 import { packInto } from './packed-assay.js';
 import { PACKAGE_ROOT, temporaryFolder } from './program.js';
@@ -90,9 +91,10 @@ export function linkInstalled(folder: string): void {
   }
 }
 
-/** Runs the commands as a user would. npm prefers its cache to the network. */
+/** Runs the commands as a user would. npm prefers its cache to the network. Only at night, Assay starts through the slow `npx`. */
 export async function shell(folder: string, commands: string): Promise<string> {
-  const running = execa('sh', ['-c', commands], {
+  const direct = commands.replace(/^npx assay /gm, `node ${COMPILER_FLAGS.join(' ')} node_modules/.bin/assay `);
+  const running = execa('sh', ['-c', IS_NIGHTLY ? commands : direct], {
     cwd: folder,
     reject: false,
     all: true,
