@@ -9,7 +9,11 @@ import { type VerifyOptions, verifyCertificate } from '../../../src/campaign/cer
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { renderHtml } from '../../../src/results/report/run-html.js';
 import { RunFolder } from '../../../src/results/store/results.js';
+import { sized } from '../../support/nightly.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+
+/** The number of bytes to change in each file, from its first to its last. */
+const SAMPLES = sized(3, 8);
 
 it('a certificate shows every change of a byte in the options, histories, verdicts and pages', async () => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
@@ -34,9 +38,9 @@ it('a certificate shows every change of a byte in the options, histories, verdic
   expect(ofCampaign).toEqual(['campaign.html', 'campaign.json', 'certificate.html', 'certificate.txt', 'junit.xml']);
   for (const path of [...evidence, report, ...ofCampaign.map((name) => join(folder, name))]) {
     const bytes = readFileSync(path);
-    for (let sample = 0; sample < 8; sample++) {
+    for (let sample = 0; sample < SAMPLES; sample++) {
       const changed = Buffer.from(bytes);
-      const index = Math.floor((sample * (bytes.length - 1)) / 7);
+      const index = Math.floor((sample * (bytes.length - 1)) / (SAMPLES - 1));
       changed[index] = (changed[index] as number) ^ 1;
       writeFileSync(path, changed);
       const { intact, changes } = await verify({ depth: 'files' });

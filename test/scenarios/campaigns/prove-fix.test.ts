@@ -3,6 +3,7 @@ import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/
 import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
+import { sized } from '../../support/nightly.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 
@@ -15,6 +16,7 @@ it('a fix is proved by clean runs with new seeds, and refuted by the failure', a
     nodes: 3,
     nemeses: [{ name: 'kill', options: {} }],
     timeLimitMs: 10_000,
+    ...sized({ rate: 50 }, {}),
   });
   const broken = await executeRun(options, { ...environment, onProgress: () => {} });
   expect(broken.verdict).toBe('invalid');

@@ -3,12 +3,21 @@ import type { RunOptions, RunRecord } from '../../../src/results/store/run-recor
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
+import { sized } from '../../support/nightly.js';
 
 const FAULTS = ['partition', 'kill', 'pause', 'power', 'clock', 'packet'];
 
 async function run(given: Partial<RunOptions>): Promise<RunRecord> {
   const nemeses = FAULTS.map((name) => ({ name, options: {} }));
-  const options = runOptions({ system: 'pbft', nodes: 4, nemeses, rate: 50, timeLimitMs: 12_000, seed: 1, ...given });
+  const options = runOptions({
+    system: 'pbft',
+    nodes: 4,
+    nemeses,
+    rate: sized(20, 50),
+    timeLimitMs: 12_000,
+    seed: 1,
+    ...given,
+  });
   return executeRun(options, {
     catalogue: await loadCatalogue(process.cwd()),
     signal: new AbortController().signal,
@@ -31,7 +40,8 @@ it.each<[string, Partial<RunOptions>]>([
 });
 
 it('the seed replays a run of PBFT exactly, including the keys', async () => {
-  const [first, again, other] = [await run({}), await run({}), await run({ seed: 2 })];
+  const short = sized({ timeLimitMs: 4000 }, {});
+  const [first, again, other] = [await run(short), await run(short), await run({ ...short, seed: 2 })];
   expect(again.streamHash).toBe(first.streamHash);
   expect(other.streamHash).not.toBe(first.streamHash);
 });

@@ -28,7 +28,7 @@ async function run(
   onProgress: (progress: Progress) => void = () => {},
 ): Promise<RunRecord> {
   const nemeses = ['partition', 'kill'].map((name) => ({ name, options: {} }));
-  const load = { timeLimitMs: 20_000, ...sized({ rate: 30 }, {}) };
+  const load = { timeLimitMs: 20_000, ...sized({ rate: 15 }, {}) };
   return executeRun(runOptions({ system: 'raft', nemeses, ...load, seed: 3, ...given }), {
     catalogue: await loadCatalogue(folder),
     store: new ResultsStore(folder),

@@ -22,7 +22,7 @@ afterEach(() => {
 });
 
 async function run(given: Partial<RunOptions>): Promise<RunRecord> {
-  const options = runOptions({ system: 'pbft', nodes: 4, rate: 50, timeLimitMs: 15_000, seed: 1, ...given });
+  const options = runOptions({ system: 'pbft', nodes: 4, rate: sized(15, 50), timeLimitMs: 15_000, seed: 1, ...given });
   return executeRun(options, {
     catalogue: await loadCatalogue(folder),
     store: new ResultsStore(folder),

@@ -194,7 +194,7 @@ describe('a planted bug', () => {
     ['long-fork', 'a fork', forked, 'long-fork'],
     ['monotonic', 'a fork', forked, 'not-monotonic'],
   ] as const)('is found by %s: %s', async (workload, _, system, kind) => {
-    const record = await run(system, workload, { rate: RUN_DEFAULTS.rate });
+    const record = await run(system, workload, { rate: sized(80, RUN_DEFAULTS.rate) });
     expect(kindsIn(record), judged(record)).toContain(kind);
   });
 

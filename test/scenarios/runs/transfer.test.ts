@@ -50,7 +50,11 @@ describe('transfers between accounts, under all nemeses at once,', () => {
   it.for(sized(['session-no-dedup'], ['session-no-dedup', 'session-dedup-only-on-leader']))(
     'Raft with the bug %s executes some twice, and both checkers find it',
     async (mutant) => {
-      const records = await Promise.all(SEEDS.slice(0, 3).map((seed) => run(seed, { systemOptions: { mutant } })));
+      const records = await Promise.all(
+        SEEDS.slice(0, 3).map((seed) =>
+          run(seed, { systemOptions: { mutant }, ...sized({ timeLimitMs: 12_000 }, {}) }),
+        ),
+      );
       expect(records.reduce((sum, record) => sum + effectsOf(record), 0)).toBeGreaterThan(0);
       expect(records.flatMap(violated)).toEqual(expect.arrayContaining(['ledgers', 'linearizability']));
       const kinds = records.flatMap((record) => checkOf(record, 'ledgers').anomalies.map(({ kind }) => kind));

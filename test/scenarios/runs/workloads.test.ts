@@ -52,7 +52,8 @@ async function run(system: System, { workload, promises, options = {}, reads = '
       nodes: 3,
       nemeses: [{ name: 'partition', options: {} }],
       timeLimitMs: 15_000,
-      ...sized({ rate: 50 }, {}),
+      // A register shows a forgotten write only if no later one replaces it, so it needs more operations.
+      ...sized({ rate: workload === 'register' ? 50 : 25 }, {}),
       seed: 3,
     }),
     {

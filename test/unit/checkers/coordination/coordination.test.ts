@@ -6,11 +6,12 @@ import registry from '../../../../workloads/registry.js';
 import watch from '../../../../workloads/watch.js';
 import { PLANTED_BUGS } from '../../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../../support/coordination/simulated-run.js';
+import { sized } from '../../../support/nightly.js';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = { registry, watch, lock };
 
 /** The number of random schedules of a correct server. */
-const SCHEDULES = Number(process.env.ASSAY_SCHEDULES ?? 50);
+const SCHEDULES = Number(process.env.ASSAY_SCHEDULES ?? sized(15, 50));
 
 describe.each([
   ['registry', ['registered', 'renewals', 'discoveries', 'ended']],
@@ -33,7 +34,7 @@ describe.each([
 
 describe.each(Object.entries(PLANTED_BUGS))('a server that %s', (_, { workload, kind, proxy }) => {
   it('is found out, with a story that ends at the violation', () => {
-    for (let seed = 1; seed <= 10; seed++) {
+    for (let seed = 1; seed <= sized(4, 10); seed++) {
       const { result } = simulateRun(WORKLOADS[workload] as Workload, seed, { proxy: proxy() });
       expect(result.verdict).toBe('invalid');
       expect(result.anomalies[0]).toMatchObject({ kind });

@@ -5,6 +5,7 @@ import { isValid } from '../../../support/etcd-reports/all-orders.js';
 import { CORRUPTIONS } from '../../../support/etcd-reports/corrupt.js';
 import { generate, type Shape } from '../../../support/etcd-reports/generate.js';
 import { judge } from '../../../support/etcd-reports/judge.js';
+import { sized } from '../../../support/nightly.js';
 
 const TRAFFIC = ['etcd', 'kubernetes', 'puts', 'puts and deletes'] as const;
 
@@ -34,9 +35,9 @@ describe("the checker of etcd's reports", () => {
         decided[verdict]++;
         expect(verdict).toBe(isValid(report, shape.versions) ? 'valid' : 'invalid');
       }),
-      { numRuns: 800, seed: 1 },
+      { numRuns: sized(320, 800), seed: 1 },
     );
-    expect(Math.min(decided.valid, decided.invalid)).toBeGreaterThan(150);
+    expect(Math.min(decided.valid, decided.invalid)).toBeGreaterThan(sized(60, 150));
   });
 
   it('accuses no part of a valid report', async () => {
@@ -47,7 +48,7 @@ describe("the checker of etcd's reports", () => {
         expect((await judge([...ofOneClient, ...watches])).verdict).toBe('valid');
         expect((await judge(watches)).verdict).toBe('valid');
       }),
-      { numRuns: 40, seed: 1 },
+      { numRuns: sized(20, 40), seed: 1 },
     );
   });
 

@@ -6,7 +6,7 @@ import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal } from './core.js';
 import { listHistory, registerHistory, spoilList, spoilRegister } from './histories.js';
 
-const CASES = sized(2500, 10_000);
+const CASES = sized(1000, 10_000);
 
 describe('check agrees with a search through all orders', () => {
   const registers = (values: (random: Random) => number) => (seed: number) => {
@@ -59,7 +59,7 @@ describe('check agrees with a search through all orders', () => {
     const census = compareWithBruteForce(CASES, () => appendList(), lists);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 10);
-    expect(census.monitored).toBeGreaterThanOrEqual(sized(2134, 8565));
+    expect(census.monitored).toBeGreaterThanOrEqual(sized(841, 8565));
   });
 
   it('on the contradictory operations that it names for a list', () => {

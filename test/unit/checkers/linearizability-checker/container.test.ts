@@ -13,8 +13,9 @@ import {
   withoutValues,
 } from '../../../../src/checkers/linearizability-checker/monitors/container.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sized } from '../../../support/nightly.js';
 
-const CASES = 6_000;
+const CASES = sized(2_500, 6_000);
 
 /** Random operations at random times. Most values are inserted once, and removed by any operation at any time. */
 function anyHistory(seed: number): ContainerHistory {

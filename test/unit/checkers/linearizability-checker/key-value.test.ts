@@ -10,16 +10,17 @@ import {
 import { PartitionDecider } from '../../../../src/checkers/linearizability-checker/partition-decider.js';
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sized } from '../../../support/nightly.js';
 import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal, monitored } from './core.js';
 import { type KeyValueHistory, type KeyValueShape, keyValueHistory, spoilKeyValue } from './key-value-histories.js';
 
-const CASES = 3_000;
+const CASES = sized(1_000, 3_000);
 /**
  * Number of histories whose core (the operations named as the contradiction) is also checked by brute force, with most
  * returns removed.
  */
-const CORES = 800;
+const CORES = sized(300, 800);
 const UNIQUE = ['a;', 'b;', 'c;', 'd;', 'e;', 'f;', 'g;', 'h;', 'i;', 'j;', 'k;', 'l;', 'm;', 'n;', 'o;', 'p;'];
 
 function histories(kinds: (random: Random) => Pick<KeyValueShape, 'put' | 'append' | 'cas' | 'delete' | 'tokens'>) {
@@ -82,15 +83,15 @@ describe('a key-value store gets the same verdict as from a search through all o
       delete: 0,
       tokens: UNIQUE.slice(0, random.int(2, 5)),
     }));
-    expect(census.monitored).toBeGreaterThanOrEqual(2_692);
+    expect(census.monitored).toBeGreaterThanOrEqual(sized(885, 2_692));
   });
 
   it('with appends to any initial value', () => {
     // Initial values, and how many histories the monitor must decide. It leaves appends to a number to the search.
     const monitored = [
-      ['z', 702],
-      ['a;', 666],
-      ['', 691],
+      ['z', sized(233, 702)],
+      ['a;', sized(225, 666)],
+      ['', sized(232, 691)],
       [7, 0],
     ] as const;
     for (const [initial, least] of monitored) {
@@ -229,7 +230,7 @@ it('the contradiction in a growing string has two or three operations', () => {
     const { result } = monitored(keyValue(), growing(seed));
     if (result?.verdict === 'illegal') named += result.core.length;
   }
-  expect(named).toBeLessThanOrEqual(2_034);
+  expect(named).toBeLessThanOrEqual(sized(632, 2_034));
 });
 
 it('the contradiction in a growing string does not depend on whether the other operations happened', () => {

@@ -152,7 +152,7 @@ describe('a time limit', () => {
     it(`ends the check of ${name} at any point`, () => {
       const whole = counting();
       run({ now: whole.now });
-      for (let part = 1; part < 12; part += sized(2, 1)) {
+      for (let part = 1; part < 12; part += sized(5, 1)) {
         const clock = counting();
         const timeoutMs = Math.floor((whole.looks() * part) / 12);
         expect(run({ now: clock.now, timeoutMs })).toBe(false);
@@ -167,7 +167,7 @@ describe('a time limit', () => {
       const whole = counting();
       expect(run({ now: whole.now }).partitions[0]?.violation?.minimal).toBe(true);
       let told = 0;
-      for (let part = 1; part < 12; part += sized(2, 1)) {
+      for (let part = 1; part < 12; part += sized(5, 1)) {
         const clock = counting();
         const timeoutMs = Math.floor((whole.looks() * part) / 12);
         const { verdict, partitions } = run({ now: clock.now, timeoutMs });

@@ -14,7 +14,7 @@ import {
   type StreamOptions,
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { nightly } from '../../../support/nightly.js';
+import { nightly, sized } from '../../../support/nightly.js';
 import { heldBy } from './held.js';
 import { listHistory, type RegisterHistory, registerHistory, spoilList, spoilRegister } from './histories.js';
 import { feed, streamed } from './streamed.js';
@@ -22,7 +22,7 @@ import { feed, streamed } from './streamed.js';
 describe('a stream', () => {
   nightly(it)('agrees with a check of the whole history on registers, even if a faster algorithm gives up', () => {
     const seen = new Map<string, number>();
-    for (let seed = 1; seed <= 6000; seed++) {
+    for (let seed = 1; seed <= sized(3000, 6000); seed++) {
       const random = new Random(seed);
       const history = registerHistory(seed, {
         operations: random.int(3, 30),
@@ -42,7 +42,7 @@ describe('a stream', () => {
     }
     for (const verdict of ['legal', 'illegal']) {
       for (const algorithm of ['unique-writes monitor', 'frontier']) {
-        expect(seen.get(`${verdict} by ${algorithm}`), `${verdict} by ${algorithm}`).toBeGreaterThan(200);
+        expect(seen.get(`${verdict} by ${algorithm}`), `${verdict} by ${algorithm}`).toBeGreaterThan(sized(100, 200));
       }
     }
   });
@@ -73,7 +73,7 @@ describe('a stream', () => {
 
   it('agrees with a check of the whole history on lists', () => {
     let illegal = 0;
-    for (let seed = 1; seed <= 2000; seed++) {
+    for (let seed = 1; seed <= sized(1000, 2000); seed++) {
       const random = new Random(seed);
       const shape = {
         operations: random.int(3, 16),
@@ -87,7 +87,7 @@ describe('a stream', () => {
       if (whole === 'illegal') illegal++;
       expect(streamed(appendList(), spoiled).verdict, `seed ${seed}`).toBe(whole);
     }
-    expect(illegal).toBeGreaterThan(200);
+    expect(illegal).toBeGreaterThan(sized(100, 200));
   });
 
   it('keeps only running operations, so a long history needs little memory', () => {

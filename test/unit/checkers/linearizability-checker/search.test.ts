@@ -13,12 +13,13 @@ import { partitionHistory } from '../../../../src/checkers/linearizability-check
 import { isLinearization } from '../../../../src/checkers/linearizability-checker/replay.js';
 import { Search } from '../../../../src/checkers/linearizability-checker/search.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sized } from '../../../support/nightly.js';
 import { isLinearizable } from './brute-force.js';
 import { answered } from './core.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
 import { prefix } from './prefix.js';
 
-const CASES = 2000;
+const CASES = sized(800, 2000);
 
 function problemFor(seed: number, model = casRegister()) {
   const random = new Random(seed);

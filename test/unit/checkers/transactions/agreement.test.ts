@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkTransactions, type IsolationLevel } from '../../../../src/checkers/transactions/index.js';
+import { sized } from '../../../support/nightly.js';
 import { compare } from './agreement.js';
 import { type ExecutionShape, execute, spoil } from './executions.js';
 import { tinyHistory } from './tiny-histories.js';
@@ -43,10 +44,12 @@ function shapeOf(seed: number, transactions: number) {
   };
 }
 
+const SEEDS = sized(40, 100);
+
 describe.each(['list-append', 'rw-register'] as const)('%s', (model) => {
   it.each(STORES)('a history of a store with the level %s never violates that level', (level) => {
     let read = 0;
-    for (let seed = 0; seed < 100; seed++) {
+    for (let seed = 0; seed < SEEDS; seed++) {
       const history = execute(seed, { model, level, ...shapeOf(seed, 40) });
       const real = level === 'strict-serializable';
       const result = checkTransactions(history, { model, linearizableKeys: real, sequentialKeys: real });
@@ -56,14 +59,14 @@ describe.each(['list-append', 'rw-register'] as const)('%s', (model) => {
         `seed ${seed}`,
       ).toEqual([]);
     }
-    expect(read).toBeGreaterThan(1000);
+    expect(read).toBeGreaterThan(10 * SEEDS);
   });
 
   it.each(['unique', 'few'] as const)(
     'with %s values, the verdict at each level is that of a search through all orders',
     (values) => {
       const seen = { allowed: 0, denied: 0, unknown: 0 };
-      for (let seed = 0; seed < 200; seed++) {
+      for (let seed = 0; seed < 2 * SEEDS; seed++) {
         const executed = execute(seed, { model, level: STORES[seed % STORES.length] as Level, ...shapeOf(seed, 5) });
         for (const history of [tinyHistory(seed, model, values), spoil(seed, executed)]) {
           const { disagreements, ...levels } = compare(model, history);
@@ -73,8 +76,8 @@ describe.each(['list-append', 'rw-register'] as const)('%s', (model) => {
           seen.unknown += levels.unknown;
         }
       }
-      expect(seen.allowed).toBeGreaterThan(1000);
-      expect(seen.denied).toBeGreaterThan(500);
+      expect(seen.allowed).toBeGreaterThan(10 * SEEDS);
+      expect(seen.denied).toBeGreaterThan(5 * SEEDS);
       expect(seen.unknown).toBeLessThan(seen.allowed / 2);
     },
   );

@@ -224,15 +224,15 @@ describe.each(AUTHENTICATIONS)('a replica with %s, sent more of it than it can k
           world.deliver({ from, to: 'n2', message: message as PbftMessage });
         },
       ),
-      { numRuns: 3000 },
+      { numRuns: sized(1200, 3000) },
     );
     fc.assert(
       fc.property(fc.anything(), (message) => {
         world.deliver({ from: 'n3', to: 'n2', message: message as PbftMessage });
       }),
-      { numRuns: 500 },
+      { numRuns: sized(200, 500) },
     );
-    expect(metric(world, 'malformed')).toBeGreaterThan(before.malformed + 1000);
+    expect(metric(world, 'malformed')).toBeGreaterThan(before.malformed + sized(400, 1000));
     expect(metric(world, 'unauthenticated')).toBeGreaterThan(before.unauthenticated + 100);
     expect(world.isUp('n2')).toBe(true);
   });

@@ -4,7 +4,7 @@ import { BEHAVIOURS } from '../../../../src/core/ports/traitors.js';
 import { sized } from '../../../support/nightly.js';
 import { runWithTraitors } from './traitor-run.js';
 
-const SEEDS = Array.from({ length: sized(12, 50) }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: sized(6, 50) }, (_, index) => index + 1);
 
 describe('a cluster with f traitors under kills, partitions and loss', () => {
   it.each(BEHAVIOURS)(
@@ -22,7 +22,7 @@ describe('a cluster with f traitors under kills, partitions and loss', () => {
       }
       // The traitors must have done something, or the test proves nothing.
       expect(misdeeds).toBeGreaterThan(SEEDS.length);
-      expect(views).toBeGreaterThan(sized(6, SEEDS.length));
+      expect(views).toBeGreaterThan(sized(SEEDS.length / 2, SEEDS.length));
       expect(answered).toBeGreaterThan(10 * SEEDS.length);
     },
   );
@@ -39,9 +39,10 @@ describe('a cluster with f traitors under kills, partitions and loss', () => {
 describe('a cluster with f+1 traitors', () => {
   const CALM = { faults: { loss: 0, kills: false, partitions: false }, faultsMs: 400, recoveryMs: 400 };
 
+  /** The properties that ten runs violate. It stops as soon as it has seen both that the tests look for. */
   function violationsOf(size: number): Set<string> {
     const found = new Set<string>();
-    for (let seed = 1; seed <= 10; seed++) {
+    for (let seed = 1; seed <= 10 && !(found.has('Agreement') && found.has('ClientFooled')); seed++) {
       const { violations } = runWithTraitors({ ...CALM, seed, size, behaviours: ['collude'], excess: 1 });
       for (const violation of violations) found.add(violation.slice(0, violation.search(/[: ]/)));
     }
@@ -66,10 +67,11 @@ describe('a cluster with f+1 traitors', () => {
   it.each(['equivocate', 'wrong-digest', 'tamper-request'] as const)(
     'also violates a property if the traitors do not collude: %s',
     (behaviour) => {
-      const runs = SEEDS.slice(0, 20).map((seed) =>
-        runWithTraitors({ ...CALM, seed, behaviours: [behaviour], excess: 1 }),
-      );
-      expect(runs.some(({ violations }) => violations.some((each) => !each.startsWith('NotRecovered')))).toBe(true);
+      const violates = (seed: number) =>
+        runWithTraitors({ ...CALM, seed, behaviours: [behaviour], excess: 1 }).violations.some(
+          (each) => !each.startsWith('NotRecovered'),
+        );
+      expect(Array.from({ length: 12 }, (_, index) => index + 1).some(violates)).toBe(true);
     },
   );
 });

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { jsonBytes } from '../../../../src/core/history/json-bytes.js';
+import { sized } from '../../../support/nightly.js';
 
 function expectAsStringify(value: unknown): void {
   expect(Buffer.from(jsonBytes({ value })).toString('latin1')).toBe(
@@ -15,8 +16,8 @@ describe('jsonBytes writes the bytes of JSON.stringify', () => {
   });
 
   it('for any JSON', () => {
-    fc.assert(fc.property(fc.jsonValue({ stringUnit: 'binary' }), expectAsStringify), { numRuns: 500 });
-    fc.assert(fc.property(fc.jsonValue(), expectAsStringify), { numRuns: 500 });
+    fc.assert(fc.property(fc.jsonValue({ stringUnit: 'binary' }), expectAsStringify), { numRuns: sized(200, 500) });
+    fc.assert(fc.property(fc.jsonValue(), expectAsStringify), { numRuns: sized(200, 500) });
   });
 
   it('for every character, also half a surrogate pair', () => {
@@ -41,7 +42,7 @@ describe('jsonBytes writes the bytes of JSON.stringify', () => {
       withSparseArray: true,
       withTypedArray: true,
     });
-    fc.assert(fc.property(anything, expectAsStringify), { numRuns: 500 });
+    fc.assert(fc.property(anything, expectAsStringify), { numRuns: sized(200, 500) });
     expectAsStringify({ first: undefined, second: 2, third: undefined });
     expectAsStringify({ act: () => 1, name: Symbol('s') });
     expectAsStringify(Object.defineProperty({}, 'toJSON', { value: () => 'hidden' }));

@@ -7,9 +7,10 @@ import { executeRun } from '../../../../src/run/execute-run.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import raft from '../../../../src/systems/raft.js';
 import register from '../../../../workloads/register.js';
+import { sized } from '../../../support/nightly.js';
 
 /** Runs with pauses, and returns for how many seconds each of them lasted. */
-async function pauseSeconds(duration: string): Promise<number[]> {
+async function pauseSeconds(duration: string, timeLimitMs: number): Promise<number[]> {
   const faults: FaultEvent[] = [];
   const recorder: Checker = {
     name: 'recorder',
@@ -27,7 +28,7 @@ async function pauseSeconds(duration: string): Promise<number[]> {
     },
   };
   const nemeses = [{ name: 'pause', options: { duration, interval: '500ms' } }];
-  const record = await executeRun(runOptions({ system: 'raft', nemeses, timeLimitMs: 120_000, rate: 20, seed: 3 }), {
+  const record = await executeRun(runOptions({ system: 'raft', nemeses, timeLimitMs, rate: sized(5, 20), seed: 3 }), {
     catalogue: {
       systems: new Map([['raft', raft]]),
       workloads: new Map([['register', recorded]]),
@@ -47,11 +48,11 @@ async function pauseSeconds(duration: string): Promise<number[]> {
 }
 
 it('faults last as long as the user says', async () => {
-  expect(new Set(await pauseSeconds('2s'))).toEqual(new Set([2]));
+  expect(new Set(await pauseSeconds('2s', sized(15_000, 120_000)))).toEqual(new Set([2]));
 });
 
 it('with any, some faults end within an election timeout and others outlast many', async () => {
-  const seconds = await pauseSeconds('any');
+  const seconds = await pauseSeconds('any', 120_000);
   expect(seconds.filter((each) => each < 0.5).length).toBeGreaterThan(3);
   expect(seconds.filter((each) => each > 5).length).toBeGreaterThan(3);
   expect(Math.min(...seconds)).toBeGreaterThanOrEqual(0.05);

@@ -9,13 +9,19 @@ import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { checkFile } from '../../../../src/run/recordings/check-history.js';
 import type { CheckOptions } from '../../../../src/run/recordings/check-options.js';
 import type { CheckedHistory } from '../../../../src/run/recordings/checked-history.js';
+import { sized } from '../../../support/nightly.js';
 
 it('judges a stored run with all checkers that it had, apart from that of its evidence', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'assay-recorded-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const catalogue = await loadCatalogue(folder);
   const store = new ResultsStore(folder);
-  const options = runOptions({ system: 'raft', nemeses: [{ name: 'kill', options: {} }], timeLimitMs: 8000 });
+  const options = runOptions({
+    system: 'raft',
+    nemeses: [{ name: 'kill', options: {} }],
+    timeLimitMs: 8000,
+    ...sized({ rate: 30 }, {}),
+  });
   const environment = { catalogue, store, signal: new AbortController().signal, onProgress: () => {} };
   const record = await executeRun(options, environment);
   const checked = await checkFile(join(folder, record.id), { catalogue, budgetMs: 10_000 });

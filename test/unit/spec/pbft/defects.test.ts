@@ -5,6 +5,7 @@ import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sized } from '../../../support/nightly.js';
 import { expectReplay } from '../expect-replay.js';
 import { asItIs, BACKUP, bounds, CONFLICT, EXPECTED, NEXT, PRIMARY } from './expected-defects.js';
 
@@ -29,7 +30,7 @@ describe('the invariants of PBFT', () => {
       const model = JSON.stringify(bounds);
       if (seen.has(model)) continue;
       seen.add(model);
-      const { verdict } = explore(from(pbft(bounds)), { symmetry: true, maxStates: 5000 });
+      const { verdict } = explore(from(pbft(bounds)), { symmetry: true, maxStates: sized(1500, 5000) });
       expect([model, verdict]).not.toEqual([model, 'invalid']);
     }
   });

@@ -4,6 +4,7 @@ import type { Defect } from '../../../../spec/raft/defects.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import { explore } from '../../../../spec/search/explore.js';
 import type { Findings } from '../../../../spec/search/findings.js';
+import { sized } from '../../../support/nightly.js';
 import { exploreNaively } from '../twin.js';
 
 /** One election, one value, no restart: the bounds of standard-raft's small model in Vanlightly/raft-tlaplus. */
@@ -14,10 +15,15 @@ const BOUNDS: readonly RaftBounds[] = [
   { servers: 1, elections: 2, values: 2, restarts: 1 },
   { servers: 2, elections: 1, values: 1, restarts: 0 },
   { servers: 2, elections: 1, values: 1, restarts: 1 },
-  { servers: 2, elections: 2, values: 1, restarts: 0 },
-  { servers: 2, elections: 1, values: 2, restarts: 1 },
   { servers: 3, elections: 1, values: 0, restarts: 0 },
   { servers: 3, elections: 1, values: 0, restarts: 1 },
+  ...sized(
+    [],
+    [
+      { servers: 2, elections: 2, values: 1, restarts: 0 },
+      { servers: 2, elections: 1, values: 2, restarts: 1 },
+    ],
+  ),
 ];
 
 describe('explore', () => {

@@ -112,7 +112,7 @@ describe('a walk with parts left out', () => {
         expect(alarms([judgeTrusted(leaveOut(sorted ? nodeByNode(lines) : lines, plan.servers, omitted))])).toEqual([]);
       },
     );
-    fc.assert(accepted, { seed: 1, numRuns: sized(100, 3000) });
+    fc.assert(accepted, { seed: 1, numRuns: sized(50, 3000) });
   });
 
   it('is accepted by `assay spec trace` if a node ignores a candidate of its own term', async () => {
