@@ -39,6 +39,7 @@ describe.skipIf(LACKS.libraries).each(['hashicorp-raft', 'etcd-raft'])('%s', (sy
       linearizability: 'valid',
       crashes: 'valid',
       evidence: 'valid',
+      membership: 'valid',
       protocol: 'valid',
     });
     expect(record.checks.find(({ checker }) => checker === 'raft-messages')?.facts.judged).toBeGreaterThan(100);
