@@ -11,21 +11,24 @@ import pysyncobj from '../../src/systems/pysyncobj.js';
 import redis from '../../src/systems/redis.js';
 import zookeeper from '../../src/systems/zookeeper.js';
 import { lacksSupervisor } from '../support/native.js';
+import { sized } from '../support/nightly.js';
 import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runInDocker, runInSimulator } from '../support/run-in-docker.js';
 
 const noSupervisor = await lacksSupervisor();
+/** MariaDB has the largest image and the slowest start. */
+const STEADY = [...sized([], [mariadb]), pysyncobj, redis] as System[];
 
 describe.skipIf(await lacksDocker())('a real server', () => {
   // Build all images in parallel, because a build mostly waits for downloads.
   beforeAll(async () => {
-    const systems = [mariadb, nats, pysyncobj, redis, zookeeper] as System[];
+    const systems = [...STEADY, nats, zookeeper] as System[];
     await Promise.all(systems.map((system) => imagesOf(new Engine(), system, () => undefined)));
   }, 900_000);
 
-  it.each(['mariadb', 'pysyncobj', 'redis'])('%s is valid while nothing fails', async (system) => {
-    const args = [system, '--nodes', '3', '--nemesis', 'none', '--rate', '30', '--time-limit', '2'];
+  it.each(STEADY)('$name is valid while nothing fails', async ({ name }) => {
+    const args = [name, '--nodes', '3', '--nemesis', 'none', '--rate', '30', '--time-limit', '2'];
     const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args));
     expect(verdict, narrative.join(' ')).toBe('valid');
   });
