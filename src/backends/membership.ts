@@ -46,7 +46,11 @@ export class Removal {
   constructor(
     private readonly ports: LeaderPorts,
     private readonly server: MemberServer,
-    private readonly fault: { readonly wipe: boolean; readonly staysAt?: ChangeStage | undefined },
+    private readonly fault: {
+      readonly nodes: readonly NodeId[];
+      readonly wipe: boolean;
+      readonly staysAt?: ChangeStage | undefined;
+    },
   ) {
     const { name, changeStages = [] } = ports.system;
     const { staysAt } = fault;
@@ -114,7 +118,11 @@ export class Removal {
     const { ports, server } = this;
     const { system, requests, address, clock, isChangeHopeless } = ports;
     const askedUs = clock.nowUs();
+    // A correct leader may drop a change without an answer while another is pending, as etcd's Raft does. Such a try
+    // takes a whole timeout, and can happen once for each addition and promotion of the fault's nodes.
+    let spareTries = 2 * this.fault.nodes.length;
     const askOne = async (leader: NodeId): Promise<MembershipReply> => {
+      spareTries--;
       const reply = await system.changeMembership?.(
         requests,
         leader,
@@ -123,6 +131,11 @@ export class Removal {
       );
       return reply ?? { confirmed: false, detail: 'not supported' };
     };
-    return askLeader(ports, PATIENCE_MS.membership, askOne, () => isChangeHopeless?.(askedUs) === true);
+    return askLeader(
+      ports,
+      PATIENCE_MS.membership,
+      askOne,
+      () => spareTries <= 0 && isChangeHopeless?.(askedUs) === true,
+    );
   }
 }

@@ -17,7 +17,7 @@ export const administration: Administration<unknown> = {
   async changeMembership(requests, leader, { change, node }) {
     const answer = await ask(requests, leader, { type: 'change_membership', change, node_id: node });
     if (answer.type !== 'ok')
-      return { confirmed: false, detail: `${leader} has not ${DONE[change]} ${node}: ${answer.error}` };
+      return { confirmed: false, detail: `${leader} did not ${change} ${node}: ${answer.error}` };
     const files = { '/assay/data/joined': answer.fields.id ?? '' };
     return { confirmed: true, detail: `${leader} ${DONE[change]} ${node}`, files };
   },

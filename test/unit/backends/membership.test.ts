@@ -8,6 +8,7 @@ import { HurriedClock } from './hurried-clock.js';
 async function undone(
   returnsEmpty: boolean,
   refuses: (change: MembershipChange['change'], isUndo: boolean) => boolean,
+  isHopeless = false,
 ) {
   const deeds: string[] = [];
   const doing = (deed: string) => async () => void deeds.push(deed);
@@ -29,8 +30,14 @@ async function undone(
       return { confirmed: true, detail: 'runs' };
     },
   };
-  const ports = { system, nodes: ['n1'], clock: new HurriedClock(), calmFromUs: () => 0 } as unknown as LeaderPorts;
-  const removal = new Removal(ports, server, { wipe: true });
+  const ports = {
+    system,
+    nodes: ['n1'],
+    clock: new HurriedClock(),
+    calmFromUs: () => 0,
+    isChangeHopeless: () => isHopeless,
+  } as unknown as LeaderPorts;
+  const removal = new Removal(ports, server, { nodes: ['n2', 'n3'], wipe: true });
   await removal.confirm();
   isUndo = true;
   return { ...(await removal.undo()), deeds };
@@ -72,4 +79,12 @@ describe('a server that can only return with an empty disk', () => {
   it('is left alone if that fails too', async () => {
     expect(await undone(true, (change) => change === 'remove')).toMatchObject({ confirmed: false, deeds: [] });
   });
+});
+
+it('a change whose time is over is still tried twice for each node of its fault, because they may collide', async () => {
+  const isBackAfter = async (drops: number) => {
+    let left = drops;
+    return (await undone(false, (change) => change === 'promote' && left-- > 0, true)).confirmed;
+  };
+  expect([await isBackAfter(3), await isBackAfter(4)]).toEqual([true, false]);
 });
