@@ -119,10 +119,10 @@ export class Removal {
     const { system, requests, address, clock, isChangeHopeless } = ports;
     const askedUs = clock.nowUs();
     // A correct leader may drop a change without an answer while another is pending, as etcd's Raft does. Such a try
-    // takes a whole timeout, and can happen once for each addition and promotion of the fault's nodes.
+    // takes a whole timeout, and can happen once for each addition and promotion of the fault's nodes. So these
+    // tries count only once the time is over.
     let spareTries = 2 * this.fault.nodes.length;
     const askOne = async (leader: NodeId): Promise<MembershipReply> => {
-      spareTries--;
       const reply = await system.changeMembership?.(
         requests,
         leader,
@@ -135,7 +135,7 @@ export class Removal {
       ports,
       PATIENCE_MS.membership,
       askOne,
-      () => spareTries <= 0 && isChangeHopeless?.(askedUs) === true,
+      () => isChangeHopeless?.(askedUs) === true && --spareTries <= 0,
     );
   }
 }
