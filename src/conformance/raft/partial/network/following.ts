@@ -45,9 +45,10 @@ export function getsEntries(sighting: Sighting, request: Request): void {
  * receiver is not to blame for that.
  */
 export function getsAnything({ context, node, peer }: Sighting, term: number): void {
-  const sender = context.nodes.get(peer);
-  node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term, ...(sender?.offered.keys() ?? []));
-  if (context.logs.of(term)?.leader === peer) offeredIn(node, term).end = Number.POSITIVE_INFINITY;
+  node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
+  if (context.logs.of(term)?.leader !== peer) return;
+  offeredIn(node, term).end = Number.POSITIVE_INFINITY;
+  node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, ...(context.nodes.get(peer)?.offered.keys() ?? []));
 }
 
 /** Records a delivered acknowledgement. It is ignored if the leader has already sent a message of a later term. */
