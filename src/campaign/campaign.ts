@@ -248,7 +248,9 @@ class Loop {
     const { virtualTime } = traitsOf(backend, catalogue);
     const hasGrace = this.record.search && virtualTime;
     const known = this.record.known?.failures;
-    const patienceMs = request.endsEarly && virtualTime ? this.budget.outlierMs(backend) : undefined;
+    // A run that is performed twice needs both executions whole.
+    const mayBeCut = this.record.hunt && request.endsEarly && virtualTime && !request.twice;
+    const patienceMs = mayBeCut ? this.budget.outlierMs(backend) : undefined;
     return this.pool.perform(known ? { ...request, known, patienceMs } : request, {
       ...{ catalogue, store, onProgress, leftMs: this.budget.leftMs, overdue: this.late.signal },
       signal: hasGrace ? this.late.signal : signal,

@@ -21,8 +21,8 @@ export interface RunRequest {
   /** Failures that do not end the run. Only its other failures count. */
   readonly known?: readonly KnownFailure[] | undefined;
   /**
-   * The real time after which the run is cut off. If it has no violation by then, it is repeated in full. So only the
-   * aftermath of a violation is left out, such as a flood of messages that a known failure has caused.
+   * The real time after which the run is cut off. If it has no violation of safety by then, it is repeated in full.
+   * This spares a hunt the flood of messages that may follow a known failure.
    */
   readonly patienceMs?: number | undefined;
   /**

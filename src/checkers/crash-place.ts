@@ -40,7 +40,7 @@ const COMPLAINT = /error|fail|fatal|corrupt|cannot|can't|could not|unable|invali
 export function placeOfCrash({ log, reason }: Pick<CrashEvent, 'log' | 'reason'>): string | undefined {
   if (reason === undefined) {
     const last = log.at(-1) ?? '';
-    return COMPLAINT.test(last) ? kindOfLine(last) : undefined;
+    return (COMPLAINT.test(last) && kindOfLine(last)) || undefined;
   }
   for (const { line, isReversed } of FRAMES) {
     const names = log.flatMap((text) => line.exec(text)?.[1] ?? []);
