@@ -11,6 +11,4 @@ export const COMPILER_FLAGS: readonly string[] = IS_NIGHTLY
       '--max-inlined-bytecode-size-cumulative=200',
       '--no-turbo-loop-peeling',
       '--no-parallel-scavenge',
-      // Optimize only functions that stay hot. Later versions of Node have no such flag.
-      ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
     ];
