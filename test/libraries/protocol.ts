@@ -18,6 +18,9 @@ import {
 /** The answer of a node that did not execute a request, and never will. */
 const REFUSED = 421;
 
+/** A connection for each request would be most of a node's system calls. */
+const POST = { method: 'POST', headers: { connection: 'keep-alive' } };
+
 export function binOption(what: string) {
   return z.string().min(1).describe(what);
 }
@@ -57,7 +60,7 @@ function client(context: ClientContext<unknown>): Client {
   return httpClient(context, {
     request({ f, key, value }) {
       const values = f === 'read' ? [] : f === 'cas' ? (value as unknown[]) : [value];
-      return { method: 'POST', path: `/${f}/${[key, ...values].map(word).join('/')}` };
+      return { ...POST, path: `/${f}/${[key, ...values].map(word).join('/')}` };
     },
     outcome(code, body, { f, value }) {
       if (code === REFUSED) return 'elsewhere';
@@ -69,7 +72,7 @@ function client(context: ClientContext<unknown>): Client {
 }
 
 async function status(requests: Requests, node: NodeId): Promise<NodeStatus> {
-  const reply = await requests.request(node, { method: 'POST', path: '/status', timeoutMs: 1000 });
+  const reply = await requests.request(node, { ...POST, path: '/status', timeoutMs: 1000 });
   if (reply.kind !== 'answered' || reply.status !== 200) return { up: false };
   return { up: true, ...JSON.parse(String(reply.body)) };
 }

@@ -10,7 +10,10 @@ export interface Request {
   readonly body?: unknown;
   /** In place of `body`: text, bytes or a form, sent as they are. */
   readonly rawBody?: string | Uint8Array | URLSearchParams;
-  /** Further headers, such as `authorization`. A `content-type` replaces the one that follows from the body. */
+  /**
+   * Further headers, such as `authorization`. A `content-type` replaces the one that follows from the body. In the
+   * simulator, only requests with `connection: keep-alive` share connections, which makes them cheaper.
+   */
   readonly headers?: Readonly<Record<string, string>>;
   /** Further messages after the body, each sent as JSON on a line of its own, for servers that read a stream. */
   readonly moreBodies?: readonly unknown[];

@@ -8,9 +8,12 @@
 
 enum { CLIENT_PORT = 8080, MOST_BYTES = 4096 };
 
+// A connection, which carries one request at a time.
 struct request {
   uv_tcp_t socket;
+  // NULL unless an answer is due.
   const char *path;
+  bool has_client_left;
   size_t size;
   char text[MOST_BYTES];
 };
@@ -27,7 +30,9 @@ void answer(struct request *request, int status, const char *text) {
   uv_buf_t buffer = uv_buf_init(reply, snprintf(reply, sizeof reply, format, status, strlen(text), text));
   // The socket's buffer is empty, so this fails only if the client has left.
   uv_try_write((uv_stream_t *)&request->socket, &buffer, 1);
-  uv_close((uv_handle_t *)&request->socket, on_closed);
+  request->path = NULL;
+  request->size = 0;
+  if (request->has_client_left) uv_close((uv_handle_t *)&request->socket, on_closed);
 }
 
 static void on_space_needed(uv_handle_t *socket, size_t suggested, uv_buf_t *buffer) {
@@ -37,10 +42,15 @@ static void on_space_needed(uv_handle_t *socket, size_t suggested, uv_buf_t *buf
 
 static void on_read(uv_stream_t *socket, ssize_t size, const uv_buf_t *buffer) {
   struct request *request = (struct request *)socket;
+  if (size == 0) return;
+  if (request->path != NULL) {
+    request->has_client_left = true;
+    uv_read_stop(socket);
+    return;
+  }
   if (size < 0) return uv_close((uv_handle_t *)socket, on_closed);
-  request->size += size;
+  request->text[request->size += size] = 0;
   if (strstr(request->text, "\r\n\r\n") == NULL) return;
-  uv_read_stop(socket);
   char *rest = request->text;
   strsep(&rest, " ");
   const char *path = request->path = strsep(&rest, " ");

@@ -4,6 +4,8 @@ export interface HttpAnswer {
   readonly contentType: string | undefined;
   readonly text: string;
   readonly isComplete: boolean;
+  /** Whether the connection can carry no further request. */
+  readonly endsConnection: boolean;
 }
 
 const BREAK = '\r\n';
@@ -28,14 +30,17 @@ export function parseAnswer(
   if (Number.isNaN(status)) return 'malformed';
   if (status < 200) return parseAnswer(rest, hasEnded, isHeadOnly);
   const header = (name: string) => new RegExp(`^${name}:(.*)$`, 'im').exec(head)?.[1]?.trim();
+  const isChunked = /chunked/i.test(header('transfer-encoding') ?? '');
   const answer = (body: Buffer, isComplete: boolean) => ({
     status,
     contentType: header('content-type'),
     text: body.toString(),
     isComplete,
+    // The last chunk may be followed by trailers, which are not read.
+    endsConnection: isChunked || /^HTTP\/1\.0|^connection:.*close/im.test(head),
   });
   if (isHeadOnly) return answer(Buffer.alloc(0), true);
-  if (/chunked/i.test(header('transfer-encoding') ?? '')) return answer(...joinChunks(rest));
+  if (isChunked) return answer(...joinChunks(rest));
   const length = status === 204 || status === 304 ? 0 : Number(header('content-length'));
   return Number.isNaN(length) ? answer(rest, hasEnded) : answer(rest.subarray(0, length), rest.length >= length);
 }

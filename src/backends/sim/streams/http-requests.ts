@@ -5,6 +5,7 @@ import { type Reply, type Request, type Requests, withDefaults } from '../../../
 import { decodeBody, encodeRequest } from '../../http-bodies.js';
 import type { World } from '../world.js';
 import { type HttpAnswer, parseAnswer } from './http-answer.js';
+import { IdleConnections } from './idle-connections.js';
 import type { Socket } from './socket.js';
 import { CLIENTS, type Host, type Tcp } from './tcp.js';
 
@@ -15,15 +16,20 @@ interface Context {
   readonly portOf: (node: NodeId) => number;
 }
 
-/** Requests over HTTP to servers that are guests. Each has a connection of its own. */
+/**
+ * Requests over HTTP to servers that are guests. Each has a connection of its own, unless it has the header
+ * `connection: keep-alive`.
+ */
 export function simulatedHttp(context: Context): Requests {
+  const idle = new IdleConnections();
   return {
     request: (node, request) =>
-      new Promise((resolve) => new Call(context, node, withDefaults(request), resolve).start()),
+      new Promise((resolve) => new Call(context, idle, node, withDefaults(request), resolve).start()),
   };
 }
 
 class Call {
+  private readonly sharesConnection: boolean;
   private unsent: Uint8Array;
   private hasSent = false;
   private received = Buffer.alloc(0);
@@ -33,11 +39,13 @@ class Call {
 
   constructor(
     private readonly context: Context,
+    private readonly idle: IdleConnections,
     private readonly node: NodeId,
     private readonly request: Request,
     private readonly resolve: (reply: Reply) => void,
   ) {
     const { method, headers, payload = Buffer.alloc(0) } = encodeRequest(request);
+    this.sharesConnection = headers.connection?.toLowerCase() === 'keep-alive';
     const fields = Object.entries({ host: `${node}:${context.portOf(node)}`, connection: 'close', ...headers });
     const head = [`${method} ${request.path} HTTP/1.1`, ...fields.map(([name, value]) => `${name}: ${value}`)];
     this.unsent = Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), payload]);
@@ -46,7 +54,8 @@ class Call {
   start(): void {
     const { clock, tcp, portOf, world } = this.context;
     const { timeoutMs } = this.request;
-    if (!tcp.host(this.node)) {
+    const host = tcp.host(this.node);
+    if (!host) {
       this.resolve({ kind: 'refused', error: `there is no node ${this.node}` });
       return;
     }
@@ -55,7 +64,13 @@ class Call {
       defer: (happen: () => void) => happen(),
       wake: () => world.at(world.nowUs, { happen: () => this.proceed() }),
     };
-    this.socket = tcp.connect(tcp.host(CLIENTS) as Host, { host: this.node, port: portOf(this.node) }, owner);
+    this.socket = this.sharesConnection ? this.idle.take(host) : undefined;
+    if (this.socket) {
+      this.socket.owner = owner;
+      owner.wake();
+    } else {
+      this.socket = tcp.connect(tcp.host(CLIENTS) as Host, { host: this.node, port: portOf(this.node) }, owner);
+    }
   }
 
   private proceed(): void {
@@ -96,7 +111,11 @@ class Call {
   }
 
   private finish(): void {
-    const { status, contentType, text } = this.answer as HttpAnswer;
+    const { status, contentType, text, isComplete, endsConnection } = this.answer as HttpAnswer;
+    if (this.sharesConnection && isComplete && !endsConnection && this.unsent.length === 0) {
+      this.idle.keep(this.context.tcp.host(this.node) as Host, this.socket as Socket);
+      this.socket = undefined;
+    }
     const body = this.request.collectMs === undefined ? decodeBody(contentType, text) : text;
     this.settle({ kind: 'answered', status, body });
   }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Machine } from '../../../../src/backends/sim/guests/guest.js';
 import { simulatedHttp } from '../../../../src/backends/sim/streams/http-requests.js';
+import { sleep } from '../../../../src/core/ports/clock.js';
 import type { Request } from '../../../../src/core/ports/requests.js';
 import type { Stream } from '../../../../src/core/ports/streams.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
@@ -172,6 +173,36 @@ describe('HTTP', () => {
 
   it('an endless answer is collected', async () => {
     expect(await ask([`${JSON_HEAD}\r\n1\n`, '2'], false, { collectMs: 5000 })).toMatchObject({ body: '1\n2' });
+  });
+
+  it.each([
+    ['the server keeps it', '', false, ['1', '2']],
+    ['the server says that it closes it', 'Connection: close\r\n', false, ['1', '1']],
+    ['the server has closed it', '', true, ['1', '1']],
+  ])('keep-alive shares a connection only while it is open: %s', async (_, header, closes, counts) => {
+    const cluster = new ScriptedGuests();
+    const bodies = await cluster.play(async () => {
+      await cluster.start(cluster.n1, function* ({ streams }) {
+        const listener = streams.listen(80);
+        for (;;) {
+          while (!listener.isReady) yield;
+          const stream = listener.accept() as Stream;
+          for (let count = 1; count <= (closes ? 1 : 2); count++) {
+            while (!stream.isReadable) yield;
+            if (stream.read(1000)?.length === 0) break;
+            stream.write(Buffer.from(`HTTP/1.1 200 OK\r\n${header}Content-Length: 1\r\n\r\n${count}`));
+          }
+          stream.close();
+        }
+      });
+      const requests = simulatedHttp({ ...cluster, portOf: () => 80 });
+      const count = async () => {
+        await sleep(cluster.clock, 10_000);
+        return requests.request('n1', { path: '/', headers: { Connection: 'keep-alive' } });
+      };
+      return [await count(), await count()];
+    });
+    expect(bodies).toMatchObject(counts.map((body) => ({ body })));
   });
 
   it('a request that may have arrived is lost, and only one that cannot have is refused', async () => {
