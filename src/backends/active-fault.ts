@@ -4,7 +4,7 @@ import type { ProbeResult } from '../core/ports/probe.js';
 /** One fault in force. `confirm` probes whether it took effect; `undo` removes it and probes whether that worked. */
 export interface ActiveFault {
   confirm(): Promise<ProbeResult>;
-  undo(): Promise<ProbeResult>;
+  undo: InjectedFault['undo'];
 }
 
 /** Wraps an active fault with the result of its first probe. `undo` is idempotent. */
@@ -12,8 +12,8 @@ export function injected(active: ActiveFault, probe: ProbeResult): InjectedFault
   let undone: Promise<ProbeResult> | undefined;
   return {
     probe,
-    undo: () => {
-      undone ??= active.undo();
+    undo: (onJoining) => {
+      undone ??= active.undo(onJoining);
       return undone;
     },
   };

@@ -64,10 +64,10 @@ export class Removal {
   }
 
   /** Asks the leader to restore the membership, and waits until the server runs and is a full member. */
-  undo(): Promise<ProbeResult> {
+  undo(onJoining?: (node: NodeId) => void): Promise<ProbeResult> {
     if (this.isLearner) return this.ask('promote').then(({ confirmed, detail }) => ({ confirmed, detail }));
-    if (this.fault.staysAt !== 'joint') return this.addAgain('voter');
-    return this.remove().then((removed) => (removed.confirmed ? this.addAgain('voter') : removed));
+    if (this.fault.staysAt !== 'joint') return this.addAgain('voter', onJoining);
+    return this.remove().then((removed) => (removed.confirmed ? this.addAgain('voter', onJoining) : removed));
   }
 
   private async remove(staysJoint = false): Promise<ProbeResult> {
@@ -94,7 +94,7 @@ export class Removal {
     return added;
   }
 
-  private async addAgain(role: 'voter' | 'learner'): Promise<ProbeResult> {
+  private async addAgain(role: 'voter' | 'learner', onJoining?: (node: NodeId) => void): Promise<ProbeResult> {
     const { server } = this;
     const { wipe } = this.fault;
     const mustBeEmpty = this.ports.system.returnsEmpty === true;
@@ -115,6 +115,7 @@ export class Removal {
     if (returnsEmpty) await server.empty();
     const runs = await server.returns(returnsEmpty ? (added.files ?? {}) : {});
     if (!runs.confirmed) return runs;
+    onJoining?.(server.id);
     if (role === 'learner' && !added.postponed)
       return { confirmed: true, detail: `${added.detail} as a learner; ${runs.detail}` };
     const { confirmed, detail } = await (role === 'learner'

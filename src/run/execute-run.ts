@@ -369,7 +369,9 @@ class Run {
     const awaited = new Set(this.plan.nemeses.map(({ cue }) => cue));
     const awaitsDisk = DISK_CUES.some((cue) => awaited.has(cue));
     const ofCues: Listeners = {
-      ...((awaited.has('message') || awaitsDisk) && { onSend: (_, link, sent) => cues.sent(link, sent) }),
+      ...((awaited.has('message') || awaited.has('join') || awaitsDisk) && {
+        onSend: (_, link, sent) => cues.sent(link, sent),
+      }),
       ...(awaitsDisk && { onDiskStep: (_, node, step, path) => cues.stepped(node, step, path) }),
     };
     const ofOrders: Listeners = awaited.has('rare')

@@ -151,6 +151,7 @@ export class RunPhases {
     };
     this.injector = new FaultInjector({
       ...{ clock, faults, record },
+      onJoining: (node) => cues.joining(node),
       ...(plan.options.nodeClients && { pauses }),
     });
     this.majorityFirst =

@@ -192,8 +192,13 @@ export const TAKES_AWAY: Readonly<Record<FaultKind, boolean>> = {
 export interface InjectedFault {
   /** The probe after the injection. */
   readonly probe: ProbeResult;
-  /** Undoes the fault and probes the result. A second call has no effect. */
-  undo(): Promise<ProbeResult>;
+  /**
+   * Undoes the fault and probes the result. A second call has no effect.
+   *
+   * @param onJoining called in the simulator for each removed node that runs again, before it is a full member. The undo
+   * does nothing more to that node's process or disk.
+   */
+  undo(onJoining?: (node: NodeId) => void): Promise<ProbeResult>;
 }
 
 /** Whether a backend can inject one kind of fault; if not, the reason and, where there is one, a way out. */

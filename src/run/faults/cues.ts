@@ -13,9 +13,10 @@ import { MessageOrders, orderOption } from './message-orders.js';
  * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
  * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
  * - `between`: a guest has synced one change, and begun the next before it has sent a message.
+ * - `join`: a removed node runs again, and has sent one of its first messages. It may be no member yet.
  * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
  */
-export const CUES = ['ack', 'message', 'disk', 'between', 'rare'] as const;
+export const CUES = ['ack', 'message', 'disk', 'between', 'join', 'rare'] as const;
 export type Cue = (typeof CUES)[number];
 
 /** The cues that only guests give. */
@@ -26,6 +27,9 @@ export const DISK_CUES: readonly Cue[] = ['disk', 'between'];
  * often complete what the first began.
  */
 const FIRST_MESSAGES = 3;
+
+/** How many messages of a node that has returned count as cues: enough for a greeting and a snapshot in a few parts. */
+export const JOIN_MESSAGES = 5;
 
 /** An order of messages counts as rare for this many occurrences in a run. */
 const RARE_TIMES = 3;
@@ -65,6 +69,8 @@ export class Cues {
   private readonly synced = new Set<NodeId>();
   /** Nodes that have sent a message since they were last hit between two changes. The others are still starting. */
   private readonly working = new Set<NodeId>();
+  /** By node that has returned to the cluster: how many of its next messages are cues. */
+  private readonly joiners = new Map<NodeId, number>();
   /** How often each kind of disk step was taken at each position in a burst. */
   private readonly steps = new Map<string, number>();
   /** The same for the steps that followed a sync. */
@@ -77,7 +83,16 @@ export class Cues {
     this.give('ack', node);
   }
 
+  joining(node: NodeId): void {
+    this.joiners.set(node, JOIN_MESSAGES);
+  }
+
   sent({ from, to }: Link, message: unknown): void {
+    const joinCues = this.joiners.get(from) ?? 0;
+    if (joinCues > 0) {
+      this.joiners.set(from, joinCues - 1);
+      this.give('join', from);
+    }
     this.bursts.delete(from);
     this.synced.delete(from);
     this.working.add(from);

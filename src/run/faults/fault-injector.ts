@@ -31,6 +31,8 @@ interface InjectorContext {
   readonly clock: Clock;
   readonly faults: Faults;
   readonly record: (event: FaultEvent) => void;
+  /** Called when a removed node runs again, and begins to join the cluster. */
+  readonly onJoining?: (node: NodeId) => void;
   /** Hooks around each `pause` fault. The nodes resume when `beforeResume` has resolved. */
   readonly pauses?: {
     beforePause(nodes: readonly NodeId[]): void;
@@ -54,6 +56,8 @@ export class FaultInjector {
    * change.
    */
   private readonly held = new Set<NodeId>();
+  /** Removed nodes that run again, but are no full members yet. Only a fault that is aimed at such a node may take it. */
+  private readonly joining = new Set<NodeId>();
   private lastId = 0;
   private calmUs: Micros = 0;
   private jumpedUs: Micros = 0;
@@ -107,14 +111,16 @@ export class FaultInjector {
    * Whether the node is unavailable as a target, because another fault holds it.
    *
    * @param kinds the faults that the caller may inject
+   * @param takesJoiner whether the caller wants the node even while it joins the cluster
    */
-  isAway(node: NodeId, kinds: readonly FaultKind[]): boolean {
-    return this.away.has(node) || (this.held.has(node) && kinds.includes('remove-member'));
+  isAway(node: NodeId, kinds: readonly FaultKind[], takesJoiner = false): boolean {
+    if (this.away.has(node) || (this.joining.has(node) && !takesJoiner)) return true;
+    return (this.held.has(node) || this.joining.has(node)) && kinds.includes('remove-member');
   }
 
   /** Whether the fault would stop a node that another fault has stopped and not yet healed. */
   isBlocked(fault: Fault): boolean {
-    return takenBy(fault).some((node) => this.isAway(node, [fault.kind]) && !this.gone.has(node));
+    return takenBy(fault).some((node) => this.isAway(node, [fault.kind], true) && !this.gone.has(node));
   }
 
   /** Injects a fault that stays in force to the end of the run. */
@@ -190,16 +196,28 @@ export class FaultInjector {
     if (pauses && fault.kind === 'pause' && !heldAt) await pauses.beforeResume(fault.nodes);
     if (stageOf(fault) && injected.probe.confirmed) await this.takeBack(takenBy(fault));
     const beganUs = clock.nowUs();
-    const probe = await this.probing(fault, injected.undo());
+    const probe = await this.probing(
+      fault,
+      injected.undo((node) => this.beginJoin(node)),
+    );
     this.hasLostNode ||= !probe.confirmed && takenBy(fault).length > 0;
     const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
     this.calmUs = Math.max(this.calmUs, event.timeUs);
     if (fault.kind === 'clock-jump') this.jumpedUs = Math.max(this.jumpedUs, event.timeUs + usFromMs(fault.byMs));
     for (const node of heldAt ? [] : takenBy(fault)) {
+      // Another fault may have taken a node while it joined. That fault then releases it.
+      const isReleased = fault.kind === 'remove-member' && this.joining.delete(node);
       if (leavesOutsiders(event)) this.gone.add(node);
-      else if (!this.gone.has(node)) this.away.delete(node);
+      if (this.gone.has(node)) this.away.add(node);
+      else if (!isReleased) this.away.delete(node);
     }
     record(event);
+  }
+
+  private beginJoin(node: NodeId): void {
+    this.away.delete(node);
+    this.joining.add(node);
+    this.context.onJoining?.(node);
   }
 
   /** Waits for exclusive use of the nodes, because finishing a held membership change may wipe their disks. */

@@ -8,7 +8,7 @@ import { type Fault, type FaultKind, TAKES_AWAY } from '../../core/ports/faults.
 import type { Entered } from '../../core/ports/functions.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { Aim } from './aim.js';
-import type { Cued, Cues } from './cues.js';
+import { type Cue, type Cued, type Cues, JOIN_MESSAGES } from './cues.js';
 import type { ActiveFault, FaultInjector } from './fault-injector.js';
 import type { MajorityFirst } from './majority-first.js';
 import { drawDurationMs } from './round-options.js';
@@ -52,8 +52,8 @@ const COURTESY_MS = 30_000;
  */
 const SKIPPED_CUES_PER_NODE = 4;
 
-/** The same for `cue=between`, whose cues are few: a burst of disk steps has about this many. */
-const SKIPPED_GAPS = 3;
+/** The most skips of cues that are few. A burst of disk steps has about three gaps, and no join should be missed. */
+const FEW_SKIPS: Partial<Record<Cue, number>> = { between: 3, join: JOIN_MESSAGES - 1 };
 
 /**
  * How many times to draw a round in search of one that the backend can inject. After that, the nemesis counts as having
@@ -118,7 +118,7 @@ export class NemesisRounds {
       random: own,
       nodes,
       round,
-      available: () => nodes.filter((node) => !this.injector.isAway(node, planned.kinds)),
+      available: () => nodes.filter((node) => !this.injector.isAway(node, planned.kinds, cue === 'join')),
       leader,
       leaderless,
       isLast,
@@ -153,7 +153,7 @@ export class NemesisRounds {
         if (!entered || signal.aborted) break;
         cued = entered;
       } else if (cue !== undefined) {
-        const mostSkips = cue === 'between' ? SKIPPED_GAPS : SKIPPED_CUES_PER_NODE * nodes.length;
+        const mostSkips = FEW_SKIPS[cue] ?? SKIPPED_CUES_PER_NODE * nodes.length;
         cued = await cues.next(cue, pace.int(0, mostSkips), clock, untilUs, order);
         if (cued === undefined && played === 0)
           note(`nemesis ${nemesis.name} waited in vain for ${order ? `order=${order}` : `cue=${cue}`}`);

@@ -19,7 +19,7 @@ export function removeMembers(
     machines.probe(ids, async ({ node }) => (await act(removals.get(node.id))) ?? { confirmed: false, detail: '' });
   return {
     confirm: () => each((removal) => removal?.confirm()),
-    undo: () => each((removal) => removal?.undo()),
+    undo: (onJoining) => each((removal) => removal?.undo(onJoining)),
   };
 }
 
