@@ -136,7 +136,8 @@ export class Target {
 
   /** Whether a check knows how soon the nodes must converge after a heal. */
   get judgesHeals(): boolean {
-    return this.traits.virtualTime && (this.system.steadiness !== undefined || this.system.catchUpMs !== undefined);
+    const { steadiness, catchUpMs, electionMs } = this.system;
+    return this.traits.virtualTime && (steadiness ?? catchUpMs ?? electionMs) !== undefined;
   }
 
   smallCluster(): TimedCluster {
