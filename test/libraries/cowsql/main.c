@@ -221,6 +221,8 @@ int main(void) {
   record_start();
   require(raft_uv_tcp_init(&transport, loop), "raft_uv_tcp_init", "");
   require(raft_uv_init(&io, loop, "/assay/data", &transport), "raft_uv_init", io.errmsg);
+  // The library has seeded rand() from the clocks alone. Nodes that start together would split one vote after another.
+  srand(arc4random());
   require(raft_init(&raft, &io, &fsm, own_id(), address_of(own_id())), "raft_init", raft.errmsg);
   configure(&io);
   if (founder_count() > 0) bootstrap();
