@@ -1,4 +1,5 @@
 import type { Cluster } from '../backends/cluster.js';
+import { STANDSTILL_CHECKS } from '../checkers/liveness/checks.js';
 import type { Checker, CheckResult } from '../core/contracts/checker.js';
 import type { RunEvent } from '../core/history/events.js';
 import { count } from '../core/kernel/count.js';
@@ -38,6 +39,7 @@ const LOOK_MS = 100;
 
 const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
   violation: 'it had broken a rule',
+  standstill: 'its cluster was stuck',
   events: 'it had reached its limit on events',
   time: 'it had reached its limit on real time',
 };
@@ -155,11 +157,14 @@ export function judgedForSafety(
   checkers: readonly Checker[],
   { reason, events, atUs }: Cut,
 ): CheckResult[] {
-  const needsEnd = ({ checker }: CheckResult) => checkers.some(({ name, isSafety }) => name === checker && !isSafety);
+  const isReason = ({ checker, verdict }: CheckResult) =>
+    reason === 'standstill' && verdict === 'invalid' && STANDSTILL_CHECKS.includes(checker);
+  const needsEnd = (check: CheckResult) =>
+    !isReason(check) && checkers.some(({ name, isSafety }) => name === check.checker && !isSafety);
   const suspicions = checks
     .filter((check) => needsEnd(check) && check.verdict === 'invalid')
     .map(({ summary }) => ` Only the whole run can confirm this: ${summary}`);
-  const summary = `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}. It was judged for safety alone.${suspicions.join('')}`;
+  const summary = `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}. ${reason === 'standstill' ? 'Apart from that, it' : 'It'} was judged for safety alone.${suspicions.join('')}`;
   return [
     { checker: CUT_OFF, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } },
     ...checks.filter((check) => !needsEnd(check)),

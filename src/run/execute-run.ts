@@ -3,7 +3,7 @@ import type { Cluster, ClusterOptions } from '../backends/cluster.js';
 import { CRASHES, causesFirst, crashes } from '../checkers/crashes.js';
 import { hasMetFaults } from '../checkers/evidence/evidence.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
-import { LIVELOCK } from '../checkers/liveness/checks.js';
+import { LIVELOCK, STANDSTILL_CHECKS } from '../checkers/liveness/checks.js';
 import { checkServerLogs } from '../conformance/server-logs.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import { patchedMutant } from '../core/contracts/mutant.js';
@@ -269,6 +269,14 @@ class Run {
     if (phase !== 'end') this.cutOff.end('violation');
   }
 
+  /** Whether the run ends with its load. The later phases would wait minutes for stuck guests, at a high cost. */
+  private endsAtStandstill(): boolean {
+    const { system, traits, options } = this.plan;
+    const wanted = options.schedule?.shows?.checker;
+    const mayEnd = areGuests(system, traits) && (wanted === undefined || STANDSTILL_CHECKS.includes(wanted));
+    return mayEnd && this.livenessLog.liveness.hasStoodStill();
+  }
+
   private endAtLivelock(what: string): void {
     // The note is an event, so that a repeat which ends after as many events gets this far too.
     this.note(what);
@@ -340,9 +348,11 @@ class Run {
         recorder.record({ kind: 'phase', timeUs: cluster.clock.nowUs(), phase });
         this.progress.enter(phase);
         if (phase === 'load' || phase === 'heal') environment.onUse?.(phase === 'load' ? 'load' : 'rest');
+        if (phase === 'heal' && this.endsAtStandstill()) this.cutOff.end('standstill');
       },
       note: (text) => this.note(text),
       hasEvidence: () => hasMetFaults(this.runCounts, awaitsLeaderChange(plan)),
+      isStuck: () => this.endsAtStandstill(),
       episodeLimits: environment.limits?.episodes,
       onWorkloadError: (error) => this.keepError(error),
     });

@@ -75,6 +75,8 @@ interface PhasesContext {
   readonly enter: (phase: Phase) => void;
   readonly note: (text: string) => void;
   readonly hasEvidence: () => boolean;
+  /** Whether further episodes are pointless. */
+  readonly isStuck: () => boolean;
   readonly episodeLimits: EpisodeLimits | undefined;
   /** Receives errors of the workload's `learn`, which is called during the load, where no caller could catch them. */
   readonly onWorkloadError: (error: AssayError) => void;
@@ -186,7 +188,7 @@ export class RunPhases {
         leaders: () => this.poller.leaders(),
         hasEvidence: context.hasEvidence,
         // The clients' timeout is all that a run knows of the time of an election.
-        evidenceMs: faultLoad && 2 * plan.options.operationTimeoutMs,
+        electionsMs: 2 * plan.options.operationTimeoutMs,
         probing: faultLoad && ((waiting) => faultLoad.probing(waiting)),
         leaderless: isLeaderless(plan),
       },
@@ -326,7 +328,7 @@ export class RunPhases {
   }
 
   private playEpisodes(recovery: RecoveryWatch): Promise<void> {
-    const { plan, cluster, episodeLimits, signal } = this.context;
+    const { plan, cluster, episodeLimits, isStuck, signal } = this.context;
     const isWithinLimits = episodeLimit(episodeLimits, () => Number.parseInt(cluster.systemCalls?.() ?? '0', 10));
     const hasLeader = this.leader() !== undefined;
     this.episodes = new Episodes(plan.nemeses, {
@@ -334,7 +336,7 @@ export class RunPhases {
       play: (nemeses, untilUs) => Promise.all(this.play(nemeses, untilUs)),
       isInOrder: (sinceUs) => !hasLeader || this.poller.hasLeaderSince(sinceUs),
       addOperation: () => this.faultLoad?.add(1),
-      mayGoOn: (played) => !signal.aborted && !this.injector.hasLostNode && isWithinLimits(played),
+      mayGoOn: (played) => !signal.aborted && !this.injector.hasLostNode && !isStuck() && isWithinLimits(played),
     });
     return this.episodes.run();
   }

@@ -76,9 +76,13 @@ export class HealedMajority implements ProgressRule {
     private readonly options: HealedMajorityOptions,
   ) {}
 
+  get hasStoodStill(): boolean {
+    return this.anomalies.length > 0;
+  }
+
   /** Whether a standstill was found, or cannot be found any more. */
   get isOver(): boolean {
-    return this.anomalies.length > 0 || this.options.isExcused();
+    return this.hasStoodStill || this.options.isExcused();
   }
 
   /** What the quorum has yet to show. Undefined once it has converged or its time is up. */

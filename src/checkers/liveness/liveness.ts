@@ -108,7 +108,7 @@ export class Liveness {
             patienceMs: Math.max(catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs),
             operationTimeoutMs,
             backsOff: steadiness?.backsOff === true,
-            judgesLaggards: () => isPromised && !options.reportsCounter(),
+            judgesLaggards: () => this.judgesLaggards,
             isExcused: () => this.isExcused,
           })
         : undefined;
@@ -140,9 +140,19 @@ export class Liveness {
     return this.availability.unhealed();
   }
 
+  /** Whether a simulated node must reach the commit index of the others. */
+  get judgesLaggards(): boolean {
+    return this.catchUp !== undefined && !this.options.reportsCounter();
+  }
+
   /** Whether even a correct cluster may not serve now: a node has crashed, or a fault's effect may outlast it. */
   get isExcused(): boolean {
     return (this.health.doubt ?? this.availability.excuse) !== undefined;
+  }
+
+  /** Whether the history violates `healed-majority` or `membership`. That is certain only once the load has ended. */
+  hasStoodStill(): boolean {
+    return this.healedMajority?.hasStoodStill === true || this.membership?.conclude().verdict === 'invalid';
   }
 
   /** Whether the history violates one of the {@link SERVICE_CHECKS}. */

@@ -193,7 +193,7 @@ export function processesOf({ concurrency, nodes, nodeClients = 0 }: RunOptions)
 
 /** Why a run was cut off, after how many events of history and trace, and the time of the last event. */
 const cutSchema = z.object({
-  reason: z.enum(['violation', 'events', 'time']),
+  reason: z.enum(['violation', 'standstill', 'events', 'time']),
   events: z.number().int().nonnegative(),
   atUs: z.number(),
 });

@@ -27,8 +27,8 @@ interface SequencesContext {
   readonly hasEvidence: () => boolean;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
-  /** How long a fault with `until=evidence` may wait, if that is longer than usual. */
-  readonly evidenceMs?: number | undefined;
+  /** A time in which the cluster should manage a few elections. */
+  readonly electionsMs: number;
   /** Wraps each wait for operations to succeed, so that a run with a low rate can add some. */
   readonly probing?: ((waiting: Promise<boolean>) => Promise<boolean>) | undefined;
 }
@@ -99,7 +99,7 @@ export class FaultSequences {
       }
       // An episode begins with a cluster that serves.
       const isServing = number === 0 && episode !== undefined;
-      if (!isServing && !(await this.untilServed(clock.nowUs()))) {
+      if (!isServing && !(await this.untilServed())) {
         if (!signal.aborted) note('the cluster serves no update, so the remaining sequences of faults are left out');
         return;
       }
@@ -207,8 +207,8 @@ export class FaultSequences {
     previous: Played | undefined,
     pace: Random,
   ): Promise<Played> {
-    const { clock } = this.context;
-    const evidenceMs = Math.max(EVIDENCE_MS, this.context.evidenceMs ?? 0);
+    const { electionsMs, probing } = this.context;
+    const evidenceMs = Math.max(EVIDENCE_MS, probing ? electionsMs : 0);
     const holdUs = usFromMs(holdMsOf(step, episode, pace));
     const played: Played = {
       ...{ isReleased: false, mayEnd: false, waitsForEnd: step.until === 'end' },
@@ -217,7 +217,7 @@ export class FaultSequences {
     return new Promise((injected, failed) => {
       const hold = async (): Promise<void> => {
         injected(played);
-        if (step.until === 'served') await this.untilServed(clock.nowUs(), victim);
+        if (step.until === 'served') await this.untilServed(victim);
         if (step.until === 'previous' && !previous?.waitsForEnd)
           await this.until(() => previous?.isReleased !== false || played.mayEnd);
         if (step.until === 'end') await this.until(() => played.mayEnd);
@@ -231,14 +231,21 @@ export class FaultSequences {
   }
 
   /**
-   * Waits for a successful update that was invoked after `fromUs`, at a node other than `without`. An update at
+   * Waits for a successful update that is invoked from now on, at a node other than `without`. An update at
    * `without` counts too once another node leads, because clients may never leave a node that still serves them.
    */
-  private untilServed(fromUs: Micros, without?: NodeId): Promise<boolean> {
+  private untilServed(without?: NodeId): Promise<boolean> {
+    const { clock, electionsMs, recoveryMs } = this.context;
+    const { injector } = this;
+    const fromUs = clock.nowUs();
     const isOther = (node: NodeId | undefined) =>
       node === undefined || node !== without || this.context.leaders().some((leader) => leader !== without);
     const isServed = () => [...this.updatesUs].some(([node, invokedUs]) => invokedUs >= fromUs && isOther(node));
-    return this.probed(this.until(isServed, this.context.recoveryMs));
+    // During a change of members, the others may have no quorum. The step and the change would wait for each other.
+    const isChanging = () =>
+      injector.isChangingMembers || injector.faults.some(({ fault }) => fault.kind === 'remove-member');
+    const isBlocked = () => without !== undefined && clock.nowUs() - fromUs > usFromMs(electionsMs) && isChanging();
+    return this.probed(this.until(() => isServed() || isBlocked(), recoveryMs));
   }
 
   private probed(waiting: Promise<boolean>): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { LIVELOCK } from '../../checkers/liveness/checks.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
-import type { CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
 import { messageType } from '../../core/history/message-type.js';
 import { kindOfMessage } from '../../core/history/signs.js';
@@ -10,6 +10,7 @@ import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kern
 import type { Link } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { describeMessage } from '../../results/words/describe-message.js';
+import { FutileAnswers, type FutileLoop } from './futile-answers.js';
 
 /** A loop has at least this many messages, at least this often, and this many operations have begun in it in vain. */
 const LEAST = { messages: 400, perSecond: 40, operations: 5 } as const;
@@ -50,6 +51,8 @@ interface Exchange {
  * messages that they have sent before, as fast as the network carries them. A cluster that advances sends something new.
  *
  * Fast heartbeats repeat too, so a loop of routine messages counts only once the time for recovery is over.
+ *
+ * It also reports the loops of {@link FutileAnswers}, in which clients may be served.
  */
 export class LivelockWatch {
   /** Undefined until a livelock was found. */
@@ -63,6 +66,7 @@ export class LivelockWatch {
   private readonly kinds = new Map<string, number>();
   private recentKinds: string[] = [];
   private readonly limitUs: { readonly unusual: Micros; readonly routine: Micros };
+  private readonly answers: FutileAnswers;
 
   constructor(
     { recoveryMs, operationTimeoutMs }: RunOptions,
@@ -72,9 +76,11 @@ export class LivelockWatch {
     const { electionMs = 0 } = liveness.limits;
     const soonMs = Math.max(LASTS.ms, LASTS.timeouts * operationTimeoutMs, LASTS.elections * electionMs);
     this.limitUs = { unusual: usFromMs(soonMs), routine: usFromMs(Math.max(soonMs, recoveryMs)) };
+    this.answers = new FutileAnswers(liveness, this.limitUs.unusual);
   }
 
   observe(event: RunEvent): void {
+    this.answers.observe(event);
     if (event.kind === 'invoke') this.invokedUs.set(event.process, event.timeUs);
     else if (event.kind === 'fail' || event.kind === 'info') this.failedUs.push(this.invokedUs.get(event.process) ?? 0);
     if (event.kind === 'ok') {
@@ -88,7 +94,10 @@ export class LivelockWatch {
   }
 
   readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
-    if (this.check || !this.liveness.health.isCalm) return;
+    if (this.check) return;
+    const futile = this.answers.onSend(timeUs, { from, to }, () => contentOf(message));
+    if (futile) this.foundFutile(futile, { from, to }, message, timeUs);
+    if (futile || !this.liveness.health.isCalm) return;
     const kind = kindOfMessage(message);
     if (timeUs - this.servedUs <= ROUTINE.withinUs) return void this.recentKinds.push(kind);
     if (FORWARDED.has(messageType(message))) return;
@@ -134,15 +143,22 @@ export class LivelockWatch {
       `From ${showTime(fromUs)} on, ${nodes.join(' and ')} sent each other ${grouped(repeats)} messages, none of them new.`,
       ...steps.map((step) => `Again and again, ${step}.`),
     ];
-    const title = `${what}: ${steps.join('; ')}`;
-    const anomalies = [{ kind: LIVELOCK, title, story, operations: [], nodes, fromUs, toUs }];
-    this.check = {
-      checker: LIVELOCK,
-      verdict: 'invalid',
-      summary: `${what}.`,
-      anomalies,
-      facts: { messages: repeats },
-    };
+    this.report(what, { title: `${what}: ${steps.join('; ')}`, story, nodes, fromUs, toUs }, repeats);
+  }
+
+  private foundFutile({ fromUs, commitIndex, repeats }: FutileLoop, link: Link, message: unknown, toUs: Micros): void {
+    const { from, to } = link;
+    const what = `${from} stayed behind at commit index ${commitIndex} for ${formatDuration(toUs - fromUs)}, and sent ${to} the same message ${grouped(repeats)} times`;
+    const story = [
+      `From ${showTime(fromUs)} on, ${from} and ${to} were healthy and connected, and no fault began or ended.`,
+      `Again and again, ${from} sends ${textOf(message)}.`,
+    ];
+    this.report(what, { title: `${what}: ${textOf(message)}`, story, nodes: [from, to], fromUs, toUs }, repeats);
+  }
+
+  private report(what: string, anomaly: Omit<Anomaly, 'kind' | 'operations'>, messages: number): void {
+    const anomalies = [{ ...anomaly, kind: LIVELOCK, operations: [] }];
+    this.check = { checker: LIVELOCK, verdict: 'invalid', summary: `${what}.`, anomalies, facts: { messages } };
     this.onFound(what);
   }
 }

@@ -1,4 +1,4 @@
-import { LIVELOCK } from '../../checkers/liveness/checks.js';
+import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 
 interface Correction {
@@ -53,6 +53,19 @@ const CORRECTIONS: readonly Correction[] = [
     revision: 3,
     what: 'the record of a crash during a removal',
     affects: ({ facts, counts }) => facts.programHash !== undefined && 'remove-member' in counts.faults,
+  },
+  {
+    revision: 4,
+    what: 'how soon a stuck cluster ends a run',
+    affects: ({ facts, checks }) =>
+      facts.programHash !== undefined &&
+      checks.some(({ checker, verdict }) => verdict === 'invalid' && LIVENESS_CHECKS.includes(checker)),
+  },
+  {
+    revision: 4,
+    what: 'how long until=served waits during a change of members',
+    affects: ({ options, counts }) =>
+      'remove-member' in counts.faults && options.nemeses.some((each) => each.options.until === 'served'),
   },
 ];
 

@@ -51,6 +51,14 @@ describe('a sequence of faults', () => {
     expect(record.verdict).toBe('valid');
   });
 
+  it('does not wait long for service while a removal leaves the others no quorum', async () => {
+    const removal = 'membership:change=remove,interval=1ms,duration=20s,rounds=1';
+    const cut = 'partition:shape=isolate-leader,after=calm,until=served,interval=1s,duration=1ms';
+    const { spans } = await runWith(`${removal},${cut}`, { operationTimeoutMs: 1000, timeLimitMs: 8000, rate: 10 });
+    const { fromUs = 0, untilUs = 0 } = spans.find(({ kind }) => kind === 'cut') ?? {};
+    expect(Math.round((untilUs - fromUs) / 1e6)).toBe(2);
+  });
+
   it.each(['register', 'set', 'list-append'])(
     'has its own keys of %s, and all are read at the end',
     async (workload) => {

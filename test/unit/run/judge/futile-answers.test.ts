@@ -1,0 +1,57 @@
+import { expect, it } from 'vitest';
+import type { RunEvent } from '../../../../src/core/history/events.js';
+import type { Fault } from '../../../../src/core/ports/faults.js';
+import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import { LivelockWatch } from '../../../../src/run/judge/livelock-watch.js';
+import { livenessOf } from '../../../../src/run/judge/liveness-of.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
+import { planRun } from '../../../../src/run/plan/plan-run.js';
+
+const options = runOptions({ system: 'raft', nodes: 3, operationTimeoutMs: 1000, seed: 1 });
+const plan = await planRun(options, await loadCatalogue('.'));
+
+interface Exchange {
+  /** The time between two answers of n2. */
+  readonly gapUs?: number;
+  readonly commitIndexAt?: (timeUs: number) => number;
+  readonly answerAt?: (timeUs: number) => object;
+  readonly hasOperations?: boolean;
+  readonly fault?: Fault;
+}
+
+/** The summary of the livelock, if n2 answers n1 like this for 15 s while the others are at commit index 900. */
+function judged(exchange: Exchange): string | undefined {
+  const { gapUs = 5000, commitIndexAt = () => 7, answerAt = () => ({ type: 'refusal' }), fault } = exchange;
+  const { liveness } = livenessOf(plan, false);
+  const watch = new LivelockWatch(options, liveness, () => {});
+  const observe = (event: RunEvent) => {
+    liveness.observe(event);
+    watch.observe(event);
+  };
+  const probe = { confirmed: true, detail: '' };
+  if (fault) observe({ kind: 'fault', timeUs: 0, id: 1, nemesis: 'any', phase: 'inject', fault, probe });
+  for (let timeUs = 0; timeUs < 15e6; timeUs += gapUs) {
+    for (const [node, commitIndex] of Object.entries({ n1: 900, n2: commitIndexAt(timeUs) }))
+      observe({ kind: 'status', timeUs, node, status: { up: true, commitIndex } });
+    if (exchange.hasOperations) observe({ kind: 'invoke', timeUs, process: 0, f: 'read' });
+    watch.onSend(timeUs, { from: 'n2', to: 'n1' }, answerAt(timeUs));
+  }
+  return watch.check?.summary;
+}
+
+it('a node that stays behind and gives one answer as fast as it can is in a livelock, also while a minority is down', () => {
+  const told = 'n2 stayed behind at commit index 7 for 10.00 s, and sent n1 the same message 2,001 times.';
+  expect(judged({})).toBe(told);
+  expect(judged({ fault: { kind: 'kill', nodes: ['n3'] } })).toBe(told);
+});
+
+it.each<[string, Exchange]>([
+  ['has caught up', { commitIndexAt: () => 900 }],
+  ['advances slowly', { commitIndexAt: (timeUs) => Math.floor(timeUs / 6e6) }],
+  ['receives a snapshot in many parts', { answerAt: (offset) => ({ type: 'part_ok', offset }) }],
+  ['answers heartbeats', { gapUs: 25_000 }],
+  ['is asked once for each operation', { hasOperations: true }],
+  ['has a slow disk', { fault: { kind: 'disk-slow', nodes: ['n2'], byMs: 100 } }],
+])('a node that %s is in none', (_, exchange) => {
+  expect(judged(exchange)).toBeUndefined();
+});

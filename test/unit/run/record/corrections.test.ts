@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
+import type { RunRecord } from '../../../../src/results/store/run-record.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
+import { correctedSince, REVISION } from '../../../../src/run/record/corrections.js';
+
+function stored(nemesis: string, more: object = {}): RunRecord {
+  const options = runOptions({ system: 'raft', nodes: 3, nemeses: parsePluginSpecs('nemesis', nemesis) });
+  const faults = nemesis.includes('membership') ? { 'remove-member': {} } : {};
+  return { options, virtualTime: true, facts: {}, checks: [], counts: { faults }, ...more } as unknown as RunRecord;
+}
+
+const OF_GUEST = { facts: { programHash: 'a' } };
+
+it.each([
+  [2, stored('membership:after=calm'), 'which node a sequence removes'],
+  [2, stored('kill', { facts: { systemCalls: '1' } }), 'files without a name'],
+  [2, stored('membership', OF_GUEST), 'a crash during a removal'],
+  [3, stored('membership,pause:after=calm,until=served'), 'until=served'],
+  [3, stored('kill', { ...OF_GUEST, checks: [{ checker: 'catch-up', verdict: 'invalid' }] }), 'a stuck cluster'],
+])('a replay of revision %i names the one correction that concerns its run (%#)', (revision, run, what) => {
+  expect(correctedSince(revision, run)).toEqual([expect.stringContaining(what)]);
+  expect(correctedSince(REVISION, run)).toEqual([]);
+});
+
+it('a plain run has none', () => {
+  expect(correctedSince(1, stored('kill,membership'))).toEqual([]);
+});
