@@ -208,3 +208,10 @@ describe('the text of an anomaly of raftPartial', () => {
     expect(anomalies[0]?.story[2]).toBe(`What happened: ${did}.`);
   });
 });
+
+it("says that a leader's committed term is only inferred, because that leader may be the culprit", () => {
+  const commits = (node: string, term: number) => at(node, 'AdvanceCommit', { commitIndex: 1, leader: true, term });
+  const leads = state('b', { term: 1, role: 'leader' });
+  const { anomalies } = judgePartial([recorded('commits'), leads, commits('b', 1), commits('a', 2)]);
+  expect(JSON.stringify(anomalies)).toContain('or else b, as leader, committed an entry of an earlier term');
+});
