@@ -269,14 +269,11 @@ class Loop {
       episodesIn(request.options) === 0 &&
       request.comparesForMs === undefined;
     const patienceMs = mayBeCut ? this.budget.outlierMs(backend) : undefined;
-    const goesOn = this.record.hunt !== undefined && !this.environment.failFast;
-    const sparesRestarts = this.record.search?.without?.includes('kill');
     const run = await this.pool.perform(
       {
         ...request,
         ...(known && { known, patienceMs }),
-        ...(goesOn && { goesOn }),
-        ...(sparesRestarts && { sparesRestarts }),
+        ...(request.endsEarly && { goesOn: this.afterFailure() }),
       },
       {
         ...{ catalogue, store, onProgress, leftMs: this.budget.leftMs, overdue: this.late.signal },
@@ -286,6 +283,14 @@ class Loop {
     );
     addTime(this.record, run.spentMs);
     return run;
+  }
+
+  /** Only the final judgement can tell a known failure from a new one, so a run that may have one goes on. */
+  private afterFailure(): RunRequest['goesOn'] {
+    const { known, hunt, search } = this.record;
+    const mayKnow = (known?.failures.length ?? 0) > 0 || (hunt !== undefined && !this.environment.failFast);
+    if (!mayKnow) return undefined;
+    return search?.without?.includes('kill') ? 'as-it-is' : 'restarting';
   }
 
   private tell({ failures, headline, steps }: Violation, request: RunRequest): void {

@@ -53,7 +53,7 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
   const stopwatch = new Stopwatch(request.observes === 'calibration' ? 'measuring' : 'assay');
   let limits: RunLimits = {
     ...{ leftMs, patienceMs },
-    endsAtViolation: endsEarly && !outlivesFailures(request),
+    endsAtViolation: endsEarly && !request.goesOn,
     mostEvents: endsEarly && traitsOf(options.backend, given.catalogue).replayable ? MOST_EVENTS : undefined,
     episodes: endsEarly ? { timesStart: request.measures ? TIMES_START.first : TIMES_START.later, leftMs } : undefined,
   };
@@ -64,11 +64,6 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
     run = await stopwatch.during('repeats', () => performOnce(request, { ...given, limits }, stopwatch));
   }
   return { ...summaryOf(run, request, given), spentMs: stopwatch.read() };
-}
-
-/** Whether the run goes on after a violation. Only the final judgement can tell a known failure from a new one. */
-function outlivesFailures({ known = [], goesOn = false }: RunRequest): boolean {
-  return goesOn || known.length > 0;
 }
 
 interface Performed extends TriedRun {
@@ -85,8 +80,7 @@ async function performOnce(
   stopwatch: Stopwatch,
 ): Promise<Performed> {
   const { keeps, judgesService = true, observes, comparesForMs } = request;
-  const restartsCrashed = request.endsEarly && outlivesFailures(request) && !request.sparesRestarts;
-  const options = restartsCrashed ? { ...request.options, restartsCrashed } : request.options;
+  const options = request.goesOn === 'restarting' ? { ...request.options, restartsCrashed: true } : request.options;
   const { signal, store, onViolation } = given;
   const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
   const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);

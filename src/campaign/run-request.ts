@@ -20,10 +20,11 @@ export interface RunRequest {
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
   /** Failures that do not end the run. Only its other failures count. */
   readonly known?: readonly KnownFailure[] | undefined;
-  /** Whether the run also goes on after other failures, because its hunt may have found them already. Default: false. */
-  readonly goesOn?: boolean | undefined;
-  /** Whether a node that crashes stays down, because the user has left out restarts. Default: false. */
-  readonly sparesRestarts?: boolean;
+  /**
+   * How a drawn run goes on after a failure, because that one may be known: with its crashed nodes restarted, or with
+   * them down. Default: it ends at its first violation of safety.
+   */
+  readonly goesOn?: 'restarting' | 'as-it-is' | undefined;
   /**
    * The real time after which the run is cut off. If it has no violation of safety by then, it is repeated in full.
    * This spares a hunt the flood of messages that may follow a known failure.
@@ -35,8 +36,8 @@ export interface RunRequest {
    */
   readonly judgesService?: boolean | undefined;
   /**
-   * True for a run that was drawn at random. It ends at a limit on its events, and at its first violation unless it has
-   * `known` or `goesOn`. Default: false.
+   * True for a run that was drawn at random. It ends at a limit on its events, and at its first violation unless it
+   * `goesOn`. Default: false.
    */
   readonly endsEarly?: boolean | undefined;
   /** False: no checker reads the nodes' traces. Default: true. */

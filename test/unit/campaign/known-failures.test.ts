@@ -5,6 +5,7 @@ import type { Campaign } from '../../../src/campaign/campaign-files.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
 import { performRequest } from '../../../src/campaign/perform-request.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
+import type { RunRequest } from '../../../src/campaign/run-request.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
@@ -13,10 +14,10 @@ import { exitCodeOfCampaign } from '../../../src/cli/exit-codes.js';
 import { printCampaign } from '../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../src/cli/session.js';
 import type { Checker } from '../../../src/core/contracts/checker.js';
-import type { HostedNode } from '../../../src/core/contracts/system.js';
+import type { HostedNode, System } from '../../../src/core/contracts/system.js';
 import { KNOWN_FILE, type KnownFailures, readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
-import { findingOf } from '../../../src/results/verdict/failure.js';
+import { findingOf, sameFailure } from '../../../src/results/verdict/failure.js';
 import { setAside } from '../../../src/results/verdict/known.js';
 import { find } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -70,13 +71,9 @@ describe('known failures', () => {
     expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).not.toContain('<failure');
     expect(readFileSync(join(folder, 'campaign.html'), 'utf8')).toContain('no time yet');
 
-    // Each shard avoids the known failure by itself, so their runs may differ from those of the whole.
-    const part = (index: number) => hunt(FORGETFUL, { ...environment, shard: { index, of: 2 } });
-    const [one, two] = [await part(1), await part(2)];
-    const merged = await mergeShards([one.folder, two.folder], environment.store);
-    const runs = Number(one.record.known?.runs) + Number(two.record.known?.runs);
-    expect(runs).toBeGreaterThan(0);
-    expect(merged.record.known).toMatchObject({ runs, verdict: 'valid' });
+    const part = async (index: number) => (await hunt(FORGETFUL, { ...environment, shard: { index, of: 2 } })).folder;
+    const merged = await mergeShards([await part(1), await part(2)], environment.store);
+    expect(merged.record.known).toMatchObject({ runs: record.known?.runs, verdict: 'valid' });
     const resumed = hunt(FORGETFUL, { ...environment, earlier: record, known: { ...KNOWN_OLD, failures: [] } });
     await expect(resumed).rejects.toThrow('had different known failures');
 
@@ -225,9 +222,12 @@ describe('a run with a known failure', () => {
     const checks = [await checker.conclude(1000)] as RunRecord['checks'];
     expect(checks[0]?.anomalies[0]?.place).toBe('apply: i < n');
     expect(setAside(checks, [KNOWN]).known).toEqual([0]);
+    // A resumed hunt has only the names to go by.
+    expect(['apply: i < n', 'applyAll'].map((place) => sameFailure(KNOWN, { ...KNOWN, place }))).toEqual([true, false]);
   });
 
-  it('goes on with its crashed node, and shows the next crash', async () => {
+  /** A run in which n1 crashes in its first and second life. */
+  async function withTwoCrashes(goesOn: RunRequest['goesOn'], declared: Partial<System> = {}) {
     const { catalogue, store, signal } = await smallEnvironment();
     const raft = find('system', 'raft', catalogue.systems);
     const node = raft.node as HostedNode;
@@ -243,14 +243,28 @@ describe('a run with a known failure', () => {
       };
       return { start: (...given) => real.start(...given), status: () => real.status(), step };
     };
-    const systems = new Map([['raft', { ...raft, node: { ...node, create } }]]);
+    const systems = new Map([['raft', { ...raft, ...declared, node: { ...node, create } }]]);
     const options = runOptions({ system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 4000, seed: 1 });
-    const run = await performRequest(
-      { title: 'run', options, keeps: 'never', endsEarly: true, goesOn: true },
+    return performRequest(
+      { title: 'run', options, keeps: 'never', endsEarly: true, goesOn },
       { catalogue: { ...catalogue, systems }, store, signal, onProgress: () => {} },
     );
+  }
+
+  it('goes on with its crashed node, and shows the next crash', async () => {
+    const run = await withTwoCrashes('restarting');
     expect([run.failures, run.later]).toMatchObject([[{ place: 'first' }], [{ failure: { place: 'second' } }]]);
     expect(run.replay).toContain('--restart-crashed');
+  });
+
+  it('leaves a crashed node down if the user or the system allows no restart', async () => {
+    const runs = [
+      await withTwoCrashes('as-it-is'),
+      await withTwoCrashes('restarting', { intolerable: () => ['kill'] }),
+    ];
+    expect(runs.map(({ failures, counts }) => [failures[0]?.place, counts.faults])).toEqual(
+      Array(2).fill(['first', {}]),
+    );
   });
 
   it('is not covered by an entry without its place', () => {

@@ -7,6 +7,8 @@ import type { Drawn, Family } from './families.js';
 import { acceptedBy, asMs, between, within } from './option-space.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { electionMsOf, SERVER_TEMPOS } from './scales.js';
+import type { Wishes } from './schedules/notation.js';
+import type { Target } from './target.js';
 import { withRoomForFaults } from './telling-runs.js';
 
 type Nemeses = RunOptions['nemeses'];
@@ -43,7 +45,7 @@ const SPARSE_KEYS = { keys: '2', uses: '24' } as const;
  */
 const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
 
-/** A run has the families of its first draw, and this share of the others. So no fault dominates or excuses all runs. */
+/** A run has the families of its first episode, and this share of the others. So no fault dominates or excuses all runs. */
 const OTHER_FAMILIES = 0.5;
 
 interface Source {
@@ -53,7 +55,7 @@ interface Source {
   readonly possible: PossibleRuns;
 }
 
-/** Turns a drawn run into one with many episodes. */
+/** Turns a drawn run into one with many episodes. Its own faults become the first. */
 export async function inEpisodes(first: Drawn, { families, drawEpisode, possible }: Source): Promise<Drawn> {
   const { target } = possible;
   const run = { ...first.run, timeLimitMs: Math.round(target.scale.runMs.least) };
@@ -70,7 +72,7 @@ export async function inEpisodes(first: Drawn, { families, drawEpisode, possible
   const used = new Set<string>();
   for (let place = 0; place < DRAWN_EPISODES; place++) {
     const own = random.fork(`episode ${place + 1}`);
-    const drawn = await drawEpisode(among, own);
+    const drawn = place === 0 ? first : await drawEpisode(among, own);
     const { nemeses, timeLimitMs } = withRoomForFaults({ ...drawn.run, nodes: run.nodes });
     const isLong = isDense && place % DENSE.longEvery === 1;
     const lengthMs = Math.min(
@@ -85,7 +87,7 @@ export async function inEpisodes(first: Drawn, { families, drawEpisode, possible
     episodes.push(nemeses.map((nemesis) => fitted(nemesis, limits)));
     for (const name of drawn.families) used.add(name);
   }
-  const perElection = first.outrunsLog && target.isVariable ? SPARSE.outrunningLog : SPARSE.perElection;
+  const perElection = first.hasTinyLimits ? SPARSE.outrunningLog : SPARSE.perElection;
   const load = !isDense && {
     rate: Math.round(10 * within(SPARSE.rates, (1000 * perElection) / electionMs)) / 10,
     concurrency: Math.round(between(random.fork('clients'), SPARSE.clients)),
@@ -93,6 +95,17 @@ export async function inEpisodes(first: Drawn, { families, drawEpisode, possible
   };
   const withoutFaults = longEnough({ ...run, ...load, nemeses: [] }, target.catalogue);
   return { run: await withEpisodes(withoutFaults, episodes, possible), families: [...used] };
+}
+
+/** Whether a run has what an episode wishes for, as far as any run of the target can have that. */
+export function grants(
+  { run, hasTinyLimits }: Drawn,
+  { outrunsLog, mayStick, nodes = 0 }: Wishes,
+  target: Target,
+): boolean {
+  if (outrunsLog && target.isVariable && !hasTinyLimits) return false;
+  if (mayStick && target.judgesHeals && !run.heal) return false;
+  return !target.drawsSizes || run.nodes >= nodes;
 }
 
 /** Adds the episodes that are possible, without the faults that the system does not tolerate. */

@@ -5,11 +5,11 @@ import { episodesIn, type RunOptions } from '../../../results/store/run-record.j
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { inEpisodes } from './draw-episodes.js';
+import { grants, inEpisodes } from './draw-episodes.js';
 import { exposed, exposingOutline, withSecondFault } from './exposure.js';
 import { type Cluster, type Drawn, drawSwarm, FAMILIES, type Family, type Need } from './families.js';
 import { firstRun } from './first-run.js';
-import { drawWorkload, freshRun, type Outline, wishesOf } from './fresh-run.js';
+import { drawsTinyLimits, drawWorkload, freshRun, wishesOf } from './fresh-run.js';
 import { PossibleRuns } from './possible-runs.js';
 import { PURSUITS } from './schedules/contested.js';
 import type { DirectedSchedule } from './schedules/notation.js';
@@ -20,7 +20,11 @@ import { withRoomForFaults } from './telling-runs.js';
 const MAX_DRAWINGS = 20;
 
 /** What is not left to chance in a fresh run. */
-interface Wanted extends Partial<Pick<Outline, 'hasDefaults' | 'systemOptions'>> {
+interface Wanted {
+  /** Whether the system's options keep their defaults. Default: false. */
+  readonly hasDefaults?: boolean;
+  /** The run of which this is a later episode. Its cluster is given. */
+  readonly within?: Drawn;
   /** Default: the table. */
   readonly families?: readonly Family[];
   /** Where in the table the first family lies, from 0 to 1. */
@@ -54,7 +58,7 @@ export class RunDrawer {
     const drawn = await this.whole(seed, { families, first });
     if (!this.target.quarry.episodes) return drawn;
     const drawEpisode = (among: readonly Family[], random: Random) =>
-      this.fresh(random, { families: among, systemOptions: drawn.run.systemOptions });
+      this.fresh(random, { families: among, within: drawn });
     return inEpisodes(drawn, { families, drawEpisode, possible: await this.possible() });
   }
 
@@ -141,15 +145,17 @@ export class RunDrawer {
   }
 
   private async fresh(random: Random, wanted: Wanted): Promise<Drawn> {
-    const { families = FAMILIES, first, hasDefaults = false, systemOptions } = wanted;
+    const { families = FAMILIES, first, hasDefaults = false, within } = wanted;
     const { target } = this;
-    const nodes = random.fork('nodes').pick(target.sizes());
+    const nodes = within?.run.nodes ?? random.fork('nodes').pick(target.sizes());
     const workload = drawWorkload(target, random.fork('workload'));
-    const cluster = clusterOf(await this.possible(), nodes, workload.name);
-    const swarm = await drawSwarm(families, cluster, random.fork('families'), first);
-    const outline = { nodes, workload, schedule: swarm.schedule, hasDefaults, systemOptions };
+    const suits = (schedule: DirectedSchedule) => !within || grants(within, wishesOf(schedule), target);
+    const cluster = { ...clusterOf(await this.possible(), nodes, workload.name), suits };
+    const { schedule, families: names } = await drawSwarm(families, cluster, random.fork('families'), first);
+    const hasTinyLimits = target.isVariable && !hasDefaults && drawsTinyLimits(target, schedule, random);
+    const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits, systemOptions: within?.run.systemOptions };
     const run = freshRun(target, target.isBlind ? exposingOutline(outline, target, random) : outline, random);
-    return { run, families: swarm.families, outrunsLog: wishesOf(swarm.schedule).outrunsLog };
+    return { run, families: names, hasTinyLimits };
   }
 
   /** Like {@link firstPossible}, but also adjusts the run so that it yields enough evidence. */
@@ -179,7 +185,7 @@ export class RunDrawer {
   }
 }
 
-function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Cluster {
+function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Omit<Cluster, 'suits'> {
   const { target } = possible;
   const { adapts, hasGuests, system, scale } = target;
   const hasLeader = !target.hasNoLeader({ workload });

@@ -63,6 +63,8 @@ export interface Cluster {
   readonly has: (need: Need) => boolean;
   readonly possible: PossibleRuns;
   readonly hasNoSuccessor: boolean;
+  /** Whether the cluster is as the schedule wishes it, or can still be made so. */
+  readonly suits: (schedule: DirectedSchedule) => boolean;
 }
 
 /** Everything that a hunt does to a cluster. */
@@ -128,8 +130,8 @@ export interface Drawn {
   readonly run: RunOptions;
   /** Empty if the run repeats the faults of another. */
   readonly families: readonly string[];
-  /** Whether its faults should make a node need a snapshot. */
-  readonly outrunsLog?: boolean | undefined;
+  /** Whether its system's limits are so small that a node soon needs a snapshot. */
+  readonly hasTinyLimits?: boolean | undefined;
 }
 
 /**
@@ -150,10 +152,8 @@ export async function drawSwarm(
     const family = familyAt(place, left);
     const { name, schedules, isAlone } = family;
     const own = random.fork(name);
-    const schedule = await cluster.possible.oneOf(
-      typeof schedules === 'function' ? schedules(cluster, own) : schedules,
-      own,
-    );
+    const all = typeof schedules === 'function' ? schedules(cluster, own) : schedules;
+    const schedule = await cluster.possible.oneOf(all.filter(cluster.suits), own);
     left = left.filter((other) => other !== family && !(schedule && other.isAlone));
     if (schedule === undefined) continue;
     if (isAlone) return { families: [name], schedule };

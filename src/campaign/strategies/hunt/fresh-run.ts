@@ -7,7 +7,7 @@ import { damageChoices } from './left-out.js';
 import { acceptedBy, asMs, between, drawOptions, NEAR_DEFAULT, type Spread } from './option-space.js';
 import { sparseLoad } from './schedules/contested.js';
 import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Wishes } from './schedules/notation.js';
-import type { Target } from './target.js';
+import type { Quarry, Target } from './target.js';
 
 /** The spread of a system's numbers, such as limits on logs and batches. A run reaches small limits soonest. */
 const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
@@ -25,6 +25,9 @@ const SHARES = {
   /** Each heal waits until a bare majority has converged. In the other runs, faults follow each other at once. */
   majorityFirst: 0.35,
 } as const;
+
+/** Only the first episode of a run can wish for these, so the others need them more often by chance. */
+const WITH_EPISODES = { tinyLimits: 0.55, majorityFirst: 0.5 } as const;
 
 /** A rate so low that parts of a system fall idle, in operations per second. */
 const QUIET_RATE = 6;
@@ -49,6 +52,7 @@ export interface Outline {
   readonly keepsTempo?: boolean;
   /** Default: drawn. */
   readonly systemOptions?: RunOptions['systemOptions'] | undefined;
+  readonly hasTinyLimits: boolean;
 }
 
 export function drawWorkload({ workloads }: Target, random: Random): Workload {
@@ -58,6 +62,14 @@ export function drawWorkload({ workloads }: Target, random: Random): Workload {
 
 export function wishesOf(schedule: DirectedSchedule): Wishes {
   return Object.assign({}, ...schedule.toReversed());
+}
+
+export function drawsTinyLimits({ quarry }: Target, schedule: DirectedSchedule, random: Random): boolean {
+  return wishesOf(schedule).outrunsLog ?? random.fork('tiny').chance(sharesOf(quarry).tinyLimits);
+}
+
+function sharesOf({ episodes }: Quarry): Record<keyof typeof WITH_EPISODES, number> {
+  return episodes ? WITH_EPISODES : SHARES;
 }
 
 /** Draws the rest of a run: the times of its faults, the options of its system and workload, and its load. */
@@ -70,7 +82,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
     hasDefaults || outline.keepsTempo
       ? { system: 1, faults: 1 }
       : scale.tempo(random.fork('tempo'), () => target.electionMs());
-  const drawn = target.isVariable && !hasDefaults ? drawSystemOptions(target, wishes, tempo.system, random) : {};
+  const drawn = target.isVariable && !hasDefaults ? drawSystemOptions(target, outline, tempo.system, random) : {};
   const { systemOptions = { ...variedAmong(system, drawn), ...quarry.systemOptions } } = outline;
   const faultTempo = tempo.faults * target.slowdownWith(systemOptions);
   const load = random.fork('load');
@@ -82,7 +94,9 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
   const rate = Math.max(scale.rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
   const timeoutMs = wishes.isWaitedOut ? Math.min(...scale.operationTimeoutsMs) : load.pick(scale.operationTimeoutsMs);
   const waits =
-    target.judgesHeals && !hasDefaults && (wishes.mayStick || random.fork('heal').chance(SHARES.majorityFirst));
+    target.judgesHeals &&
+    !hasDefaults &&
+    (wishes.mayStick || random.fork('heal').chance(sharesOf(quarry).majorityFirst));
   const isBusy = wishes.isBusy && takesHighestRate(workload);
   const hasBoundaries = system.takesAnyJson && !hasDefaults && random.fork('values').chance(SHARES.boundaryValues);
   const variety = { share: scale.workloadShare, durations: NEAR_DEFAULT, numbers: NEAR_DEFAULT };
@@ -160,20 +174,20 @@ function drawDamage(
 
 function drawSystemOptions(
   { system, scale }: Target,
-  wishes: Wishes,
+  { schedule, hasTinyLimits }: Outline,
   tempo: number,
   random: Random,
 ): Record<string, string> {
   const drawn = drawOptions(system.options, random.fork('system'), {
     share: random.fork('share').pick(scale.optionShares),
-    isTiny: wishes.outrunsLog || random.fork('tiny').chance(SHARES.tinyLimits),
+    isTiny: hasTinyLimits,
     durations: scale.systemDurations,
     numbers: SYSTEM_NUMBERS,
     least: 0.15,
     tempo,
   });
   const isFavoured = random.fork('favours').chance(SHARES.favoured);
-  return isFavoured ? { ...drawn, ...acceptedBy(system.options, wishes.favours) } : drawn;
+  return isFavoured ? { ...drawn, ...acceptedBy(system.options, wishesOf(schedule).favours) } : drawn;
 }
 
 /** The checkers of other workloads may fail to decide such long histories. */

@@ -19,9 +19,12 @@ import { timingOf } from './measure-guests.js';
 import { costOf, type RunSizes, shortened } from './run-sizes.js';
 import { electionMsOf } from './scales.js';
 import type { ServerPace } from './server-pace.js';
+import type { Target } from './target.js';
 import { tourOfWorkloads } from './workload-tour.js';
 
 interface Pace extends Horizon {
+  /** Consecutive runs take turns among this many shares, which shards divide among themselves. */
+  readonly shares: number;
   /**
    * The hunt stops after this many consecutive harness failures, such as an image that cannot be built, because further
    * runs would fail too.
@@ -29,19 +32,32 @@ interface Pace extends Horizon {
   readonly mostErrors: number;
 }
 
-export const REPLAYABLE: Pace = { ahead: 64, lanes: 8, varied: 0.5, mostErrors: Number.POSITIVE_INFINITY };
+const REPLAYABLE = { ahead: 64, varied: 0.5, mostErrors: Number.POSITIVE_INFINITY } as const;
+
+/** A hunt of guests makes only a few hundred runs, so it must learn soon, and from all of them. */
+const GUESTS = { ...REPLAYABLE, ahead: 24, lanes: 1, varied: 0.25 } as const;
 
 /**
  * For runs that cannot be replayed: as many run concurrently as the machine allows. With only a few hundred runs, fresh
  * draws explore more than variations do.
  */
-export const UNREPEATABLE: Pace = {
+const UNREPEATABLE: Pace = {
   ahead: Number.POSITIVE_INFINITY,
   isUnordered: true,
+  shares: 1,
   lanes: 1,
   varied: 0.2,
   mostErrors: 3,
 };
+
+/** Up to this many shards divide the runs of a simulated hunt in the same way. */
+const SHARES = 8;
+
+export function paceOf({ traits, hasGuests }: Target, shards: number): Pace {
+  const shares = Math.max(SHARES, shards);
+  if (!traits.replayable) return UNREPEATABLE;
+  return hasGuests ? { ...GUESTS, shares } : { ...REPLAYABLE, shares, lanes: shares };
+}
 
 /**
  * The hunt gives up if the cluster fails to start in this many runs from the beginning, because later runs would fail
@@ -133,7 +149,7 @@ export class HuntStrategy implements Strategy {
         if (measured && isInterrupted(measured)) return;
         if (measured) this.adapt(serverPace.learn(measured));
       }
-      const share = pace.lanes > 1 ? this.lessons.laneOf(number) : number - 1;
+      const share = pace.shares > 1 ? (number - 1) % pace.shares : number - 1;
       const isMade = number <= (ends[share % ends.length] ?? 0);
       yield {
         share,

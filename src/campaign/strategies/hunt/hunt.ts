@@ -11,7 +11,7 @@ import { type Campaign, createCampaign } from '../../campaign-files.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import { type TimeBudget, withBudget } from '../../time-budget.js';
 import { RunDrawer } from './draw-run.js';
-import { type Guests, HuntStrategy, REPLAYABLE, UNREPEATABLE } from './hunt-strategy.js';
+import { type Guests, HuntStrategy, paceOf } from './hunt-strategy.js';
 import { requireFaultNames, sparedBy } from './left-out.js';
 import { measureGuests } from './measure-guests.js';
 import { RunSizes } from './run-sizes.js';
@@ -54,9 +54,7 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment): Pr
   if (serverPace && noteProgram(state, serverPace.programHash)) state.timing = undefined;
   const guests = hasGuests && !episodes ? await prepareForGuests(state, drawer, options.seed, environment) : undefined;
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
-  const pace = traits.replayable
-    ? { ...REPLAYABLE, lanes: Math.max(REPLAYABLE.lanes, record.shard?.of ?? state.ends?.length ?? 1) }
-    : UNREPEATABLE;
+  const pace = paceOf(drawer.target, record.shard?.of ?? state.ends?.length ?? 1);
   record.command = withCalibration(record.command, record, catalogue);
   const servers = runsServers(traits)
     ? { record, startTimeoutMs, calibrator: new Calibrator(record, { calibration, startTimeoutMs }, catalogue) }

@@ -42,13 +42,6 @@ const RECENT_LEADS = 24;
 /** Beyond this many coverage points in a lane, the guests' messages or logs must be random, and guide nothing. */
 const MOST_SITUATIONS = 3000;
 
-/** Marks a failure of the user's list. The same seed need not give the same hunt after one, so all lanes avoid it at once. */
-const KNOWN = 'known';
-
-function isKnown({ failure }: Culprit): boolean {
-  return failure.startsWith(`${KNOWN} `);
-}
-
 /** Chooses each run by what earlier ones showed: new coverage, warnings and failures. It keeps that in the hunt's state. */
 export class Lessons {
   /** The coverage points that each lane has reached. */
@@ -64,18 +57,13 @@ export class Lessons {
       for (const each of reached) this.lanes[this.laneOf(run)]?.add(each);
   }
 
-  laneOf(number: number): number {
-    return (number - 1) % this.horizon.lanes;
-  }
-
   /** @param first where in the table the run's first family lies, if it is drawn afresh */
   async choose(number: number, seed: number, first: number): Promise<Drawn> {
     const leads = this.state.leads.filter(({ run }) => this.teaches(run, number));
     const culprits = this.culprits((run) => this.teaches(run, number));
-    const innocent = culprits.some(isKnown) ? this.state.leads : leads;
     const causes = causesOf(
       culprits,
-      innocent.slice(-RECENT_LEADS).map(({ options }) => options),
+      leads.slice(-RECENT_LEADS).map(({ options }) => options),
     );
     const random = new Random(seed).fork('avoided');
     let drawn = await this.draw(leads, seed, first);
@@ -129,7 +117,7 @@ export class Lessons {
 
   private blame(number: number, { failures, later = [], known = [], options }: RunSummary): void {
     const seen = [...failures.slice(0, 1), ...later.map(({ failure }) => failure)];
-    const names = [...seen.map(nameOf), ...known.map((place) => `${KNOWN} ${place + 1}`)];
+    const names = [...seen.map(nameOf), ...known.map((place) => `known ${place + 1}`)];
     for (const failure of names) {
       const alike = this.culprits((run) => this.laneOf(run) === this.laneOf(number)).filter(
         (each) => each.failure === failure,
@@ -140,7 +128,11 @@ export class Lessons {
   }
 
   private culprits(counts: (run: number) => boolean): Culprit[] {
-    return (this.state.culprits ?? []).filter((each) => isKnown(each) || counts(each.run));
+    return (this.state.culprits ?? []).filter((each) => counts(each.run));
+  }
+
+  private laneOf(number: number): number {
+    return (number - 1) % this.horizon.lanes;
   }
 
   private teaches(earlier: number, number: number): boolean {

@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
 import { RunDrawer } from '../../../../../src/campaign/strategies/hunt/draw-run.js';
 import { FAMILIES, weighted } from '../../../../../src/campaign/strategies/hunt/families.js';
+import { freshRun } from '../../../../../src/campaign/strategies/hunt/fresh-run.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import { paceOf } from '../../../../../src/campaign/strategies/hunt/hunt-strategy.js';
+import { ELECTIONS } from '../../../../../src/campaign/strategies/hunt/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/strategies/hunt/schedules/notation.js';
 import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/workload-tour.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
@@ -60,6 +63,14 @@ describe('the table of families', () => {
 });
 
 describe('the runs of a server', () => {
+  it('have only the episodes that their cluster suits', async () => {
+    const drawer = new RunDrawer({ ...RAFT, episodes: true }, catalogue);
+    const drawn = await Promise.all(Array.from({ length: 12 }, (_, seed) => drawer.drawNamed(seed)));
+    const withMeetings = drawn.filter(({ families }) => families.includes('meetings'));
+    expect(withMeetings.length).toBeGreaterThan(1);
+    for (const { run } of withMeetings) expect(Number(run.systemOptions.snapshotEntries)).toBeLessThanOrEqual(16);
+  });
+
   it('soon try each workload without keys, those that race first', async () => {
     const raft = find('system', 'raft', catalogue.systems);
     const { offers } = find('system', 'etcd', catalogue.systems);
@@ -83,7 +94,38 @@ it('faults follow the declared election if the measured one is longer, unless th
   expect(target.adapt({ electionMs: 100 }, { electionMs: 60_000 }).electionMs).toBe(60_000);
 });
 
+it('a hunt of guests learns from all its runs, and its shards divide them as any others do', () => {
+  const { target } = new RunDrawer({ system: 'etcd-raft', systemOptions: {} }, catalogue);
+  expect(paceOf(target, 3)).toMatchObject({ lanes: 1, shares: 8 });
+  expect(paceOf(new RunDrawer(RAFT, catalogue).target, 3)).toMatchObject({ lanes: 8, shares: 8 });
+});
+
+it('the faults of guests follow the timeouts that a run has drawn', () => {
+  const { target } = new RunDrawer({ system: 'hashicorp-raft', systemOptions: {} }, catalogue);
+  const lastsMs = (electionTimeoutMs: string) => {
+    const systemOptions = { electionTimeoutMs };
+    const given = { nodes: 3, workload: target.workloadOf({ workload: 'register' }), schedule: [ELECTIONS] };
+    const run = freshRun(target, { ...given, hasDefaults: false, hasTinyLimits: false, systemOptions }, new Random(1));
+    return Number.parseInt(String(run.nemeses[0]?.options.duration), 10);
+  };
+  expect(lastsMs('4s') / lastsMs('1s')).toBeGreaterThan(2);
+});
+
 describe('a hunt', () => {
+  it.each([
+    [{}, {}, 'restarting'],
+    [{ without: ['kill'] }, {}, 'as-it-is'],
+    [{}, { failFast: true }, undefined],
+  ])('with %j and %j lets its runs go on after a failure: %s', async (options, limits, goesOn) => {
+    const seen: unknown[] = [];
+    const pool = imaginaryPool(1, (_, request) => {
+      seen.push(request.goesOn);
+      return 'valid';
+    });
+    await hunt({ ...RAFT, seed: 1, ...options }, await smallEnvironment({ catalogue, pool, runs: 1, ...limits }));
+    expect(seen).toEqual([goesOn]);
+  });
+
   /** The share of the runs after the first `from` that have the nemesis. */
   async function shareOf(name: string, from: number, result: (run: RunOptions, hash: number) => Partial<RunSummary>) {
     const late: RunOptions[] = [];
@@ -112,22 +154,8 @@ describe('a hunt', () => {
     const failing = await shareOf('membership', 240, (run, hash) => (has(run, 'membership') ? failed : reaching(hash)));
     expect(failing).toBeLessThan(0.35 * usual);
     expect(failing).toBeGreaterThan(0);
-  });
-
-  it('avoids a known failure without waiting for the runs in progress', async () => {
-    const hits = async (isKnown: boolean) => {
-      let late = 0;
-      const pool = imaginaryPool(
-        1,
-        () => 'valid',
-        (hash, { options, number = 0 }) => {
-          if (number > 20 && has(options, 'membership')) late++;
-          return isKnown && has(options, 'membership') ? { verdict: 'invalid', known: [0], isKnown } : reaching(hash);
-        },
-      );
-      await hunt({ ...RAFT, seed: 1 }, await smallEnvironment({ catalogue, pool, runs: 64 }));
-      return late;
-    };
-    expect(await hits(true)).toBeLessThan(0.65 * (await hits(false)));
+    const known = { verdict: 'invalid', known: [0], isKnown: true } as const;
+    const knowing = await shareOf('membership', 240, (run, hash) => (has(run, 'membership') ? known : reaching(hash)));
+    expect(knowing).toBeLessThan(0.35 * usual);
   });
 });
