@@ -67,6 +67,11 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ options, counts }) =>
       'remove-member' in counts.faults && options.nemeses.some((each) => each.options.until === 'served'),
   },
+  {
+    revision: 4,
+    what: 'which lines a program reads first after a pause',
+    affects: ({ facts, counts }) => facts.programHash !== undefined && 'pause' in counts.faults,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

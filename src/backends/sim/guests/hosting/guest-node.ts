@@ -181,8 +181,13 @@ export class GuestNode extends SimNode {
   }
 
   /** Adds to the stdin of the process with this number, if that still runs. */
-  feed(incarnation: number, bytes: Uint8Array): void {
-    if (incarnation === this.incarnation) this.process?.feed(bytes);
+  feed(incarnation: number, bytes: Uint8Array, isRequest = false): void {
+    if (incarnation === this.incarnation) this.process?.feed(bytes, isRequest);
+  }
+
+  override putRequestsFirst(): void {
+    super.putRequestsFirst();
+    this.process?.putRequestsFirst();
   }
 
   /** Answers the faults' probes only. Clients reach a guest through its own protocol. */

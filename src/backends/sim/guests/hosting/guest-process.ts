@@ -76,7 +76,7 @@ export class GuestProcess implements Machine {
   private readonly wallAheadUs: Micros;
   private guest: Guest | undefined;
   private hasEnded = false;
-  private readonly input: Uint8Array[] = [];
+  private readonly input: { readonly bytes: Uint8Array; readonly isRequest: boolean }[] = [];
   private readonly unspawned: Spawned[] = [];
   private outputBytes = 0;
   private shownUs: Micros = 0;
@@ -139,9 +139,10 @@ export class GuestProcess implements Machine {
   }
 
   readInput(most: number): Uint8Array | undefined {
-    const [first] = this.input;
+    const first = this.input[0]?.bytes;
     if (!first) return undefined;
-    if (first.length > most) this.input[0] = first.subarray(most);
+    // The rest of a line counts as a request, so that nothing overtakes it.
+    if (first.length > most) this.input[0] = { bytes: first.subarray(most), isRequest: true };
     else this.input.shift();
     this.inputBytes -= Math.min(most, first.length);
     return first.subarray(0, most);
@@ -162,10 +163,15 @@ export class GuestProcess implements Machine {
   }
 
   /** Adds to its stdin. */
-  feed(bytes: Uint8Array): void {
+  feed(bytes: Uint8Array, isRequest = false): void {
     this.inputBytes += bytes.length;
-    if (this.inputBytes <= MOST.bytes) this.input.push(bytes);
+    if (this.inputBytes <= MOST.bytes) this.input.push({ bytes, isRequest });
     this.time.wake();
+  }
+
+  /** Moves clients' requests to the front of its unread stdin. */
+  putRequestsFirst(): void {
+    this.input.sort((left, right) => Number(right.isRequest) - Number(left.isRequest));
   }
 
   get heldThread(): number | undefined {

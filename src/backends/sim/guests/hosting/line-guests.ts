@@ -41,6 +41,8 @@ export class LineGuests implements GuestRole {
   private readonly backlogs: Backlogs;
   private readonly getsBacklog = new Set<NodeId>();
   private wasCarried = false;
+  /** Whether a message of another node is arriving. Any other line is a request. */
+  private isDelivering = false;
 
   constructor(
     private readonly context: Context,
@@ -140,7 +142,8 @@ export class LineGuests implements GuestRole {
     const node = nodes.get(id);
     if (!node?.alive) return false;
     const { incarnation } = node;
-    world.at(world.nowUs + INPUT_US, { happen: () => node.feed(incarnation, Buffer.from(`${line}\n`)) });
+    const isRequest = !this.isDelivering;
+    world.at(world.nowUs + INPUT_US, { happen: () => node.feed(incarnation, Buffer.from(`${line}\n`), isRequest) });
     return true;
   }
 
@@ -151,7 +154,12 @@ export class LineGuests implements GuestRole {
     this.wasCarried = true;
     options.onSend?.(world.nowUs, link.link, parcel.content);
     this.backlogs.add(link, parcel);
-    const transmit = () => link.transmit(new ParcelPacket(link, parcel));
+    const arrive = () => {
+      this.isDelivering = true;
+      parcel.arrive();
+      this.isDelivering = false;
+    };
+    const transmit = () => link.transmit(new ParcelPacket(link, arrive));
     world.at(world.nowUs + parcel.latencyUs, { happen: transmit });
   }
 }
@@ -159,12 +167,8 @@ export class LineGuests implements GuestRole {
 class ParcelPacket extends Packet {
   constructor(
     link: NetworkLink,
-    private readonly parcel: Parcel,
+    protected readonly arrive: () => void,
   ) {
     super(link);
-  }
-
-  protected arrive(): void {
-    this.parcel.arrive();
   }
 }
