@@ -35,7 +35,9 @@ export default defineSystem({
       'TrailingLogs: entries that stay in the log after a snapshot',
     ),
     maxEntriesPerMessage: wholeNumber(64, { min: 1, max: 1024 }).describe('MaxAppendEntries'),
-    pipeline: flag(true).describe("the transport offers pipelines, as the library's own does"),
+    pipeline: flag(true)
+      .meta({ drawn: [true, true, true, false] })
+      .describe("the transport offers pipelines, as the library's own does"),
     fastHeartbeats: flag(true).describe("heartbeats bypass the library's main loop, as with its own transport"),
     transport: z
       .enum(['messages', 'tcp'])
@@ -49,10 +51,12 @@ export default defineSystem({
     logStore: z
       .enum(['plain', 'cached', 'monotonic', 'commit-tracking'])
       .default('plain')
+      .meta({ drawn: ['plain', 'cached', 'cached', 'cached', 'monotonic', 'commit-tracking'] })
       .describe('with a LogCache, as a MonotonicLogStore (from 1.5), or for RestoreCommittedLogs (after 1.7)'),
     writeErrors: z
       .enum(['return', 'exit'])
       .default('return')
+      .meta({ drawn: ['return', 'return', 'return', 'exit'] })
       .describe('whether the store gives a failed write to the library, or ends the process'),
     machine: z
       .enum(['plain', 'batching', 'configuration-store'])
@@ -62,7 +66,7 @@ export default defineSystem({
       .meta({ drawn: [1, 2] })
       .describe('snapshots that FileSnapshotStore keeps'),
     snapshotPadding: wholeNumber(0, { min: 0 })
-      .meta({ drawn: [0, 1_500_000] })
+      .meta({ drawn: [0, 1_500_000, 1_500_000, 1_500_000] })
       .describe('bytes added to each snapshot over TCP, to exceed the buffers of a connection'),
     chores: z
       .enum(['none', 'calls', 'restarts'])

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"bytes"
+	"encoding/json"
 	"io"
 	"sync"
 	"time"
@@ -50,14 +50,13 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 
 func (m *machine) Restore(source io.ReadCloser) error {
 	time.Sleep(copyTime + node.ApplyDelay())
-	var data bytes.Buffer
-	data.Grow(options.SnapshotPadding + 4096)
-	if _, err := data.ReadFrom(source); err != nil {
+	var state json.RawMessage
+	if err := json.NewDecoder(source).Decode(&state); err != nil {
 		return err
 	}
 	m.Lock()
 	defer m.Unlock()
-	return m.store.Restore(data.Bytes()[:data.Len()-options.SnapshotPadding])
+	return m.store.Restore(state)
 }
 
 type batchingMachine struct{ *machine }
@@ -81,14 +80,9 @@ func (configurationStore) StoreConfiguration(uint64, raft.Configuration) {
 
 type snapshot []byte
 
-var padding = sync.OnceValue(func() []byte { return make([]byte, options.SnapshotPadding) })
-
 func (s snapshot) Persist(sink raft.SnapshotSink) error {
 	time.Sleep(node.ApplyDelay())
-	if _, err := sink.Write(s); err != nil {
-		return err
-	}
-	_, err := sink.Write(padding())
+	_, err := sink.Write(s)
 	return err
 }
 

@@ -2,7 +2,6 @@
 package main
 
 import (
-	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -30,7 +29,7 @@ func electionTimeout() time.Duration { return node.Duration(options.ElectionTime
 type replica struct {
 	*transport
 	logs      *storage
-	snapshots raft.SnapshotStore
+	snapshots *snapshotStore
 	current   atomic.Pointer[server]
 }
 
@@ -55,7 +54,8 @@ func start(cluster node.Cluster) node.Replica {
 	if options.Transport != "tcp" {
 		options.SnapshotPadding = 0
 	}
-	r := &replica{transport: newTransport(id), logs: newStorage()}
+	snapshots := openSnapshots()
+	r := &replica{transport: newTransport(id), logs: newStorage(snapshots), snapshots: snapshots}
 	if cluster.Joined == "" {
 		// Bootstrap in memory at each start. On the disk, a crash could leave the bootstrap half done.
 		var founders raft.Configuration
@@ -64,11 +64,6 @@ func start(cluster node.Cluster) node.Replica {
 		}
 		node.Must(raft.BootstrapCluster(configOf(id), r.logs, r.logs, raft.NewDiscardSnapshotStore(), r.transport, founders))
 	}
-	var err error
-	r.snapshots, err = raft.NewFileSnapshotStore(".", options.RetainedSnapshots, os.Stderr)
-	node.Must(err)
-	// The library creates this folder without a sync, and a killed process may have left a snapshot's name unsynced.
-	node.SyncFolder("snapshots")
 	r.logs.open()
 	r.startServer(0)
 	if options.Chores != "none" {

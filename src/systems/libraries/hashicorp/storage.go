@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 
@@ -14,6 +15,7 @@ import (
 type storage struct {
 	sync.Mutex
 	journal     *node.Journal
+	snapshots   *snapshotStore
 	logs        map[uint64]raft.Log
 	first, last uint64
 	values      map[string][]byte
@@ -36,8 +38,8 @@ const cachedEntries = 32
 
 var failedWrites atomic.Uint64
 
-func newStorage() *storage {
-	return &storage{logs: map[uint64]raft.Log{}, values: map[string][]byte{}}
+func newStorage(snapshots *snapshotStore) *storage {
+	return &storage{snapshots: snapshots, logs: map[uint64]raft.Log{}, values: map[string][]byte{}}
 }
 
 // asChosen puts the library's cache in front of the store, if the options say so.
@@ -134,7 +136,21 @@ func (s *storage) StoreLogs(logs []*raft.Log) error {
 	for _, log := range logs {
 		record = record.WithNumber(log.Index).WithNumber(log.Term).WithNumber(uint64(log.Type)).WithBytes(log.Data)
 	}
-	return s.write(record)
+	err := s.write(record)
+	if err == nil && len(logs) > 0 {
+		s.requireNoHole(logs[0].Index - 1)
+	}
+	return err
+}
+
+// requireNoHole ends the process if the entry before new ones is lost. Otherwise the loss would show only if the server
+// restarted before its next snapshot.
+func (s *storage) requireNoHole(previous uint64) {
+	s.Lock()
+	defer s.Unlock()
+	if _, exists := s.logs[previous]; !exists && previous > s.snapshots.covered.Load() {
+		panic(fmt.Sprintf("the log has a hole: entry %d is stored, but entry %d is neither in the log nor in a snapshot", previous+1, previous))
+	}
 }
 
 func (s *storage) StageCommitIndex(index uint64) error {
