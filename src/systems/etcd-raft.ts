@@ -24,23 +24,28 @@ export default defineSystem({
       reads: z
         .enum(['log', 'read-index', 'lease'])
         .default('read-index')
-        .meta({ drawn: ['log', 'read-index', 'read-index'] })
+        .meta({ drawn: ['log', 'read-index', 'read-index', 'read-index'] })
         .describe('through the log, by ReadIndex as in etcd, or by a lease, which pauses and clocks can break'),
-      retryReads: flag(true).describe('repeat a ReadIndex that has no answer after two ticks'),
+      retryReads: flag(true)
+        .meta({ drawn: [true, true, false] })
+        .describe('repeat a ReadIndex that has no answer after two ticks'),
       loop: z
         .enum(['inline', 'apart', 'async'])
         .default('inline')
+        .meta({ drawn: ['inline', 'apart', 'async', 'async'] })
         .describe(
           'apply entries before Advance, on another goroutine as in etcd, or with AsyncStorageWrites (from 3.6)',
         ),
       slowThread: z
         .enum(['apply', 'append'])
         .default('apply')
+        .meta({ drawn: ['apply', 'apply', 'append'] })
         .describe('the thread of AsyncStorageWrites that a slow state machine delays'),
       syncCommit: flag(true).describe('sync a new commit index, although MustSync is false'),
       changes: z
         .enum(['v1', 'v2', 'joint'])
         .default('v1')
+        .meta({ drawn: ['v1', 'v2', 'joint', 'joint'] })
         .describe(
           'change members by ConfChange, by ConfChangeV2, or through a joint configuration that the library leaves',
         ),

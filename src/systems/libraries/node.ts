@@ -25,7 +25,7 @@ export function sourceOption(library: string) {
 
 /** A hunt seldom draws it, because such a run costs several times as much. */
 export const NATIVE_OPTION = flag(false)
-  .meta({ drawn: [false, false, false, false, false, true] })
+  .meta({ drawn: [...Array(11).fill(false), true] })
   .describe('run as a Linux program instead of WebAssembly, so that Assay sees functions and holds threads');
 
 /** Describes the Go node in the given subfolder. The node gets its options as JSON, and speaks Maelstrom's protocol. */

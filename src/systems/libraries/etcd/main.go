@@ -47,6 +47,8 @@ type replica struct {
 	members raftpb.ConfState
 	// unappliedChanges counts the changes of members that the library has handed out, and the node has not applied yet.
 	unappliedChanges int
+	// proposedChanges has the ids of the changes that were proposed since the last Ready.
+	proposedChanges []uint64
 	// afterJoint has the answers that are due once the library has left the joint configuration.
 	afterJoint []func()
 	// waiting has the requests that this process has given to the library, by id.
@@ -130,7 +132,7 @@ func (r *replica) Execute(request node.Request) {
 		if request.Type() != "read" || options.Reads == "log" {
 			return r.raft.Propose(request.Command(id))
 		}
-		r.beginRead(id)
+		r.beginRead(id, request.Message)
 		return nil
 	})
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"math/rand"
 	"slices"
 	"strconv"
@@ -72,6 +73,7 @@ func (r *replica) ChangeMembership(request node.Request) {
 		request.Refuse(errors.New("not the leader"))
 	case !r.isJoint():
 		r.propose(request, func(requestID uint64) error {
+			r.proposedChanges = append(r.proposedChanges, requestID)
 			context := node.Record{}.WithNumber(requestID).WithBytes([]byte(name))
 			single := raftpb.ConfChangeSingle{Type: changeTypes[name], NodeID: place}
 			change := raftpb.ConfChangeV2{Changes: []raftpb.ConfChangeSingle{single}, Context: context}
@@ -107,6 +109,64 @@ func changeOf(entry raftpb.Entry) (change raftpb.ConfChangeV2) {
 	return change
 }
 
+// contextOf reads what ChangeMembership has put into a change.
+func contextOf(change raftpb.ConfChangeV2) (requestID uint64, name string) {
+	context := node.Record(change.Context)
+	return context.Number(), string(context.Bytes())
+}
+
+// requireRecentVoters ends the process if this server leads with voters that lack two changes of its own log. Its
+// majorities then need not overlap with those of other servers (Raft thesis §4.1). The messages do not show that.
+func (r *replica) requireRecentVoters() {
+	// Until the leader's term is on the disk, the stored log may still have entries that the library has replaced.
+	if len(r.storage.changes) < 2 || !r.leads() || r.raft.BasicStatus().Term != r.storage.state.Term {
+		return
+	}
+	var first *voterChange
+	for _, entry := range r.storage.changes {
+		change, changesVoters := voterChangeOf(entry)
+		switch {
+		case !changesVoters || entry.Index <= r.applied:
+		case first == nil:
+			first = &change
+		case first.place != change.place, first.name == "remove" && change.name == "promote":
+			panic(fmt.Sprintf("the leader uses outdated voters: it has applied neither of their changes at %d and %d", first.index, change.index))
+		}
+	}
+}
+
+type voterChange struct {
+	name         string
+	place, index uint64
+}
+
+func voterChangeOf(entry raftpb.Entry) (voterChange, bool) {
+	change := changeOf(entry)
+	if len(change.Changes) == 0 {
+		return voterChange{}, false
+	}
+	_, name := contextOf(change)
+	return voterChange{name, change.Changes[0].NodeID, entry.Index}, name != "add"
+}
+
+// answerDroppedChanges takes the entries of the next Ready. The library drops a change without an error while another
+// is pending, and the operator would wait for a whole timeout.
+func (r *replica) answerDroppedChanges(entries []raftpb.Entry) {
+	for _, id := range r.proposedChanges {
+		isProposed := func(entry raftpb.Entry) bool {
+			if entry.Type == raftpb.EntryNormal || len(changeOf(entry).Changes) == 0 {
+				return false
+			}
+			requestID, _ := contextOf(changeOf(entry))
+			return requestID == id
+		}
+		if !slices.ContainsFunc(entries, isProposed) {
+			r.answer(id, func(request node.Request) { request.GiveUp(errors.New("the library has dropped the change")) })
+		}
+	}
+	r.proposedChanges = nil
+}
+
 func (r *replica) applyChange(entry raftpb.Entry) {
 	// A server that forgot this commit in a crash might wait for the vote of one that is gone.
 	r.storage.syncCommit(entry.Index)
@@ -114,8 +174,7 @@ func (r *replica) applyChange(entry raftpb.Entry) {
 	if len(change.Changes) == 0 {
 		r.members = *r.raft.ApplyConfChange(change)
 	} else {
-		context := node.Record(change.Context)
-		requestID, name := context.Number(), string(context.Bytes())
+		requestID, name := contextOf(change)
 		id, isNeeded, refusal := r.decide(name, change.Changes[0].NodeID, entry.Index)
 		if isNeeded {
 			change.Changes[0].NodeID = id

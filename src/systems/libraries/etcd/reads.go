@@ -10,16 +10,32 @@ import (
 // A read waits first for its index from ReadIndex, and then until that is applied.
 type read struct {
 	id, index uint64
+	request   node.Message
 	hasIndex  bool
 	beganTick int
+	// results has what the read would return in each state since it began.
+	results []resultAt
+}
+
+type resultAt struct {
+	applied uint64
+	result  node.Result
 }
 
 // readElections is how many election timeouts a read waits for its index.
 const readElections = 4
 
-func (r *replica) beginRead(id uint64) {
-	r.reads = append(r.reads, &read{id: id, beganTick: r.ticks})
+func (r *replica) beginRead(id uint64, request node.Message) {
+	begun := &read{id: id, request: request, beganTick: r.ticks}
+	r.noteResults(begun)
+	r.reads = append(r.reads, begun)
 	r.raft.ReadIndex(node.Record{}.WithNumber(id))
+}
+
+func (r *replica) noteResults(reads ...*read) {
+	for _, read := range reads {
+		read.results = append(read.results, resultAt{r.applied, r.store.Apply(read.request)})
+	}
 }
 
 // retryReads asks again with the same context, because the library may lose a request without notice.
@@ -53,12 +69,15 @@ func (r *replica) confirmReads(states []raft.ReadState) {
 	r.serveReads()
 }
 
+// serveReads answers from the oldest state that the index allows, as a store with versions may. The newest state would
+// often hide an index that is too low.
 func (r *replica) serveReads() {
 	r.reads = slices.DeleteFunc(r.reads, func(read *read) bool {
-		isDue := read.hasIndex && read.index <= r.applied
-		if isDue {
-			r.answer(read.id, func(request node.Request) { r.store.Apply(request.Message)(request) })
+		if !read.hasIndex || read.index > r.applied {
+			return false
 		}
-		return isDue
+		oldest := slices.IndexFunc(read.results, func(at resultAt) bool { return at.applied >= read.index })
+		r.answer(read.id, read.results[oldest].result)
+		return true
 	})
 }

@@ -16,6 +16,7 @@ func (r *replica) loop() {
 			r.work.Wait()
 		}
 		ready := r.raft.Ready()
+		r.answerDroppedChanges(ready.Entries)
 		if r.isAsync {
 			r.dispatch(ready.Messages)
 		} else {
@@ -80,6 +81,7 @@ func (r *replica) restore(snapshot raftpb.Snapshot) {
 	if !raft.IsEmptySnap(snapshot) {
 		node.Must(r.store.Restore(snapshot.Data))
 		r.applied, r.members = snapshot.Metadata.Index, snapshot.Metadata.ConfState
+		r.noteResults(r.reads...)
 	}
 }
 
@@ -92,6 +94,7 @@ func (r *replica) apply(entry raftpb.Entry) {
 		command := node.Parse(entry.Data)
 		r.answer(command.Number("msg_id"), r.store.Apply(command))
 	}
+	r.noteResults(r.reads...)
 }
 
 // snapshotIfDue waits until the library knows what is applied, because the log may be compacted only that far.

@@ -16,6 +16,8 @@ type storage struct {
 	state raftpb.HardState
 	// newest describes the newest snapshot.
 	newest raftpb.SnapshotMetadata
+	// changes has the log's changes of members after that snapshot.
+	changes []raftpb.Entry
 }
 
 // The kinds of parts of a record.
@@ -98,6 +100,7 @@ func (s *storage) apply(data []byte) {
 			node.Must(snapshot.Unmarshal(part))
 			if kind == installedSnapshot {
 				node.Must(s.ApplySnapshot(snapshot))
+				s.changes = nil
 			} else {
 				s.compact(snapshot)
 			}
@@ -106,6 +109,10 @@ func (s *storage) apply(data []byte) {
 			var entry raftpb.Entry
 			node.Must(entry.Unmarshal(part))
 			node.Must(s.Append([]raftpb.Entry{entry}))
+			s.changes = slices.DeleteFunc(s.changes, func(change raftpb.Entry) bool { return change.Index >= entry.Index })
+			if entry.Type != raftpb.EntryNormal {
+				s.changes = append(s.changes, entry)
+			}
 		case hardState:
 			var state raftpb.HardState
 			node.Must(state.Unmarshal(part))
@@ -119,6 +126,7 @@ func (s *storage) compact(snapshot raftpb.Snapshot) {
 	index := snapshot.Metadata.Index
 	_, err := s.CreateSnapshot(index, &snapshot.Metadata.ConfState, snapshot.Data)
 	node.Must(err)
+	s.changes = slices.DeleteFunc(s.changes, func(change raftpb.Entry) bool { return change.Index <= index })
 	if first, _ := s.FirstIndex(); index >= first+options.TrailingEntries {
 		node.Must(s.Compact(index - options.TrailingEntries))
 	}

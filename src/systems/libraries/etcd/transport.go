@@ -84,6 +84,7 @@ func (r *replica) Receive(from string, message node.Message) {
 	}
 	// An error means that the library has dropped the message.
 	_ = r.raft.Step(m)
+	r.requireRecentVoters()
 }
 
 func (r *replica) reportSnapshot(peer *peer, status raft.SnapshotStatus) {
