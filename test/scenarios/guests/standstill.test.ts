@@ -28,8 +28,11 @@ it('a standstill ends a run of guests with its episode, unless a schedule is to 
   const record = await run(given, { catalogue, store, onEvent: recorder.observe });
   expect([record.cutOff?.reason, firstFailureOf(record)]).toEqual(['standstill', STUCK]);
   expect(record.counts.faults).not.toHaveProperty('pause');
-  const again = await checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), { catalogue });
-  expect(firstFailureOf(again)).toEqual(STUCK);
+  const again = await checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), {
+    catalogue,
+    budgetMs: 5000,
+  });
+  expect(firstFailureOf({ checks: [...again.checks] })).toEqual(STUCK);
 
   const other = recorder.scheduled(record.options, { checker: 'linearizability', rule: 'lost-write' });
   expect((await run(other, { catalogue })).cutOff).toBeUndefined();
