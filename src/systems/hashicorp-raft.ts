@@ -46,7 +46,9 @@ export default defineSystem({
     maxMessagesInFlight: wholeNumber(2, { min: 2 })
       .meta({ drawn: [2, 3, 130] })
       .describe('MaxRPCsInFlight of NetworkTransport (from 1.5)'),
-    preVote: flag(true).describe('the opposite of PreVoteDisabled (from 1.7)'),
+    preVote: flag(true)
+      .meta({ drawn: [true, false, false] })
+      .describe('the opposite of PreVoteDisabled (from 1.7)'),
     batchApply: flag(false).describe('BatchApplyCh (from 1.3)'),
     logStore: z
       .enum(['plain', 'cached', 'monotonic', 'commit-tracking'])
@@ -65,8 +67,8 @@ export default defineSystem({
     retainedSnapshots: wholeNumber(2, { min: 1 })
       .meta({ drawn: [1, 2] })
       .describe('snapshots that FileSnapshotStore keeps'),
-    snapshotPadding: wholeNumber(0, { min: 0 })
-      .meta({ drawn: [0, 1_500_000, 1_500_000, 1_500_000] })
+    snapshotPadding: wholeNumber(1_500_000, { min: 0 })
+      .meta({ drawn: [0, ...Array(7).fill(1_500_000)] })
       .describe('bytes added to each snapshot over TCP, to exceed the buffers of a connection'),
     chores: z
       .enum(['none', 'calls', 'restarts'])

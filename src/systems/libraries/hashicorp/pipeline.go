@@ -1,6 +1,7 @@
 package main
 
 import (
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -13,6 +14,7 @@ type pipeline struct {
 	last       uint64
 	open, done chan raft.AppendFuture
 	closed     chan struct{}
+	closing    sync.Once
 }
 
 // As in the library's own transport.
@@ -63,7 +65,7 @@ func (p *pipeline) collect() {
 func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.done }
 
 func (p *pipeline) Close() error {
-	close(p.closed)
+	p.closing.Do(func() { close(p.closed) })
 	return nil
 }
 
