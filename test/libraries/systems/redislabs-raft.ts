@@ -38,7 +38,10 @@ export default defineSystem({
       .enum(['at-once', 'in-background', 'while-applying'])
       .default('at-once')
       .describe('in the background, a snapshot takes one heartbeat; entries wait for it, or are applied meanwhile'),
-    snapshotEntries: wholeNumber(30, { min: 1 }).describe('entries between snapshots'),
+    // The library keeps no entries behind a snapshot, so even rare ones leave a node behind.
+    snapshotEntries: wholeNumber(30, { min: 1 })
+      .meta({ drawn: [2, 6, 12, 18, 24, 30] })
+      .describe('entries between snapshots'),
     snapshotChunkBytes: wholeNumber(256, { min: 32 }),
     maxEntriesPerMessage: wholeNumber(32, { min: 1 }),
     maxMessagesInFlight: wholeNumber(32, { min: 1 }),
