@@ -109,13 +109,18 @@ static const struct raft_server *member_in(const char *path) {
   return NULL;
 }
 
+// A spare gets no entries, so no server stays one: it would count as left behind.
+static int next_role(const struct raft_server *server, const char *path) {
+  if (!has_verb(path, "/promote/")) return RAFT_STANDBY;
+  return server->role == RAFT_STANDBY && option_is("promotedFrom", "spare") ? RAFT_SPARE : RAFT_VOTER;
+}
+
 static void on_changed(struct raft_change *change, int error);
 
 // Submits the next step of a change of members. Returns false if none is left.
 static bool take_step(struct call *call) {
   const char *path = path_of(call->request);
   const struct raft_server *server = member_in(path);
-  int role = has_verb(path, "/promote/") ? RAFT_VOTER : option_is("nonVoters", "spare") ? RAFT_SPARE : RAFT_STANDBY;
   raft_id added = has_verb(path, "/add/") ? atoi(strrchr(path, '/') + 1) : 0;
   if (server == NULL) {
     if (has_verb(path, "/remove/")) return false;
@@ -123,6 +128,7 @@ static bool take_step(struct call *call) {
   } else if (has_verb(path, "/remove/") || (added != 0 && added != server->id)) {
     submitted(call, raft_remove(&raft, &call->change, server->id, on_changed));
   } else {
+    int role = next_role(server, path);
     if (server->role == role || (added != 0 && server->role == RAFT_VOTER)) return false;
     submitted(call, raft_assign(&raft, &call->change, server->id, role, on_changed));
   }

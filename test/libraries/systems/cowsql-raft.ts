@@ -17,7 +17,7 @@ export default defineSystem({
   options: z.object({
     bin: binOption('a build of ../cowsql'),
     reads: z.enum(['log', 'barrier']).default('log').describe('as a command, or after raft_barrier'),
-    nonVoters: z.enum(['standby', 'spare']).default('standby').describe('the role of added and demoted servers'),
+    promotedFrom: z.enum(['standby', 'spare']).default('standby').describe('the role just before a promotion'),
     preVote: flag(false),
     electionTimeoutMs: durationMs(1000),
     heartbeats: HEARTBEATS,
