@@ -112,13 +112,14 @@ export class NemesisRounds {
     const own = random.fork(`${nemesis.name} ${index}${isOfEpisode ? ` of episode ${planned.episode}` : ''}`);
     const pace = own.fork('pace');
     const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs - clock.nowUs()));
+    const takesNodes = planned.kinds.some((kind) => TAKES_AWAY[kind]);
     let cued: Cued | undefined;
     const context = (round: number, isLast: boolean): NemesisContext<Record<string, unknown>> => ({
       options,
       random: own,
       nodes,
       round,
-      available: () => nodes.filter((node) => !this.injector.isAway(node, planned.kinds, cue === 'join')),
+      available: () => nodes.filter((node) => !this.injector.isAway(node, planned.kinds, takesNodes && cue === 'join')),
       leader,
       leaderless,
       isLast,
@@ -138,7 +139,6 @@ export class NemesisRounds {
       }
       return undefined;
     };
-    const takesNodes = planned.kinds.some((kind) => TAKES_AWAY[kind]);
     while (played < rounds && clock.nowUs() < untilUs && !signal.aborted) {
       const isPaused = clock.nowUs() < this.sharedPauseUs || this.context.majorityFirst?.isBusy;
       if (isPaused || (played > 0 && takesNodes && this.isAnyStarving())) {

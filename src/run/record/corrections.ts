@@ -63,6 +63,11 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 4,
+    what: 'when a schedule may stop a node that rejoins',
+    affects: ({ options, counts }) => options.schedule !== undefined && 'remove-member' in counts.faults,
+  },
+  {
+    revision: 4,
     what: 'how long until=served waits during a change of members',
     affects: ({ options, counts }) =>
       'remove-member' in counts.faults && options.nemeses.some((each) => each.options.until === 'served'),
