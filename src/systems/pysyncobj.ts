@@ -1,6 +1,8 @@
 import { defineSystem, durationMs, flag, httpClient, outcomes, wholeNumber, z } from 'assay/plugin';
 import { administration } from './pysyncobj/administration.js';
+import { HTTP_LOOP } from './pysyncobj/http-loop.js';
 import { CLIENT_PORT, MEMBERS_FILE, PEER_PORT, SERVER } from './pysyncobj/server.js';
+import { STEPS } from './pysyncobj/steps.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
@@ -8,7 +10,7 @@ import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 const optionsSchema = z
   .object({
     electionTimeoutMs: durationMs(400)
-      .meta({ unit: 'ms', drawn: ['100ms', '200ms', '400ms'] })
+      .meta({ unit: 'ms', drawn: false })
       .describe('raftMinTimeout; the other times are in proportion to it'),
     fallbackMs: durationMs(30_000)
       .meta({ unit: 'ms', drawn: ['1s', '3s'] })
@@ -46,12 +48,12 @@ function imageOf(options: Options) {
   return ownImage({ ...options, bin }, '/app/pysyncobj', recipe) ?? { packages: ['python3-pysyncobj'] };
 }
 
-const ROLES = { 0: 'follower', 1: 'candidate', 2: 'leader' } as const;
+const headers = { connection: 'keep-alive' };
 const statusSchema = z.object({
-  state: z.enum(['0', '1', '2']),
-  leader: z.string(),
-  raft_term: z.coerce.number(),
-  commit_idx: z.coerce.number(),
+  role: z.enum(['follower', 'candidate', 'leader']),
+  leader: z.string().optional(),
+  term: z.number(),
+  commitIndex: z.number(),
 });
 const resultSchema = z.tuple([z.boolean(), z.json()]);
 
@@ -62,6 +64,7 @@ export default defineSystem({
   options: optionsSchema,
   offers: ['read', 'write', 'cas'],
   defaultNodes: 3,
+  specification: { name: 'raft', recorded: ['starts', 'receives'] },
   node: {
     kind: 'container',
     image: ([options = {}]) => imageOf(options as Options),
@@ -73,14 +76,19 @@ export default defineSystem({
       const { source, image, bin, ...settings } = options as Options;
       return {
         command: ['python3', '-uB', '/app/server.py', id, JSON.stringify(settings)],
-        files: { '/app/server.py': SERVER, [MEMBERS_FILE]: nodes.join(' ') },
+        files: {
+          '/app/server.py': SERVER,
+          '/app/http_loop.py': HTTP_LOOP,
+          '/app/steps.py': STEPS,
+          [MEMBERS_FILE]: nodes.join(' '),
+        },
       };
     },
     immune: {},
   },
   client: (context) =>
     httpClient(context, {
-      request: (operation) => ({ path: '/', body: operation }),
+      request: (operation) => ({ path: '/', body: operation, headers }),
       outcome(status, body, { f }) {
         if (status === 503) return 'elsewhere';
         if (status !== 200) return outcomes.unknown(`PySyncObj answered with the error ${body}`);
@@ -90,11 +98,10 @@ export default defineSystem({
       },
     }),
   async status(requests, node) {
-    const reply = await requests.request(node, { method: 'GET', path: '/', timeoutMs: 1000 });
+    const reply = await requests.request(node, { method: 'GET', path: '/', headers, timeoutMs: 1000 });
     if (reply.kind !== 'answered') return { up: false };
-    const { state, leader, raft_term: term, commit_idx: commitIndex } = statusSchema.parse(reply.body);
-    const name = leader.split(':')[0];
-    return { up: true, role: ROLES[state], ...(name !== 'None' && { leader: name }), term, commitIndex };
+    const { leader, ...state } = statusSchema.parse(reply.body);
+    return { up: true, ...state, ...(leader !== undefined && { leader }) };
   },
   promises: {
     electionMs: ({ electionTimeoutMs }) => 4 * electionTimeoutMs,

@@ -1,9 +1,9 @@
 import { type Administration, type NodeId, type Requests, z } from 'assay/plugin';
-import { MEMBERS_FILE } from './server.js';
+import { JOINED_FILE, MEMBERS_FILE } from './server.js';
 
 const TIMEOUT_MS = 5000;
 
-const changeSchema = z.object({ error: z.string().nullable(), members: z.array(z.string()) });
+const changeSchema = z.object({ error: z.string().nullable(), members: z.array(z.string()), commitIndex: z.number() });
 const delaySchema = z.object({ delayed: z.number() });
 
 export const administration: Administration<unknown> = {
@@ -13,9 +13,10 @@ export const administration: Administration<unknown> = {
     const reply = await post(requests, leader, '/members', { change, node });
     if (reply.kind !== 'answered') return refusal(reply.error);
     if (reply.status !== 200) return refusal(`error ${reply.body}`);
-    const { error, members } = changeSchema.parse(reply.body);
+    const { error, members, commitIndex } = changeSchema.parse(reply.body);
     if (error !== null) return refusal(error);
-    return { confirmed: true, detail: `${leader} did ${change} ${node}`, files: { [MEMBERS_FILE]: members.join(' ') } };
+    const files = { [MEMBERS_FILE]: members.join(' '), [JOINED_FILE]: String(commitIndex) };
+    return { confirmed: true, detail: `${leader} did ${change} ${node}`, files };
   },
   // A server accepts connections only from the members that it knows, so it must start with the current list.
   returnsEmpty: true,

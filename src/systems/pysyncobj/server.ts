@@ -4,38 +4,54 @@ export const PEER_PORT = 4321;
 /** The ids of the members at the time when this node joined, separated by spaces. The library stores later changes. */
 export const MEMBERS_FILE = '/assay/data/members';
 
+/** The leader's commit index when this node last joined. A founder has no such file. */
+export const JOINED_FILE = '/assay/data/joined';
+
 /**
  * PySyncObj is a library, so the adapter brings a program that uses it: a replicated dictionary, served over HTTP. Its
  * arguments are the node's id, and the system's options as JSON.
  */
 export const SERVER = `
-import itertools, json, os, sys, threading, time, traceback
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+import itertools, json, os, sys, threading, time, traceback, zlib
+# The library needs this package only for a password, and importing it takes most of a start.
+sys.modules['cryptography'] = None
+from http_loop import serve_http
+from steps import Trace
 from pysyncobj import SyncObj, SyncObjConf, SyncObjConsumer, SyncObjException, replicated
 from pysyncobj.config import FAIL_REASON
+from pysyncobj.transport import TCPTransport
 
 SURELY_NOT = [FAIL_REASON.QUEUE_FULL, FAIL_REASON.MISSING_LEADER, FAIL_REASON.NOT_LEADER, FAIL_REASON.REQUEST_DENIED]
 CHANGE_TIMEOUT = 2
 own, options = sys.argv[1], json.loads(sys.argv[2])
 election = options['electionTimeoutMs'] / 1000
 slow = {'ms': 0, 'delayed': 0}
-changing, resigning = threading.Lock(), threading.Event()
+changing, resigning, started = threading.Lock(), threading.Event(), threading.Event()
+
+def exit_with(*error):
+    traceback.print_exception(*error)
+    os._exit(1)
 
 def die(thread):
     """Without the library's thread, the node would answer but do nothing. An exit shows Assay the cause."""
-    traceback.print_exception(thread.exc_type, thread.exc_value, thread.exc_traceback)
-    os._exit(1)
+    exit_with(thread.exc_type, thread.exc_value, thread.exc_traceback)
 
 class Registers(SyncObjConsumer):
     def __init__(self):
         super().__init__()
         self.values = {}
+        self.digest = 0
 
     @replicated
     def execute(self, f, key, value):
         if slow['ms']:
             slow['delayed'] += 1
             time.sleep(slow['ms'] / 1000)
+        self.digest = zlib.crc32(json.dumps([f, key, value]).encode(), self.digest)
+        if self is registers:
+            started.wait()
+            observe()
+            trace.applied(raft.raftLastApplied + 1, self.digest)
         held = self.values.get(key)
         if f == 'cas' and held != value[0]: return [False, held]
         if f != 'read': self.values[key] = value[1] if f == 'cas' else value
@@ -44,7 +60,14 @@ class Registers(SyncObjConsumer):
 def address(node):
     return node + ':${PEER_PORT}'
 
-def start(own_address, others, **files):
+def name_of(node):
+    return node.id.split(':')[0]
+
+def joined_index():
+    if not os.path.exists('${JOINED_FILE}'): return 0
+    with open('${JOINED_FILE}') as file: return int(file.read())
+
+def start(own_address, others, store, transport, **more):
     """The times keep the proportions of the library's defaults, but a connection is retried sooner."""
     conf = SyncObjConf(
         raftMinTimeout=election, raftMaxTimeout=3.5 * election, appendEntriesPeriod=election / 4,
@@ -52,12 +75,11 @@ def start(own_address, others, **files):
         leaderFallbackTimeout=options['fallbackMs'] / 1000, commandsWaitLeader=options['waitForLeader'],
         appendEntriesUseBatch=options['batch'], appendEntriesBatchSizeBytes=options['maxBytesPerMessage'],
         logCompactionMinEntries=options['snapshotEntries'], logCompactionBatchSize=options['snapshotPartBytes'],
-        useFork=options['fork'], dynamicMembershipChange=True, bindAddress='0.0.0.0:${PEER_PORT}', **files)
-    registers = Registers()
-    return SyncObj(own_address, [address(node) for node in others], conf, consumers=[registers]), registers
+        useFork=options['fork'], dynamicMembershipChange=True, bindAddress='0.0.0.0:${PEER_PORT}', **more)
+    return SyncObj(own_address, [address(node) for node in others], conf, consumers=[store], transportClass=transport)
 
 def members():
-    return sorted([own] + [node.id.split(':')[0] for node in raft.otherNodes])
+    return sorted([own] + [name_of(node) for node in raft.otherNodes])
 
 def sit_out_election():
     if resigning.is_set():
@@ -82,44 +104,64 @@ def change_members(change, node):
     if not ended.wait(CHANGE_TIMEOUT): return 'the change is not committed yet'
     return None if errors == [FAIL_REASON.SUCCESS] else 'error %s' % errors[0]
 
-def serve(path, request):
-    if path == '/slow-apply':
-        slow['ms'] = request['ms']
-        return slow
-    if path == '/members':
-        with changing:
-            return {'error': change_members(request['change'], request['node']), 'members': members()}
-    return next(entrances).execute(*(request.get(name) for name in ('f', 'key', 'value')), sync=True, timeout=10)
+def status():
+    """Only the library's thread can read role and term at one instant."""
+    leader = raft._getLeader()
+    known = {'leader': name_of(leader)} if leader else {}
+    return {**trace.last, **known}
 
-class Handler(BaseHTTPRequestHandler):
-    protocol_version = 'HTTP/1.1'
-    wbufsize = -1
-    def log_message(self, *args): pass
-    def answer(self, status, body):
-        data = json.dumps(body).encode()
-        self.send_response(status)
-        self.send_header('Content-Type', 'application/json')
-        self.send_header('Content-Length', str(len(data)))
-        self.end_headers()
-        self.wfile.write(data)
-    def do_GET(self):
-        self.answer(200, {name: str(value) for name, value in raft.getStatus().items()})
-    def do_POST(self):
-        request = json.loads(self.rfile.read(int(self.headers['Content-Length'])))
+def serve(path, request, answer):
+    def answer_result(result, error):
+        if error == FAIL_REASON.SUCCESS: answer(200, result)
+        else: answer(503 if error in SURELY_NOT else 500, error)
+    def answer_change():
         try:
-            self.answer(200, serve(self.path, request))
-        except SyncObjException as error:
-            self.answer(503 if error.errorCode in SURELY_NOT else 500, error.errorCode)
+            with changing:
+                error = change_members(request['change'], request['node'])
+                answer(200, {'error': error, 'members': members(), 'commitIndex': raft.raftCommitIndex})
+        except SyncObjException as failure:
+            answer(500, failure.errorCode)
+    if request is None:
+        answer(200, status())
+    elif path == '/slow-apply':
+        slow['ms'] = request['ms']
+        answer(200, slow)
+    elif path == '/members':
+        threading.Thread(target=answer_change).start()
+    else:
+        next(entrances).execute(*(request.get(name) for name in ('f', 'key', 'value')), callback=answer_result)
 
-class Server(ThreadingHTTPServer):
-    def handle_error(self, *args):
-        if not isinstance(sys.exc_info()[1], ConnectionError): super().handle_error(*args)
+class TracedTransport(TCPTransport):
+    def setOnMessageReceivedCallback(self, handle):
+        def receive(node, message):
+            started.wait()
+            if node in raft.otherNodes: trace.received(name_of(node), message, raft._getTerm())
+            handle(node, message)
+            observe()
+        super().setOnMessageReceivedCallback(receive)
+
+def observe():
+    trace.state(raft._getTerm(), raft.raftCommitIndex, members())
 
 threading.excepthook = die
 with open('${MEMBERS_FILE}') as file: first_members = file.read().split()
+trace = Trace(joined_index())
 files = {'journalFile': '/assay/data/journal', 'fullDumpFile': '/assay/data/dump'} if options['files'] else {}
-raft, registers = start(address(own), [node for node in first_members if node != own], **files)
+registers = Registers()
+others = [node for node in first_members if node != own]
+raft = start(address(own), others, registers, TracedTransport, onStateChanged=trace.role_changed, **files)
+observe()
+raft.addOnTickCallback(observe)
+raft.addOnTickCallback(trace.flush)
 raft.addOnTickCallback(sit_out_election)
-entrances = itertools.cycle([registers, start(None, first_members)[1]] if options['readOnlyNodes'] else [registers])
-Server(('0.0.0.0', ${CLIENT_PORT}), Handler).serve_forever()
+started.set()
+stores = [registers]
+if options['readOnlyNodes']:
+    stores.append(Registers())
+    reader = start(None, first_members, stores[1], TCPTransport)
+entrances = itertools.cycle(stores)
+try:
+    serve_http(${CLIENT_PORT}, serve)
+except Exception:
+    exit_with(*sys.exc_info())
 `;

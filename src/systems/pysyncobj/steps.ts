@@ -1,0 +1,48 @@
+/** Records a node's partial trace: its starts, its state, the votes and acknowledgements that it gets, and what it applies. */
+export const STEPS = String.raw`
+import json, os
+
+class Trace:
+    def __init__(self, joined_index):
+        path = os.environ.get('ASSAY_TRACE')
+        self.file = path and open(path, 'ab', buffering=0)
+        self.role, self.last, self.voters, self.last_applied = 'follower', None, None, 0
+        self.lines = []
+        self.record({'name': 'InitState', 'joinedIndex': joined_index})
+        self.flush()
+
+    def record(self, *steps):
+        if self.file: self.lines += [json.dumps(step) + '\n' for step in steps]
+
+    def flush(self):
+        """Called once in a tick. A kill loses the steps since then, but no later step rests on them."""
+        lines, self.lines = self.lines, []
+        if lines: self.file.write(''.join(lines).encode())
+
+    def role_changed(self, _, state):
+        self.role = ('follower', 'candidate', 'leader')[state]
+
+    def state(self, term, commit_index, voters):
+        now = {'name': 'State', 'role': self.role, 'term': term, 'commitIndex': commit_index}
+        # In one tick, a leader first commits and then changes the members.
+        steps = [{**now, 'voters': [self.voters or voters]}] if now != self.last else []
+        if voters != self.voters: steps.append({**now, 'voters': [voters]})
+        self.record(*steps)
+        self.last, self.voters = now, voters
+
+    def received(self, sender, message, own_term):
+        if message['type'] == 'response_vote':
+            told = {'type': 'RequestVoteResponse', 'term': message['term'], 'granted': True}
+        elif message['type'] == 'next_node_idx' and message['success']:
+            # An acknowledgement has no term, so the library takes it for one of its own.
+            told = {'type': 'AppendEntriesResponse', 'term': own_term, 'success': True, 'matchIndex': message['next_node_idx'] - 1}
+        else:
+            return
+        self.record({'name': 'Receive', 'from': sender, 'message': told})
+
+    def applied(self, index, digest):
+        # The store sees neither the library's own entries nor the index of a snapshot.
+        skipped = [{'name': 'State', 'applied': index - 1}] if index - 1 != self.last_applied else []
+        self.record(*skipped, {'name': 'Apply', 'from': index, 'entries': [{'digest': digest}]})
+        self.last_applied = index
+`;
