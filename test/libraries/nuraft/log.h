@@ -1,13 +1,13 @@
 // NuRaft's log store: the entries in memory, and each change in the journal.
 #pragma once
 
+#include "background.h"
 #include "bytes.h"
 #include "journal.h"
 
 #include <algorithm>
 #include <deque>
 #include <mutex>
-#include <thread>
 
 class Log : public log_store {
 public:
@@ -85,10 +85,10 @@ public:
 
   void end_of_append_batch(ulong, ulong) override {
     if (!on_synced) return void(flush());
-    std::thread([this] {
+    background.run([this] {
       flush();
       on_synced();
-    }).detach();
+    });
   }
 
   bool flush() override {

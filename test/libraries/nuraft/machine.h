@@ -2,17 +2,20 @@
 #pragma once
 
 #include "../node/node.h"
+#include "background.h"
 #include "bytes.h"
 #include "journal.h"
 
 #include <map>
 #include <mutex>
-#include <thread>
 
 class Machine : public state_machine {
 public:
   // Called before a command is applied.
   std::function<void()> on_commit;
+
+  // The index of the latest snapshot that came from a leader.
+  std::atomic<ulong> installed = 0;
 
   explicit Machine(Journal &journal) : journal(journal) {
   }
@@ -24,6 +27,7 @@ public:
     buffer_serializer reader(source);
     ptr<snapshot> description = snapshot::deserialize(reader);
     snapshots[index] = {description, record.substr(reader.pos())};
+    if (parts.count(index)) installed = std::max(installed.load(), index);
     if (long(snapshots.size()) > option("keptSnapshots")) snapshots.erase(snapshots.begin());
   }
 
@@ -66,12 +70,13 @@ public:
       ptr<std::exception> error;
       when_done(succeeded, error);
     };
-    if (option("backgroundSnapshots")) std::thread(finish).detach();
+    if (option("backgroundSnapshots")) background.run(finish);
     else finish();
   }
 
   int read_logical_snp_obj(snapshot &wanted, void *&, ulong part, ptr<buffer> &out, bool &is_last) override {
     store_delay();
+    if (part == 0 && option("snapshotThread") && opened++ % 2 == 0) usleep(1000 * option("coldSnapshotMs"));
     std::lock_guard guard(snapshots_lock);
     auto found = snapshots.find(wanted.get_last_log_idx());
     if (found == snapshots.end() || part >= part_count) return -1;
@@ -113,7 +118,7 @@ private:
   Journal &journal;
   const ulong part_count = option("snapshotParts");
   std::mutex store_lock, snapshots_lock;
-  std::atomic<ulong> applied = 0;
+  std::atomic<ulong> applied = 0, opened = 0;
   // Both by the snapshot's index. All nodes have the same bytes for it, so parts from different leaders fit together.
   std::map<ulong, Snapshot> snapshots;
   std::map<ulong, std::map<char, std::string>> parts;

@@ -28,6 +28,8 @@ state observed{"follower"};
 void observe(const std::function<void()> &change = [] {}) {
   std::lock_guard guard(observed_lock);
   change();
+  // A joining server commits copies of the log without learning the leader's term, which is no step of Raft.
+  if (raft->is_catching_up()) return;
   observed.commit_index = raft->get_target_committed_log_idx();
   std::fill(std::begin(observed.is_voter), std::end(observed.is_voter), false);
   ptr<cluster_config> config = raft->get_config();
@@ -141,12 +143,12 @@ void send_answers(uv_async_t *) {
 void handle(request *asked, const char *path) {
   if (strcmp(path, "/status") == 0) return answer(asked, DONE, status().c_str());
   if (!raft->is_leader() && !(is_command(path) && option("forward"))) return answer(asked, REFUSED, "it does not lead");
-  std::thread([=] {
+  background.run([=] {
     Answer given = perform(path);
     std::lock_guard guard(answers_lock);
     answers.emplace_back(asked, given);
     uv_async_send(&answers_ready);
-  }).detach();
+  });
 }
 
 raft_params parameters() {
@@ -166,7 +168,8 @@ raft_params parameters() {
   params.track_peers_sm_commit_idx_ = option("awaitFollowers");
   params.snapshot_distance_ = option("snapshotEntries");
   params.enable_randomized_snapshot_creation_ = option("randomSnapshots");
-  params.reserved_log_items_ = option("trailingEntries");
+  // With uneven logs, some servers keep the library's default, which is more than a run appends.
+  if (!option("unevenLogs") || number_of(own_id()) % 2 == 1) params.reserved_log_items_ = option("trailingEntries");
   params.use_bg_thread_for_snapshot_io_ = option("snapshotThread");
   params.log_sync_stop_gap_ = option("joinGap");
   params.use_new_joiner_type_ = option("newJoiners");

@@ -43,7 +43,8 @@ public:
     // NuRaft installs a snapshot in three steps: it compacts the log, applies the snapshot, and saves its members.
     // After a crash between them, the second step decides whether the other two count.
     if (ptr<snapshot> latest = machine->last_snapshot()) {
-      log->drop(std::min(compacted, latest->get_last_log_idx()));
+      // Entries before an installed snapshot may be wrong, so they must never come back.
+      log->drop(std::min(compacted, option("lazyCompaction") ? machine->installed.load() : latest->get_last_log_idx()));
       ptr<cluster_config> config = latest->get_last_config();
       if (config->get_log_idx() > recovered_config->get_log_idx()) recovered_config = config;
     }

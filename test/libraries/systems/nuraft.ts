@@ -42,7 +42,7 @@ export default defineSystem({
   options: z.object({
     bin: binOption('the program in nuraft/, built over a checkout of eBay/NuRaft'),
     electionTimeoutMs: durationMs(250)
-      .meta({ unit: 'ms', drawn: ['100ms', '250ms'] })
+      .meta({ unit: 'ms', drawn: false })
       .describe('the lower bound; the upper one is twice, and a heartbeat half as long'),
     leadershipExpires: flag(true).describe('leadership_expiry_: a leader without a majority resigns'),
     priorities: flag(false).describe('a lower number in the name gives a higher priority in elections'),
@@ -58,14 +58,22 @@ export default defineSystem({
     parallelAppends: flag(false).describe('parallel_log_appending_: another thread syncs the log'),
     appendThread: flag(true).describe('use_bg_thread_for_urgent_commit_'),
     fullConsensus: flag(false).describe('use_full_consensus_among_healthy_members_'),
-    awaitFollowers: flag(false).describe('track_peers_sm_commit_idx_: an answer waits until followers have applied'),
+    // Leader and follower then exchange messages without a pause while an entry is applied, so it is drawn less often.
+    awaitFollowers: flag(false)
+      .meta({ drawn: [false, false, false, true] })
+      .describe('track_peers_sm_commit_idx_: an answer waits until followers have applied'),
     snapshotEntries: wholeNumber(10, { min: 1 }).describe('snapshot_distance_'),
     randomSnapshots: flag(true).describe('enable_randomized_snapshot_creation_'),
     trailingEntries: wholeNumber(5, { min: 0 }).describe('reserved_log_items_'),
+    unevenLogs: flag(false).describe('servers with an even number keep their whole log'),
+    lazyCompaction: flag(true).describe('compacted entries stay on disk, and are in the log again after a restart'),
     snapshotParts: wholeNumber(4, { min: 1, max: 100 }).describe('the logical objects in a snapshot'),
     keptSnapshots: wholeNumber(1, { min: 1, max: 3 }).describe('the snapshots that a leader can still read from'),
     backgroundSnapshots: flag(false).describe('the state machine stores a snapshot in another thread'),
     snapshotThread: flag(false).describe('use_bg_thread_for_snapshot_io_'),
+    coldSnapshotMs: durationMs(0)
+      .meta({ unit: 'ms', drawn: ['0ms', '300ms', '800ms', '800ms'] })
+      .describe('every second time, that thread takes this long to open a snapshot'),
     joinGap: wholeNumber(10, { min: 0 }).describe('log_sync_stop_gap_: a server is added once it lacks fewer entries'),
     newJoiners: flag(false).describe('use_new_joiner_type_'),
     joinAsLearner: flag(false).describe('a server is added as a learner, and then promoted'),
