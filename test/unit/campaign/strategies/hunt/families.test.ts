@@ -47,6 +47,14 @@ describe('the table of families', () => {
     expect(drawn.filter(({ run }) => run.heal === 'majority-first').length).toBeGreaterThan(20);
   });
 
+  it('heals a majority first if the adapter declares no limit but the time of an election', async () => {
+    const { steadiness: _, catchUpMs: __, ...raft } = find('system', 'raft', catalogue.systems);
+    const systems = new Map([['raft', { ...raft, electionMs: () => 1000 }]]);
+    const drawer = new RunDrawer(RAFT, { ...catalogue, systems });
+    const runs = await Promise.all(Array.from({ length: 20 }, (_, seed) => drawer.draw(seed)));
+    expect(runs.map(({ heal }) => heal)).toContain('majority-first');
+  });
+
   it('leaves out what would cut or restart nodes if the user has left that out', async () => {
     const drawer = new RunDrawer({ ...RAFT, without: ['partition', 'kill'] }, catalogue);
     const runs = await Promise.all(Array.from({ length: 40 }, (_, seed) => drawer.draw(seed)));
