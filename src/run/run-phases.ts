@@ -184,6 +184,7 @@ export class RunPhases {
       {
         ...{ clock, nodes, note, signal, random: random.fork('sequences'), recoveryMs: plan.options.recoveryMs },
         startTimeoutMs: plan.options.startTimeoutMs,
+        awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',
         renewKeys: () => context.workload.renewKeys?.(),
         leaders: () => this.poller.leaders(),
         hasEvidence: context.hasEvidence,

@@ -21,6 +21,8 @@ interface SequencesContext {
   /** The longest wait for a cluster to serve. */
   readonly recoveryMs: number;
   readonly startTimeoutMs: number | undefined;
+  /** Whether a check is still waiting for the cluster to serve. Giving up before it does would hide a standstill. */
+  readonly awaitsVerdict?: () => boolean;
   /** Makes the load continue with fresh keys. */
   readonly renewKeys: () => void;
   /** Whether the run has had the leader change and the operations under faults that it needs. */
@@ -234,7 +236,7 @@ export class FaultSequences {
    * Waits for a successful update that is invoked from now on, at a node other than `without`. An update at
    * `without` counts too once another node leads, because clients may never leave a node that still serves them.
    */
-  private untilServed(without?: NodeId): Promise<boolean> {
+  private async untilServed(without?: NodeId): Promise<boolean> {
     const { clock, electionsMs, recoveryMs } = this.context;
     const { injector } = this;
     const fromUs = clock.nowUs();
@@ -245,7 +247,9 @@ export class FaultSequences {
     const isChanging = () =>
       injector.isChangingMembers || injector.faults.some(({ fault }) => fault.kind === 'remove-member');
     const isBlocked = () => without !== undefined && clock.nowUs() - fromUs > usFromMs(electionsMs) && isChanging();
-    return this.probed(this.until(() => isServed() || isBlocked(), recoveryMs));
+    const isOverdue = () => clock.nowUs() - fromUs >= usFromMs(recoveryMs) && !this.context.awaitsVerdict?.();
+    await this.probed(this.until(() => isServed() || isBlocked() || isOverdue()));
+    return isServed() || isBlocked();
   }
 
   private probed(waiting: Promise<boolean>): Promise<boolean> {

@@ -68,9 +68,10 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 4,
-    what: 'how long until=served waits during a change of members',
+    what: 'how long until=served waits',
     affects: ({ options, counts }) =>
-      'remove-member' in counts.faults && options.nemeses.some((each) => each.options.until === 'served'),
+      ('remove-member' in counts.faults || options.heal === 'majority-first') &&
+      options.nemeses.some((each) => each.options.until === 'served'),
   },
   {
     revision: 4,

@@ -53,6 +53,16 @@ describe('a run that heals a majority first', () => {
     expect(firstFailureOf(await run(recorder.scheduled(found.options, failure), { catalogue }))).toEqual(failure);
   });
 
+  it('keeps a fault with until=served until the rest is judged', async () => {
+    const step = {
+      name: 'partition',
+      options: { shape: 'isolate-leader', after: 'calm', until: 'served', duration: '1ms', interval: '1s' },
+    };
+    const options = { system: 'raft', nodes: 3, nemeses: [step], rate: 20, timeLimitMs: 2000, seed: 1 };
+    const record = await run({ ...options, heal }, { catalogue: only(withMuteNode) });
+    expect(checkOf(record, 'healed-majority')?.anomalies[0]?.story[0]).toMatch(/^From 1\.\d+ s on/);
+  });
+
   it('finds a node that stays behind until there is a new leader', async () => {
     const systemOptions = { mutant: 'snap-chunk-never-resent', snapshotEntries: 4, trailingEntries: 0 };
     const nemeses = [brief('partition', { shape: 'isolate-one', duration: '2s' })];
