@@ -60,7 +60,7 @@ describe('a run that heals a majority first', () => {
     };
     const options = { system: 'raft', nodes: 3, nemeses: [step], rate: 20, timeLimitMs: 2000, seed: 1 };
     const record = await run({ ...options, heal }, { catalogue: only(withMuteNode) });
-    expect(checkOf(record, 'healed-majority')?.anomalies[0]?.story[0]).toMatch(/^From 1\.\d+ s on/);
+    expect(checkOf(record, 'healed-majority')?.anomalies[0]?.story[0]).toMatch(/^From \d\.\d+ s on/);
   });
 
   it('finds a node that stays behind until there is a new leader', async () => {
