@@ -10,7 +10,7 @@ export interface LinkMeasurement {
   readonly arrived: number;
   /** Number of repeated arrivals. */
   readonly duplicates: number;
-  /** Number of packets that arrived after one that was sent later. */
+  /** Number of arrivals after a packet that was sent later. A late packet counts although its duplicate was on time. */
   readonly overtaken: number;
   /** Median delay; NaN if no packet arrived. */
   readonly delayUs: Micros;
@@ -81,14 +81,14 @@ class Volley {
   }
 
   private arrived(number: number): void {
+    if (number < this.highest) this.overtaken++;
+    else this.highest = number;
     if (this.seen.has(number)) {
       this.duplicates++;
       return;
     }
     this.seen.add(number);
     this.delaysUs.push(this.clock.nowUs() - this.sentUs);
-    if (number < this.highest) this.overtaken++;
-    else this.highest = number;
   }
 }
 

@@ -78,6 +78,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'which lines a program reads first after a pause',
     affects: ({ facts, counts }) => facts.programHash !== undefined && 'pause' in counts.faults,
   },
+  {
+    revision: 4,
+    what: 'the probe of a reordering among duplicates',
+    affects: ({ counts }) => 'reorder' in counts.faults && 'duplicate' in counts.faults,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -64,6 +64,15 @@ describe('faults in the simulator', () => {
     });
   });
 
+  it('a reordering is confirmed although a duplicate of each late packet is on time', async () => {
+    const { cluster } = await startCluster();
+    await cluster.run(async () => {
+      await cluster.faults.inject({ kind: 'duplicate', links: n1n2, probability: 1 });
+      const reorder = await cluster.faults.inject(EVERY_KIND.reorder);
+      expect([reorder.probe, await reorder.undo()]).toMatchObject([{ confirmed: true }, { confirmed: true }]);
+    });
+  });
+
   it('late requests reach only the chosen node late, and only until the undo', async () => {
     const { cluster } = await startCluster();
     const { clock, requests, faults } = cluster;
