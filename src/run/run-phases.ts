@@ -264,7 +264,9 @@ export class RunPhases {
         ]
       : this.play(throughout, loadEndUs, this.faultLoad && this.playEpisodes(recovery));
     await Promise.all([...faults, sleep(clock, loadEndUs - clock.nowUs())]);
-    if (this.restarts) await this.restarts.stop();
+    const restartsEnded = this.restarts?.stop();
+    // Even an idle `await` can change the order of events, and a run that needed no restart is replayed without them.
+    if (this.restarts?.wasUsed) await restartsEnded;
     this.aimLoad?.stop();
     if (this.faultLoad || this.restarts?.wasUsed || (this.majorityFirst && !schedule)) {
       this.faultLoad?.stop();

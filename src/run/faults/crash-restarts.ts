@@ -14,7 +14,7 @@ const MOST_RESTARTS = 5;
  * know of it and a schedule records it.
  */
 export class CrashRestarts {
-  /** Whether any node was restarted. */
+  /** Whether a node has crashed in time for a restart. Otherwise the run is recorded as one without restarts. */
   wasUsed = false;
   private readonly crashes = new Map<NodeId, number>();
   private readonly pending = new Map<NodeId, Promise<void>>();
@@ -29,6 +29,7 @@ export class CrashRestarts {
     const crashes = (this.crashes.get(node) ?? 0) + 1;
     this.crashes.set(node, crashes);
     if (this.isOver || crashes > MOST_RESTARTS || this.pending.has(node)) return;
+    this.wasUsed = true;
     const restart = this.restart(node);
     this.pending.set(node, restart);
     // A failure stays in `pending`, and `stop` throws it.
@@ -49,7 +50,6 @@ export class CrashRestarts {
     do await sleep(clock, DOWN_US);
     while (injector.isAway(node, []) && !this.isOver);
     if (this.isOver) return;
-    this.wasUsed = true;
     await injector.heal(await injector.inject(AFTER_CRASH, { kind: 'kill', nodes: [node] }));
   }
 }
