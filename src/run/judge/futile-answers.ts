@@ -8,6 +8,9 @@ import type { Link } from '../../core/ports/faults.js';
 /** Neither heartbeats nor clients' operations cause so many equal answers, so each must provoke the next request. */
 const LEAST = { repeats: 400, perElection: 50, perOperation: 5 } as const;
 
+/** While members change, a node may be behind by right, and may poll. So only a loop that never waits counts then. */
+const WHILE_CHANGING_PER_SECOND = 500;
+
 /** A node may wait this long for a timer, even if its elections are fast. */
 const SHORTEST_US = usFromMs(10_000);
 
@@ -38,7 +41,8 @@ export class FutileAnswers {
   private readonly lags = new Map<NodeId, Lag>();
   /** The nodes of a quorum that no other node can disturb. */
   private healthy: readonly NodeId[];
-  private readonly electionUs: Micros;
+  private leastPerUs: number;
+  private readonly usualPerUs: number;
   private readonly limitUs: Micros;
 
   /** @param limitUs how long a loop must last */
@@ -47,18 +51,15 @@ export class FutileAnswers {
     limitUs: Micros,
   ) {
     this.healthy = liveness.quorumRule.nodes;
-    this.electionUs = usFromMs(liveness.limits.electionMs ?? 0);
+    this.usualPerUs = LEAST.perElection / usFromMs(liveness.limits.electionMs ?? 0);
+    this.leastPerUs = this.usualPerUs;
     this.limitUs = Math.max(SHORTEST_US, limitUs);
   }
 
   observe(event: RunEvent): void {
     if (event.kind === 'status') this.observeStatus(event);
     else if (event.kind === 'invoke') for (const lag of this.lags.values()) lag.operations++;
-    else if (event.kind === 'fault') {
-      const quorum = healthyQuorum(this.liveness.health, this.liveness.quorumRule);
-      this.healthy = quorum?.isSealed ? quorum.nodes : [];
-      this.lags.clear();
-    }
+    else if (event.kind === 'fault') this.observeFault();
   }
 
   /** Counts a message, and returns the loop if this message proves it. */
@@ -70,13 +71,18 @@ export class FutileAnswers {
     if (repeats > 1 || lag.repeats.size < MOST_CONTENTS) lag.repeats.set(key, repeats);
     const { fromUs, commitIndex, operations } = lag;
     const forUs = timeUs - fromUs;
-    const least = Math.max(
-      LEAST.repeats,
-      (LEAST.perElection * forUs) / this.electionUs,
-      LEAST.perOperation * operations,
-    );
+    const least = Math.max(LEAST.repeats, this.leastPerUs * forUs, LEAST.perOperation * operations);
     const isLoop = forUs >= this.limitUs && repeats >= least && !this.liveness.isExcused;
     return isLoop ? { fromUs, commitIndex, repeats } : undefined;
+  }
+
+  private observeFault(): void {
+    const { health, quorumRule } = this.liveness;
+    const quorum = healthyQuorum(health, quorumRule);
+    const isChanging = !health.isCalm && health.unhealed().every(({ fault }) => fault.kind === 'remove-member');
+    this.healthy = isChanging ? quorumRule.nodes : quorum?.isSealed ? quorum.nodes : [];
+    this.leastPerUs = isChanging ? Math.max(this.usualPerUs, WHILE_CHANGING_PER_SECOND / 1e6) : this.usualPerUs;
+    this.lags.clear();
   }
 
   private observeStatus({ node, timeUs, status: { commitIndex } }: StatusEvent): void {

@@ -45,6 +45,12 @@ it('a node that stays behind and gives one answer as fast as it can is in a live
   expect(judged({ fault: { kind: 'kill', nodes: ['n3'] } })).toBe(told);
 });
 
+it('while members change, only a loop that never waits is one', () => {
+  const fault: Fault = { kind: 'remove-member', nodes: ['n2', 'n3'], wipe: false };
+  expect(judged({ fault, gapUs: 1000 })).toContain('n2 stayed behind');
+  expect(judged({ fault })).toBeUndefined();
+});
+
 it.each<[string, Exchange]>([
   ['has caught up', { commitIndexAt: () => 900 }],
   ['advances slowly', { commitIndexAt: (timeUs) => Math.floor(timeUs / 6e6) }],
