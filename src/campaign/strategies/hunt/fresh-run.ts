@@ -4,7 +4,7 @@ import type { Random } from '../../../core/kernel/random.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { damageChoices } from './left-out.js';
-import { acceptedBy, asMs, between, drawOptions, NEAR_DEFAULT, type Spread } from './option-space.js';
+import { acceptedBy, asMs, between, drawable, drawOptions, NEAR_DEFAULT, type Spread } from './option-space.js';
 import { sparseLoad } from './schedules/contested.js';
 import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Wishes } from './schedules/notation.js';
 import type { Quarry, Target } from './target.js';
@@ -187,7 +187,7 @@ function drawSystemOptions(
     tempo,
   });
   const isFavoured = random.fork('favours').chance(SHARES.favoured);
-  return isFavoured ? { ...drawn, ...acceptedBy(system.options, wishesOf(schedule).favours) } : drawn;
+  return isFavoured ? { ...drawn, ...drawable(system.options, wishesOf(schedule).favours) } : drawn;
 }
 
 /** The checkers of other workloads may fail to decide such long histories. */

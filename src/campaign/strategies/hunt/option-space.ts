@@ -80,6 +80,17 @@ export function acceptedBy(
   );
 }
 
+/** Filters `values` to those that {@link drawOptions} may give. The plugin has ruled out the others, perhaps as unsafe. */
+export function drawable(schema: OptionsSchema, values: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const space = spaceOf(schema);
+  return Object.fromEntries(
+    Object.entries(acceptedBy(schema, values)).filter(([name, value]) => {
+      const range = space.get(name);
+      return range?.kind === 'choice' ? range.values.includes(value) : range !== undefined;
+    }),
+  );
+}
+
 /** By which factor these options stretch the plugin's longest timeout. 1 if it has none. */
 export function tempoOf(schema: OptionsSchema, options: Readonly<Record<string, unknown>>): number {
   const durations = [...spaceOf(schema)].flatMap(([name, range]) =>

@@ -108,6 +108,18 @@ it('a hunt of guests learns from all its runs, and its shards divide them as any
   expect(paceOf(new RunDrawer(RAFT, catalogue).target, 3)).toMatchObject({ lanes: 8, shares: 8 });
 });
 
+it('a schedule gets no option that the adapter keeps out of hunts', () => {
+  const readsOf = (system: string) => {
+    const { target } = new RunDrawer({ system, systemOptions: {} }, catalogue);
+    const schedule = [{ ...ELECTIONS, favours: { reads: 'lease' } }];
+    const given = { nodes: 3, workload: target.workloadOf({ workload: 'register' }), schedule };
+    const outline = { ...given, hasDefaults: false, hasTinyLimits: false };
+    return [1, 2, 3, 4].map((seed) => freshRun(target, outline, new Random(seed)).systemOptions.reads);
+  };
+  expect(readsOf('raft')).toContain('lease');
+  expect(readsOf('etcd-raft')).not.toContain('lease');
+});
+
 it('the faults of guests follow the timeouts that a run has drawn', () => {
   const { target } = new RunDrawer({ system: 'hashicorp-raft', systemOptions: {} }, catalogue);
   const lastsMs = (electionTimeoutMs: string) => {
