@@ -45,8 +45,11 @@ const SPARSE_KEYS = { keys: '2', uses: '24' } as const;
  */
 const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
 
-/** A run has the families of its first episode, and this share of the others. So no fault dominates or excuses all runs. */
-const OTHER_FAMILIES = 0.5;
+/**
+ * A run has the families of its first episode, and one of these shares of the others. So no fault dominates or excuses all
+ * runs, and some runs repeat one thing often enough to reach a deep state.
+ */
+const OTHER_FAMILIES = [0, 0.2, 0.5] as const;
 
 interface Source {
   readonly families: readonly Family[];
@@ -65,9 +68,8 @@ export async function inEpisodes(first: Drawn, { families, drawEpisode, possible
   const fewKeys = withFewKeys(run, target.workloadOf(run), target.quarry.workload?.options);
   // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
   const isDense = !fewKeys || random.fork('dense').chance(DENSE.share);
-  const among = families.filter(
-    ({ name }) => first.families.includes(name) || random.fork(name).chance(OTHER_FAMILIES),
-  );
+  const others = random.fork('other families').pick(OTHER_FAMILIES);
+  const among = families.filter(({ name }) => first.families.includes(name) || random.fork(name).chance(others));
   const episodes: Nemeses[] = [];
   const used = new Set<string>();
   for (let place = 0; place < DRAWN_EPISODES; place++) {

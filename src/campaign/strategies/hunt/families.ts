@@ -4,9 +4,11 @@ import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { within } from './option-space.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { withAnyOptions } from './schedules/any-nemesis.js';
-import { CONTESTED_TERMS } from './schedules/contested.js';
+import { CONTESTED_TERMS, TAKEOVERS } from './schedules/contested.js';
 import { CRASHES, LOST_VOTES } from './schedules/crashes.js';
-import { CHANGED_LAGGARDS, MEETINGS, SETBACKS_OF_LAGGARDS } from './schedules/meetings.js';
+import { FAILED_WRITES } from './schedules/failed-writes.js';
+import { CHANGED_LAGGARDS, SETBACKS } from './schedules/laggards.js';
+import { JOINS, MEETINGS, RECALLED_MEMBERS, SLOW_CHANGES } from './schedules/meetings.js';
 import {
   AT_FUNCTIONS,
   BAD_NETWORKS,
@@ -75,8 +77,6 @@ export const FAMILIES: readonly Family[] = [
   { name: 'laggards',           weight: 16,  needs: [],                        schedules: LAGGARDS },
   { name: 'members',            weight: 12,  needs: [],                        schedules: MEMBERS },
   { name: 'meetings',           weight: 18,  needs: ['leader'],                schedules: MEETINGS },
-  { name: 'setbacks',           weight: 12,  needs: ['leader', 'program'],     schedules: SETBACKS_OF_LAGGARDS },
-  { name: 'changed laggards',   weight: 12,  needs: ['leader', 'program'],     schedules: CHANGED_LAGGARDS },
   { name: 'restarts',           weight: 20,  needs: [],                        schedules: RESTARTS },
   { name: 'crashes',            weight: 18,  needs: ['program'],               schedules: CRASHES },
   { name: 'bad networks',       weight: 26,  needs: [],                        schedules: BAD_NETWORKS },
@@ -91,6 +91,13 @@ export const FAMILIES: readonly Family[] = [
   { name: 'outages',            weight: 20,  needs: ['promised-service'],      schedules: OUTAGES,          isAlone: true },
   { name: 'held changes',       weight: 16,  needs: ['leader'],                schedules: HELD_CHANGES,     isAlone: true },
   { name: 'timed elections',    weight: 1.5, needs: ['leader', 'many-runs'],   schedules: elections,        isAlone: true },
+  { name: 'setbacks',           weight: 70,  needs: ['leader', 'program'],     schedules: SETBACKS,         isAlone: true },
+  { name: 'changed laggards',   weight: 40,  needs: ['leader', 'program'],     schedules: CHANGED_LAGGARDS, isAlone: true },
+  { name: 'joins',              weight: 40,  needs: ['leader', 'program'],     schedules: JOINS,            isAlone: true },
+  { name: 'slow changes',       weight: 50,  needs: ['leader', 'program'],     schedules: SLOW_CHANGES,     isAlone: true },
+  { name: 'recalled members',   weight: 40,  needs: ['leader', 'program'],     schedules: RECALLED_MEMBERS, isAlone: true },
+  { name: 'failed writes',      weight: 50,  needs: ['leader', 'program'],     schedules: FAILED_WRITES,    isAlone: true },
+  { name: 'takeovers',          weight: 50,  needs: ['leader', 'program'],     schedules: TAKEOVERS,        isAlone: true },
   { name: 'contested terms',    weight: 14,  needs: ['leader', 'program'],     schedules: CONTESTED_TERMS,  isAlone: true },
   { name: 'only terms',         weight: 150, needs: ['leader', 'no-disk'],     schedules: CONTESTED_TERMS,  isAlone: true },
   { name: 'lost votes',         weight: 36,  needs: ['leader', 'messages'],    schedules: LOST_VOTES,       isAlone: true },
@@ -149,11 +156,14 @@ export async function drawSwarm(
   let left = families.filter(({ needs }) => needs.every(cluster.has));
   let swarm: Swarm = { families: [], schedule: [] };
   for (let place = first; left.length > 0 && swarm.families.length < wanted; place = random.float()) {
-    const family = familyAt(place, left);
+    const { family, inFamily } = familyAt(place, left);
     const { name, schedules, isAlone } = family;
     const own = random.fork(name);
     const all = typeof schedules === 'function' ? schedules(cluster, own) : schedules;
-    const schedule = await cluster.possible.oneOf(all.filter(cluster.suits), own);
+    const suitable = all.filter(cluster.suits);
+    // A program gets too few runs to leave it to chance whether each schedule has its turn.
+    const due = cluster.has('program') ? suitable[Math.floor(inFamily * suitable.length)] : undefined;
+    const schedule = await cluster.possible.oneOf(suitable, own, due);
     left = left.filter((other) => other !== family && !(schedule && other.isAlone));
     if (schedule === undefined) continue;
     if (isAlone) return { families: [name], schedule };
@@ -168,14 +178,14 @@ export function placeInTable(run: number, huntSeed: number): number {
   return (new Random(huntSeed).fork('table').float() + (run * (Math.sqrt(5) - 1)) / 2) % 1;
 }
 
-function familyAt(place: number, families: readonly Family[]): Family {
+/** The family at this place of the table, and the place within that family. Both are from 0 to 1. */
+function familyAt(place: number, families: readonly Family[]): { family: Family; inFamily: number } {
   let left = place * totalWeight(families);
-  return (
-    families.find(({ weight }) => {
-      left -= weight;
-      return left < 0;
-    }) ?? (families[0] as Family)
-  );
+  for (const family of families) {
+    if (left < family.weight) return { family, inFamily: left / family.weight };
+    left -= family.weight;
+  }
+  return { family: families[0] as Family, inFamily: 0 };
 }
 
 function totalWeight(families: readonly Family[]): number {

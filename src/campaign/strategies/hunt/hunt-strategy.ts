@@ -34,8 +34,8 @@ interface Pace extends Horizon {
 
 const REPLAYABLE = { ahead: 64, varied: 0.5, mostErrors: Number.POSITIVE_INFINITY } as const;
 
-/** A hunt of guests makes only a few hundred runs, so it must learn soon, and from all of them. */
-const GUESTS = { ...REPLAYABLE, ahead: 24, lanes: 1, varied: 0.25 } as const;
+/** A hunt of guests makes only a few hundred runs, so it must learn soon, and from all of them. Fresh runs find more. */
+const GUESTS = { ...REPLAYABLE, ahead: 24, lanes: 1, varied: 0.1 } as const;
 
 /**
  * For runs that cannot be replayed: as many run concurrently as the machine allows. With only a few hundred runs, fresh

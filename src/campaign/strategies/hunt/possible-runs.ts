@@ -57,9 +57,13 @@ export class PossibleRuns {
     return this.nemeses.has(nemesis);
   }
 
-  /** A random one of the schedules whose faults are all possible. */
-  async oneOf(schedules: readonly DirectedSchedule[], random: Random): Promise<DirectedSchedule | undefined> {
-    for (const schedule of random.shuffle(schedules)) {
+  /** One of the schedules whose faults are all possible: the one that is `due`, or else a random one. */
+  async oneOf(
+    schedules: readonly DirectedSchedule[],
+    random: Random,
+    due: DirectedSchedule = [],
+  ): Promise<DirectedSchedule | undefined> {
+    for (const schedule of [due, ...random.shuffle(schedules)]) {
       const answers = await Promise.all(schedule.map((nemesis) => this.allows(nemesis)));
       if (schedule.length > 0 && answers.every(Boolean)) return schedule;
     }

@@ -1,7 +1,18 @@
 import type { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { between } from '../option-space.js';
-import { type DirectedSchedule, packet, partition, type Range, THROUGHOUT } from './notation.js';
+import { ELECTIONS } from './mixing.js';
+import {
+  type DirectedSchedule,
+  packet,
+  partition,
+  pause,
+  type Range,
+  THROUGHOUT,
+  times,
+  transfer,
+  twice,
+} from './notation.js';
 
 /** One long round of faults, with a fault-free time before and after it. */
 const LONG = { lastsMs: [6000, 8000], pausesMs: [1200, 1800], rounds: 1 } as const;
@@ -72,6 +83,29 @@ export const CONTESTED_TERMS: readonly DirectedSchedule[] = [
     { ...pursuit([300, 900]), sparse: [12, 30], nodes: 5 },
     packet({ kind: 'reorder', links: 'all', delay: [180, 450], probability: [0.35, 0.6] }, THROUGHOUT),
   ],
+];
+
+/** Leaders are replaced while much is in flight, and a client or the next leader soon depends on what they have left. */
+export const TAKEOVERS: readonly DirectedSchedule[] = [
+  // Each new leader is cut off at once, so that whole terms are overwritten.
+  ...times(3, [
+    ...twice([
+      transfer({ to: 'available', after: 'calm' }, { lastsMs: [1, 2], pausesMs: [1, 20], outrunsLog: true }),
+      partition({ shape: 'isolate-one', after: 'fault', until: 'served' }, { lastsMs: [1, 50], pausesMs: [1, 2] }),
+    ]),
+    packet({ kind: 'delay', links: 'all', delay: [20, 50] }, THROUGHOUT),
+  ]),
+  // A paused leader finds late copies of old answers behind its clients' requests.
+  ...times(2, [
+    pause(
+      { target: 'leader', resume: 'requests-first' },
+      { lastsMs: [2000, 2600], pausesMs: [600, 1000], rounds: 3, nodes: 3, sparse: [25, 45] },
+    ),
+    packet({ kind: 'duplicate', links: 'all', probability: [0.8, 0.9] }, THROUGHOUT),
+    packet({ kind: 'reorder', links: 'all', delay: [100, 400], probability: [0.5, 0.9] }, THROUGHOUT),
+  ]),
+  UNDER_WAY,
+  [{ ...ELECTIONS, rounds: 6 }, SLOW],
 ];
 
 /** The operation timeout in a sparse schedule. It spans several elections of up to a second each. */

@@ -1,17 +1,7 @@
 import { CUT_OFF, cutOffAt, ELECTIONS, MEMBERS, MINORITY_LEADS, SLOW_NETWORK, TRANSFERS } from './mixing.js';
-import {
-  type DirectedNemesis,
-  type DirectedSchedule,
-  disk,
-  kill,
-  membership,
-  packet,
-  partition,
-  stall,
-  transfer,
-} from './notation.js';
+import { type DirectedSchedule, disk, kill, membership, partition, times, transfer, twice } from './notation.js';
 
-// Most bugs of real libraries need a snapshot or a change of members, together with a new leader or a slow part.
+// Changes of members that meet a snapshot, a new leader, a restart or a slow part. Most bugs of real libraries need that.
 
 /** Members change while logs are short, and nodes are cut off or take over. A slow network makes each change last. */
 export const MEETINGS: readonly DirectedSchedule[] = MEMBERS.flatMap((changes) =>
@@ -21,44 +11,53 @@ export const MEETINGS: readonly DirectedSchedule[] = MEMBERS.flatMap((changes) =
   }),
 );
 
-/** The member that changes is the one that is cut off, and the change outlasts the cut. */
-export const CHANGED_LAGGARDS: readonly DirectedSchedule[] = ['learner', 'joint', 'remove'].map((change) => [
-  partition(
-    { shape: 'isolate-one', after: 'calm', until: 'served' },
-    { lastsMs: [2500, 4000], pausesMs: [100, 600], outrunsLog: true, mayStick: true },
-  ),
-  membership(
-    { change, after: 'fault', until: 'previous' },
-    { lastsMs: [500, 5000], pausesMs: [1000, 2000], ...(change === 'joint' && { nodes: 4 }) },
-  ),
+const AT_JOIN = { lastsMs: [10, 600], pausesMs: [1, 2], rounds: 3 } as const;
+
+/** An empty server joins, and it or its leader fails before it has caught up. */
+export const JOINS: readonly DirectedSchedule[] = [
+  ...['one', 'one', 'all', 'all', 'leader'].map((target) => kill({ target, cue: 'join' }, AT_JOIN)),
+  partition({ shape: 'isolate-one', cue: 'join' }, AT_JOIN),
+].map((fault) => [
+  membership({ change: 'replace' }, { lastsMs: [300, 1500], pausesMs: [50, 300], rounds: 3, outrunsLog: true }),
+  fault,
 ]);
 
-const ROUNDS = 3;
+const BRIEF = { lastsMs: [50, 600], pausesMs: [20, 300] } as const;
 
-/** A leader may take from a heartbeat to a long backoff until it sends its snapshot. */
-const WHILE_IT_CATCHES_UP = { lastsMs: [10, 600], pausesMs: [3, 500] } as const;
+const HANDOVERS = transfer({ to: 'available' }, { lastsMs: [1, 20], pausesMs: [200, 800] });
 
-/** In a sequence, `leader` and `one` both name the node that led at first. */
-const SETBACKS: readonly DirectedNemesis[] = [
-  kill({ target: 'one' }, WHILE_IT_CATCHES_UP),
-  partition({ shape: 'isolate-one' }, WHILE_IT_CATCHES_UP),
-  membership({ change: 'leader' }, WHILE_IT_CATCHES_UP),
-  transfer({ to: 'available' }, WHILE_IT_CATCHES_UP),
-  stall({ target: 'one' }, WHILE_IT_CATCHES_UP),
-  packet({ kind: 'reset', moment: 'transfer' }, { lastsMs: [500, 1500], pausesMs: [1, 2] }),
-  ...['write-error', 'sync-error', 'sync-error'].map((kind) =>
-    disk({ kind, target: 'one', nth: [1, 5] }, { lastsMs: [1000, 2000], pausesMs: [1, 2], mayStick: true }),
-  ),
+const SLOWLY = { kind: 'slow-apply', delay: [100, 400] } as const;
+
+/** Members change and leadership moves, while some nodes have not yet applied the last change. */
+export const SLOW_CHANGES: readonly DirectedSchedule[] = [
+  ...['remove', 'two', 'learner'].map((change) => [
+    disk({ ...SLOWLY, target: 'minority' }, { lastsMs: [2000, 5000], pausesMs: [20, 200] }),
+    membership({ change }, { ...BRIEF, nodes: change === 'two' ? 5 : 4 }),
+    HANDOVERS,
+  ]),
+  // In an idle cluster, no later entry makes up for a step that a new leader has left out.
+  ...['any', 'any', 'learner', 'learner'].map((change) => [
+    disk({ ...SLOWLY, target: 'leader' }, { lastsMs: [500, 1500], pausesMs: [20, 200], isQuiet: true }),
+    membership({ change }, BRIEF),
+    HANDOVERS,
+  ]),
 ];
 
-/** One node is cut off until it needs a snapshot, and gets another fault while it catches up. */
-export const SETBACKS_OF_LAGGARDS: readonly DirectedSchedule[] = SETBACKS.flatMap((setback) => {
-  const steps = Array.from({ length: ROUNDS }, (_, round) => [
-    partition(
-      { shape: 'isolate-one', after: round === 0 ? 'calm' : 'heal', until: 'served' },
-      { lastsMs: [400, 1500], pausesMs: [100, 600], outrunsLog: true },
-    ),
-    { ...setback, options: { ...setback.options, after: 'heal' } },
-  ]).flat();
-  return [steps, [...steps, SLOW_NETWORK]];
-});
+const FAILOVER = partition({ shape: 'isolate-one', after: 'calm', until: 'served' }, { ...BRIEF, mayStick: true });
+
+/** After a change, the nodes must find their members on their disks. Then the cluster depends on what they have found. */
+export const RECALLED_MEMBERS: readonly DirectedSchedule[] = [
+  ...['shrink', 'shrink', 'replace'].map((change) => [
+    membership({ change, after: 'calm' }, BRIEF),
+    kill({ target: 'all', after: 'heal' }, { lastsMs: [10, 300], pausesMs: [50, 500], mayStick: true }),
+    ...twice([FAILOVER]),
+  ]),
+  // Half of the nodes are a majority only for one that counts the learner.
+  ...times(2, [
+    membership({ change: 'learner', after: 'calm', until: 'end' }, { lastsMs: [1, 2], pausesMs: [20, 100], nodes: 4 }),
+    kill({ target: 'all', after: 'fault' }, { lastsMs: [1, 20], pausesMs: [100, 200] }),
+    partition({ shape: 'tie', after: 'heal' }, { lastsMs: [800, 1500], pausesMs: [600, 800] }),
+  ]),
+  // A change is undone, and the configuration before it is only in a snapshot.
+  [membership({ change: 'deposed' }, { lastsMs: [500, 1000], pausesMs: [100, 400], outrunsLog: true })],
+];

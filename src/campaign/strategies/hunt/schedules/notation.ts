@@ -85,6 +85,11 @@ export function times(weight: number, schedule: DirectedSchedule): DirectedSched
   return Array.from({ length: weight }, () => schedule);
 }
 
+/** Plays the steps of a sequence a second time, with other times. The run ends with them. */
+export function twice(steps: DirectedSchedule): DirectedSchedule {
+  return [...steps, ...steps].map((step) => ({ ...step, rounds: 0 }));
+}
+
 function named(name: string) {
   return (options: DirectedNemesis['options'], pace: Omit<DirectedNemesis, 'name' | 'options'>): DirectedNemesis => ({
     name,
