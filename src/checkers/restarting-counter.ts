@@ -14,6 +14,9 @@ const OLD_RISES = 2;
 /** The factor by which a counter may grow faster than its average right after an election. */
 const BURST = 2;
 
+/** A counter that restarts in a new term is seldom next seen above its old value by at most this share of it. */
+const SMALL_STEP = 1 / 8;
+
 /** A report in which a node's counter is lower than in its previous report. */
 export interface Drop {
   /**
@@ -72,6 +75,8 @@ interface Counter {
    * counter, unless it still drops in this term.
    */
   wentOn: boolean;
+  /** Whether the counter's first change in this term, if any, was a {@link SMALL_STEP} up from its old value. */
+  resumed: boolean;
 }
 
 /**
@@ -79,12 +84,16 @@ interface Counter {
  * by mistake, for example the lower half of a ZooKeeper zxid.
  *
  * A missing drop proves nothing: a node may be down during the election, or its counter may pass its old value between
- * two reports. The only evidence for a real commit index is therefore a counter that provably kept counting in a new
- * term.
+ * two reports. The evidence for a real commit index is therefore a counter that kept counting in a new term. One term
+ * is enough if the value is too high to have been counted from zero. Otherwise, the terms in which it resumed just
+ * above its old value are weighed against those in which it dropped.
  */
 export class RestartingCounter {
   private readonly counters = new Map<NodeId, Counter>();
   private readonly dropped = new Set<NodeId>();
+  private readonly termsWithDrop = new Set<number>();
+  /** For each term, the nodes whose counter resumed in it, and went on past all earlier values. */
+  private readonly resumers = new Map<number, Set<NodeId>>();
   /** Whether any counter kept counting through a whole term, without a restart. */
   private wentOn = false;
   private newestTerm = 0;
@@ -113,7 +122,7 @@ export class RestartingCounter {
     }
     const counter = this.counters.get(node);
     if (counter === undefined || isNewProcess) {
-      const blank = { rises: 0, fresh: undefined, ceiling: undefined, kept: false, wentOn: false };
+      const blank = { rises: 0, fresh: undefined, ceiling: undefined, kept: false, wentOn: false, resumed: false };
       this.wentOn ||= counter?.wentOn === true;
       const earliest = counter?.changedBefore ?? now;
       const times = { seen: now, changed: earliest, changedBefore: earliest, began: earliest };
@@ -130,7 +139,7 @@ export class RestartingCounter {
     if (term > counter.term) this.enter(counter, term, now);
     const drop = value < counter.value ? this.drop(counter, value, now) : undefined;
     if (drop) this.dropped.add(node);
-    if (value > counter.value) this.rise(counter, value, now);
+    if (value > counter.value) this.rise(node, counter, value, now);
     counter.changedBefore = counter.changed;
     if (value !== counter.value) counter.changed = now;
     counter.value = value;
@@ -148,7 +157,17 @@ export class RestartingCounter {
     const wentOn = this.wentOn || [...this.counters.values()].some((counter) => counter.wentOn);
     const withTerm = drops.filter((drop) => drop.withTerm && !drop.inReplay);
     const low = withTerm.filter(({ isLow }) => isLow);
-    return low.length > withTerm.length / 2 && !wentOn && steadfast.length < this.dropped.size;
+    return (
+      low.length > withTerm.length / 2 &&
+      !wentOn &&
+      steadfast.length < this.dropped.size &&
+      this.resumedTerms() < this.termsWithDrop.size
+    );
+  }
+
+  /** Counts the terms in which counters resumed and none dropped. One node is not enough: it may have been away. */
+  private resumedTerms(): number {
+    return [...this.resumers].filter(([term, nodes]) => nodes.size > 1 && !this.termsWithDrop.has(term)).length;
   }
 
   private enter(counter: Counter, term: number, now: Moment): void {
@@ -160,8 +179,8 @@ export class RestartingCounter {
     counter.began = counter.changedBefore;
     counter.rises = 0;
     counter.ceiling = Math.max(...[...this.counters.values()].map(({ value }) => value));
-    // Do not set `kept` after a recent drop: a drop just before the term change may already have been this term's
-    // restart.
+    // Set neither after a recent drop: a drop just before the term change may already have been this term's restart.
+    counter.resumed = counter.fresh === undefined;
     counter.kept = counter.fresh === undefined && counter.value > this.countable(counter.began, now);
   }
 
@@ -169,6 +188,7 @@ export class RestartingCounter {
     const began = counter.ceiling === undefined ? counter.changedBefore : counter.began;
     const isLow = value <= Math.max(counter.value / 2, this.countable(began, now));
     counter.fresh = { withTerm: counter.owed > 0 || counter.term < this.newestTerm, inReplay: counter.replays, isLow };
+    this.termsWithDrop.add(counter.term);
     counter.owed = Math.max(0, counter.owed - 1);
     counter.ceiling = undefined;
     counter.kept = false;
@@ -177,12 +197,14 @@ export class RestartingCounter {
     return counter.fresh;
   }
 
-  private rise(counter: Counter, value: number, now: Moment): void {
+  private rise(node: NodeId, counter: Counter, value: number, now: Moment): void {
     if (counter.ceiling !== undefined && value <= this.countable(counter.began, now)) counter.kept = false;
+    if (counter.rises === 0 && value > counter.value * (1 + SMALL_STEP)) counter.resumed = false;
     counter.rises++;
     if (counter.rises > 1) counter.fresh = undefined;
     if (counter.rises > OLD_RISES && counter.ceiling !== undefined && value > counter.ceiling) {
       counter.wentOn = counter.kept;
+      if (counter.resumed) this.resumers.set(counter.term, new Set(this.resumers.get(counter.term)).add(node));
       counter.ceiling = undefined;
     }
     if (counter.rises >= SETTLED_RISES) counter.owed = 0;

@@ -32,6 +32,9 @@ const VIOLATION = { verdict: 'invalid', summary: expect.stringMatching(/went bac
 const N1 = 'L1:100 L1:110 L1:120  2:5  2:15  2:25  2:35 L3:4 L3:14';
 const N2 = ' 1:100  1:110  1:120 L2:5 L2:15 L2:25 L2:35  3:4  3:14';
 
+/** 17 is low enough to have been counted from zero, but it lies just above the old value. */
+const RESUMES = '1:3 1:16 1:16 1:16 2:17 2:27 2:37';
+
 describe('a commit index that falls with each new term on all nodes', () => {
   it.for([
     ['falls at once', '1:100 1:110 1:120 2:5 2:15 2:25 2:35 3:4 3:14'],
@@ -46,6 +49,22 @@ describe('a commit index that falls with each new term on all nodes', () => {
 
   it('is a note with each new leader if the system has no terms', () => {
     expect(judge([N1, N2], ({ term: _, ...status }) => status)).toMatchObject(NOTE);
+  });
+
+  it('is a note if the run has only one election', () => {
+    expect(judge(Array(3).fill('1:100 1:110 1:120 2:5 2:15'))).toMatchObject(NOTE);
+  });
+
+  it.for([
+    ['passes a small old value at once', '1:1 1:4 2:10 2:20 2:30 2:40 3:5 3:15'],
+    ['applies old entries in a term that fails', '1:100 1:110 2:112 2:114 3:5 3:15'],
+    ['seems to resume less often than it falls', `${RESUMES} 3:5 3:15 3:25 3:35 4:4`],
+  ])('is a note also if it %s', ([, reports]) => {
+    expect(judge(Array(3).fill(reports))).toMatchObject(NOTE);
+  });
+
+  it('is a note if it seems to resume on one node only', () => {
+    expect(judge([`${RESUMES} 3:5`, '- - - - 2:17 2:27 2:37 3:5'])).toMatchObject(NOTE);
   });
 
   it('does not excuse a second fall in the same term', () => {
@@ -66,6 +85,10 @@ describe('a commit index that falls with a new term is a violation', () => {
 
   it('if it went on in another term', () => {
     expect(judge(Array(3).fill(`${steady} 3:5 3:15`))).toMatchObject(VIOLATION);
+  });
+
+  it('if it falls once, and resumed at its old value in another term', () => {
+    expect(judge(Array(3).fill(`${RESUMES} 3:18 3:27`))).toMatchObject(VIOLATION);
   });
 
   it('if all nodes lose only their last entries', () => {
