@@ -157,14 +157,16 @@ export function judgedForSafety(
   checkers: readonly Checker[],
   { reason, events, atUs }: Cut,
 ): CheckResult[] {
-  const isReason = ({ checker, verdict }: CheckResult) =>
-    reason === 'standstill' && verdict === 'invalid' && STANDSTILL_CHECKS.includes(checker);
+  const isStuck = reason === 'standstill';
+  // Such a run has finished its load, which is all that these checks judge.
+  const stands = ({ checker, verdict }: CheckResult) =>
+    isStuck && verdict === 'invalid' && [...STANDSTILL_CHECKS, 'steady-service'].includes(checker);
   const needsEnd = (check: CheckResult) =>
-    !isReason(check) && checkers.some(({ name, isSafety }) => name === check.checker && !isSafety);
+    !stands(check) && checkers.some(({ name, isSafety }) => name === check.checker && !isSafety);
   const suspicions = checks
-    .filter((check) => needsEnd(check) && check.verdict === 'invalid')
+    .filter((check) => needsEnd(check) && check.verdict === 'invalid' && !isStuck)
     .map(({ summary }) => ` Only the whole run can confirm this: ${summary}`);
-  const summary = `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}. ${reason === 'standstill' ? 'Apart from that, it' : 'It'} was judged for safety alone.${suspicions.join('')}`;
+  const summary = `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}. ${isStuck ? 'Apart from that, it' : 'It'} was judged for safety alone.${suspicions.join('')}`;
   return [
     { checker: CUT_OFF, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } },
     ...checks.filter((check) => !needsEnd(check)),

@@ -269,7 +269,7 @@ class Run {
     if (phase !== 'end') this.cutOff.end('violation');
   }
 
-  /** Whether the run ends with its load. The later phases would wait minutes for stuck guests, at a high cost. */
+  /** Whether the run waits no more for its cluster. Minutes of stuck guests cost much, and would show the same again. */
   private endsAtStandstill(): boolean {
     const { system, traits, options } = this.plan;
     const wanted = options.schedule?.shows?.checker;
@@ -348,11 +348,11 @@ class Run {
         recorder.record({ kind: 'phase', timeUs: cluster.clock.nowUs(), phase });
         this.progress.enter(phase);
         if (phase === 'load' || phase === 'heal') environment.onUse?.(phase === 'load' ? 'load' : 'rest');
-        if (phase === 'heal' && this.endsAtStandstill()) this.cutOff.end('standstill');
       },
       note: (text) => this.note(text),
       hasEvidence: () => hasMetFaults(this.runCounts, awaitsLeaderChange(plan)),
       isStuck: () => this.endsAtStandstill(),
+      endStuck: () => this.cutOff.end('standstill'),
       episodeLimits: environment.limits?.episodes,
       onWorkloadError: (error) => this.keepError(error),
     });

@@ -75,8 +75,9 @@ interface PhasesContext {
   readonly enter: (phase: Phase) => void;
   readonly note: (text: string) => void;
   readonly hasEvidence: () => boolean;
-  /** Whether further episodes are pointless. */
+  /** Whether a standstill is proven. The run then only tries its final reads, and calls `endStuck`. */
   readonly isStuck: () => boolean;
+  readonly endStuck: () => void;
   readonly episodeLimits: EpisodeLimits | undefined;
   /** Receives errors of the workload's `learn`, which is called during the load, where no caller could catch them. */
   readonly onWorkloadError: (error: AssayError) => void;
@@ -188,14 +189,18 @@ export class RunPhases {
         renewKeys: () => context.workload.renewKeys?.(),
         leaders: () => this.poller.leaders(),
         hasEvidence: context.hasEvidence,
-        // The clients' timeout is all that a run knows of the time of an election.
-        electionsMs: 2 * plan.options.operationTimeoutMs,
+        electionsMs: this.electionsMs,
         probing: faultLoad && ((waiting) => faultLoad.probing(waiting)),
         leaderless: isLeaderless(plan),
       },
       this.injector,
       this.nemeses,
     );
+  }
+
+  /** Time for a few elections. The clients' timeout is all that every run knows of that. */
+  private get electionsMs(): number {
+    return 2 * this.context.plan.options.operationTimeoutMs;
   }
 
   /** Time since the load began; 0 before that. */
@@ -280,11 +285,14 @@ export class RunPhases {
     await this.injector.healEverything();
 
     enter('recovery');
-    const recoveryDeadlineUs = clock.nowUs() + usFromMs(recoveryMs);
+    const isStuck = this.context.isStuck();
+    const patienceMs = isStuck ? Math.min(recoveryMs, this.electionsMs) : recoveryMs;
+    const recoveryDeadlineUs = clock.nowUs() + usFromMs(patienceMs);
     recovery.begin(clock.nowUs());
     while (!recovery.isDone && clock.nowUs() < recoveryDeadlineUs) await sleep(clock, usFromMs(50));
     // Remember the result now: `isDone` can become false again, for example when the workload issues its first read.
     const hasRecovered = recovery.isDone;
+    if (isStuck && !hasRecovered) return this.context.endStuck();
     await (nodeClientsEnded ? Promise.all([load.stop(), nodeClientsEnded]) : load.stop());
 
     // If the system allows stale reads, wait before the final reads, so that the replicas can converge.
@@ -308,7 +316,7 @@ export class RunPhases {
       leavesNodeAtOnce: !plan.traits.virtualTime || (isSticky && pacesFinalReads === true),
     };
     const refused = await load.performAll(this.finalReads, retries);
-    while ((hasRecovered || recovery.isDone) && liveness.catchUp?.isWaiting(clock.nowUs()))
+    while (!isStuck && (hasRecovered || recovery.isDone) && liveness.catchUp?.isWaiting(clock.nowUs()))
       await sleep(clock, usFromMs(50));
     if (refused.length > 0) {
       recorder.endHash(clock.nowUs());
@@ -316,6 +324,7 @@ export class RunPhases {
     }
     this.stop();
     enter('end');
+    if (isStuck) this.context.endStuck();
   }
 
   /** Starts the rounds and the sequences of these nemeses. Steps with `after=rounds` also wait for `episodes`. */

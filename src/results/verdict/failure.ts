@@ -1,3 +1,4 @@
+import { LEFT_BEHIND } from '../../checkers/liveness/checks.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { Failure } from '../store/schedule.js';
 import { type Finding, findingsOf } from './findings.js';
@@ -22,7 +23,9 @@ export function isFindingOf(wanted: Failure, finding: Pick<Finding, 'checker' | 
   const seen = failureIn(finding);
   const { formerKind, formerPlace } = finding.anomaly;
   const place = formerPlace !== undefined && formerPlace === wanted.place ? formerPlace : seen.place;
-  return [seen.rule, formerKind ?? []].flat().some((rule) => sameFailure(wanted, { ...seen, rule, place }));
+  // A laggard's loop may be listed under either of the two checks that would report it later.
+  const checker = formerKind === LEFT_BEHIND && sameName(wanted.rule, LEFT_BEHIND) ? wanted.checker : seen.checker;
+  return [seen.rule, formerKind ?? []].flat().some((rule) => sameFailure(wanted, { rule, checker, place }));
 }
 
 /** Keeps only the fields that identify the failure. */

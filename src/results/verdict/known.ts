@@ -1,5 +1,6 @@
 import { distance } from 'fastest-levenshtein';
 import { CRASHES } from '../../checkers/crashes.js';
+import { LEFT_BEHIND } from '../../checkers/liveness/checks.js';
 import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { Verdict } from '../../core/contracts/checker.js';
@@ -82,7 +83,8 @@ export function setAside(
       for (const each of [...SERVICE_CHECKS, ...mayMislead]) misled.add(each);
       continue;
     }
-    if (misled.has(checker) || fromUs - (brokenUs.get(culprit ?? '') ?? Number.NEGATIVE_INFINITY) <= WAKE_US) continue;
+    const isMisled = misled.has(anomaly.formerKind === LEFT_BEHIND ? 'catch-up' : checker);
+    if (isMisled || fromUs - (brokenUs.get(culprit ?? '') ?? Number.NEGATIVE_INFINITY) <= WAKE_US) continue;
     if (left.size === 0) after = had().map(nameOf)[0];
     left.add(anomaly);
   }

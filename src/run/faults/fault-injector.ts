@@ -56,7 +56,7 @@ export class FaultInjector {
    * change.
    */
   private readonly held = new Set<NodeId>();
-  /** Removed nodes that run again, but are no full members yet. Only a fault that is aimed at such a node may take it. */
+  /** Removed nodes that run again, but are no full members yet. A nemesis takes such a node only at its cue. */
   private readonly joining = new Set<NodeId>();
   private lastId = 0;
   private calmUs: Micros = 0;

@@ -236,32 +236,36 @@ export class FaultSequences {
    * Waits for a successful update that is invoked from now on, at a node other than `without`. An update at
    * `without` counts too once another node leads, because clients may never leave a node that still serves them.
    */
-  private async untilServed(without?: NodeId): Promise<boolean> {
+  private untilServed(without?: NodeId): Promise<boolean> {
     const { clock, electionsMs, recoveryMs } = this.context;
     const { injector } = this;
     const fromUs = clock.nowUs();
     const isOther = (node: NodeId | undefined) =>
       node === undefined || node !== without || this.context.leaders().some((leader) => leader !== without);
     const isServed = () => [...this.updatesUs].some(([node, invokedUs]) => invokedUs >= fromUs && isOther(node));
+    const isJudged = () => this.context.awaitsVerdict?.() === true;
     // During a change of members, the others may have no quorum. The step and the change would wait for each other.
     const isChanging = () =>
-      injector.isChangingMembers || injector.faults.some(({ fault }) => fault.kind === 'remove-member');
+      injector.isChangingMembers ||
+      (injector.faults.some(({ fault }) => fault.kind === 'remove-member') && !isJudged());
     const isBlocked = () => without !== undefined && clock.nowUs() - fromUs > usFromMs(electionsMs) && isChanging();
-    const isOverdue = () => clock.nowUs() - fromUs >= usFromMs(recoveryMs) && !this.context.awaitsVerdict?.();
-    await this.probed(this.until(() => isServed() || isBlocked() || isOverdue()));
-    return isServed() || isBlocked();
+    return this.probed(this.until(() => isServed() || isBlocked(), recoveryMs, isJudged));
   }
 
   private probed(waiting: Promise<boolean>): Promise<boolean> {
     return this.context.probing?.(waiting) ?? waiting;
   }
 
-  /** Polls until `holds` returns true. Returns false if the time ran out, or the run was interrupted. */
-  private async until(holds: () => boolean, limitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+  /** Polls until `holds` returns true. Returns false if the run was interrupted, or the time ran out and nothing `prolongs` it. */
+  private async until(
+    holds: () => boolean,
+    limitMs = Number.POSITIVE_INFINITY,
+    prolongs = () => false,
+  ): Promise<boolean> {
     const { clock, signal } = this.context;
     const fromUs = clock.nowUs();
     while (!holds()) {
-      if (signal.aborted || clock.nowUs() - fromUs >= 1000 * limitMs) return false;
+      if (signal.aborted || (clock.nowUs() - fromUs >= 1000 * limitMs && !prolongs())) return false;
       await sleep(clock, POLL_US);
     }
     return true;

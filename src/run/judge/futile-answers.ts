@@ -11,17 +11,21 @@ const LEAST = { repeats: 400, perElection: 50, perOperation: 5 } as const;
 /** While members change, a node may be behind by right, and may poll. So only a loop that never waits counts then. */
 const WHILE_CHANGING_PER_SECOND = 500;
 
-/** A node may wait this long for a timer, even if its elections are fast. */
-const SHORTEST_US = usFromMs(10_000);
+/** Without a status for this long, nobody knows whether a node is still behind. */
+const SILENCE_US = usFromMs(5000);
 
-/** How many different messages are counted for a node. */
+/** How many different messages are remembered for a node, in each direction. */
 const MOST_CONTENTS = 256;
 
 /** The time since a node last advanced, if it has been behind all along. */
 interface Lag {
   readonly fromUs: Micros;
   readonly commitIndex: number;
-  /** By receiver and content. */
+  reportedUs: Micros;
+  /** What the node was sent, and whether some of that was new since it last sent something itself. */
+  readonly heard: Set<string>;
+  hasHeardNews: boolean;
+  /** How often it has answered nothing new, by receiver and content. */
   readonly repeats: Map<string, number>;
   operations: number;
 }
@@ -33,8 +37,9 @@ export interface FutileLoop {
 }
 
 /**
- * Notices a healthy node that stays behind while it gives the same answer as fast as it is asked, as when it refuses one
- * snapshot after another. `catch-up` and `healed-majority` would report it too, but only after minutes of costly messages.
+ * Notices a healthy node that stays behind while it gives the same answer to the same requests, as when it refuses one
+ * snapshot after another. `catch-up` and `healed-majority` add generous margins to the declared `catchUpMs`, which would cost
+ * minutes of such messages.
  */
 export class FutileAnswers {
   private readonly commitIndexes = new Map<NodeId, number>();
@@ -45,15 +50,17 @@ export class FutileAnswers {
   private readonly usualPerUs: number;
   private readonly limitUs: Micros;
 
-  /** @param limitUs how long a loop must last */
+  /** @param limitUs how long any loop must last */
   constructor(
     private readonly liveness: Liveness,
     limitUs: Micros,
   ) {
     this.healthy = liveness.quorumRule.nodes;
-    this.usualPerUs = LEAST.perElection / usFromMs(liveness.limits.electionMs ?? 0);
+    const { electionMs, catchUpMs = 0 } = liveness.limits;
+    // Without a declared election, heartbeats may come at any rate.
+    this.usualPerUs = electionMs ? LEAST.perElection / usFromMs(electionMs) : Number.POSITIVE_INFINITY;
     this.leastPerUs = this.usualPerUs;
-    this.limitUs = Math.max(SHORTEST_US, limitUs);
+    this.limitUs = Math.max(usFromMs(catchUpMs), limitUs);
   }
 
   observe(event: RunEvent): void {
@@ -64,8 +71,15 @@ export class FutileAnswers {
 
   /** Counts a message, and returns the loop if this message proves it. */
   onSend(timeUs: Micros, { from, to }: Link, contentOf: () => string): FutileLoop | undefined {
+    const receiver = this.lags.get(to);
+    if (receiver) hear(receiver, contentOf());
     const lag = this.lags.get(from);
-    if (!lag || !this.healthy.includes(to)) return undefined;
+    if (!lag || !this.healthy.includes(to) || timeUs - lag.reportedUs > SILENCE_US) return undefined;
+    // Each part of a snapshot, and each step back in a log, may get the same answer.
+    if (lag.hasHeardNews) {
+      lag.hasHeardNews = false;
+      return undefined;
+    }
     const key = `${to} ${contentOf()}`;
     const repeats = (lag.repeats.get(key) ?? 0) + 1;
     if (repeats > 1 || lag.repeats.size < MOST_CONTENTS) lag.repeats.set(key, repeats);
@@ -90,8 +104,21 @@ export class FutileAnswers {
     if (commitIndex === undefined) return;
     commitIndexes.set(node, commitIndex);
     const isBehind = healthy.includes(node) && healthy.some((other) => (commitIndexes.get(other) ?? 0) > commitIndex);
+    const lag = lags.get(node);
     if (!isBehind || !this.liveness.judgesLaggards) lags.delete(node);
-    else if (commitIndex !== lags.get(node)?.commitIndex)
-      lags.set(node, { fromUs: timeUs, commitIndex, repeats: new Map(), operations: 0 });
+    else if (commitIndex === lag?.commitIndex) lag.reportedUs = timeUs;
+    else lags.set(node, newLag(timeUs, commitIndex));
   }
+}
+
+function newLag(fromUs: Micros, commitIndex: number): Lag {
+  const messages = { heard: new Set<string>(), hasHeardNews: false, repeats: new Map() };
+  return { fromUs, reportedUs: fromUs, commitIndex, operations: 0, ...messages };
+}
+
+function hear(lag: Lag, content: string): void {
+  if (lag.heard.has(content)) return;
+  if (lag.heard.size >= MOST_CONTENTS) lag.heard.clear();
+  lag.heard.add(content);
+  lag.hasHeardNews = true;
 }

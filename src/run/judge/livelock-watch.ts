@@ -1,4 +1,4 @@
-import { LIVELOCK } from '../../checkers/liveness/checks.js';
+import { LEFT_BEHIND, LIVELOCK } from '../../checkers/liveness/checks.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
 import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
@@ -150,10 +150,11 @@ export class LivelockWatch {
     const { from, to } = link;
     const what = `${from} stayed behind at commit index ${commitIndex} for ${formatDuration(toUs - fromUs)}, and sent ${to} the same message ${grouped(repeats)} times`;
     const story = [
-      `From ${showTime(fromUs)} on, ${from} and ${to} were healthy and connected, and no fault began or ended.`,
+      `From ${showTime(fromUs)} on, nothing kept ${from} and ${to} apart, and no fault began or ended.`,
       `Again and again, ${from} sends ${textOf(message)}.`,
     ];
-    this.report(what, { title: `${what}: ${textOf(message)}`, story, nodes: [from, to], fromUs, toUs }, repeats);
+    const title = `${what}: ${textOf(message)}`;
+    this.report(what, { formerKind: LEFT_BEHIND, title, story, nodes: [from, to], fromUs, toUs }, repeats);
   }
 
   private report(what: string, anomaly: Omit<Anomaly, 'kind' | 'operations'>, messages: number): void {

@@ -68,10 +68,10 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 4,
-    what: 'how long until=served waits',
-    affects: ({ options, counts }) =>
-      ('remove-member' in counts.faults || options.heal === 'majority-first') &&
-      options.nemeses.some((each) => each.options.until === 'served'),
+    what: 'how long a sequence waits for service',
+    affects: ({ options: { nemeses, heal }, counts }) =>
+      ('remove-member' in counts.faults && nemeses.some(({ options }) => options.until === 'served')) ||
+      (heal === 'majority-first' && nemeses.some(({ options }) => 'after' in options)),
   },
   {
     revision: 4,

@@ -15,7 +15,7 @@ class Trace:
         if self.file: self.lines += [json.dumps(step) + '\n' for step in steps]
 
     def flush(self):
-        """Called once in a tick. A kill loses the steps since then, but no later step rests on them."""
+        """Called once in a tick, and at once for elections. A kill may lose the last acknowledgements and applied entries."""
         lines, self.lines = self.lines, []
         if lines: self.file.write(''.join(lines).encode())
 
@@ -28,6 +28,7 @@ class Trace:
         steps = [{**now, 'voters': [self.voters or voters]}] if now != self.last else []
         if voters != self.voters: steps.append({**now, 'voters': [voters]})
         self.record(*steps)
+        if self.last is None or (self.role, term) != (self.last['role'], self.last['term']): self.flush()
         self.last, self.voters = now, voters
 
     def received(self, sender, message, own_term):

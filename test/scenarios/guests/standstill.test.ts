@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import type { System } from '../../../src/core/contracts/system.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
 import { recordedFile } from '../../../src/core/reading/recorded-file.js';
 import { run } from '../../../src/library.js';
 import { HISTORY_FILE } from '../../../src/results/store/results.js';
@@ -14,18 +15,24 @@ const all = await loadCatalogue('.');
 const refusing: System = {
   ...find('system', 'maelstrom', all.systems),
   membershipChangeMs: () => 5000,
-  changeMembership: async () => ({ confirmed: false, detail: 'it refuses' }),
+  changeMembership: async (_, __, { change }) => ({ confirmed: change !== 'remove', detail: `asked to ${change}` }),
 };
 const catalogue = { ...all, systems: new Map([['maelstrom', refusing]]) };
 const STUCK = { checker: 'membership', rule: 'change-stuck' };
 
-it('a standstill ends a run of guests with its episode, unless a schedule is to show something else', async () => {
+it('a standstill ends a run of guests after its episode and its final reads, unless a schedule is to show something else', async () => {
   const { store } = await smallEnvironment({ catalogue });
   const recorder = new ScheduleRecorder();
   const nemeses = ['membership', 'pause'].map((name, at) => ({ name, options: { episode: at + 1, duration: '1s' } }));
   const options = { system: 'maelstrom', systemOptions: { bin: DURABLE_RAFT }, backend: 'sim', nodes: 3, nemeses };
   const given = { ...options, rate: 2, timeLimitMs: 1000, seed: 1 };
-  const record = await run(given, { catalogue, store, onEvent: recorder.observe });
+  const phases: string[] = [];
+  const onEvent = (event: RunEvent) => {
+    recorder.observe(event);
+    if (event.kind === 'phase') phases.push(event.phase);
+  };
+  const record = await run(given, { catalogue, store, onEvent });
+  expect(phases).toContain('final');
   expect([record.cutOff?.reason, firstFailureOf(record)]).toEqual(['standstill', STUCK]);
   expect(record.counts.faults).not.toHaveProperty('pause');
   const again = await checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), {

@@ -180,6 +180,20 @@ describe('a run with a known failure', () => {
     expect(newIn([OUTAGE, PANIC])).toEqual([['lagging'], undefined]);
   });
 
+  it.each(['catch-up', 'healed-majority'])(
+    'left-behind of %s covers the loop of a laggard, but no other',
+    (checker) => {
+      const checksOf = (former: object): RunRecord['checks'] => {
+        const anomalies = [{ kind: 'livelock', ...former, title: '', story: [], operations: [] }];
+        return [{ checker: 'livelock', verdict: 'invalid', summary: '', facts: {}, anomalies }];
+      };
+      const known = [{ formerKind: 'left-behind' }, {}].map(
+        (former) => setAside(checksOf(former), [{ rule: 'left-behind', checker }]).known,
+      );
+      expect(known).toEqual([[0], []]);
+    },
+  );
+
   it('keeps its excuse for slow service', () => {
     expect(newIn([OUTAGE, PANIC], [KNOWN], false)[0]).toEqual([]);
     expect(newIn([OUTAGE, PANIC, STALE], [KNOWN], false)[0]).toContain('stale-read');

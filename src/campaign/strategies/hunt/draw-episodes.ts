@@ -8,7 +8,6 @@ import { acceptedBy, asMs, between, within } from './option-space.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { electionMsOf, SERVER_TEMPOS } from './scales.js';
 import type { Wishes } from './schedules/notation.js';
-import type { Target } from './target.js';
 import { withRoomForFaults } from './telling-runs.js';
 
 type Nemeses = RunOptions['nemeses'];
@@ -103,10 +102,12 @@ export async function inEpisodes(first: Drawn, { families, drawEpisode, possible
 export function grants(
   { run, hasTinyLimits }: Drawn,
   { outrunsLog, mayStick, nodes = 0 }: Wishes,
-  target: Target,
+  possible: PossibleRuns,
 ): boolean {
+  const { target, kinds } = possible;
+  const mayCut = possible.supports('partition') && kinds.includes('cut');
   if (outrunsLog && target.isVariable && !hasTinyLimits) return false;
-  if (mayStick && target.judgesHeals && !run.heal) return false;
+  if (mayStick && target.judgesHeals && mayCut && !run.heal) return false;
   return !target.drawsSizes || run.nodes >= nodes;
 }
 

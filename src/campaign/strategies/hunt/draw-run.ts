@@ -149,8 +149,9 @@ export class RunDrawer {
     const { target } = this;
     const nodes = within?.run.nodes ?? random.fork('nodes').pick(target.sizes());
     const workload = drawWorkload(target, random.fork('workload'));
-    const suits = (schedule: DirectedSchedule) => !within || grants(within, wishesOf(schedule), target);
-    const cluster = { ...clusterOf(await this.possible(), nodes, workload.name), suits };
+    const possible = await this.possible();
+    const suits = (schedule: DirectedSchedule) => !within || grants(within, wishesOf(schedule), possible);
+    const cluster = { ...clusterOf(possible, nodes, workload.name), suits };
     const { schedule, families: names } = await drawSwarm(families, cluster, random.fork('families'), first);
     const hasTinyLimits = target.isVariable && !hasDefaults && drawsTinyLimits(target, schedule, random);
     const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits, systemOptions: within?.run.systemOptions };
@@ -192,6 +193,7 @@ function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Omi
   const hasDisk = hasGuests && possible.supports('power');
   const facts: Readonly<Record<Need, boolean>> = {
     leader: hasLeader,
+    successor: hasLeader && nodes >= 3,
     'many-runs': target.traits.virtualTime && !adapts,
     program: adapts,
     'no-disk': adapts && !hasDisk,
@@ -202,7 +204,7 @@ function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Omi
     'no-traitors': !possible.supports('byzantine'),
     'promised-service': !adapts || (hasGuests && system.steadiness !== undefined),
   };
-  return { has: (need) => facts[need], possible, hasNoSuccessor: nodes < 3 || !hasLeader };
+  return { has: (need) => facts[need], possible, hasNoSuccessor: !facts.successor };
 }
 
 function only(schedules: readonly DirectedSchedule[]): readonly Family[] {

@@ -33,6 +33,8 @@ import { TRAITORS } from './schedules/traitors.js';
 export type Need =
   /** One node leads. */
   | 'leader'
+  /** One node leads, and the others can go on without it. */
+  | 'successor'
   /** The nodes are simulated and built in, so that a hunt makes thousands of runs. */
   | 'many-runs'
   /** The nodes are a user's program, and their timing is measured. */
@@ -91,13 +93,13 @@ export const FAMILIES: readonly Family[] = [
   { name: 'outages',            weight: 20,  needs: ['promised-service'],      schedules: OUTAGES,          isAlone: true },
   { name: 'held changes',       weight: 16,  needs: ['leader'],                schedules: HELD_CHANGES,     isAlone: true },
   { name: 'timed elections',    weight: 1.5, needs: ['leader', 'many-runs'],   schedules: elections,        isAlone: true },
-  { name: 'setbacks',           weight: 70,  needs: ['leader', 'program'],     schedules: SETBACKS,         isAlone: true },
-  { name: 'changed laggards',   weight: 40,  needs: ['leader', 'program'],     schedules: CHANGED_LAGGARDS, isAlone: true },
+  { name: 'setbacks',           weight: 70,  needs: ['successor', 'program'],  schedules: SETBACKS,         isAlone: true },
+  { name: 'changed laggards',   weight: 40,  needs: ['successor', 'program'],  schedules: CHANGED_LAGGARDS, isAlone: true },
   { name: 'joins',              weight: 40,  needs: ['leader', 'program'],     schedules: JOINS,            isAlone: true },
   { name: 'slow changes',       weight: 50,  needs: ['leader', 'program'],     schedules: SLOW_CHANGES,     isAlone: true },
-  { name: 'recalled members',   weight: 40,  needs: ['leader', 'program'],     schedules: RECALLED_MEMBERS, isAlone: true },
-  { name: 'failed writes',      weight: 50,  needs: ['leader', 'program'],     schedules: FAILED_WRITES,    isAlone: true },
-  { name: 'takeovers',          weight: 50,  needs: ['leader', 'program'],     schedules: TAKEOVERS,        isAlone: true },
+  { name: 'recalled members',   weight: 40,  needs: ['successor', 'program'],  schedules: RECALLED_MEMBERS, isAlone: true },
+  { name: 'failed writes',      weight: 50,  needs: ['successor', 'program'],  schedules: FAILED_WRITES,    isAlone: true },
+  { name: 'takeovers',          weight: 50,  needs: ['successor', 'program'],  schedules: TAKEOVERS,        isAlone: true },
   { name: 'contested terms',    weight: 14,  needs: ['leader', 'program'],     schedules: CONTESTED_TERMS,  isAlone: true },
   { name: 'only terms',         weight: 150, needs: ['leader', 'no-disk'],     schedules: CONTESTED_TERMS,  isAlone: true },
   { name: 'lost votes',         weight: 36,  needs: ['leader', 'messages'],    schedules: LOST_VOTES,       isAlone: true },

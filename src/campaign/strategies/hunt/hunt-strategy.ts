@@ -56,7 +56,10 @@ const SHARES = 8;
 export function paceOf({ traits, hasGuests }: Target, shards: number): Pace {
   const shares = Math.max(SHARES, shards);
   if (!traits.replayable) return UNREPEATABLE;
-  return hasGuests ? { ...GUESTS, shares } : { ...REPLAYABLE, shares, lanes: shares };
+  // The turns of other shards count as ahead too, and each shard should keep its threads busy.
+  return hasGuests
+    ? { ...GUESTS, shares, ahead: Math.max(GUESTS.ahead, SHARES * shards) }
+    : { ...REPLAYABLE, shares, lanes: shares };
 }
 
 /**

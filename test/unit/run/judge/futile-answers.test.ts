@@ -14,15 +14,20 @@ interface Exchange {
   /** The time between two answers of n2. */
   readonly gapUs?: number;
   readonly commitIndexAt?: (timeUs: number) => number;
-  readonly answerAt?: (timeUs: number) => object;
+  readonly requestAt?: (timeUs: number) => object;
+  readonly silentFromUs?: number;
   readonly hasOperations?: boolean;
   readonly fault?: Fault;
+  readonly catchUpMs?: number;
 }
 
 /** The summary of the livelock, if n2 answers n1 like this for 15 s while the others are at commit index 900. */
 function judged(exchange: Exchange): string | undefined {
-  const { gapUs = 5000, commitIndexAt = () => 7, answerAt = () => ({ type: 'refusal' }), fault } = exchange;
-  const { liveness } = livenessOf(plan, false);
+  const { gapUs = 5000, commitIndexAt = () => 7, requestAt = () => ({ type: 'offer' }), fault } = exchange;
+  const { liveness } = livenessOf(
+    { ...plan, system: { ...plan.system, catchUpMs: () => exchange.catchUpMs ?? 10_000 } },
+    false,
+  );
   const watch = new LivelockWatch(options, liveness, () => {});
   const observe = (event: RunEvent) => {
     liveness.observe(event);
@@ -32,15 +37,17 @@ function judged(exchange: Exchange): string | undefined {
   if (fault) observe({ kind: 'fault', timeUs: 0, id: 1, nemesis: 'any', phase: 'inject', fault, probe });
   for (let timeUs = 0; timeUs < 15e6; timeUs += gapUs) {
     for (const [node, commitIndex] of Object.entries({ n1: 900, n2: commitIndexAt(timeUs) }))
-      observe({ kind: 'status', timeUs, node, status: { up: true, commitIndex } });
+      if (timeUs < (exchange.silentFromUs ?? 15e6))
+        observe({ kind: 'status', timeUs, node, status: { up: true, commitIndex } });
     if (exchange.hasOperations) observe({ kind: 'invoke', timeUs, process: 0, f: 'read' });
-    watch.onSend(timeUs, { from: 'n2', to: 'n1' }, answerAt(timeUs));
+    watch.onSend(timeUs, { from: 'n1', to: 'n2' }, requestAt(timeUs));
+    watch.onSend(timeUs, { from: 'n2', to: 'n1' }, { type: 'answer' });
   }
   return watch.check?.summary;
 }
 
 it('a node that stays behind and gives one answer as fast as it can is in a livelock, also while a minority is down', () => {
-  const told = 'n2 stayed behind at commit index 7 for 10.00 s, and sent n1 the same message 2,001 times.';
+  const told = 'n2 stayed behind at commit index 7 for 10.00 s, and sent n1 the same message 2,000 times.';
   expect(judged({})).toBe(told);
   expect(judged({ fault: { kind: 'kill', nodes: ['n3'] } })).toBe(told);
 });
@@ -54,7 +61,9 @@ it('while members change, only a loop that never waits is one', () => {
 it.each<[string, Exchange]>([
   ['has caught up', { commitIndexAt: () => 900 }],
   ['advances slowly', { commitIndexAt: (timeUs) => Math.floor(timeUs / 6e6) }],
-  ['receives a snapshot in many parts', { answerAt: (offset) => ({ type: 'part_ok', offset }) }],
+  ['receives a snapshot in many parts', { requestAt: (offset) => ({ type: 'part', offset }) }],
+  ['is no longer asked for its status', { silentFromUs: 4e6 }],
+  ['may take longer to catch up', { catchUpMs: 20_000 }],
   ['answers heartbeats', { gapUs: 25_000 }],
   ['is asked once for each operation', { hasOperations: true }],
   ['has a slow disk', { fault: { kind: 'disk-slow', nodes: ['n2'], byMs: 100 } }],

@@ -16,7 +16,7 @@ it.each([
   [2, stored('membership:after=calm'), 'which node a sequence removes'],
   [2, stored('kill', { facts: { systemCalls: '1' } }), 'files without a name'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
-  [3, stored('membership,pause:after=calm,until=served'), 'until=served'],
+  [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
   [3, stored('kill', { ...OF_GUEST, checks: [{ checker: 'catch-up', verdict: 'invalid' }] }), 'a stuck cluster'],
 ])('a replay of revision %i names the one correction that concerns its run (%#)', (revision, run, what) => {
   expect(correctedSince(revision, run)).toEqual([expect.stringContaining(what)]);
