@@ -238,6 +238,7 @@ class SteadyServiceChecker implements ProgressRule {
           if (isServed) this.observeAnswer(service, event.timeUs);
           else this.observeUnserved(service, event);
         }
+        if (event.kind === 'ok' && this.period) this.observeSuccess(this.period, event.timeUs);
         break;
       }
       default:
@@ -289,7 +290,7 @@ class SteadyServiceChecker implements ProgressRule {
       return `Outages were not judged: that requires ${formatDuration(this.settlesUs + this.outageUs)} in which no fault changes${machine ? ' and nothing stalls' : ''}, and the longest such period was ${formatDuration(longestUs)}.${kept}`;
     }
     const wasServed = judged.some(({ period }) => period.servedUs > period.fromUs);
-    return wasServed ? undefined : 'Not judged: no operation ended while a healthy majority was undisturbed.';
+    return wasServed ? undefined : 'Not judged: no operation succeeded while a healthy majority was undisturbed.';
   }
 
   private whatHeld(): string {
@@ -433,9 +434,13 @@ class SteadyServiceChecker implements ProgressRule {
     if (!period) return;
     period.countsOutages = true;
     period.served?.add(service);
+    this.endWait(period, service, timeUs);
+  }
+
+  /** Only a success shows a working leader. Nodes without one may refuse every request at once. */
+  private observeSuccess(period: CalmPeriod, timeUs: Micros): void {
     if (timeUs - period.servedUs > this.electionUs / 4) period.servedFromUs = timeUs;
     period.servedUs = timeUs;
-    this.endWait(period, service, timeUs);
   }
 
   private endWait(period: CalmPeriod, service: Service, untilUs: Micros): void {

@@ -71,6 +71,15 @@ it('a leader that serves clients may not be replaced while a minority is paused'
   );
 });
 
+it('an election after several split votes is not needless, however fast the candidates refuse', async () => {
+  const refused = served(1000, 4000).map((event) =>
+    event.kind === 'ok' ? { ...event, kind: 'fail', node: 'n1' } : event,
+  );
+  const load = [...served(0, 1000), ...(refused as RunEvent[]), ...served(4000, 30_000)];
+  const result = await judge(...RUN, fault(900, 1000, 'inject', PAUSE), ...load, leads(3950, 'n2', 5));
+  expect(result.verdict).toBe('valid');
+});
+
 it.each<[string, Fault]>([
   ['a majority is paused', { kind: 'pause', nodes: ['n2', 'n3'] }],
   ['messages are lost', { kind: 'loss', links: [{ from: 'n1', to: 'n3' }], probability: 0.5 }],
