@@ -15,7 +15,7 @@ import (
 // compressed. So only a transfer pays for a large snapshot.
 type snapshotStore struct {
 	raft.SnapshotStore
-	// covered is the highest index of any snapshot that the library has begun or opened.
+	// covered is the highest index of any snapshot that the library has completed or opened.
 	covered atomic.Uint64
 }
 
@@ -33,12 +33,11 @@ func (s *snapshotStore) cover(index uint64) {
 }
 
 func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, transport raft.Transport) (raft.SnapshotSink, error) {
-	s.cover(index)
 	sink, err := s.SnapshotStore.Create(version, index, term, members, membersIndex, transport)
 	if err != nil {
 		return nil, err
 	}
-	return unpaddingSink{sink}, nil
+	return &snapshotSink{SnapshotSink: sink, store: s, index: index}, nil
 }
 
 var padding = sync.OnceValue(func() []byte { return make([]byte, options.SnapshotPadding) })
@@ -56,13 +55,26 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	}{io.MultiReader(file, bytes.NewReader(padding())), file}, nil
 }
 
-type unpaddingSink struct{ raft.SnapshotSink }
+// snapshotSink drops the padding, and tells its store when the snapshot is complete.
+type snapshotSink struct {
+	raft.SnapshotSink
+	store *snapshotStore
+	index uint64
+}
 
-func (s unpaddingSink) Write(data []byte) (int, error) {
+func (s *snapshotSink) Write(data []byte) (int, error) {
 	// The state is JSON, which has no zero byte.
 	state, _, _ := bytes.Cut(data, []byte{0})
 	if written, err := s.SnapshotSink.Write(state); err != nil {
 		return written, err
 	}
 	return len(data), nil
+}
+
+func (s *snapshotSink) Close() error {
+	err := s.SnapshotSink.Close()
+	if err == nil {
+		s.store.cover(s.index)
+	}
+	return err
 }
