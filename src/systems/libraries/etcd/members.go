@@ -115,8 +115,8 @@ func contextOf(change raftpb.ConfChangeV2) (requestID uint64, name string) {
 	return context.Number(), string(context.Bytes())
 }
 
-// requireRecentVoters ends the process if this server leads with voters that lack two changes of its own log. Its
-// majorities then need not overlap with those of other servers (Raft thesis §4.1). The messages do not show that.
+// requireRecentVoters ends the process if this server leads while its own log has unapplied changes of two different
+// voters. Its majorities then need not overlap with those of other servers (Raft thesis §4.1). The messages do not show that.
 func (r *replica) requireRecentVoters() {
 	// Until the leader's term is on the disk, the stored log may still have entries that the library has replaced.
 	if len(r.storage.changes) < 2 || !r.leads() || r.raft.BasicStatus().Term != r.storage.state.Term {
@@ -129,7 +129,7 @@ func (r *replica) requireRecentVoters() {
 		case !changesVoters || entry.Index <= r.applied:
 		case first == nil:
 			first = &change
-		case first.place != change.place, first.name == "remove" && change.name == "promote":
+		case first.concernsAnotherServerThan(change):
 			panic(fmt.Sprintf("the leader uses outdated voters: it has applied neither of their changes at %d and %d", first.index, change.index))
 		}
 	}
@@ -138,6 +138,12 @@ func (r *replica) requireRecentVoters() {
 type voterChange struct {
 	name         string
 	place, index uint64
+}
+
+// concernsAnotherServerThan tells apart what can break the overlap. However often one server is changed, as by a repeated
+// request, the voters differ by that server alone. But a server that is promoted in the place of a removed one is a new one.
+func (c voterChange) concernsAnotherServerThan(later voterChange) bool {
+	return c.place != later.place || c.name == "remove" && later.name == "promote"
 }
 
 func voterChangeOf(entry raftpb.Entry) (voterChange, bool) {
