@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"time"
 
 	"assay/node"
@@ -86,6 +87,9 @@ func (r *replica) restore(snapshot raftpb.Snapshot) {
 }
 
 func (r *replica) apply(entry raftpb.Entry) {
+	if entry.Index != r.applied+1 {
+		panic(fmt.Sprintf("entries are applied out of order: entry %d comes after entry %d", entry.Index, r.applied))
+	}
 	r.applied = entry.Index
 	if entry.Type != raftpb.EntryNormal {
 		r.applyChange(entry)

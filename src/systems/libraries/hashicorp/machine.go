@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"sync"
 	"time"
@@ -13,7 +14,19 @@ import (
 // machine is the library's FSM. Reads come from other goroutines.
 type machine struct {
 	sync.Mutex
-	store node.Store
+	state
+	logs *storage
+}
+
+// state is what a snapshot holds.
+type state struct {
+	Store node.Store
+	// Applied is the index of the last command.
+	Applied uint64
+}
+
+func newMachine(logs *storage) *machine {
+	return &machine{state: state{Store: node.Store{}}, logs: logs}
 }
 
 // copyTime is how long it takes to copy the state. In the simulator, nothing could happen meanwhile without a sleep.
@@ -33,30 +46,45 @@ func (m *machine) asChosen() raft.FSM {
 func (m *machine) execute(command node.Message) node.Result {
 	m.Lock()
 	defer m.Unlock()
-	return m.store.Apply(command)
+	return m.Store.Apply(command)
+}
+
+// applyInOrder ends the process if the state already has this command or a later one. Otherwise the damage would show only
+// if this server became the leader while clients still used the key.
+func (m *machine) applyInOrder(log *raft.Log) node.Result {
+	m.Lock()
+	defer m.Unlock()
+	if log.Index <= m.Applied {
+		panic(fmt.Sprintf("entries are applied out of order: entry %d comes after entry %d", log.Index, m.Applied))
+	}
+	m.Applied = log.Index
+	m.logs.applied.Store(log.Index)
+	return m.Store.Apply(node.Parse(log.Data))
 }
 
 func (m *machine) Apply(log *raft.Log) any {
 	time.Sleep(node.ApplyDelay())
-	return m.execute(node.Parse(log.Data))
+	return m.applyInOrder(log)
 }
 
 func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	time.Sleep(copyTime + node.ApplyDelay())
 	m.Lock()
 	defer m.Unlock()
-	return snapshot(m.store.Snapshot()), nil
+	data, err := json.Marshal(m.state)
+	return snapshot(data), err
 }
 
 func (m *machine) Restore(source io.ReadCloser) error {
 	time.Sleep(copyTime + node.ApplyDelay())
-	var state json.RawMessage
-	if err := json.NewDecoder(source).Decode(&state); err != nil {
+	var restored state
+	if err := json.NewDecoder(source).Decode(&restored); err != nil {
 		return err
 	}
 	m.Lock()
 	defer m.Unlock()
-	return m.store.Restore(state)
+	m.state = restored
+	return nil
 }
 
 type batchingMachine struct{ *machine }
@@ -66,7 +94,7 @@ func (m batchingMachine) ApplyBatch(logs []*raft.Log) []any {
 	results := make([]any, len(logs))
 	for i, log := range logs {
 		if log.Type == raft.LogCommand {
-			results[i] = m.execute(node.Parse(log.Data))
+			results[i] = m.applyInOrder(log)
 		}
 	}
 	return results

@@ -93,7 +93,7 @@ func configOf(id string) *raft.Config {
 }
 
 func (r *replica) startServer(committedBefore uint64) {
-	s := &server{logs: r.logs, machine: &machine{store: node.Store{}}, committedBefore: committedBefore}
+	s := &server{logs: r.logs, machine: newMachine(r.logs), committedBefore: committedBefore}
 	var transport raft.Transport = r.transport
 	if options.Transport == "tcp" {
 		transport = newTCPTransport(r.address)

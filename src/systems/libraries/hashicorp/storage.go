@@ -22,6 +22,8 @@ type storage struct {
 	// The commit index that the next StoreLogs stores, and the one that the last has stored.
 	staged    atomic.Uint64
 	committed uint64
+	// applied is the index of the last command that the state machine has got.
+	applied atomic.Uint64
 }
 
 // The kinds of records.
@@ -165,7 +167,16 @@ func (s *storage) GetCommitIndex() (uint64, error) {
 }
 
 func (s *storage) DeleteRange(from, to uint64) error {
+	s.requireDispensable(from, to)
 	return s.write(node.Record{deleteRange}.WithNumber(from).WithNumber(to))
+}
+
+// requireDispensable ends the process if the range has an applied entry that no snapshot covers. Otherwise the loss would
+// show only if the other copies failed before the leader sent it again.
+func (s *storage) requireDispensable(from, to uint64) {
+	if last := min(to, s.applied.Load()); last >= from && last > s.snapshots.covered.Load() {
+		panic(fmt.Sprintf("the log loses a committed entry: entry %d is deleted, but it is applied and in no snapshot", last))
+	}
 }
 
 func (s *storage) Set(key, value []byte) error {
