@@ -101,7 +101,7 @@ export const FAMILIES: readonly Family[] = [
   { name: 'failed writes',      weight: 50,  needs: ['successor', 'program'],  schedules: FAILED_WRITES,    isAlone: true },
   { name: 'takeovers',          weight: 50,  needs: ['successor', 'program'],  schedules: TAKEOVERS,        isAlone: true },
   { name: 'contested terms',    weight: 14,  needs: ['leader', 'program'],     schedules: CONTESTED_TERMS,  isAlone: true },
-  { name: 'only terms',         weight: 150, needs: ['leader', 'no-disk'],     schedules: CONTESTED_TERMS,  isAlone: true },
+  { name: 'only terms',         weight: 215, needs: ['leader', 'no-disk'],     schedules: CONTESTED_TERMS,  isAlone: true },
   { name: 'lost votes',         weight: 36,  needs: ['leader', 'messages'],    schedules: LOST_VOTES,       isAlone: true },
   { name: 'sequences',          weight: 100, needs: ['servers'],               schedules: sequences,        isAlone: true },
   { name: 'traitors',           weight: 280, needs: ['traitors'],              schedules: TRAITORS,         isAlone: true },
