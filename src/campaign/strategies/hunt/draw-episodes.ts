@@ -45,10 +45,10 @@ const SPARSE_KEYS = { keys: '2', uses: '24' } as const;
 const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
 
 /**
- * A run has the families of its first episode, and one of these shares of the others. So no fault dominates or excuses all
- * runs, and some runs repeat one thing often enough to reach a deep state.
+ * This many `episodes` in a row have the families of the first of them, and one of the `shares` of the others. So no fault
+ * dominates or excuses all episodes, and some repeat one thing often enough to reach a deep state.
  */
-const OTHER_FAMILIES = [0, 0.2, 0.5] as const;
+const CHAPTER = { episodes: 5, shares: [0, 0.2, 0.5] } as const;
 
 interface Source {
   readonly families: readonly Family[];
@@ -67,13 +67,14 @@ export async function inEpisodes(first: Drawn, { families, drawEpisode, possible
   const fewKeys = withFewKeys(run, target.workloadOf(run), target.quarry.workload?.options);
   // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
   const isDense = !fewKeys || random.fork('dense').chance(DENSE.share);
-  const others = random.fork('other families').pick(OTHER_FAMILIES);
-  const among = families.filter(({ name }) => first.families.includes(name) || random.fork(name).chance(others));
+  let among = families;
   const episodes: Nemeses[] = [];
   const used = new Set<string>();
   for (let place = 0; place < DRAWN_EPISODES; place++) {
     const own = random.fork(`episode ${place + 1}`);
-    const drawn = place === 0 ? first : await drawEpisode(among, own);
+    const beginsChapter = place % CHAPTER.episodes === 0;
+    const drawn = place === 0 ? first : await drawEpisode(beginsChapter ? families : among, own);
+    if (beginsChapter) among = familiesAfter(drawn, families, place === 0 ? random : own);
     const { nemeses, timeLimitMs } = withRoomForFaults({ ...drawn.run, nodes: run.nodes });
     const isLong = isDense && place % DENSE.longEvery === 1;
     const lengthMs = Math.min(
@@ -96,6 +97,11 @@ export async function inEpisodes(first: Drawn, { families, drawEpisode, possible
   };
   const withoutFaults = longEnough({ ...run, ...load, nemeses: [] }, target.catalogue);
   return { run: await withEpisodes(withoutFaults, episodes, possible), families: [...used] };
+}
+
+function familiesAfter(first: Drawn, families: readonly Family[], random: Random): readonly Family[] {
+  const share = random.fork('other families').pick(CHAPTER.shares);
+  return families.filter(({ name }) => first.families.includes(name) || random.fork(name).chance(share));
 }
 
 /** Whether a run has what an episode wishes for, as far as any run of the target can have that. */

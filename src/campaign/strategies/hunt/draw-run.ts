@@ -196,7 +196,7 @@ function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Omi
     successor: hasLeader && nodes >= 3,
     'many-runs': target.traits.virtualTime && !adapts,
     program: adapts,
-    'no-disk': adapts && !hasDisk,
+    'no-disk': adapts && !hasDisk && !target.quarry.episodes,
     messages: hasDisk && nodeTraitsOf(system).program !== undefined,
     servers: scale.highestRate !== undefined,
     'no-traces': target.isBlind,

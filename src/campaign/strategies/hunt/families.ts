@@ -39,7 +39,7 @@ export type Need =
   | 'many-runs'
   /** The nodes are a user's program, and their timing is measured. */
   | 'program'
-  /** Such a program loses nothing in a power failure, or cannot be given one. */
+  /** Such a program is no server, and loses nothing in a power failure or cannot be given one. */
   | 'no-disk'
   /** Such a program is asked through messages that Assay reads. */
   | 'messages'

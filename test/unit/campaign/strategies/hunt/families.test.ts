@@ -71,9 +71,10 @@ describe('the table of families', () => {
 });
 
 describe('the runs of a server', () => {
-  it('have only the episodes that their cluster suits', async () => {
+  it('change their families as they go on, and have only the episodes that their cluster suits', async () => {
     const drawer = new RunDrawer({ ...RAFT, episodes: true }, catalogue);
     const drawn = await Promise.all(Array.from({ length: 12 }, (_, seed) => drawer.drawNamed(seed)));
+    expect(Math.min(...drawn.map(({ families }) => families.length))).toBeGreaterThan(5);
     const withMeetings = drawn.filter(({ families }) => families.includes('meetings'));
     expect(withMeetings.length).toBeGreaterThan(1);
     for (const { run } of withMeetings) expect(Number(run.systemOptions.snapshotEntries)).toBeLessThanOrEqual(16);
