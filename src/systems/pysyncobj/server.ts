@@ -89,8 +89,9 @@ def sit_out_election():
 def change_members(change, node):
     """Returns why the change is not known to be committed, or None."""
     is_wanted = change != 'remove'
-    # The addition of a second member cannot be committed before that member runs.
-    if change == 'add' and members() == sorted([own, node]): return None
+    # The addition of a second member cannot be committed before that member runs, and the leader may step down meanwhile.
+    awaits_second = lambda: change == 'add' and members() == sorted([own, node])
+    if awaits_second(): return None
     # The library wants one change at a time. A committed read shows that all earlier ones have ended.
     registers.execute('read', None, None, sync=True, timeout=CHANGE_TIMEOUT)
     if not raft._isLeader(): return 'it does not lead'
@@ -101,7 +102,7 @@ def change_members(change, node):
     errors, ended = [], threading.Event()
     call = raft.addNodeToCluster if is_wanted else raft.removeNodeFromCluster
     call(address(node), callback=lambda _, error: (errors.append(error), ended.set()))
-    if not ended.wait(CHANGE_TIMEOUT): return 'the change is not committed yet'
+    if not ended.wait(CHANGE_TIMEOUT): return None if awaits_second() else 'the change is not committed yet'
     return None if errors == [FAIL_REASON.SUCCESS] else 'error %s' % errors[0]
 
 def status():
