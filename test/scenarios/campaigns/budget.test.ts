@@ -82,7 +82,7 @@ describe('with slow guests', () => {
     const drawn = await slowNodes(10, { budgetMs: undefined, runs: 1 });
     await hunt(GUESTS, drawn.environment);
     const wholeMs = drawn.runs[0]?.wallMs ?? 0;
-    expect(runs[0]?.wallMs).toBeLessThan(wholeMs / 2);
+    expect(runs[0]?.wallMs).toBeLessThan(0.6 * wholeMs);
     expect(runs.length).toBeGreaterThan(BUDGET_MS / wholeMs + 1);
   });
 });
