@@ -46,8 +46,11 @@ describe.skipIf(await lacksDocker())('a real server', () => {
       const change = ['--nemesis', 'membership:change=leader,interval=2s,duration=2s,rounds=1'];
       const options = ['--snapshot-entries', '4', '--snapshot-part-bytes', '64', '--read-only-nodes'];
       const load = ['--time-limit', '7s', '--rate', '10'];
-      const { verdict, narrative, checks } = await runInSimulator(['pysyncobj', ...change, ...options, ...load]);
-      expect(verdict, narrative.join(' ')).toBe('valid');
+      const { narrative, checks } = await runInSimulator(['pysyncobj', ...change, ...options, ...load]);
+      // Debian's release takes its commit index from any request, also from a late one (bakwc/PySyncObj 166).
+      const doubts = checks.filter(({ verdict }) => verdict !== 'valid');
+      const rules = doubts.map(({ anomalies }) => [...new Set(anomalies.map(({ kind }) => kind))]);
+      expect(rules, narrative.join(' ')).toEqual([['CommitMonotonic']]);
       expect(checks.find(({ checker }) => checker === 'membership')?.summary).toContain('carried out 2 changes');
     },
   );
