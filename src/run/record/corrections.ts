@@ -1,3 +1,4 @@
+import { CRASHES } from '../../checkers/crashes.js';
 import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 
@@ -60,6 +61,13 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ facts, checks }) =>
       facts.programHash !== undefined &&
       checks.some(({ checker, verdict }) => verdict === 'invalid' && LIVENESS_CHECKS.includes(checker)),
+  },
+  {
+    revision: 4,
+    what: 'the record of an empty server that refuses to join',
+    affects: ({ counts, checks }) =>
+      'remove-member' in counts.faults &&
+      checks.some(({ checker, verdict }) => checker === CRASHES && verdict === 'invalid'),
   },
   {
     revision: 4,
