@@ -64,9 +64,9 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 4,
-    what: 'the record of an empty server that refuses to join',
+    what: 'the record of a server that refuses to join, or stops after a failed write',
     affects: ({ counts, checks }) =>
-      'remove-member' in counts.faults &&
+      ('remove-member' in counts.faults || 'disk-error' in counts.faults) &&
       checks.some(({ checker, verdict }) => checker === CRASHES && verdict === 'invalid'),
   },
   {

@@ -16,13 +16,18 @@ const BAD_MEMORY = /SIGSEGV|SIGBUS|nil pointer dereference|out of bounds memory/
  *
  * @param lastWords the line in which it said why it ends, if any
  * @param afterUs the time since the call failed
+ * @param log its last lines
  */
 export function isChosenStop(
   { cause, reason = '' }: Pick<CrashEvent, 'cause' | 'reason'>,
   lastWords: string,
   afterUs: Micros,
+  log: readonly string[],
 ): boolean {
   if (BAD_MEMORY.test(reason)) return false;
   if (afterUs <= AT_ONCE_US || NAMES_DISK_ERROR.test(lastWords)) return true;
+  // A Go program often logs a message with its error, and then panics with the message alone.
+  const [, message] = /^panic: (.+)/.exec(reason) ?? [];
+  if (message && log.some((line) => line.includes(message) && NAMES_DISK_ERROR.test(line))) return true;
   return (cause === 'exit' || cause === 'never-ready') && reason === '' && afterUs <= SHUTDOWN_US;
 }

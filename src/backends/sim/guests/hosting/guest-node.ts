@@ -287,7 +287,7 @@ export class GuestNode extends SimNode {
     const gaveUp =
       failingCall?.hit &&
       failingCall.incarnation === incarnation &&
-      isChosenStop(crash, causeOf(crash, lastWords), world.nowUs - failingCall.hit.timeUs);
+      isChosenStop(crash, causeOf(crash, lastWords), world.nowUs - failingCall.hit.timeUs, lastWords);
     if (gaveUp) failingCall.hasStoppedNode = true;
     // Only note the exit if the node's disk has failed or it has been removed from the cluster: a correct node may stop
     // then. A failed assertion is no way to leave.
