@@ -12,6 +12,9 @@ import type { ProgressRule } from './progress-rule.js';
  */
 export const LEAST_PATIENCE_MS = 30_000;
 
+/** The rule of `catch-up` and `healed-majority` that a node breaks if it does not catch up. */
+export const LEFT_BEHIND = 'left-behind';
+
 /** If no status arrives for this long, the harness has stopped polling. */
 const SILENCE_US = 10_000_000;
 
@@ -210,7 +213,7 @@ export class CatchUp implements ProgressRule {
     const traitors = [...this.health.traitors].sort();
     const healed = `all ${traitors.length > 0 ? 'other faults' : 'faults'} were healed`;
     return {
-      kind: 'left-behind',
+      kind: LEFT_BEHIND,
       title: `${node} stayed at commit index ${standing.commitIndex} ${traitors.length > 0 ? `with ${enumerated(traitors)} as ${traitors.length > 1 ? 'traitors' : 'a traitor'} and ` : ''}after ${healed}, although ${others} had reached ${goal.commitIndex}`,
       story: [
         `${showTime(standing.sinceUs)}: ${node} reported commit index ${standing.commitIndex}.`,

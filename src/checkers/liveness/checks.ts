@@ -4,9 +4,6 @@ import { AT_REST, SERVICE_CHECKS } from './rest/results.js';
 
 export const LIVELOCK = 'livelock';
 
-/** The rule of `catch-up` and `healed-majority` that a node breaks if it does not catch up. */
-export const LEFT_BEHIND = 'left-behind';
-
 /** The checks that can prove during the load that the cluster is stuck. */
 export const STANDSTILL_CHECKS: readonly string[] = [HEALED_MAJORITY, MEMBERSHIP];
 

@@ -4,7 +4,7 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { type Service, serviceOf } from './availability.js';
-import { LEAST_PATIENCE_MS } from './catch-up.js';
+import { LEAST_PATIENCE_MS, LEFT_BEHIND } from './catch-up.js';
 import type { Health } from './health.js';
 import { SNAPSHOT_US_PER_ENTRY } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
@@ -236,7 +236,7 @@ export class HealedMajority implements ProgressRule {
     const standing = index < 0 ? 'reported no commit index' : `stayed at commit index ${index}`;
     const said = `${node} ${standing} for ${formatDuration(nowUs - progressUs)}`;
     const title = `${said}, although it was healed, and the others had reached ${goal} and served updates`;
-    return anomalyOf('left-behind', title, said, [node], period, nowUs);
+    return anomalyOf(LEFT_BEHIND, title, said, [node], period, nowUs);
   }
 }
 

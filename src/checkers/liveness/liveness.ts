@@ -7,7 +7,7 @@ import { enumerated } from '../../core/kernel/count.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { AVAILABILITY, Availability } from './availability.js';
-import { CatchUp } from './catch-up.js';
+import { CatchUp, LEFT_BEHIND } from './catch-up.js';
 import { excusedByLag } from './excuses.js';
 import { HEALED_MAJORITY, HealedMajority } from './healed-majority.js';
 import { Health } from './health.js';
@@ -256,7 +256,7 @@ export class Liveness {
     const { lateCatchUp: rule, lastPhase } = this;
     if (!rule?.applies) return [];
     const result = rule.conclude();
-    const isProven = lastPhase?.convergence.failure?.rule === 'left-behind';
+    const isProven = lastPhase?.convergence.failure?.rule === LEFT_BEHIND;
     if (isProven || (result.verdict === 'valid' && lastPhase?.settled)) return [result];
     const summary = 'Not judged: the run never reached the point of waiting for its nodes while updates succeeded.';
     return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [] }];

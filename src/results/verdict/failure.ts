@@ -1,4 +1,4 @@
-import { LEFT_BEHIND } from '../../checkers/liveness/checks.js';
+import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { Failure } from '../store/schedule.js';
 import { type Finding, findingsOf } from './findings.js';

@@ -1,6 +1,6 @@
 import { distance } from 'fastest-levenshtein';
 import { CRASHES } from '../../checkers/crashes.js';
-import { LEFT_BEHIND } from '../../checkers/liveness/checks.js';
+import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { Verdict } from '../../core/contracts/checker.js';

@@ -8,7 +8,7 @@ import type { Link } from '../../core/ports/faults.js';
 /** Neither heartbeats nor clients' operations cause so many equal answers, so each must provoke the next request. */
 const LEAST = { repeats: 400, perElection: 50, perOperation: 5 } as const;
 
-/** While members change, a node may be behind by right, and may poll. So only a loop that never waits counts then. */
+/** While members change, a removed node may lag and poll. So only a loop without any pause counts then. */
 const WHILE_CHANGING_PER_SECOND = 500;
 
 /** Without a status for this long, nobody knows whether a node is still behind. */
@@ -25,7 +25,7 @@ interface Lag {
   /** What the node was sent, and whether some of that was new since it last sent something itself. */
   readonly heard: Set<string>;
   hasHeardNews: boolean;
-  /** How often it has answered nothing new, by receiver and content. */
+  /** How often it has sent each answer to a repeated request, by receiver and content. */
   readonly repeats: Map<string, number>;
   operations: number;
 }

@@ -1,4 +1,5 @@
-import { LEFT_BEHIND, LIVELOCK } from '../../checkers/liveness/checks.js';
+import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
+import { LIVELOCK } from '../../checkers/liveness/checks.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
 import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';

@@ -204,7 +204,7 @@ function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Omi
     'no-traitors': !possible.supports('byzantine'),
     'promised-service': !adapts || (hasGuests && system.steadiness !== undefined),
   };
-  return { has: (need) => facts[need], possible, hasNoSuccessor: !facts.successor };
+  return { has: (need) => facts[need], possible };
 }
 
 function only(schedules: readonly DirectedSchedule[]): readonly Family[] {

@@ -66,7 +66,6 @@ export interface Family {
 export interface Cluster {
   readonly has: (need: Need) => boolean;
   readonly possible: PossibleRuns;
-  readonly hasNoSuccessor: boolean;
   /** Whether the cluster is as the schedule wishes it, or can still be made so. */
   readonly suits: (schedule: DirectedSchedule) => boolean;
 }
@@ -121,8 +120,8 @@ function elections({ possible }: Cluster): DirectedSchedule[] {
   return timedElections(possible.target.smallCluster());
 }
 
-function sequences({ possible, hasNoSuccessor }: Cluster, random: Random): DirectedSchedule[] {
-  return someSequences({ kinds: possible.kinds, hasNoSuccessor }, possible.target.catalogue, random);
+function sequences({ possible, has }: Cluster, random: Random): DirectedSchedule[] {
+  return someSequences({ kinds: possible.kinds, hasNoSuccessor: !has('successor') }, possible.target.catalogue, random);
 }
 
 /** How many families a run combines. With all faults at once, a cluster would do too little to reach a deep state. */

@@ -34,7 +34,7 @@ interface Pace extends Horizon {
 
 const REPLAYABLE = { ahead: 64, varied: 0.5, mostErrors: Number.POSITIVE_INFINITY } as const;
 
-/** A hunt of guests makes only a few hundred runs, so it must learn soon, and from all of them. Fresh runs find more. */
+/** A hunt of guests makes only a few hundred runs, so it must learn soon, and from all of them. Few runs vary earlier ones. */
 const GUESTS = { ...REPLAYABLE, ahead: 24, lanes: 1, varied: 0.1 } as const;
 
 /**
