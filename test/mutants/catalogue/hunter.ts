@@ -5,6 +5,7 @@ import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import { notPerformed, type RunSummary } from '../../../src/campaign/run-summary.js';
 import { shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
+import { FAMILIES } from '../../../src/campaign/strategies/hunt/families.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
@@ -20,6 +21,8 @@ export interface Search extends Omit<Simulated, 'kind'> {
   /** The search gives up after this much CPU time, or after this many runs. */
   readonly budgetS: number;
   readonly mostRuns?: number;
+  /** The names of the families that the hunt leaves out. Default: none. */
+  readonly withoutFamilies?: readonly string[];
 }
 
 /** The first invalid run of a search. */
@@ -75,7 +78,7 @@ export class Hunter {
   }
 
   async search(
-    { system, options, seed, traces, budgetS, mostRuns = Number.MAX_SAFE_INTEGER }: Search,
+    { system, options, seed, traces, budgetS, mostRuns = Number.MAX_SAFE_INTEGER, withoutFamilies = [] }: Search,
     onRun?: (run: RunSummary, effort: Effort) => void,
   ): Promise<Effort> {
     await this.warmUp(system);
@@ -101,7 +104,9 @@ export class Hunter {
     };
     const pool = { width: () => 1, perform, async close() {} };
     const environment = { catalogue: this.catalogue, signal: stop.signal, pool, runs: mostRuns };
-    await withStore((store) => hunt({ system, systemOptions: options, seed, traces }, { ...environment, store }));
+    const families = FAMILIES.filter(({ name }) => !withoutFamilies.includes(name));
+    const quarry = { system, systemOptions: options, seed, traces };
+    await withStore((store) => hunt(quarry, { ...environment, store }, families));
     return effort;
   }
 

@@ -45,7 +45,7 @@ export class Journal {
 
   /** One entry for each seed. */
   of({ system, options }: Pick<Search, 'system' | 'options'>, traces: boolean): Entry[] {
-    return this.all().filter((entry) => keyOf(entry) === keyOf({ system, options, traces, seed: entry.seed }));
+    return this.all().filter((entry) => keyOf(entry) === keyOf({ ...entry, system, options, traces }));
   }
 
   ofServer(row: string): ServerEntry[] {
@@ -62,6 +62,6 @@ export class Journal {
   }
 }
 
-function keyOf({ system, options, traces, seed }: Omit<Search, 'budgetS'>): string {
-  return JSON.stringify([system, options, traces, seed]);
+function keyOf({ system, options, traces, seed, withoutFamilies = [] }: Omit<Search, 'budgetS'>): string {
+  return JSON.stringify([system, options, traces, seed, withoutFamilies]);
 }

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Command, Option } from 'commander';
+import { FAMILIES } from '../../../src/campaign/strategies/hunt/families.js';
 import { didYouMean } from '../../../src/core/kernel/did-you-mean.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { Hunter, type Search } from './hunter.js';
@@ -26,6 +27,7 @@ interface Flags {
   readonly budget?: number;
   readonly runs?: number;
   readonly traces: 'on' | 'off' | 'both';
+  readonly withoutFamilies?: string[];
   readonly journal?: string;
   readonly out: string;
 }
@@ -50,6 +52,11 @@ const program = new Command('npm run mutants --')
     new Option('--stories <which>', 'shrink one kill of each row; only: those of the journal, without hunts')
       .choices(PARTS)
       .default('on'),
+  )
+  .addOption(
+    new Option('--without-families <names...>', 'hunt without these families of faults').choices(
+      FAMILIES.map(({ name }) => name),
+    ),
   )
   .option('--journal <file>', 'keep each result in this file, and skip the hunts that it has')
   .option('--out <file>', 'where to write the tables', 'results/mutants.md')
@@ -85,12 +92,14 @@ function chosenTargets(): Target[] {
 
 function* searches(targets: readonly Target[]): Generator<[id: string, search: Search]> {
   const modes = { on: [true], off: [false], both: [true, false] }[flags.traces];
+  const { runs, withoutFamilies } = flags;
+  const limits = { ...(runs && { mostRuns: runs }), ...(withoutFamilies && { withoutFamilies }) };
   for (const seed of seeds) {
     for (const { id, system, options, difficulty } of targets) {
       // A correct system (no `difficulty`) always runs with traces, so that all checkers judge it.
       for (const traces of difficulty ? modes : [true]) {
         const budgetS = flags.budget ?? (traces && difficulty ? BUDGETS_S[difficulty] : LONGEST_S);
-        yield [id, { system, options, seed, traces, budgetS, ...(flags.runs && { mostRuns: flags.runs }) }];
+        yield [id, { system, options, seed, traces, budgetS, ...limits }];
       }
     }
   }

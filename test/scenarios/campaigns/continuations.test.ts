@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
-import { CONTINUATIONS } from '../../../src/campaign/strategies/hunt/continuations.js';
+import { CONTINUATIONS } from '../../../src/campaign/strategies/hunt/follow-ups/continuations.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';

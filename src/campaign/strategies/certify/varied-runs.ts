@@ -11,7 +11,7 @@ import { type Catalogue, originOf, traitsOf, withPlugins } from '../../../run/ca
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../hunt/draw-run.js';
-import { type MeasuringEnvironment, measureGuests } from '../hunt/measure-guests.js';
+import { type MeasuringEnvironment, measureGuests } from '../hunt/pace/measure-guests.js';
 import type { DirectedSchedule } from '../hunt/schedules/notation.js';
 import { rareSchedules } from '../hunt/schedules/rare.js';
 import type { CampaignStep } from './campaign-step.js';

@@ -1,23 +1,15 @@
 import { nodeTraitsOf } from '../../../core/contracts/node-traits.js';
-import { AssayError } from '../../../core/kernel/errors.js';
 import { Random } from '../../../core/kernel/random.js';
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
-import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
-import { planRun } from '../../../run/plan/plan-run.js';
-import { grants, inEpisodes } from './draw-episodes.js';
-import { exposed, exposingOutline, withSecondFault } from './exposure.js';
-import { type Cluster, type Drawn, drawSwarm, FAMILIES, type Family, type Need } from './families.js';
-import { firstRun } from './first-run.js';
-import { drawsTinyLimits, drawWorkload, freshRun, wishesOf } from './fresh-run.js';
-import { PossibleRuns } from './possible-runs.js';
-import { PURSUITS } from './schedules/contested.js';
+import { grants, inEpisodes } from './episodes/draw-episodes.js';
+import { type Cluster, FAMILIES, type Family, type Need, onlyFamily } from './families.js';
+import { exposed, exposingOutline } from './follow-ups/exposure.js';
+import { again, changed, type Drawn, drawsTinyLimits, drawWorkload, freshRun, wishesOf } from './fresh-run.js';
+import { type Drawing, PossibleRuns } from './possible-runs.js';
 import type { DirectedSchedule } from './schedules/notation.js';
+import { drawSwarm } from './swarm.js';
 import { type Quarry, Target } from './target.js';
-import { withRoomForFaults } from './telling-runs.js';
-
-/** After this many impossible draws, the system's options fall back to their defaults. */
-const MAX_DRAWINGS = 20;
 
 /** What is not left to chance in a fresh run. */
 interface Wanted {
@@ -25,21 +17,22 @@ interface Wanted {
   readonly hasDefaults?: boolean;
   /** The run of which this is a later episode. Its cluster is given. */
   readonly within?: Drawn;
-  /** Default: the table. */
+  /** Default: the drawer's. */
   readonly families?: readonly Family[];
   /** Where in the table the first family lies, from 0 to 1. */
   readonly first?: number | undefined;
 }
-
-/** One try at a run. The last one has the system's defaults, so that it is possible if any run is. */
-type Drawing = (random: Random, isLast: boolean) => Drawn | Promise<Drawn>;
 
 /** Draws the runs of a hunt. The same seed gives the same run whatever was drawn before, until the target is measured. */
 export class RunDrawer {
   readonly target: Target;
   private surveyed: Promise<PossibleRuns> | undefined;
 
-  constructor(quarry: Quarry, catalogue: Catalogue) {
+  constructor(
+    quarry: Quarry,
+    catalogue: Catalogue,
+    readonly families = FAMILIES,
+  ) {
     this.target = new Target(quarry, catalogue);
   }
 
@@ -49,12 +42,12 @@ export class RunDrawer {
   }
 
   /** @throws AssayError if no run is possible */
-  async draw(seed: number, families = FAMILIES): Promise<RunOptions> {
+  async draw(seed: number, families = this.families): Promise<RunOptions> {
     return (await this.drawNamed(seed, { families })).run;
   }
 
   /** Like {@link draw}, and names the families that it took. */
-  async drawNamed(seed: number, { families = FAMILIES, first }: Wanted = {}): Promise<Drawn> {
+  async drawNamed(seed: number, { families = this.families, first }: Wanted = {}): Promise<Drawn> {
     const drawn = await this.whole(seed, { families, first });
     if (!this.target.quarry.episodes) return drawn;
     const drawEpisode = (among: readonly Family[], random: Random) =>
@@ -70,82 +63,25 @@ export class RunDrawer {
   /** A run with this schedule. If that is impossible, a run with any other. */
   async drawWith(schedule: DirectedSchedule, seed: number): Promise<RunOptions> {
     const isPossible = await (await this.possible()).oneOf([schedule], new Random(seed));
-    return this.draw(seed, isPossible ? only([schedule]) : FAMILIES);
-  }
-
-  /**
-   * The first run of a hunt with episodes.
-   *
-   * @param seed chooses the episodes after those that measure. Undefined: the run has none.
-   */
-  async drawFirst(seed: number | undefined): Promise<RunOptions> {
-    return firstRun(await this.possible(), seed);
-  }
-
-  /** A run that cuts off one leader after another, to measure elections. `haste` speeds up everything in it. */
-  async drawMeasuring(seed: number, haste = 1): Promise<RunOptions> {
-    const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
-    const measuring = {
-      nemeses: [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }],
-      timeLimitMs: 20_000 / haste,
-      rate: 25 * haste,
-      // Enough clients that one is free even while all the others wait for the former leader.
-      concurrency: 135,
-      operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs / haste,
-    };
-    const drawing: Drawing = async (random) =>
-      changed(await this.fresh(random, { families: [], hasDefaults: true }), measuring);
-    // Only a partition shows how long an election takes, so this run has one even if the user excluded partitions.
-    return (await this.firstPossible(seed, drawing, [])).run;
+    return this.draw(seed, isPossible ? onlyFamily([schedule]) : this.families);
   }
 
   /** Changes up to two things in the options of an earlier run, and its seed. */
   async vary(earlier: RunOptions, seed: number): Promise<RunOptions> {
     // Another seed makes other runs of the same episodes.
     if (episodesIn(earlier) > 0) return { ...earlier, seed };
-    const varied = await this.firstTelling(seed, async (random, isLast) => {
+    const drawing: Drawing = async (random, isLast) => {
       if (isLast) return again(earlier);
       const { run: fresh } = await this.fresh(random.fork('fresh'), {});
       const changes = Array.from({ length: random.int(0, 2) }, () => random.pick(partsOf(fresh)));
       return again(Object.assign({ ...earlier }, ...changes));
-    });
-    return varied.run;
+    };
+    return (await (await this.possible()).firstTelling(seed, drawing)).run;
   }
 
-  /** Follows up a warning: keeps the run's size and network, and cuts off each leader before it can repair its mistake. */
-  async pursue(earlier: RunOptions, seed: number): Promise<RunOptions> {
-    const pursuit = await this.firstPossible(seed, async (random, isLast) => {
-      if (isLast) return again(earlier);
-      const fresh = await this.fresh(random, { families: only(PURSUITS) });
-      const network = earlier.nemeses.filter(({ name }) => name === 'packet');
-      if (network.length === 0 || random.fork('network').chance(0.5)) return fresh;
-      const cuts = fresh.run.nemeses.filter(({ name }) => name !== 'packet');
-      return changed(fresh, { nodes: earlier.nodes, nemeses: [...cuts, ...network] });
-    });
-    return pursuit.run;
-  }
-
-  /** Repeats an earlier run until the given order of messages occurs, and then injects a second fault. */
-  async aim(earlier: RunOptions, order: string, seed: number): Promise<RunOptions> {
-    const possible = await this.possible();
-    const drawing: Drawing = (random, isLast) =>
-      again(isLast ? earlier : withSecondFault(earlier, order, possible, random));
-    return { ...(await this.firstTelling(seed, drawing)).run, seed: earlier.seed };
-  }
-
-  private whole(seed: number, given: Wanted): Promise<Drawn> {
-    let wanted = given;
-    return this.firstTelling(seed, async (random, isLast) => {
-      const fresh = await this.fresh(random, isLast ? { hasDefaults: true } : wanted);
-      // If this run is impossible, its first family may be the reason.
-      wanted = { ...wanted, first: undefined };
-      if (isLast || !this.target.isBlind) return fresh;
-      return changed(fresh, exposed(fresh.run, await this.possible(), random.fork('exposure')));
-    });
-  }
-
-  private async fresh(random: Random, wanted: Wanted): Promise<Drawn> {
-    const { families = FAMILIES, first, hasDefaults = false, within } = wanted;
+  /** One try at a fresh run, which may be impossible. */
+  async fresh(random: Random, wanted: Wanted): Promise<Drawn> {
+    const { families = this.families, first, hasDefaults = false, within } = wanted;
     const { target } = this;
     const nodes = within?.run.nodes ?? random.fork('nodes').pick(target.sizes());
     const workload = drawWorkload(target, random.fork('workload'));
@@ -159,30 +95,16 @@ export class RunDrawer {
     return { run, families: names, hasTinyLimits };
   }
 
-  /** Like {@link firstPossible}, but also adjusts the run so that it yields enough evidence. */
-  private async firstTelling(seed: number, drawing: Drawing): Promise<Drawn> {
-    const drawn = await this.firstPossible(seed, async (random, isLast) => {
-      const tried = await drawing(random, isLast);
-      return changed(tried, withRoomForFaults(tried.run));
-    });
-    return this.target.traits.virtualTime
-      ? changed(drawn, await (await this.possible()).withEvidence(drawn.run))
-      : drawn;
-  }
-
-  /** Draws until the run is possible: options may exclude each other, and a system may refuse some of them. */
-  private async firstPossible(seed: number, drawing: Drawing, without?: readonly string[]): Promise<Drawn> {
+  private async whole(seed: number, given: Wanted): Promise<Drawn> {
     const possible = await this.possible();
-    for (let attempt = 1; ; attempt++) {
-      const drawn = await drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS);
-      const run = await possible.tolerable({ ...drawn.run, seed }, without);
-      if (run && (run.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return { ...drawn, run };
-      if (attempt === MAX_DRAWINGS) {
-        // Let `planRun` throw the reason why even a run with the defaults is impossible.
-        await planRun({ ...drawn.run, seed }, this.target.catalogue);
-        throw new AssayError('bad-option', `no run of ${this.target.system.name} is possible with these options`);
-      }
-    }
+    let wanted = given;
+    return possible.firstTelling(seed, async (random, isLast) => {
+      const fresh = await this.fresh(random, isLast ? { hasDefaults: true } : wanted);
+      // If this run is impossible, its first family may be the reason.
+      wanted = { ...wanted, first: undefined };
+      if (isLast || !this.target.isBlind) return fresh;
+      return changed(fresh, exposed(fresh.run, possible, random.fork('exposure')));
+    });
   }
 }
 
@@ -205,18 +127,6 @@ function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Omi
     'promised-service': !adapts || (hasGuests && system.steadiness !== undefined),
   };
   return { has: (need) => facts[need], possible };
-}
-
-function only(schedules: readonly DirectedSchedule[]): readonly Family[] {
-  return [{ name: 'given', weight: 1, needs: [], schedules }];
-}
-
-function again(run: RunOptions): Drawn {
-  return { run, families: [] };
-}
-
-function changed(drawn: Drawn, options: Partial<RunOptions>): Drawn {
-  return { ...drawn, run: { ...drawn.run, ...options } };
 }
 
 /** The groups of options that depend on each other, and so change together. */

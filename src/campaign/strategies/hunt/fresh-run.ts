@@ -41,6 +41,23 @@ const LONGEST_DELAY_MS = 10_000;
 /** An fsync blocks a guest, and one vote may take eight. With the references' delays, no election would finish. */
 const BLOCKING_SYNC_MS = [4, 16] as const;
 
+/** A run, and what it was drawn from. */
+export interface Drawn {
+  readonly run: RunOptions;
+  /** Empty if the run repeats the faults of another. */
+  readonly families: readonly string[];
+  /** Whether its system's limits are so small that a node soon needs a snapshot. */
+  readonly hasTinyLimits?: boolean | undefined;
+}
+
+export function again(run: RunOptions): Drawn {
+  return { run, families: [] };
+}
+
+export function changed(drawn: Drawn, options: Partial<RunOptions>): Drawn {
+  return { ...drawn, run: { ...drawn.run, ...options } };
+}
+
 /** The parts of a run that are chosen first. */
 export interface Outline {
   readonly nodes: number;

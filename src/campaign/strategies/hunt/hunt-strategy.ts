@@ -10,17 +10,19 @@ import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, type RunSummary, type Warned } from '../../run-summary.js';
 import type { Peek, Strategy, Turn } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
-import { CONTINUATIONS } from './continuations.js';
 import type { RunDrawer } from './draw-run.js';
-import { placeInTable } from './families.js';
+import { firstRun } from './episodes/first-run.js';
+import type { ServerPace } from './episodes/server-pace.js';
+import { tourOfWorkloads } from './episodes/workload-tour.js';
+import { CONTINUATIONS } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
 import { type Horizon, Lessons } from './lessons.js';
-import { timingOf } from './measure-guests.js';
-import { costOf, type RunSizes, shortened } from './run-sizes.js';
-import { electionMsOf } from './scales.js';
-import type { ServerPace } from './server-pace.js';
+import { timingOf } from './pace/measure-guests.js';
+import { measuringRun } from './pace/measuring-run.js';
+import { costOf, type RunSizes, shortened } from './pace/run-sizes.js';
+import { electionMsOf } from './pace/scales.js';
+import { placeInTable } from './swarm.js';
 import type { Target } from './target.js';
-import { tourOfWorkloads } from './workload-tour.js';
 
 interface Pace extends Horizon {
   /** Consecutive runs take turns among this many shares, which shards divide among themselves. */
@@ -195,7 +197,12 @@ export class HuntStrategy implements Strategy {
     const request = { title: `run ${number}`, number, keeps: 'failed', traces: state.traces, endsEarly: true } as const;
     const { guests, servers, serverPace } = this.measuring;
     if (serverPace && number === 1)
-      return { ...request, observes: 'situations', measures: true, options: await drawer.drawFirst(seed) };
+      return {
+        ...request,
+        observes: 'situations',
+        measures: true,
+        options: await firstRun(await drawer.possible(), seed),
+      };
     const toured = serverPace && (await tourOfWorkloads(await drawer.possible(), number, seed));
     const first = toured ?? guests?.first;
     if (guests) guests.first = undefined;
@@ -207,7 +214,7 @@ export class HuntStrategy implements Strategy {
       (state.measured?.length ?? 0) < MEASURING.times &&
       this.proposed++ % MEASURING.every === 0;
     return measures
-      ? { ...request, observes: 'calibration', options: this.fitted(await drawer.drawMeasuring(seed)) }
+      ? { ...request, observes: 'calibration', options: this.fitted(await measuringRun(drawer, seed)) }
       : { ...request, observes: 'situations', options: this.fitted(await this.draw(number, seed)) };
   }
 

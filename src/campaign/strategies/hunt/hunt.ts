@@ -11,18 +11,20 @@ import { type Campaign, createCampaign } from '../../campaign-files.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import { type TimeBudget, withBudget } from '../../time-budget.js';
 import { RunDrawer } from './draw-run.js';
+import { hasCostlyStart, ServerPace } from './episodes/server-pace.js';
+import { FAMILIES } from './families.js';
 import { type Guests, HuntStrategy, paceOf } from './hunt-strategy.js';
 import { requireFaultNames, sparedBy } from './left-out.js';
-import { measureGuests } from './measure-guests.js';
-import { RunSizes } from './run-sizes.js';
-import { hasCostlyStart, ServerPace } from './server-pace.js';
+import { measureGuests } from './pace/measure-guests.js';
+import { RunSizes } from './pace/run-sizes.js';
 
 /**
  * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.
  *
+ * @param families another table, to measure what a family contributes
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
-export async function hunt(options: SearchOptions, given: SearchEnvironment): Promise<Campaign> {
+export async function hunt(options: SearchOptions, given: SearchEnvironment, families = FAMILIES): Promise<Campaign> {
   const environment = withBudget(given);
   const { catalogue, store, runs, budgetMs } = environment;
   requireJobs(environment);
@@ -35,7 +37,7 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment): Pr
   requireFaultNames(without, catalogue);
   const quarry = { ...options, systemOptions };
   const episodes = await hasCostlyStart(quarry, catalogue);
-  const drawer = new RunDrawer({ ...quarry, episodes }, catalogue);
+  const drawer = new RunDrawer({ ...quarry, episodes }, catalogue, families);
   await drawer.requirePossible(options.seed);
   const { backend, traits, hasGuests } = drawer.target;
   const flags: Flag[] = [['backend', backend]];

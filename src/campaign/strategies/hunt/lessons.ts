@@ -6,8 +6,10 @@ import { orderOption } from '../../../run/faults/message-orders.js';
 import type { RunSummary } from '../../run-summary.js';
 import { CULPRITS, type Culprit, causesOf, hasCause, traitsOfRun } from './causes.js';
 import type { RunDrawer } from './draw-run.js';
-import { type Drawn, weighted } from './families.js';
-import { suspectsAfter } from './suspects.js';
+import { aim } from './follow-ups/exposure.js';
+import { pursue, suspectsAfter } from './follow-ups/suspects.js';
+import { again, type Drawn } from './fresh-run.js';
+import { weighted } from './swarm.js';
 
 /** Which earlier runs a run may learn from. */
 export interface Horizon {
@@ -97,12 +99,12 @@ export class Lessons {
     const random = new Random(seed).fork('lead');
     if (suspects.length > 0 && random.chance(SHARES.followUps)) {
       const { options } = random.pick(suspects);
-      const run = random.chance(SHARES.pursued) ? drawer.pursue(options, seed) : drawer.vary(options, seed);
-      return { run: await run, families: [] };
+      const run = random.chance(SHARES.pursued) ? pursue(drawer, options, seed) : drawer.vary(options, seed);
+      return again(await run);
     }
     if (leads.length === 0 || !random.chance(this.horizon.varied)) {
       const successes = leads.flatMap(({ families }) => (families ? [families] : []));
-      return drawer.drawNamed(seed, { families: weighted(successes.slice(-RECENT_LEADS)), first });
+      return drawer.drawNamed(seed, { families: weighted(drawer.families, successes.slice(-RECENT_LEADS)), first });
     }
     const { options, reached = [] } = random.pick(leads);
     const orders = reached.flatMap((each) => orderOption(each) ?? []);
@@ -110,9 +112,9 @@ export class Lessons {
       drawer.target.isBlind && orders.length > 0 && !options.nemeses.some((each) => 'order' in each.options);
     const run =
       mayAim && random.chance(SHARES.aimed)
-        ? drawer.aim(options, random.pick(orders), seed)
+        ? aim(await drawer.possible(), options, random.pick(orders), seed)
         : drawer.vary(options, seed);
-    return { run: await run, families: [] };
+    return again(await run);
   }
 
   private blame(number: number, { failures, later = [], known = [], options }: RunSummary): void {

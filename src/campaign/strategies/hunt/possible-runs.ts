@@ -5,13 +5,20 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { evenClients } from '../../even-clients.js';
+import { changed, type Drawn } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
 import type { DirectedNemesis, DirectedSchedule } from './schedules/notation.js';
 import type { Target } from './target.js';
-import { withLastResort } from './telling-runs.js';
+import { withLastResort, withRoomForFaults } from './telling-runs.js';
 import { withoutLeader } from './without-leader.js';
 
 type Nemeses = RunOptions['nemeses'];
+
+/** One try at a run. The last one has the system's defaults, so that it is possible if any run is. */
+export type Drawing = (random: Random, isLast: boolean) => Drawn | Promise<Drawn>;
+
+/** After this many impossible draws, the system's options fall back to their defaults. */
+const MAX_DRAWINGS = 20;
 
 /** How many sets of drawn options to try. A fault may need an option of the system, such as another transport. */
 const OPTION_SETS = 4;
@@ -68,6 +75,30 @@ export class PossibleRuns {
       if (schedule.length > 0 && answers.every(Boolean)) return schedule;
     }
     return undefined;
+  }
+
+  /** Draws until the run is possible: options may exclude each other, and a system may refuse some of them. */
+  async first(seed: number, drawing: Drawing, without?: readonly string[]): Promise<Drawn> {
+    const { system, catalogue } = this.target;
+    for (let attempt = 1; ; attempt++) {
+      const drawn = await drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS);
+      const run = await this.tolerable({ ...drawn.run, seed }, without);
+      if (run && (run.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return { ...drawn, run };
+      if (attempt === MAX_DRAWINGS) {
+        // Let `planRun` throw the reason why even a run with the defaults is impossible.
+        await planRun({ ...drawn.run, seed }, catalogue);
+        throw new AssayError('bad-option', `no run of ${system.name} is possible with these options`);
+      }
+    }
+  }
+
+  /** Like {@link first}, but also adjusts the run so that it yields enough evidence. */
+  async firstTelling(seed: number, drawing: Drawing): Promise<Drawn> {
+    const drawn = await this.first(seed, async (random, isLast) => {
+      const tried = await drawing(random, isLast);
+      return changed(tried, withRoomForFaults(tried.run));
+    });
+    return this.target.traits.virtualTime ? changed(drawn, await this.withEvidence(drawn.run)) : drawn;
   }
 
   /**

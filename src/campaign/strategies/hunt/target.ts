@@ -11,7 +11,7 @@ import { type Catalogue, findSystem, findWorkload, traitsOf } from '../../../run
 import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
 import { isLeaderless, workloadsFor } from '../../../run/plan/plan-run.js';
-import { guestScale, REAL, type Scale, SERVER_TEMPOS, SIMULATED, serverScale, waitingScale } from './scales.js';
+import { guestScale, REAL, type Scale, SERVER_TEMPOS, SIMULATED, serverScale, waitingScale } from './pace/scales.js';
 import type { TimedCluster } from './schedules/rare.js';
 
 /** What all runs of a hunt have in common. */

@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
 import { RunDrawer } from '../../../../../src/campaign/strategies/hunt/draw-run.js';
-import { FAMILIES, weighted } from '../../../../../src/campaign/strategies/hunt/families.js';
+import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/episodes/workload-tour.js';
+import { FAMILIES } from '../../../../../src/campaign/strategies/hunt/families.js';
 import { freshRun } from '../../../../../src/campaign/strategies/hunt/fresh-run.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { paceOf } from '../../../../../src/campaign/strategies/hunt/hunt-strategy.js';
 import { ELECTIONS } from '../../../../../src/campaign/strategies/hunt/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/strategies/hunt/schedules/notation.js';
-import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/workload-tour.js';
+import { weighted } from '../../../../../src/campaign/strategies/hunt/swarm.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
@@ -64,7 +65,7 @@ describe('the table of families', () => {
 
   it('moves weight to the families that reached new coverage, by at most a factor of two', () => {
     const weightOf = (name: string, families = FAMILIES) => families.find((each) => each.name === name)?.weight ?? 0;
-    const learned = weighted([...Array(20).fill(['clocks']), ['splits']]);
+    const learned = weighted(FAMILIES, [...Array(20).fill(['clocks']), ['splits']]);
     expect(weightOf('clocks', learned)).toBe(2 * weightOf('clocks'));
     expect(weightOf('splits', learned)).toBe(weightOf('splits') / 2);
   });

@@ -1,7 +1,7 @@
-import type { Calibration } from '../../../results/store/calibration.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
-import type { TimeBudget } from '../../time-budget.js';
-import { asMs, within } from './option-space.js';
+import type { Calibration } from '../../../../results/store/calibration.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import type { TimeBudget } from '../../../time-budget.js';
+import { asMs, within } from '../option-space.js';
 
 /**
  * The share of the budget that one run of guests may take: `first` initially, and never more than `most`. In between,

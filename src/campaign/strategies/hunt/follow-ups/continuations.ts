@@ -1,10 +1,10 @@
-import type { Random } from '../../../core/kernel/random.js';
-import { type Micros, msFromUs, usFromMs } from '../../../core/kernel/units.js';
-import { linksBetween } from '../../../core/ports/faults.js';
-import type { ScheduledFault } from '../../../results/store/schedule.js';
-import type { ScheduledRun } from '../../../results/store/schedule-file.js';
-import type { Warned } from '../../run-summary.js';
-import { type Bounds, between } from './option-space.js';
+import type { Random } from '../../../../core/kernel/random.js';
+import { type Micros, msFromUs, usFromMs } from '../../../../core/kernel/units.js';
+import { linksBetween } from '../../../../core/ports/faults.js';
+import type { ScheduledFault } from '../../../../results/store/schedule.js';
+import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
+import type { Warned } from '../../../run-summary.js';
+import { type Bounds, between } from '../option-space.js';
 
 type Continuation = (warned: Warned, electionMs: number, random: Random) => ScheduledRun;
 

@@ -1,16 +1,17 @@
-import { defaultBackendOf, nodeTraitsOf } from '../../../core/contracts/node-traits.js';
-import type { Calibration } from '../../../results/store/calibration.js';
-import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
-import { type Catalogue, find, hasGuests } from '../../../run/catalogue/catalogue.js';
-import { parseOptions } from '../../../run/catalogue/parse-options.js';
-import { CUT_OFF } from '../../../run/cut-off.js';
-import { hasThreads } from '../../../run/plan/unsupported-faults.js';
-import { RememberedCalibration } from '../../calibration/remembered.js';
-import type { CampaignEnvironment } from '../../environment.js';
-import type { RunRequest } from '../../run-request.js';
-import { isInterrupted, type RunSummary } from '../../run-summary.js';
-import type { RunDrawer } from './draw-run.js';
-import type { Quarry } from './target.js';
+import { defaultBackendOf, nodeTraitsOf } from '../../../../core/contracts/node-traits.js';
+import type { Calibration } from '../../../../results/store/calibration.js';
+import { episodesIn, type RunOptions } from '../../../../results/store/run-record.js';
+import { type Catalogue, find, hasGuests } from '../../../../run/catalogue/catalogue.js';
+import { parseOptions } from '../../../../run/catalogue/parse-options.js';
+import { CUT_OFF } from '../../../../run/cut-off.js';
+import { hasThreads } from '../../../../run/plan/unsupported-faults.js';
+import { RememberedCalibration } from '../../../calibration/remembered.js';
+import type { CampaignEnvironment } from '../../../environment.js';
+import type { RunRequest } from '../../../run-request.js';
+import { isInterrupted, type RunSummary } from '../../../run-summary.js';
+import type { RunDrawer } from '../draw-run.js';
+import type { Quarry } from '../target.js';
+import { firstRun } from './first-run.js';
 
 const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
 
@@ -41,7 +42,7 @@ export class ServerPace {
     environment: Pick<CampaignEnvironment, 'catalogue' | 'onProgress'>,
   ): Promise<ServerPace> {
     const { catalogue, onProgress } = environment;
-    const measuring = await drawer.drawFirst(undefined);
+    const measuring = await firstRun(await drawer.possible(), undefined);
     const system = find('system', measuring.system, catalogue.systems);
     const programHash = await find('backend', measuring.backend, catalogue.backends).programHash?.({
       system,

@@ -1,13 +1,14 @@
-import { msFromUs } from '../../../core/kernel/units.js';
-import type { Calibration } from '../../../results/store/calibration.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
-import { isOnlySlow } from '../../../results/verdict/slow-service.js';
-import type { Progress } from '../../../run/record/progress.js';
-import { performTrial } from '../../../run/trial.js';
-import { longEnough } from '../../calibration/calibrate.js';
-import type { CampaignEnvironment } from '../../environment.js';
-import { TimingMeter } from '../../observers/timing.js';
-import type { RunDrawer } from './draw-run.js';
+import { msFromUs } from '../../../../core/kernel/units.js';
+import type { Calibration } from '../../../../results/store/calibration.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import { isOnlySlow } from '../../../../results/verdict/slow-service.js';
+import type { Progress } from '../../../../run/record/progress.js';
+import { performTrial } from '../../../../run/trial.js';
+import { longEnough } from '../../../calibration/calibrate.js';
+import type { CampaignEnvironment } from '../../../environment.js';
+import { TimingMeter } from '../../../observers/timing.js';
+import type { RunDrawer } from '../draw-run.js';
+import { measuringRun } from './measuring-run.js';
 import type { Cost } from './run-sizes.js';
 
 /**
@@ -68,14 +69,14 @@ export async function measureGuests(
     };
     return { timing, cost, programHash: record.facts.programHash, failing, isOnlySlow: isOnlySlow(record) };
   };
-  const hasty = await drawer.drawMeasuring(seed, FAST.haste);
+  const hasty = await measuringRun(drawer, seed, FAST.haste);
   const fast = drawer.target.declaresNoLeader(hasty) ? undefined : await measure(hasty);
   const isFast = fast?.timing && (fast.timing.electionMs ?? FAST.belowMs) < FAST.belowMs;
   // Decide whether the fast run's result is final. If its only failure is slow service, measure again at normal speed:
   // the fast run may have overloaded correct nodes.
   const stands = fast && (fast.failing ? !fast.isOnlySlow : isFast || (leftMs?.() ?? 1) <= 0);
   const usual = async () => {
-    const options = await drawer.drawMeasuring(seed);
+    const options = await measuringRun(drawer, seed);
     return measure(fast ? options : longEnough({ ...options, timeLimitMs: LEADERLESS_MS }, catalogue));
   };
   const { timing, programHash, cost, failing } = stands ? fast : await usual();

@@ -1,0 +1,38 @@
+import { hash32 } from '../../../../core/kernel/hash.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import type { HuntState } from '../../../../results/store/strategy-states.js';
+import { type RunSummary, suspicionsOf } from '../../../run-summary.js';
+import type { RunDrawer } from '../draw-run.js';
+import { onlyFamily } from '../families.js';
+import { again, changed } from '../fresh-run.js';
+import { PURSUITS } from '../schedules/contested.js';
+
+type Suspects = NonNullable<HuntState['suspects']>;
+
+const MOST = { alike: 3, all: 16 } as const;
+
+/**
+ * Updates the list of runs to follow up. A warning proves nothing, but similar runs may expose a violation. Only the
+ * latest few runs per kind of warning are kept, so that a warning which every run has does not displace a rare one.
+ */
+export function suspectsAfter(run: RunSummary, suspects: Suspects = []): Suspects {
+  const warnings = suspicionsOf(run).map(({ checker, summary }) => `${checker} ${summary.replace(/[\d,.]+/g, '')}`);
+  if (warnings.length === 0 || run.verdict === 'invalid') return suspects;
+  const sign = hash32(warnings.join(), 0);
+  const [oldest] = suspects.filter((each) => each.sign === sign).slice(-MOST.alike, 1 - MOST.alike);
+  return [...suspects.filter((each) => each !== oldest), { sign, options: run.options }].slice(-MOST.all);
+}
+
+/** Follows up a warning: keeps the run's size and network, and cuts off each leader before it can repair its mistake. */
+export async function pursue(drawer: RunDrawer, earlier: RunOptions, seed: number): Promise<RunOptions> {
+  const possible = await drawer.possible();
+  const pursuit = await possible.first(seed, async (random, isLast) => {
+    if (isLast) return again(earlier);
+    const fresh = await drawer.fresh(random, { families: onlyFamily(PURSUITS) });
+    const network = earlier.nemeses.filter(({ name }) => name === 'packet');
+    if (network.length === 0 || random.fork('network').chance(0.5)) return fresh;
+    const cuts = fresh.run.nemeses.filter(({ name }) => name !== 'packet');
+    return changed(fresh, { nodes: earlier.nodes, nemeses: [...cuts, ...network] });
+  });
+  return pursuit.run;
+}

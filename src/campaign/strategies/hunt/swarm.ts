@@ -1,0 +1,86 @@
+import { Random } from '../../../core/kernel/random.js';
+import type { Cluster, Family } from './families.js';
+import { within } from './option-space.js';
+import type { DirectedSchedule } from './schedules/notation.js';
+
+/** How many families a run combines. With all faults at once, a cluster would do too little to reach a deep state. */
+const FAMILIES_IN_A_RUN = [1, 2, 2, 2, 3, 3, 3, 4] as const;
+
+/** The faults of a run, and the names of their families. */
+interface Swarm {
+  readonly families: readonly string[];
+  readonly schedule: DirectedSchedule;
+}
+
+/**
+ * Switches on a random few of the families, by their weights (Groce et al., "Swarm Testing", ISSTA 2012).
+ *
+ * @param first where in the table the first family lies, from 0 to 1
+ */
+export async function drawSwarm(
+  families: readonly Family[],
+  cluster: Cluster,
+  random: Random,
+  first = random.float(),
+): Promise<Swarm> {
+  const wanted = random.pick(FAMILIES_IN_A_RUN);
+  let left = families.filter(({ needs }) => needs.every(cluster.has));
+  let swarm: Swarm = { families: [], schedule: [] };
+  for (let place = first; left.length > 0 && swarm.families.length < wanted; place = random.float()) {
+    const { family, inFamily } = familyAt(place, left);
+    const { name, schedules, isAlone } = family;
+    const own = random.fork(name);
+    const all = typeof schedules === 'function' ? schedules(cluster, own) : schedules;
+    const suitable = all.filter(cluster.suits);
+    // A program gets too few runs to leave it to chance whether each schedule has its turn.
+    const due = cluster.has('program') ? suitable[Math.floor(inFamily * suitable.length)] : undefined;
+    const schedule = await cluster.possible.oneOf(suitable, own, due);
+    left = left.filter((other) => other !== family && !(schedule && other.isAlone));
+    if (schedule === undefined) continue;
+    if (isAlone) return { families: [name], schedule };
+    const added = schedule.filter((nemesis) => !swarm.schedule.includes(nemesis));
+    swarm = { families: [...swarm.families, name], schedule: [...swarm.schedule, ...added] };
+  }
+  return swarm;
+}
+
+/** The golden ratio's multiples spread evenly at every length, so even a hunt of ten runs has each family's share. */
+export function placeInTable(run: number, huntSeed: number): number {
+  return (new Random(huntSeed).fork('table').float() + (run * (Math.sqrt(5) - 1)) / 2) % 1;
+}
+
+/** The family at this place of the table, and the place within that family. Both are from 0 to 1. */
+function familyAt(place: number, families: readonly Family[]): { family: Family; inFamily: number } {
+  let left = place * totalWeight(families);
+  for (const family of families) {
+    if (left < family.weight) return { family, inFamily: left / family.weight };
+    left -= family.weight;
+  }
+  return { family: families[0] as Family, inFamily: 0 };
+}
+
+function totalWeight(families: readonly Family[]): number {
+  return families.reduce((sum, { weight }) => sum + weight, 0);
+}
+
+/** Coverage moves a weight by at most these factors. It starts from `prior` runs, so that one run changes little. */
+const LEARNING = { factors: { from: 0.5, to: 2 }, prior: 1.5 } as const;
+
+/**
+ * The table, with more weight for the families that had more than their share in the runs that reached new coverage.
+ *
+ * @param successes the families of each of those runs
+ */
+export function weighted(families: readonly Family[], successes: readonly (readonly string[])[]): readonly Family[] {
+  const credits = new Map<string, number>();
+  for (const names of successes)
+    for (const name of names) credits.set(name, (credits.get(name) ?? 0) + 1 / names.length);
+  // A family without any success may be one that this cluster cannot have, so it takes no share from the others.
+  const total = totalWeight(families.filter(({ name }) => credits.has(name)));
+  if (total === 0) return families;
+  return families.map((family) => {
+    const expected = (successes.length * family.weight) / total;
+    const factor = ((credits.get(family.name) ?? 0) + LEARNING.prior) / (expected + LEARNING.prior);
+    return { ...family, weight: family.weight * within(LEARNING.factors, factor) };
+  });
+}
