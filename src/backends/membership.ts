@@ -16,8 +16,13 @@ export interface MemberServer {
   stop(): Promise<void>;
   /** Deletes the files of the stopped server. */
   empty(): Promise<void>;
-  /** Writes the files, starts the server if it is down, and waits until it answers. */
-  returns(files: Readonly<Record<string, string>>): Promise<ProbeResult>;
+  /**
+   * Writes the files, starts the server if it is down, and waits until it answers.
+   *
+   * @param isEmpty whether its files were deleted. Its exit is then no crash until it has answered: an empty server may
+   * refuse to join, as etcd does if the peer that it asks has not yet heard of it.
+   */
+  returns(files: Readonly<Record<string, string>>, isEmpty: boolean): Promise<ProbeResult>;
   /**
    * Starts the server with its data, if it is down, after it could not be added back. It is not a member, so an exit
    * still does not count as a crash.
@@ -113,7 +118,7 @@ export class Removal {
       return { confirmed: false, detail: `${added.detail}; ${server.id} was not added and ${fate}` };
     }
     if (returnsEmpty) await server.empty();
-    const runs = await server.returns(returnsEmpty ? (added.files ?? {}) : {});
+    const runs = await server.returns(returnsEmpty ? (added.files ?? {}) : {}, returnsEmpty);
     if (!runs.confirmed) return runs;
     onJoining?.(server.id);
     if (role === 'learner' && !added.postponed)

@@ -21,10 +21,13 @@ import { lacksDocker } from '../support/requirements.js';
 const SECOND_US = 1_000_000;
 
 /** Starts a cluster whose n2 fails in this way, and collects the reported crashes. */
-async function start(systemOptions: object): Promise<{ cluster: Cluster; crashes: CrashEvent[] }> {
+async function start(
+  systemOptions: object,
+  system = fragileServer,
+): Promise<{ cluster: Cluster; crashes: CrashEvent[] }> {
   const crashes: CrashEvent[] = [];
   const cluster = await dockerBackend.start({
-    system: fragileServer,
+    system,
     systemOptions: fragileServer.options.parse(systemOptions),
     nodes: ['n1', 'n2', 'n3'],
     random: new Random(1),
@@ -98,6 +101,18 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     });
     await cluster[Symbol.asyncDispose]();
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'exit', exitCode: 4 }]);
+  });
+
+  it('is not reported if it returns empty and refuses to join', async () => {
+    // The server takes this file for the sign of a second start.
+    const changeMembership = async () => ({ confirmed: true, detail: 'agreed', files: { '/assay/data/started': '' } });
+    const { cluster, crashes } = await start({ failure: 'stillborn' }, { ...fragileServer, changeMembership });
+    await cluster.run(async () => {
+      const removal = await cluster.faults.inject({ kind: 'remove-member', nodes: ['n2'], wipe: true });
+      expect(await removal.undo()).toEqual({ confirmed: false, detail: 'n2 has ended instead of joining' });
+    });
+    await cluster[Symbol.asyncDispose]();
+    expect(crashes).toEqual([]);
   });
 
   // Nightly only, because `docker.test.ts` covers the simple case.

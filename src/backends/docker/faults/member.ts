@@ -33,10 +33,15 @@ export class ContainerMember implements MemberServer {
     await this.node.emptyDisk();
   }
 
-  async returns(files: Readonly<Record<string, string>>): Promise<ProbeResult> {
-    await this.node.writeFiles(files);
-    this.node.process.mayEnd = false;
-    return await this.start();
+  async returns(files: Readonly<Record<string, string>>, isEmpty: boolean): Promise<ProbeResult> {
+    const { node } = this;
+    await node.writeFiles(files);
+    node.process.mayEnd = isEmpty;
+    const probe = await this.start();
+    if (isEmpty && (await node.process.examine()) === 'stopped' && !node.isHeld('down'))
+      return { confirmed: false, detail: `${this.id} has ended instead of joining` };
+    node.process.mayEnd = false;
+    return probe;
   }
 
   async staysOutside(): Promise<void> {

@@ -28,7 +28,6 @@ function memberOf(machines: Machines, id: NodeId): MemberServer {
   const [machine] = machines.of([id]);
   invariant(machine, () => `there is no node ${id}`);
   let killed: ReturnType<typeof killNodes> | undefined;
-  let isEmpty = false;
   return {
     id,
     leaves() {
@@ -37,18 +36,13 @@ function memberOf(machines: Machines, id: NodeId): MemberServer {
     async stop() {
       killed = killNodes(machines, [id]);
     },
-    async empty() {
-      isEmpty = true;
-      machine.node.emptyDisk();
-    },
-    returns: async (files) => {
+    empty: async () => machine.node.emptyDisk(),
+    returns: async (files, isEmpty) => {
       for (const [path, text] of Object.entries(files)) machine.node.putFile(path, text);
       if (machine.node.rejoin()) killed ??= killNodes(machines, [id]);
-      // An empty server may refuse to join, as etcd does if the peer that it asks has not yet heard of it.
       if (isEmpty) machine.node.leave();
       const probe = await (killed ? killed.undo() : probeServing(machines, [id]));
       if (isEmpty && probe.confirmed) machine.node.rejoin();
-      isEmpty = false;
       return probe;
     },
     async staysOutside() {
