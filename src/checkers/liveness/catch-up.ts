@@ -12,6 +12,8 @@ import type { ProgressRule } from './progress-rule.js';
  */
 export const LEAST_PATIENCE_MS = 30_000;
 
+export const CATCH_UP = 'catch-up';
+
 /** The rule of `catch-up` and `healed-majority` that a node breaks if it does not catch up. */
 export const LEFT_BEHIND = 'left-behind';
 
@@ -40,7 +42,7 @@ interface Goal {
  * there are more traitors than the cluster tolerates.
  */
 export class CatchUp implements ProgressRule {
-  readonly name = 'catch-up';
+  readonly name = CATCH_UP;
   readonly reads = 'history';
   private readonly patienceUs: Micros;
   private readonly standings = new Map<NodeId, Standing>();

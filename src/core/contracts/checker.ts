@@ -67,6 +67,8 @@ export interface Anomaly {
   readonly kind: string;
   /** The `kind` that an earlier release gave this anomaly. Stored schedules and known failures may name it. */
   readonly formerKind?: string;
+  /** The checkers that reported it under that name, if not the present one. */
+  readonly formerCheckers?: readonly string[];
   /**
    * Where the violation showed: a kind of step (`Append`, `Send RequestVote`) or the function that crashed. It
    * distinguishes bugs that break the same rule.

@@ -16,6 +16,7 @@ const objectStepSchema = z.object({ atUs: z.number(), process: z.number(), opera
 const anomalySchema = z.object({
   kind: z.string(),
   formerKind: z.string().optional(),
+  formerCheckers: z.array(z.string()).readonly().optional(),
   formerPlace: z.string().optional(),
   place: z.string().optional(),
   title: z.string(),

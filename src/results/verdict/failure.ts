@@ -1,4 +1,3 @@
-import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { Failure } from '../store/schedule.js';
 import { type Finding, findingsOf } from './findings.js';
@@ -18,14 +17,13 @@ export function sameName(one: string, other: string): boolean {
   return one === other || plain(one) === plain(other);
 }
 
-/** Whether the finding is this failure, also by the names that an earlier release gave its rule and its place. */
+/** Whether the finding is this failure, also by the names that an earlier release gave its rule, checker and place. */
 export function isFindingOf(wanted: Failure, finding: Pick<Finding, 'checker' | 'anomaly'>): boolean {
   const seen = failureIn(finding);
-  const { formerKind, formerPlace } = finding.anomaly;
+  const { formerKind, formerCheckers = [seen.checker], formerPlace } = finding.anomaly;
   const place = formerPlace !== undefined && formerPlace === wanted.place ? formerPlace : seen.place;
-  // A laggard's loop may be listed under either of the two checks that would report it later.
-  const checker = formerKind === LEFT_BEHIND && sameName(wanted.rule, LEFT_BEHIND) ? wanted.checker : seen.checker;
-  return [seen.rule, formerKind ?? []].flat().some((rule) => sameFailure(wanted, { rule, checker, place }));
+  const former = formerKind === undefined ? [] : formerCheckers.map((checker) => ({ rule: formerKind, checker }));
+  return [seen, ...former].some((names) => sameFailure(wanted, { ...names, place }));
 }
 
 /** Keeps only the fields that identify the failure. */

@@ -1,6 +1,5 @@
 import { distance } from 'fastest-levenshtein';
 import { CRASHES } from '../../checkers/crashes.js';
-import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { Verdict } from '../../core/contracts/checker.js';
@@ -83,7 +82,7 @@ export function setAside(
       for (const each of [...SERVICE_CHECKS, ...mayMislead]) misled.add(each);
       continue;
     }
-    const isMisled = misled.has(anomaly.formerKind === LEFT_BEHIND ? 'catch-up' : checker);
+    const isMisled = [checker, ...(anomaly.formerCheckers ?? [])].some((each) => misled.has(each));
     if (isMisled || fromUs - (brokenUs.get(culprit ?? '') ?? Number.NEGATIVE_INFINITY) <= WAKE_US) continue;
     if (left.size === 0) after = had().map(nameOf)[0];
     left.add(anomaly);

@@ -1,5 +1,6 @@
-import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
+import { CATCH_UP, LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import { LIVELOCK } from '../../checkers/liveness/checks.js';
+import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
 import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
@@ -32,6 +33,9 @@ const IDS = /^(msg_id|in_reply_to|(rpc|request|message)_?(id|number))$/i;
 
 /** The usual types of the messages that pass on a client's request or refuse it. They are new, but no progress. */
 const FORWARDED: ReadonlySet<string> = new Set(['forward', 'read', 'write', 'cas', 'txn', 'error']);
+
+/** Either check would report the loop of a laggard later, so a known failure of either covers it. */
+const AS_LAGGARD = { formerKind: LEFT_BEHIND, formerCheckers: [CATCH_UP, HEALED_MAJORITY] } as const;
 
 interface Sent extends Link {
   readonly kind: string;
@@ -155,7 +159,7 @@ export class LivelockWatch {
       `Again and again, ${from} sends ${textOf(message)}.`,
     ];
     const title = `${what}: ${textOf(message)}`;
-    this.report(what, { formerKind: LEFT_BEHIND, title, story, nodes: [from, to], fromUs, toUs }, repeats);
+    this.report(what, { ...AS_LAGGARD, title, story, nodes: [from, to], fromUs, toUs }, repeats);
   }
 
   private report(what: string, anomaly: Omit<Anomaly, 'kind' | 'operations'>, messages: number): void {

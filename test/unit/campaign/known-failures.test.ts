@@ -187,7 +187,7 @@ describe('a run with a known failure', () => {
         const anomalies = [{ kind: 'livelock', ...former, title: '', story: [], operations: [] }];
         return [{ checker: 'livelock', verdict: 'invalid', summary: '', facts: {}, anomalies }];
       };
-      const known = [{ formerKind: 'left-behind' }, {}].map(
+      const known = [{ formerKind: 'left-behind', formerCheckers: ['catch-up', 'healed-majority'] }, {}].map(
         (former) => setAside(checksOf(former), [{ rule: 'left-behind', checker }]).known,
       );
       expect(known).toEqual([[0], []]);

@@ -1,6 +1,7 @@
 import type { Anomaly, CheckResult } from '../../../core/contracts/checker.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../../core/kernel/units.js';
 import { AVAILABILITY } from '../availability.js';
+import { CATCH_UP } from '../catch-up.js';
 import type { LastPhase } from './last-phase.js';
 import { TRIES } from './lone-requests.js';
 import { NEVER_SUCCEEDED, STUCK } from './service-goals.js';
@@ -13,7 +14,7 @@ export const AT_REST = 'at-rest';
 export const RESTED_MS = 'restedMs';
 
 /** The checks whose violations mean that the cluster was slow, unless the last phase finds that it is stuck. */
-export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY, 'steady-service', 'catch-up'];
+export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY, 'steady-service', CATCH_UP];
 
 /** For a run without a last phase: appends an `at-rest` result that says why it was not judged. */
 export function withoutLastPhase(checks: readonly CheckResult[], reason: string): CheckResult[] {
@@ -53,7 +54,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
 const OWNERS: Readonly<Record<string, string>> = {
   [STUCK]: AVAILABILITY,
   [NEVER_SUCCEEDED]: AVAILABILITY,
-  'left-behind': 'catch-up',
+  'left-behind': CATCH_UP,
 };
 
 function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): CheckResult {
