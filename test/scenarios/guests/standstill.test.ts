@@ -1,3 +1,5 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import type { System } from '../../../src/core/contracts/system.js';
@@ -9,6 +11,7 @@ import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
+import { temporaryFolder } from '../../support/program.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
 
 const all = await loadCatalogue('.');
@@ -43,4 +46,20 @@ it('a standstill ends a run of guests after its episode and its final reads, unl
 
   const other = recorder.scheduled(record.options, { checker: 'linearizability', rule: 'lost-write' });
   expect((await run(other, { catalogue })).cutOff).toBeUndefined();
+});
+
+it('so does a healed majority that is stuck', async () => {
+  const bin = join(temporaryFolder(), 'node.cjs');
+  const muteN2 = "$&\n  if (me === 'n2' && dest.startsWith('n')) return;";
+  writeFileSync(bin, readFileSync(DURABLE_RAFT, 'utf8').replace(/^function send.*/m, muteN2), { mode: 0o755 });
+  const systems = new Map([['maelstrom', { ...refusing, electionMs: () => 1000, guessesRoles: () => false }]]);
+  const cut = { shape: 'isolate-leader', duration: '300ms', rounds: 1 };
+  // Each heal draws its majority, and only one with n2 is stuck.
+  const cuts = [1, 2, 3, 4].map((episode) => ({ name: 'partition', options: { ...cut, episode } }));
+  const nemeses = [...cuts, { name: 'pause', options: { episode: 5 } }];
+  const options = { system: 'maelstrom', systemOptions: { bin }, backend: 'sim', nodes: 3, nemeses };
+  const load = { heal: 'majority-first', rate: 2, timeLimitMs: 1000, seed: 1 } as const;
+  const record = await run({ ...options, ...load }, { catalogue: { ...all, systems } });
+  expect([record.cutOff?.reason, firstFailureOf(record)?.checker]).toEqual(['standstill', 'healed-majority']);
+  expect(record.counts.faults).not.toHaveProperty('pause');
 });

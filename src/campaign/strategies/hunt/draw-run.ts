@@ -2,12 +2,12 @@ import { nodeTraitsOf } from '../../../core/contracts/node-traits.js';
 import { Random } from '../../../core/kernel/random.js';
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
-import { grants, inEpisodes } from './episodes/draw-episodes.js';
+import { grantsOf, inEpisodes } from './episodes/draw-episodes.js';
 import { type Cluster, FAMILIES, type Family, type Need, onlyFamily } from './families.js';
 import { exposed, exposingOutline } from './follow-ups/exposure.js';
 import { again, changed, type Drawn, drawsTinyLimits, drawWorkload, freshRun, wishesOf } from './fresh-run.js';
 import { type Drawing, PossibleRuns } from './possible-runs.js';
-import type { DirectedSchedule } from './schedules/notation.js';
+import type { DirectedSchedule, Wishes } from './schedules/notation.js';
 import { drawSwarm } from './swarm.js';
 import { type Quarry, Target } from './target.js';
 
@@ -16,7 +16,7 @@ interface Wanted {
   /** Whether the system's options keep their defaults. Default: false. */
   readonly hasDefaults?: boolean;
   /** The run of which this is a later episode. Its cluster is given. */
-  readonly within?: Drawn;
+  readonly within?: { readonly run: RunOptions; readonly grants: (wishes: Wishes) => boolean };
   /** Default: the drawer's. */
   readonly families?: readonly Family[];
   /** Where in the table the first family lies, from 0 to 1. */
@@ -50,9 +50,10 @@ export class RunDrawer {
   async drawNamed(seed: number, { families = this.families, first }: Wanted = {}): Promise<Drawn> {
     const drawn = await this.whole(seed, { families, first });
     if (!this.target.quarry.episodes) return drawn;
-    const drawEpisode = (among: readonly Family[], random: Random) =>
-      this.fresh(random, { families: among, within: drawn });
-    return inEpisodes(drawn, { families, drawEpisode, possible: await this.possible() });
+    const possible = await this.possible();
+    const within = { run: drawn.run, grants: await grantsOf(drawn, possible) };
+    const drawEpisode = (among: readonly Family[], random: Random) => this.fresh(random, { families: among, within });
+    return inEpisodes(drawn, { families, drawEpisode, possible });
   }
 
   /** @throws AssayError if no run is possible */
@@ -86,7 +87,7 @@ export class RunDrawer {
     const nodes = within?.run.nodes ?? random.fork('nodes').pick(target.sizes());
     const workload = drawWorkload(target, random.fork('workload'));
     const possible = await this.possible();
-    const suits = (schedule: DirectedSchedule) => !within || grants(within, wishesOf(schedule), possible);
+    const suits = (schedule: DirectedSchedule) => within?.grants(wishesOf(schedule)) ?? true;
     const cluster = { ...clusterOf(possible, nodes, workload.name), suits };
     const { schedule, families: names } = await drawSwarm(families, cluster, random.fork('families'), first);
     const hasTinyLimits = target.isVariable && !hasDefaults && drawsTinyLimits(target, schedule, random);

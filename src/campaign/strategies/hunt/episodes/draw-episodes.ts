@@ -105,17 +105,19 @@ function familiesAfter(first: Drawn, families: readonly Family[], random: Random
   return families.filter(({ name }) => first.families.includes(name) || random.fork(name).chance(share));
 }
 
-/** Whether a run has what an episode wishes for, as far as any run of the target can have that. */
-export function grants(
+/** Tells whether a run has what an episode wishes for, as far as any run of the target can have that. */
+export async function grantsOf(
   { run, hasTinyLimits }: Drawn,
-  { outrunsLog, mayStick, nodes = 0 }: Wishes,
   possible: PossibleRuns,
-): boolean {
-  const { target, kinds } = possible;
-  const mayCut = possible.supports('partition') && kinds.includes('cut');
-  if (outrunsLog && target.isVariable && !hasTinyLimits) return false;
-  if (mayStick && target.judgesHeals && mayCut && !run.heal) return false;
-  return !target.drawsSizes || run.nodes >= nodes;
+): Promise<(wishes: Wishes) => boolean> {
+  const { target } = possible;
+  const waiting = await possible.tolerable({ ...run, heal: 'majority-first' });
+  const couldWait = target.judgesHeals && waiting?.heal !== undefined;
+  return ({ outrunsLog, mayStick, nodes = 0 }) => {
+    if (outrunsLog && target.isVariable && !hasTinyLimits) return false;
+    if (mayStick && couldWait && !run.heal) return false;
+    return !target.drawsSizes || run.nodes >= nodes;
+  };
 }
 
 /** Adds the episodes that are possible, without the faults that the system does not tolerate. */

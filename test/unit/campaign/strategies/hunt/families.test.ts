@@ -8,7 +8,7 @@ import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { paceOf } from '../../../../../src/campaign/strategies/hunt/hunt-strategy.js';
 import { ELECTIONS } from '../../../../../src/campaign/strategies/hunt/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/strategies/hunt/schedules/notation.js';
-import { weighted } from '../../../../../src/campaign/strategies/hunt/swarm.js';
+import { drawSwarm, placeInTable, weighted } from '../../../../../src/campaign/strategies/hunt/swarm.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
@@ -63,6 +63,23 @@ describe('the table of families', () => {
     expect(JSON.stringify(runs)).not.toMatch(/write-error|sync-error/);
   });
 
+  it('takes no family that needs a successor if two nodes have none', async () => {
+    const table = [{ name: 'failover', weight: 1, needs: ['successor'], schedules: [[ELECTIONS]] }] as const;
+    const familiesOf = async (nodes: number) =>
+      (await new RunDrawer({ ...RAFT, nodes }, catalogue, table).drawNamed(1)).families;
+    expect([await familiesOf(2), await familiesOf(3)]).toEqual([[], ['failover']]);
+  });
+
+  it("lets a family's schedules take turns in consecutive runs", async () => {
+    const schedules = Array.from({ length: 8 }, () => [{ ...ELECTIONS }]);
+    const table = [{ name: 'elections', weight: 1, needs: [], schedules }];
+    const cluster = { has: () => true, suits: () => true, possible: await new RunDrawer(RAFT, catalogue).possible() };
+    const taken = new Set<unknown>();
+    for (let run = 1; run <= 13; run++)
+      taken.add((await drawSwarm(table, cluster, new Random(run), placeInTable(run, 1))).schedule[0]);
+    expect(taken.size).toBe(8);
+  });
+
   it('moves weight to the families that reached new coverage, by at most a factor of two', () => {
     const weightOf = (name: string, families = FAMILIES) => families.find((each) => each.name === name)?.weight ?? 0;
     const learned = weighted(FAMILIES, [...Array(20).fill(['clocks']), ['splits']]);
@@ -107,6 +124,7 @@ it('faults follow the declared election if the measured one is longer, unless th
 it('a hunt of guests learns from all its runs, and its shards divide them as any others do', () => {
   const { target } = new RunDrawer({ system: 'etcd-raft', systemOptions: {} }, catalogue);
   expect(paceOf(target, 3)).toMatchObject({ lanes: 1, shares: 8 });
+  expect(paceOf(target, 16).ahead / 16).toBeGreaterThanOrEqual(8);
   expect(paceOf(new RunDrawer(RAFT, catalogue).target, 3)).toMatchObject({ lanes: 8, shares: 8 });
 });
 

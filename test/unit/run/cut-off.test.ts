@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import type { Checker, CheckResult } from '../../../src/core/contracts/checker.js';
+import type { Cut } from '../../../src/results/store/run-record.js';
+import { judgedForSafety } from '../../../src/run/cut-off.js';
+
+const NAMES = ['steady-service', 'healed-majority', 'availability'];
+
+it('a run that ends at a standstill keeps the violations of the checks that judge only its load', () => {
+  const checks = NAMES.map(
+    (checker): CheckResult => ({ checker, verdict: 'invalid', summary: '', anomalies: [], facts: {} }),
+  );
+  const checkers = checks.map(
+    (check): Checker => ({ name: check.checker, reads: 'history', observe() {}, conclude: () => check }),
+  );
+  const kept = (reason: Cut['reason']) =>
+    judgedForSafety(checks, checkers, { reason, events: 1, atUs: 0 }).map(({ checker }) => checker);
+  expect(kept('standstill')).toEqual(['cut-off', 'steady-service', 'healed-majority']);
+  expect(kept('violation')).toEqual(['cut-off']);
+});
