@@ -546,8 +546,8 @@ class Run {
   private playedOptions(): RunOptions {
     const { restartsCrashed: _, ...plain } = this.plan.options;
     const options = this.phases?.restarts?.wasUsed ? this.plan.options : plain;
-    const unplayed = this.phases?.episodes?.unplayed.map(({ spec }) => spec) ?? [];
-    return { ...options, nemeses: options.nemeses.filter((spec) => !unplayed.includes(spec)) };
+    const leftOut = this.phases?.episodes?.leftOut.map(({ spec }) => spec) ?? [];
+    return { ...options, nemeses: options.nemeses.filter((spec) => !leftOut.includes(spec)) };
   }
 
   /** Time from the start of the load to the end of the run; short if the run was interrupted or the harness failed. */

@@ -243,12 +243,16 @@ describe('commands over recorded runs', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('the printed replay command produces the same events', async () => {
+  it('the printed replay command produces the same options and events', async () => {
     const folder = temporaryFolder();
-    const first = await recordedRun(folder, '--nemesis', 'partition:shape=bridge,kill', '--pre-vote', 'false');
+    const flags = ['--nemesis', 'partition:shape=bridge,kill', '--pre-vote', 'false', '--holds-threads'];
+    const first = await recordedRun(folder, ...flags);
+    expect(first.options.holdsThreads).toBe(true);
     const args = first.replay.replace(/^npx assay /, '').split(' ');
     const { stdout } = await quickAssay(folder, [...args, '--json']);
-    expect(runRecordSchema.parse(JSON.parse(stdout)).streamHash).toBe(first.streamHash);
+    const again = runRecordSchema.parse(JSON.parse(stdout));
+    expect(again.options).toEqual(first.options);
+    expect(again.streamHash).toBe(first.streamHash);
   });
 
   it('check gives the folder of a run, and its history alone, the verdict of the run', async () => {

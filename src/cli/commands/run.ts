@@ -33,6 +33,7 @@ interface RunFlags extends LoadFlags {
   readonly recovery: number;
   readonly heal?: RunOptions['heal'];
   readonly restartCrashed?: boolean;
+  readonly holdsThreads?: boolean;
   readonly startTimeout?: number;
   readonly nodeClients?: number;
   readonly checkBudget: number;
@@ -68,6 +69,7 @@ export function addRun(program: Command, session: Session): void {
     .addOption(recoveryFlag())
     .addOption(choiceFlag('heal', 'majority-first also checks that a healed majority makes progress alone', HEALS))
     .option('--restart-crashed', 'start a node again if it crashes under load')
+    .option('--holds-threads', 'give Go a second processor, even if no nemesis holds a thread at a function')
     .optionsGroup('Verdict and results:')
     .addOption(checkBudgetFlag())
     .addOption(seedFlag())
@@ -108,6 +110,7 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     operationTimeoutMs: chosen('operationTimeout', own.operationTimeoutMs),
     ...(flags.heal && { heal: flags.heal }),
     ...(flags.restartCrashed && { restartsCrashed: true }),
+    ...(flags.holdsThreads && { holdsThreads: true }),
     ...(nodeClients && { nodeClients }),
     ...(startTimeoutMs && { startTimeoutMs }),
     checkBudgetMs: flags.checkBudget,

@@ -150,7 +150,7 @@ export const runOptionsSchema = z.object({
   lean: z.boolean().optional(),
   /**
    * Whether a Go program gets a second processor, so that it goes on while a thread is held at a function. A run with
-   * such holds sets it, and its schedules keep it.
+   * such holds sets it. Its schedules keep it, and so does its record if it left out the episodes with the holds.
    */
   holdsThreads: z.boolean().optional(),
   /** Operations per second of all processes together, on an open-loop schedule. */

@@ -39,7 +39,7 @@ const SHORTEST_MS = 1000;
 export class Episodes {
   readonly progress = { begun: 0, of: 0 };
   /** The nemeses of the episodes that have not begun. */
-  unplayed: readonly PlannedNemesis[];
+  private unplayed: readonly PlannedNemesis[];
 
   constructor(
     nemeses: readonly PlannedNemesis[],
@@ -49,12 +49,22 @@ export class Episodes {
     this.progress.of = new Set(this.unplayed.map(({ episode }) => episode)).size;
   }
 
+  /** The nemeses that a repeat of the run does not need. It always needs the first episode: a run without any has another load. */
+  get leftOut(): readonly PlannedNemesis[] {
+    return this.progress.begun > 0 ? this.unplayed : this.unplayed.filter(({ episode }) => episode !== this.next);
+  }
+
+  /** The number of the episode that begins next. */
+  private get next(): number {
+    return Math.min(...this.unplayed.map(({ episode = 0 }) => episode));
+  }
+
   async run(): Promise<void> {
     const { clock, play, mayGoOn } = this.context;
     // A fault shows more once the cluster has something to lose. If it never serves, the first episode is still played.
     await this.untilRecovered();
     while (this.unplayed.length > 0) {
-      const number = Math.min(...this.unplayed.map(({ episode = 0 }) => episode));
+      const number = this.next;
       const own = this.unplayed.filter(({ episode }) => episode === number);
       this.unplayed = this.unplayed.filter(({ episode }) => episode !== number);
       this.progress.begun++;

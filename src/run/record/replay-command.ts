@@ -13,6 +13,7 @@ export function replayCommand(options: RunOptions): string {
     ['recovery', `${options.recoveryMs}ms`],
     ...(options.heal ? [['heal', options.heal] satisfies Flag] : []),
     ...(options.restartsCrashed ? [['restart-crashed'] satisfies Flag] : []),
+    ...(options.holdsThreads ? [['holds-threads'] satisfies Flag] : []),
     ['concurrency', String(options.concurrency)],
     ...(options.nodeClients ? [['node-clients', String(options.nodeClients)] satisfies Flag] : []),
     ['rate', String(options.rate)],

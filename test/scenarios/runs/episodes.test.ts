@@ -25,13 +25,15 @@ const RUN = runOptions({
 
 async function played(options: RunOptions, limits?: RunLimits) {
   const events: RunEvent[] = [];
+  const allEvents: RunEvent[] = [];
   const recorder = new ScheduleRecorder();
   const onEvent = (event: RunEvent) => {
+    allEvents.push(event);
     if (event.kind !== 'trace') events.push(event);
     recorder.observe(event);
   };
   const signal = new AbortController().signal;
-  return { events, recorder, record: await performTrial(options, { catalogue, signal, limits, onEvent }) };
+  return { events, allEvents, recorder, record: await performTrial(options, { catalogue, signal, limits, onEvent }) };
 }
 
 const whole = await played(RUN);
@@ -72,6 +74,16 @@ it('a run that is short of time leaves out its later episodes, and its record re
   expect(episodesIn(short.record.options)).toBe(1);
   expect(short.record.cutOff).toBeUndefined();
   expect((await played(short.record.options)).events).toEqual(short.events);
+});
+
+it('the record of a run that ends before its first episode repeats it', async () => {
+  const firstAnswer = whole.events.find(({ kind }) => kind === 'ok');
+  const isBeforeAnswer = ({ timeUs }: RunEvent) => timeUs <= (firstAnswer?.timeUs ?? 0);
+  const limits = { mostEvents: whole.allEvents.filter(isBeforeAnswer).length };
+  const early = await played(RUN, limits);
+  expect(early.events.at(-1)?.kind).toBe('ok');
+  expect(episodesIn(early.record.options)).toBe(1);
+  expect((await played(early.record.options, limits)).events).toEqual(early.events);
 });
 
 it('a run whose episodes inject nothing is unknown', async () => {

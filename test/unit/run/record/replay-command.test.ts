@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { certifyCommand } from '../../../../src/campaign/strategies/certify/certify-command.js';
-import type { RunOptions } from '../../../../src/results/store/run-record.js';
+import { type RunOptions, runOptionsSchema } from '../../../../src/results/store/run-record.js';
 import { replayCommand, withOptions } from '../../../../src/run/record/replay-command.js';
 
 describe('replayCommand', () => {
@@ -30,6 +30,22 @@ describe('replayCommand', () => {
     expect(command).toContain('--nemesis partition:shape=bridge,interval=5s,kill');
     expect(command).toContain('--seed 42');
     expect(command).toContain('--reads follower --pre-vote false');
+  });
+
+  it('has a flag for each option that the run cannot derive', () => {
+    const optional = {
+      heal: 'majority-first',
+      restartsCrashed: true,
+      nodeClients: 2,
+      startTimeoutMs: 1000,
+      // A run derives it from its nemeses, but its record lacks those of the episodes that it left out.
+      holdsThreads: true,
+    };
+    const derived = ['firstNode', 'usersPlugins', 'lean', 'judgesChanges', 'pacesFinalReads'];
+    const others = Object.keys(runOptionsSchema.shape).filter((name) => !(name in options || name in optional));
+    expect(others.sort()).toEqual([...derived, 'schedule'].sort());
+    for (const [name, value] of Object.entries(optional))
+      expect(replayCommand({ ...options, [name]: value }), name).not.toBe(replayCommand(options));
   });
 
   it('has --nemesis none for a run without faults', () => {
