@@ -53,18 +53,22 @@ export function asksForVotes(sighting: Sighting, request: MessageOf<'RequestVote
 
 /**
  * Reports a candidate that also voted for another node. This is not yet a violation of VoteOnce: a second leader can
- * result only if the node also counts its own vote.
+ * result only if the node also counts its own vote, which {@link wasElected} checks.
  */
 function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evidence: string): void {
+  const { context, node, event } = sighting;
   // Report nothing if the node may not be a voter. A server whose removal is not committed may campaign without its own
   // vote (thesis §4.2.2).
-  if (sighting.node.mayBeNoVoter) return;
-  report(sighting, {
+  if (node.mayBeNoVoter) return;
+  const step = {
     rule: PARTIAL_RULES.handleRequestVote,
-    evidence: [evidence],
     allowed: `no vote for another node in term ${term}, because a candidate votes for itself`,
     did: `campaigned in term ${term}, and also voted for ${other}`,
-  });
+  };
+  // A node with a disk may ask the others while it stores its own vote, and give up if that fails.
+  if (context.isDurable) {
+    context.findings.excuse(node.partial, event, { ...step, by: 'a failure to store its vote', needs: NEEDS.syncs });
+  } else report(sighting, { ...step, evidence: [evidence] });
 }
 
 export function getsRequest({ node, peer, event }: Sighting, request: MessageOf<'RequestVote'>): void {

@@ -265,6 +265,19 @@ describe('a trace of messages', () => {
     expect(brokenRules(wire.conclude())).toEqual(rules);
   });
 
+  it('lets a candidate with a disk give up and vote for another, but not lead that term too', () => {
+    const wire = new Wire({ durable: true });
+    const request = wire.ask('n2', 'n1', 1);
+    wire.answer(wire.ask('n0', 'n2', 1));
+    expect(wire.conclude()).toMatchObject({
+      verdict: 'valid',
+      summary: expect.stringContaining('which a failure to store its vote would explain'),
+    });
+    wire.agree(request);
+    wire.append('n2', 'n1', 1);
+    expect(brokenRules(wire.conclude())).toEqual(['VoteOnce']);
+  });
+
   it('shows a leader without a committed entry at its first heartbeat, and names the lines that prove it', () => {
     const wire = new Wire().replicated();
     wire.append('n0', 'n1', 1, [3, 1], [], 3);
