@@ -35,6 +35,9 @@ const COMPLAINT = /error|fail|fatal|corrupt|cannot|can't|could not|unable|invali
 /** A frame that the simulator has found on the stack of a Linux program, outside the C and C++ runtimes. */
 const NATIVE_FRAME = /^at ([^(]+).* \((?!libc[.-]|libstdc\+\+|libgcc|ld-)\S+\+0x[\da-f]+\)$/;
 
+/** The C++ library's templates are compiled into the program. They fail in the same way for every caller's bug. */
+const CPP_LIBRARY = /^(std|__gnu_cxx)::/;
+
 /** The condition of a failed `assert` in glibc or musl. Its digits are constants, so it is kept as it is. */
 const CONDITION = /: Assertion [`'‘](.+)['’] failed\.$|^Assertion failed: (.+) \(.+: \w+: \d+\)$/;
 
@@ -53,9 +56,9 @@ type Crash = Pick<CrashEvent, 'log' | 'reason'>;
  * Without a stack trace, it is the crash's reason or the node's last complaint.
  */
 export function placeOfCrash(crash: Crash): string | undefined {
-  const { log, reason } = crash;
+  const { reason } = crash;
   if (reason === undefined) return briefPlaceOf(crash);
-  const name = functionOf(crash) ?? log.flatMap((line) => NATIVE_FRAME.exec(line)?.[1] ?? [])[0];
+  const name = functionOf(crash) ?? nativeFunctionOf(crash);
   if (name === undefined) return briefPlaceOf(crash);
   const last = lineBeforeAbort(crash) ?? '';
   const said = (COMPLAINT.test(last) ? last : reason).replace(UNCAUGHT_IN_CPP, '').replace(NO_MESSAGE, '');
@@ -81,4 +84,9 @@ function functionOf({ log }: Crash): string | undefined {
     if (name !== undefined) return name.replace(/\(\*?(\w+)\)/, '$1');
   }
   return undefined;
+}
+
+function nativeFunctionOf({ log }: Crash): string | undefined {
+  const names = log.flatMap((line) => NATIVE_FRAME.exec(line)?.[1] ?? []);
+  return names.find((name) => !CPP_LIBRARY.test(name)) ?? names[0];
 }

@@ -39,6 +39,7 @@ it.each([
     "thread 'main' panicked at src/log.rs:4:5: no entry 7\nthread 'main' panicked at src/log.rs:4:5:",
   ],
   ['Log::get: SIGSEGV', 'it was killed by SIGSEGV\nat memcpy (libc.so.6+0x1f)\nat Log::get(int) const (node+0x2a)'],
+  ['Log::find: SIGSEGV', 'it was killed by SIGSEGV\nat std::string::rfind(char) (node+0x1f)\nat Log::find (node+0x2a)'],
   ['stop: SIGABRT', 'it was killed by SIGABRT\nterm 3: follower\nwas killed by SIGABRT\nat stop (node+0x2a)'],
 ])('a crash is told from others in its function as %s', (place, text) => {
   const log = text.split('\n');
