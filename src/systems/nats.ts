@@ -15,7 +15,32 @@ import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
 /** The server's error code for a conditional write whose revision is not the latest: it stored nothing. */
 const WRONG_REVISION = 10071;
+/** The same while another write of the key is not yet committed. On a leader that is cut off, that lasts. */
+const KEY_IS_BUSY = 10164;
+const CONFIG_FILE = '/assay/data/nats.conf';
 const library = () => clientLibrary('nats', () => import('nats'));
+
+const optionsSchema = z
+  .object({
+    reads: z
+      .enum(['confirmed', 'leader', 'any'])
+      .default('confirmed')
+      .describe('which node answers reads; only confirmed reads are never stale'),
+    history: wholeNumber(1, { min: 1, max: 64 }).describe(
+      'values of a key that the bucket keeps; a write deletes the oldest',
+    ),
+    sync: z
+      .enum(['periodic', 'always'])
+      .default('periodic')
+      .describe('when a write reaches the disk; always needs NATS 2.10, and lets campaigns cut the power'),
+    valueBytes: wholeNumber(0, { min: 0, max: 1_000_000 })
+      .meta({ drawn: [0, 250_000] })
+      .describe('size to which values are padded; NATS takes a snapshot after 8 MiB, or after two minutes'),
+    ...ownServerOptions({ image: 'nats-server', bin: 'binary of nats-server' }),
+  })
+  .refine(...ONE_SERVER);
+
+type Options = z.output<typeof optionsSchema>;
 
 async function connectTo({ host, port }: Address) {
   const servers = `${host}:${port}`;
@@ -25,13 +50,15 @@ async function connectTo({ host, port }: Address) {
 
 /**
  * Performs one operation. NATS promises linearizable writes, but a deposed leader answers reads until it notices that
- * it is deposed. So with `confirms`, a read writes back the value that it found, on the condition that its revision is
+ * it is deposed. So a confirmed read writes back the value that it found, on the condition that its revision is
  * still the latest. This confirms that the value was not stale. A compare-and-set that finds a different value does the
  * same.
  */
-async function execute(bucket: KV, { f, key = '', value = null }: Operation, confirms: boolean) {
+async function execute(bucket: KV, { f, key = '', value = null }: Operation, { reads, valueBytes }: Options) {
+  const confirms = reads === 'confirmed';
+  const padded = (stored: Value | undefined) => JSON.stringify(stored).padEnd(valueBytes);
   if (f === 'write') {
-    await bucket.put(key, JSON.stringify(value));
+    await bucket.put(key, padded(value));
     return outcomes.ok();
   }
   const [expected, wanted] = f === 'cas' ? (value as readonly Value[]) : [];
@@ -41,7 +68,7 @@ async function execute(bucket: KV, { f, key = '', value = null }: Operation, con
     if (f === 'read' && !confirms) return outcomes.ok(held);
     const swaps = f === 'cas' && held === expected;
     try {
-      await bucket.put(key, JSON.stringify(swaps ? wanted : held), { previousSeq: entry?.revision ?? 0 });
+      await bucket.put(key, padded(swaps ? wanted : held), { previousSeq: entry?.revision ?? 0 });
       if (f === 'read') return outcomes.ok(held);
       return swaps ? outcomes.ok() : outcomes.casMismatch();
     } catch (error) {
@@ -53,20 +80,11 @@ async function execute(bucket: KV, { f, key = '', value = null }: Operation, con
 const streamSchema = z.object({ cluster: z.object({ leader: z.string().optional() }) });
 const accountSchema = z.object({ stream_detail: z.array(streamSchema).default([]) });
 const statusSchema = z.object({ account_details: z.array(accountSchema).default([]) });
-const reads = z.enum(['confirmed', 'leader', 'any']).default('confirmed');
 
 export default defineSystem({
   name: 'nats',
   description: 'The key-value store of NATS JetStream, from its Debian package.',
-  options: z
-    .object({
-      reads: reads.describe('which node answers reads; only confirmed reads are never stale'),
-      history: wholeNumber(1, { min: 1, max: 64 }).describe(
-        'values of a key that the bucket keeps; a write deletes the oldest',
-      ),
-      ...ownServerOptions({ image: 'nats-server', bin: 'binary of nats-server' }),
-    })
-    .refine(...ONE_SERVER),
+  options: optionsSchema,
   offers: ['read', 'write', 'cas'],
   defaultNodes: 3,
   node: {
@@ -75,12 +93,15 @@ export default defineSystem({
       ownImage(options, '/usr/local/bin/nats-server', { run: ['nats-server --version'] }) ?? {
         packages: ['nats-server'],
       },
-    command({ id, nodes }) {
+    command({ id, nodes, options }) {
       const storage = ['--jetstream', '--store_dir', '/assay/data', '--http_port', '8222'];
       const cluster = ['--name', id, '--cluster_name', 'assay', '--cluster', 'nats://0.0.0.0:6222'];
       const routes = nodes.map((node) => `nats://${node}:6222`).join(',');
       // Start with `--debug`, because the elections of the Raft groups appear only in debug logs.
-      return { command: ['nats-server', '--debug', ...storage, ...cluster, '--routes', routes] };
+      const command = ['nats-server', '--debug', ...storage, ...cluster, '--routes', routes];
+      if (Object(options).sync !== 'always') return { command };
+      const files = { [CONFIG_FILE]: 'jetstream { sync_interval: always }\n' };
+      return { command: [...command, '--config', CONFIG_FILE], files };
     },
     clientPort: 8222,
     ports: { nats: 4222 },
@@ -98,10 +119,13 @@ export default defineSystem({
         const settings = { bindOnly: true, allow_direct: context.options.reads === 'any' };
         return { connection, bucket: await stores.kv('assay', settings) };
       },
-      invoke: ({ bucket }, operation) => execute(bucket, operation, context.options.reads === 'confirmed'),
+      invoke: ({ bucket }, operation) => execute(bucket, operation, context.options),
       close: ({ connection }) => connection.close(),
-      // A 503 that is not an API error means that no server subscribes to the key, so no leader received the operation.
-      surelyNot: (error) => (error as NatsError).code === '503' && !(error as NatsError).api_error,
+      surelyNot(error) {
+        const { code, api_error: refusal } = error as NatsError;
+        // A 503 that is not an API error means that no server subscribes to the key, so no leader received the operation.
+        return refusal ? refusal.err_code === KEY_IS_BUSY : code === '503';
+      },
     }),
   async status(requests, node, nodes) {
     const reply = await requests.request(node, { method: 'GET', path: '/jsz?streams=true', timeoutMs: 1000 });
@@ -117,7 +141,10 @@ export default defineSystem({
   },
   promises: (options) => (options.reads === 'confirmed' ? 'linearizable' : 'eventual'),
   limits: {
-    varies: ['history'],
+    // `sync` is not varied, because NATS 2.9 does not start with that setting.
+    varies: ['history', 'valueBytes'],
+    // NATS documents that a power failure can lose acknowledged writes, even on one node, unless it syncs each write.
+    intolerable: ({ sync }) => (sync === 'always' ? [] : ['power']),
     leastNodes: 2,
   },
   administration: {

@@ -12,8 +12,9 @@ type GroupLog = ReadonlyMap<NodeId, readonly Line[]>;
 const RAFT_LINE = /\[DBG\] RAFT \[(\w+) - ([^\]]+)\] (.*)$/;
 const VOTE_REQUEST =
   /^(Sending out|Received a) voteRequest &?\{term:(\d+) lastTerm:(\d+) lastIndex:(\d+) candidate:(\w+)/;
-const ANSWER = /^Sending a voteResponse &\{.* granted:(true|false)\}/;
-const RECEIVED_ANSWER = /^Received a voteResponse &\{.* peer:(\w+) granted:true\}/;
+const ANSWER = /^Sending a voteResponse &\{.* granted:(true|false)/;
+const RECEIVED_ANSWER = /^Received a voteResponse &\{.* peer:(\w+) granted:true/;
+const STARTED = /^Started( \(cluster size|$)/;
 
 /** Log messages after which a candidate's term may have changed while it is still a candidate. */
 const CHANGES_TERM = /^(Received append entry in candidate state|Stepping down from|Term higher than ours)/;
@@ -22,8 +23,8 @@ const CHANGES_TERM = /^(Received append entry in candidate state|Stepping down f
 const META_GROUP = '_meta_';
 
 /**
- * Reads the elections of each Raft group from the debug logs of nats-server 2.9. Its Raft differs from the paper on purpose,
- * so some steps are left out:
+ * Reads the elections of each Raft group from the debug logs of nats-server 2.9 to 2.15. The Raft of 2.9 differs from the
+ * paper on purpose, so some steps are left out:
  *
  * - It writes its term and vote to the disk after it has answered, and it goes back to the term of its last entry when a
  *   leader's entries do not fit its log. After either, the term is unknown, as for a node that starts.
@@ -109,7 +110,7 @@ function answerAfter(lines: readonly Line[], place: number): boolean | undefined
     const text = lines[next]?.text ?? '';
     const granted = ANSWER.exec(text)?.[1];
     if (granted !== undefined) return granted === 'true';
-    if (text === 'Started' || text.startsWith('Received a voteRequest')) return undefined;
+    if (STARTED.test(text) || text.startsWith('Received a voteRequest')) return undefined;
   }
   return undefined;
 }
@@ -128,7 +129,7 @@ function stepsOf(node: NodeId, lines: readonly Line[], { nodes, names, votes }: 
     const at = { node, line };
     const request = voteRequest(text, names);
     const voter = names.get(RECEIVED_ANSWER.exec(text)?.[1] ?? '');
-    if (text === 'Started' || text.startsWith('AppendEntry did not match')) {
+    if (STARTED.test(text) || text.startsWith('AppendEntry did not match')) {
       steps.push({ ...at, name: 'InitState' });
       campaign = undefined;
     } else if (text === 'Switching to follower') {

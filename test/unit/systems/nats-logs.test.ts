@@ -20,7 +20,7 @@ interface Edit {
  * Checks what the Raft groups of nats-server 2.9.10 logged in 50 s under kills and a pause, after some edits. In the
  * stream's group, n1 leads terms 2 and 3, and n2 campaigns in term 3 in vain.
  */
-function check(...edits: readonly Edit[]) {
+function checkLogs(reword: (text: string) => string, edits: readonly Edit[]) {
   const logs = NODES.map((node) => {
     const texts = readFileSync(new URL(`nats-logs/${node}.txt`, import.meta.url), 'utf8')
       .trimEnd()
@@ -32,7 +32,7 @@ function check(...edits: readonly Edit[]) {
     }
     return [
       node,
-      { lines: texts.flatMap((text) => text.split('\n')).map((text) => ({ text })), isCutOff: false },
+      { lines: texts.flatMap((text) => text.split('\n')).map((text) => ({ text: reword(text) })), isCutOff: false },
     ] as const;
   });
   const result = checkServerLogs({ system: nats, systemOptions: {}, nodes: NODES, logs: new Map(logs) });
@@ -40,7 +40,16 @@ function check(...edits: readonly Edit[]) {
   return { ...result, kinds: [...new Set(result.anomalies.map(({ kind }) => kind))].sort() };
 }
 
-describe('the debug logs of NATS as traces of its Raft groups', () => {
+/** How each release words a line of 2.9. */
+const WORDINGS = Object.entries({
+  '2.9': (text: string) => text,
+  '2.14': (text: string) =>
+    text.replace(/\] Started$/, '$& (cluster size 3, quorum 2)').replace(/granted:\w+/, '$& empty:false'),
+});
+
+describe.each(WORDINGS)('the debug logs of NATS %s as traces of its Raft groups', (_, reword) => {
+  const check = (...edits: readonly Edit[]) => checkLogs(reword, edits);
+
   it('accepts what a real cluster logged, although its terms fall', () => {
     const { verdict, summary, facts } = check();
     expect(verdict).toBe('valid');
