@@ -4,6 +4,7 @@ import {
   defineSystem,
   type Operation,
   outcomes,
+  type Random,
   type Value,
   wholeNumber,
   z,
@@ -33,19 +34,25 @@ const optionsSchema = z
       .enum(['periodic', 'always'])
       .default('periodic')
       .describe('when a write reaches the disk; always needs NATS 2.10, and lets campaigns cut the power'),
-    valueBytes: wholeNumber(0, { min: 0, max: 1_000_000 })
+    paddingBytes: wholeNumber(0, { min: 0, max: 1_000_000 })
       .meta({ drawn: [0, 250_000] })
-      .describe('size to which values are padded; NATS takes a snapshot after 8 MiB, or after two minutes'),
+      .describe('added to each value; NATS takes a snapshot after 8 MiB, or after two minutes'),
     ...ownServerOptions({ image: 'nats-server', bin: 'binary of nats-server' }),
   })
   .refine(...ONE_SERVER);
-
-type Options = z.output<typeof optionsSchema>;
 
 async function connectTo({ host, port }: Address) {
   const servers = `${host}:${port}`;
   const connection = await (await library()).connect({ servers, reconnect: false, ignoreClusterUpdates: true });
   return { connection, stores: connection.jetstream({ checkAPI: false }).views };
+}
+
+const PADDING = /\n.*/s;
+
+/** A second line of random letters. NATS compresses its log, so blanks would not fill it. */
+function randomPadding(bytes: number, random: Random): string {
+  const letters = Uint8Array.from({ length: bytes }, (_, at) => (at === 0 ? 0x0a : random.int(0x61, 0x7a)));
+  return new TextDecoder().decode(letters);
 }
 
 /**
@@ -54,9 +61,8 @@ async function connectTo({ host, port }: Address) {
  * still the latest. This confirms that the value was not stale. A compare-and-set that finds a different value does the
  * same.
  */
-async function execute(bucket: KV, { f, key = '', value = null }: Operation, { reads, valueBytes }: Options) {
-  const confirms = reads === 'confirmed';
-  const padded = (stored: Value | undefined) => JSON.stringify(stored).padEnd(valueBytes);
+async function execute(bucket: KV, { f, key = '', value = null }: Operation, confirms: boolean, padding: string) {
+  const padded = (stored: Value | undefined) => JSON.stringify(stored) + padding;
   if (f === 'write') {
     await bucket.put(key, padded(value));
     return outcomes.ok();
@@ -64,7 +70,7 @@ async function execute(bucket: KV, { f, key = '', value = null }: Operation, { r
   const [expected, wanted] = f === 'cas' ? (value as readonly Value[]) : [];
   for (;;) {
     const entry = await bucket.get(key);
-    const held = entry?.json<Value>() ?? null;
+    const held = entry ? (JSON.parse(entry.string().replace(PADDING, '')) as Value) : null;
     if (f === 'read' && !confirms) return outcomes.ok(held);
     const swaps = f === 'cas' && held === expected;
     try {
@@ -112,21 +118,24 @@ export default defineSystem({
       'disk-slow': 'NATS is a Go program: it asks the kernel for each sync and bypasses every library',
     },
   },
-  client: (context) =>
-    connectedClient(context, {
+  client(context) {
+    const { reads, paddingBytes } = context.options;
+    const padding = randomPadding(paddingBytes, context.random);
+    return connectedClient(context, {
       async connect(node) {
         const { connection, stores } = await connectTo(context.address(node, 'nats'));
-        const settings = { bindOnly: true, allow_direct: context.options.reads === 'any' };
+        const settings = { bindOnly: true, allow_direct: reads === 'any' };
         return { connection, bucket: await stores.kv('assay', settings) };
       },
-      invoke: ({ bucket }, operation) => execute(bucket, operation, context.options),
+      invoke: ({ bucket }, operation) => execute(bucket, operation, reads === 'confirmed', padding),
       close: ({ connection }) => connection.close(),
       surelyNot(error) {
         const { code, api_error: refusal } = error as NatsError;
         // A 503 that is not an API error means that no server subscribes to the key, so no leader received the operation.
         return refusal ? refusal.err_code === KEY_IS_BUSY : code === '503';
       },
-    }),
+    });
+  },
   async status(requests, node, nodes) {
     const reply = await requests.request(node, { method: 'GET', path: '/jsz?streams=true', timeoutMs: 1000 });
     if (reply.kind !== 'answered' || reply.status !== 200) return { up: false };
@@ -142,9 +151,10 @@ export default defineSystem({
   promises: (options) => (options.reads === 'confirmed' ? 'linearizable' : 'eventual'),
   limits: {
     // `sync` is not varied, because NATS 2.9 does not start with that setting.
-    varies: ['history', 'valueBytes'],
+    varies: ['history', 'paddingBytes'],
     // NATS documents that a power failure can lose acknowledged writes, even on one node, unless it syncs each write.
     intolerable: ({ sync }) => (sync === 'always' ? [] : ['power']),
+    mayFailUnder: { 'disk-error': 'after a failed write, NATS stops the stream on that server until it is restarted' },
     leastNodes: 2,
   },
   administration: {

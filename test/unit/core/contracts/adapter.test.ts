@@ -162,7 +162,7 @@ describe('the groups of an adapter', () => {
 
 it('an adapter may replace the options that the one it builds on varies', async () => {
   const { nats } = await import('assay/systems');
-  expect(nats.varies).toEqual(['history', 'valueBytes']);
+  expect(nats.varies).toEqual(['history', 'paddingBytes']);
   expect(Object.keys(defineSystem({ ...nats, name: 'mine', options: z.object({}) } as never).options.shape)).toEqual(
     [],
   );
