@@ -159,8 +159,10 @@ export class Availability implements ProgressRule {
       ...(missing.length > 0 ? [this.notRecovered(missing, recoveryAt)] : []),
       ...(this.phases.has('end') ? this.lostFinalReads() : []),
     ];
-    if (anomalies.length > 0 && this.health.hasUnhealedLinks) {
-      const summary = 'The cluster did not recover, but no probe confirmed that its network was healed.';
+    const { hasUnhealedLinks, hasUnhealedMachine } = this.health;
+    if (anomalies.length > 0 && (hasUnhealedLinks || hasUnhealedMachine)) {
+      const what = hasUnhealedLinks ? 'its network' : 'a slow state machine';
+      const summary = `The cluster did not recover, but no probe confirmed that ${what} was healed.`;
       return { ...base, verdict: 'unknown', reason: 'probe-failed', summary, anomalies: [] };
     }
     const unhealed = anomalies.length > 0 ? this.unhealed() : undefined;

@@ -41,6 +41,8 @@ export class Health {
    * system's.
    */
   hasUnhealedLinks = false;
+  /** Whether a node did not answer the request that ends `slow-apply`. Its state machine may then still be slow. */
+  hasUnhealedMachine = false;
   /** When a fault last began or ended. */
   changedUs: Micros = 0;
   /** The state just before the latest fault event. */
@@ -114,6 +116,7 @@ export class Health {
     else if (phase === 'heal' && !probe.confirmed) {
       this.doubts.add(`a probe did not confirm the end of ${fault.kind}`);
       this.hasUnhealedLinks ||= 'links' in fault;
+      this.hasUnhealedMachine ||= fault.kind === 'slow-apply';
     }
 
     const { fromUs, untilUs } = this.unsettled;

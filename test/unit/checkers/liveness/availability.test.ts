@@ -36,6 +36,17 @@ it('a cluster has not recovered if only reads succeed', async () => {
   expect(result.anomalies[0]?.title).toBe('no update succeeded within 1.00 s after all faults were healed at 1.000 s');
 });
 
+it.each([
+  [true, 'invalid'],
+  [false, 'unknown'],
+])('an outage is a violation only if the end of slow-apply was confirmed: %s', async (confirmed, verdict) => {
+  const fault = { kind: 'slow-apply', nodes: ['n1'], byMs: 100 } as const;
+  const probe = { confirmed, detail: '' };
+  const healed: RunEvent = { kind: 'fault', timeUs: 950_000, id: 1, nemesis: 'disk', phase: 'heal', fault, probe };
+  const result = await judge(...LOAD, healed, RECOVERY, invoke(1100, 2, 'write'), ...END);
+  expect(result.verdict).toBe(verdict);
+});
+
 it('logs have not recovered if only polls succeed', async () => {
   const polls = done(1300, 1400, 1, 'poll').map((event) => ({ ...event, key: undefined }) as unknown as RunEvent);
   const result = await judge(...LOAD, RECOVERY, invoke(1100, 2, 'send'), ...polls, ...END);
