@@ -76,7 +76,7 @@ public:
 
   int read_logical_snp_obj(snapshot &wanted, void *&, ulong part, ptr<buffer> &out, bool &is_last) override {
     store_delay();
-    if (part == 0 && option("snapshotThread") && opened++ % 2 == 0) usleep(1000 * option("coldSnapshotMs"));
+    if (part == 0 && option("snapshotThread") && is_cold.exchange(false)) usleep(1000 * option("coldSnapshotMs"));
     std::lock_guard guard(snapshots_lock);
     auto found = snapshots.find(wanted.get_last_log_idx());
     if (found == snapshots.end() || part >= part_count) return -1;
@@ -84,6 +84,7 @@ public:
     size_t from = dump.size() * part / part_count, to = dump.size() * (part + 1) / part_count;
     out = buffer_of(char(part) + dump.substr(from, to - from));
     is_last = part + 1 == part_count;
+    if (is_last) is_cold = true;
     return 0;
   }
 
@@ -118,7 +119,9 @@ private:
   Journal &journal;
   const ulong part_count = option("snapshotParts");
   std::mutex store_lock, snapshots_lock;
-  std::atomic<ulong> applied = 0, opened = 0;
+  std::atomic<ulong> applied = 0;
+  // A slow opening may outlast its snapshot. So the next ones are quick until one was read, or none might ever be sent.
+  std::atomic<bool> is_cold = true;
   // Both by the snapshot's index. All nodes have the same bytes for it, so parts from different leaders fit together.
   std::map<ulong, Snapshot> snapshots;
   std::map<ulong, std::map<char, std::string>> parts;

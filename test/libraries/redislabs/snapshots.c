@@ -62,6 +62,8 @@ static void end_snapshot(void) {
 
 void advance_snapshot(void) {
   if (being_taken != NULL) return end_snapshot();
+  // The library would apply the whole backlog at once, and a slow node would answer nobody meanwhile.
+  if (raft_get_last_applied_idx(raft) < raft_get_commit_idx(raft)) return;
   if (raft_get_num_snapshottable_logs(raft) < option("snapshotEntries") || raft_begin_snapshot(raft) != 0) return;
   being_taken = capture();
   if (option_is("snapshots", "at-once")) end_snapshot();

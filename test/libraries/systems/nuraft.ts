@@ -73,7 +73,7 @@ export default defineSystem({
     snapshotThread: flag(false).describe('use_bg_thread_for_snapshot_io_'),
     coldSnapshotMs: durationMs(0)
       .meta({ unit: 'ms', drawn: ['0ms', '300ms', '800ms', '800ms'] })
-      .describe('every second time, that thread takes this long to open a snapshot'),
+      .describe('that thread takes this long to open a snapshot, unless it is trying again'),
     joinGap: wholeNumber(10, { min: 0 }).describe('log_sync_stop_gap_: a server is added once it lacks fewer entries'),
     newJoiners: flag(false).describe('use_new_joiner_type_'),
     joinAsLearner: flag(false).describe('a server is added as a learner, and then promoted'),
