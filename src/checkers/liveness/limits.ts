@@ -5,6 +5,8 @@ import { majority } from '../../core/kernel/ids.js';
 /** The liveness limits that a system promises under its current options. An undefined field means no promise. */
 export interface ProgressLimits {
   readonly steadiness: Steadiness | undefined;
+  /** How many nodes must be healthy for the cluster to serve. */
+  readonly quorum: number;
   readonly catchUpMs: number | undefined;
   readonly membershipChangeMs: number | undefined;
   readonly atRestMs: number | undefined;
@@ -36,6 +38,7 @@ export function progressLimitsOf(system: System, options: Record<string, unknown
   const electionMs = atRestMs ?? steadiness?.electionMs ?? declaredMs;
   return {
     ...{ steadiness, atRestMs, electionMs },
+    quorum: steadiness?.quorum ?? usualQuorum(system, nodes),
     catchUpMs: system.catchUpMs ? system.catchUpMs(options) : times(ELECTIONS.catchUp),
     membershipChangeMs: system.membershipChangeMs
       ? system.membershipChangeMs(options)
@@ -44,4 +47,10 @@ export function progressLimitsOf(system: System, options: Record<string, unknown
       ? atRestMs !== undefined
       : electionMs !== undefined || !(system.steadiness || system.electionMs),
   };
+}
+
+/** An option may void the promise of steady service. A protocol that tolerates traitors still needs more than a majority. */
+function usualQuorum(system: System, nodes: number): number {
+  const defaults = system.options.safeParse({}).data;
+  return (defaults && system.steadiness?.(defaults, nodes)?.quorum) ?? majority(nodes);
 }

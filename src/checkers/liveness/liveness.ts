@@ -4,7 +4,7 @@ import type { System } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { LivenessEvent } from '../../core/history/liveness-events.js';
 import { enumerated } from '../../core/kernel/count.js';
-import { majority, type NodeId } from '../../core/kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { AVAILABILITY, Availability } from './availability.js';
 import { CatchUp, LEFT_BEHIND } from './catch-up.js';
@@ -86,7 +86,7 @@ export class Liveness {
     const excuses = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
       .filter(([, { treatment }]) => treatment === 'safety-only')
       .map(([kind, { reason }]) => [kind, reason] as const);
-    const cluster = { nodes, quorum: this.quorum, outsidersStayDown: system.returnsEmpty === true };
+    const cluster = { nodes, quorum: this.limits.quorum, outsidersStayDown: system.returnsEmpty === true };
     this.availability = new Availability(health, { recoveryMs, cluster, excuses: new Map(excuses) });
 
     const trustsStatus = !system.guessesRoles?.(systemOptions);
@@ -187,11 +187,7 @@ export class Liveness {
 
   /** What a quorum is for `healed-majority`. */
   get quorumRule(): QuorumRule {
-    return { nodes: this.options.nodes, quorum: this.quorum, modelsRemovals: true };
-  }
-
-  private get quorum(): number {
-    return this.limits.steadiness?.quorum ?? majority(this.options.nodes.length);
+    return { nodes: this.options.nodes, quorum: this.limits.quorum, modelsRemovals: true };
   }
 
   /**
@@ -233,7 +229,7 @@ export class Liveness {
         electionUs: limits.electionMs === undefined ? leaderships.electionUs : usFromMs(limits.electionMs),
         meanLeadUs: leaderships.meanLeadUs,
         promisesEachAnswer: system.atRestMs !== undefined,
-        spareNodes: nodes.length - this.quorum,
+        spareNodes: nodes.length - this.limits.quorum,
         wasSlow: this.wasSlow(),
         knowsOperations: !options.hasUsersWorkload,
         hasRecovered: availability.conclude().verdict === 'valid' && availability.excuse === undefined,

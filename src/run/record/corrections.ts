@@ -91,6 +91,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'the probe of a reordering among duplicates',
     affects: ({ counts }) => 'reorder' in counts.faults && 'duplicate' in counts.faults,
   },
+  {
+    revision: 5,
+    what: 'how many nodes are healed first, if a quorum is more than a majority',
+    affects: ({ options }) => options.heal === 'majority-first',
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

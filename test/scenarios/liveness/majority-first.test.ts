@@ -1,4 +1,4 @@
-import { raft } from 'assay/systems';
+import { pbft, raft } from 'assay/systems';
 import { describe, expect, it } from 'vitest';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import type { System } from '../../../src/core/contracts/system.js';
@@ -25,6 +25,13 @@ describe('a run that heals a majority first', () => {
       const { verdict, facts } = checkOf(await runOf(raft, { ...given, heal }), 'healed-majority') ?? {};
       expect([verdict, Number(facts?.majorities) > 0, Number(facts?.clusters) > 0]).toEqual(['valid', true, true]);
     }
+  });
+
+  it('heals a whole quorum of PBFT, also with options under which it promises no steady service', async () => {
+    const systemOptions = { faultyClients: true, authentication: 'macs' };
+    const nemeses = [brief('kill', { target: 'one', rounds: 1 })];
+    const record = await runOf(pbft, { heal, systemOptions, nemeses, nodes: 5, rate: 10, timeLimitMs: 1500 });
+    expect(checkOf(record, 'healed-majority')).toMatchObject({ verdict: 'valid', facts: { majorities: 1 } });
   });
 
   it("does not wait for a hunt's last resort, or for a cue that never comes", async () => {
