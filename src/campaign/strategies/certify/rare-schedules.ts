@@ -1,8 +1,7 @@
-import type { Steadiness } from '../../../../core/contracts/steadiness.js';
-import { type DirectedSchedule, kill, membership, partition, power, WAITED_OUT } from './notation.js';
-
-/** With these options, Raft promises to keep serving during the faults. */
-export const STEADY = { preVote: 'true', checkQuorum: 'true', roaming: 'false' } as const;
+import { smallCluster } from '../../../core/contracts/system-groups.js';
+import { type DirectedSchedule, kill, membership, partition, power, WAITED_OUT } from '../hunt/schedules/notation.js';
+import { STEADY } from '../hunt/schedules/outages.js';
+import type { Target } from '../hunt/target.js';
 
 /** One round for the whole run. */
 const HELD = { lastsMs: [20_000, 30_000], pausesMs: [1, 20], isWaitedOut: true, favours: STEADY } as const;
@@ -36,7 +35,7 @@ const MEANWHILE: readonly DirectedSchedule[] = [
 ];
 
 /** States of the members that normally last only a moment. */
-export const HELD_CHANGES: readonly DirectedSchedule[] = [LEARNER, ...JOINT].flatMap((held) =>
+const HELD_CHANGES: readonly DirectedSchedule[] = [LEARNER, ...JOINT].flatMap((held) =>
   MEANWHILE.map((faults) => [held, ...faults]),
 );
 
@@ -53,15 +52,12 @@ const ONE_WAY_FOLLOWERS: readonly DirectedSchedule[] = [
 /** The number of elections to time. It is enough to detect that half of them are slow when only a tenth may be. */
 const ELECTIONS = 60;
 
-/** A small cluster, and what the system promises for it. The fewer nodes there are, the longer until one times out. */
-export interface TimedCluster {
-  readonly nodes: number;
-  readonly steadiness: Steadiness | undefined;
-}
-
 /** Kills one leader after the other, to time the elections. Empty unless the system promises that few of them are slow. */
-export function timedElections({ nodes, steadiness }: TimedCluster): DirectedSchedule[] {
-  const { electionMs = 0, slowElections = 1 } = steadiness ?? {};
+function timedElections(target: Target): DirectedSchedule[] {
+  const { system, quarry } = target;
+  // The fewer nodes there are, the longer until one times out.
+  const nodes = quarry.nodes ?? smallCluster(system);
+  const { electionMs = 0, slowElections = 1 } = system.steadiness?.(target.chosenOptions(), nodes) ?? {};
   if (nodes < 3 || slowElections > 0.25) return [];
   // Each kill lasts long enough for the nodes' status to show that an election is slow.
   const killedMs = electionMs + 500;
@@ -69,7 +65,7 @@ export function timedElections({ nodes, steadiness }: TimedCluster): DirectedSch
   return [[kill({ target: 'leader' }, { lastsMs: [killedMs, killedMs], pausesMs: [electionMs, electionMs], fixes })]];
 }
 
-/** The schedules that a certification of a reference plays one after the other, because chance may leave some out. */
-export function rareSchedules(cluster: TimedCluster): DirectedSchedule[] {
-  return [...HELD_CHANGES, ...ONE_WAY_FOLLOWERS, ...timedElections(cluster)];
+/** The schedules that a certification of a reference plays one after the other, beside those that it draws. */
+export function rareSchedules(target: Target): DirectedSchedule[] {
+  return [...HELD_CHANGES, ...ONE_WAY_FOLLOWERS, ...timedElections(target)];
 }

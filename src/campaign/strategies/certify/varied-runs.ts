@@ -13,9 +13,9 @@ import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../hunt/draw-run.js';
 import { type MeasuringEnvironment, measureGuests } from '../hunt/pace/measure-guests.js';
 import type { DirectedSchedule } from '../hunt/schedules/notation.js';
-import { rareSchedules } from '../hunt/schedules/rare.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
+import { rareSchedules } from './rare-schedules.js';
 
 /** The maximum number of draws for one run. A draw is discarded if it conflicts with the user's options. */
 const MAX_DRAWINGS = 10;
@@ -87,7 +87,7 @@ export async function planVariedRuns(
       keeps: 'failed',
       endsEarly: true,
     });
-  const rare = traits.virtualTime && !adapts ? rareSchedules(drawer.target.smallCluster()) : [];
+  const rare = traits.virtualTime && !adapts ? rareSchedules(drawer.target) : [];
   for (let number = steps.length + 1; number <= options.variedRuns; number++) {
     const step = await draw(
       `varied run ${number} (${backend})`,

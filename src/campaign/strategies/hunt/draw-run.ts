@@ -117,7 +117,7 @@ function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Omi
   const facts: Readonly<Record<Need, boolean>> = {
     leader: hasLeader,
     successor: hasLeader && nodes >= 3,
-    'many-runs': target.traits.virtualTime && !adapts,
+    'cheap-runs': target.traits.virtualTime || adapts,
     program: adapts,
     'no-disk': adapts && !hasDisk && !target.quarry.episodes,
     messages: hasDisk && nodeTraitsOf(system).program !== undefined,

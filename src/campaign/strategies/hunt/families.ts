@@ -2,7 +2,7 @@ import type { Random } from '../../../core/kernel/random.js';
 import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { withAnyOptions } from './schedules/any-nemesis.js';
-import { CONTESTED_TERMS, TAKEOVERS } from './schedules/contested.js';
+import { CONTESTED_TERMS, RIVAL_CANDIDATES } from './schedules/contested.js';
 import { CRASHES, LOST_VOTES } from './schedules/crashes.js';
 import { FAILED_WRITES } from './schedules/failed-writes.js';
 import { CHANGED_LAGGARDS, SETBACKS } from './schedules/laggards.js';
@@ -22,7 +22,6 @@ import {
 } from './schedules/mixing.js';
 import type { DirectedSchedule } from './schedules/notation.js';
 import { OUTAGES } from './schedules/outages.js';
-import { HELD_CHANGES, timedElections } from './schedules/rare.js';
 import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
 import { someSequences } from './schedules/server-sequences.js';
 import { TRAITORS } from './schedules/traitors.js';
@@ -33,8 +32,8 @@ export type Need =
   | 'leader'
   /** One node leads, and the others can go on without it. */
   | 'successor'
-  /** The nodes are simulated and built in, so that a hunt makes thousands of runs. */
-  | 'many-runs'
+  /** The nodes are simulated or child processes, so that a hunt makes more than a few runs. */
+  | 'cheap-runs'
   /** The nodes are a user's program, and their timing is measured. */
   | 'program'
   /** Such a program is no server, and loses nothing in a power failure or cannot be given one. */
@@ -68,42 +67,42 @@ export interface Cluster {
   readonly suits: (schedule: DirectedSchedule) => boolean;
 }
 
-/** Everything that a hunt does to a cluster. */
+/** Everything that a hunt does to a cluster. The README says why each family is here. */
 // biome-ignore format: a table
 export const FAMILIES: readonly Family[] = [
-  { name: 'new leaders',        weight: 28,  needs: ['leader'],                schedules: NEW_LEADERS },
-  { name: 'splits',             weight: 14,  needs: [],                        schedules: SPLITS },
-  { name: 'laggards',           weight: 16,  needs: [],                        schedules: LAGGARDS },
-  { name: 'members',            weight: 12,  needs: [],                        schedules: MEMBERS },
-  { name: 'meetings',           weight: 18,  needs: ['leader'],                schedules: MEETINGS },
-  { name: 'restarts',           weight: 20,  needs: [],                        schedules: RESTARTS },
-  { name: 'crashes',            weight: 18,  needs: ['program'],               schedules: CRASHES },
-  { name: 'bad networks',       weight: 26,  needs: [],                        schedules: BAD_NETWORKS },
-  { name: 'broken connections', weight: 12,  needs: [],                        schedules: BROKEN_CONNECTIONS },
-  { name: 'slow parts',         weight: 12,  needs: [],                        schedules: SLOW_PARTS },
-  { name: 'failing disks',      weight: 12,  needs: [],                        schedules: FAILING_DISKS },
-  { name: 'clocks',             weight: 4,   needs: [],                        schedules: CLOCKS },
-  { name: 'functions',          weight: 24,  needs: ['program'],               schedules: AT_FUNCTIONS },
-  { name: 'second faults',      weight: 20,  needs: ['no-traces'],             schedules: SECOND_FAULTS },
-  { name: 'any options',        weight: 12,  needs: [],                        schedules: nemeses('built-in') },
-  { name: 'plugins',            weight: 24,  needs: [],                        schedules: nemeses('other') },
-  { name: 'outages',            weight: 20,  needs: ['promised-service'],      schedules: OUTAGES,          isAlone: true },
-  { name: 'held changes',       weight: 16,  needs: ['leader'],                schedules: HELD_CHANGES,     isAlone: true },
-  { name: 'timed elections',    weight: 1.5, needs: ['leader', 'many-runs'],   schedules: elections,        isAlone: true },
-  { name: 'setbacks',           weight: 70,  needs: ['successor', 'program'],  schedules: SETBACKS,         isAlone: true },
-  { name: 'changed laggards',   weight: 40,  needs: ['successor', 'program'],  schedules: CHANGED_LAGGARDS, isAlone: true },
-  { name: 'joins',              weight: 40,  needs: ['leader', 'program'],     schedules: JOINS,            isAlone: true },
-  { name: 'slow changes',       weight: 50,  needs: ['leader', 'program'],     schedules: SLOW_CHANGES,     isAlone: true },
-  { name: 'recalled members',   weight: 40,  needs: ['successor', 'program'],  schedules: RECALLED_MEMBERS, isAlone: true },
-  { name: 'failed writes',      weight: 50,  needs: ['successor', 'program'],  schedules: FAILED_WRITES,    isAlone: true },
-  { name: 'takeovers',          weight: 50,  needs: ['successor', 'program'],  schedules: TAKEOVERS,        isAlone: true },
-  { name: 'contested terms',    weight: 14,  needs: ['leader', 'program'],     schedules: CONTESTED_TERMS,  isAlone: true },
-  { name: 'only terms',         weight: 215, needs: ['leader', 'no-disk'],     schedules: CONTESTED_TERMS,  isAlone: true },
-  { name: 'lost votes',         weight: 36,  needs: ['leader', 'messages'],    schedules: LOST_VOTES,       isAlone: true },
-  { name: 'sequences',          weight: 100, needs: ['servers'],               schedules: sequences,        isAlone: true },
-  { name: 'traitors',           weight: 280, needs: ['traitors'],              schedules: TRAITORS,         isAlone: true },
+  // Faults that a run mixes.
+  { name: 'new leaders',        weight: 28,  needs: ['leader'],                  schedules: NEW_LEADERS },
+  { name: 'splits',             weight: 14,  needs: [],                          schedules: SPLITS },
+  { name: 'laggards',           weight: 16,  needs: [],                          schedules: LAGGARDS },
+  { name: 'members',            weight: 12,  needs: [],                          schedules: MEMBERS },
+  { name: 'meetings',           weight: 18,  needs: ['leader'],                  schedules: MEETINGS },
+  { name: 'restarts',           weight: 20,  needs: [],                          schedules: RESTARTS },
+  { name: 'crashes',            weight: 18,  needs: ['program'],                 schedules: CRASHES },
+  { name: 'bad networks',       weight: 26,  needs: [],                          schedules: BAD_NETWORKS },
+  { name: 'broken connections', weight: 12,  needs: [],                          schedules: BROKEN_CONNECTIONS },
+  { name: 'slow parts',         weight: 12,  needs: [],                          schedules: SLOW_PARTS },
+  { name: 'failing disks',      weight: 12,  needs: [],                          schedules: FAILING_DISKS },
+  { name: 'clocks',             weight: 4,   needs: [],                          schedules: CLOCKS },
+  { name: 'functions',          weight: 24,  needs: ['program'],                 schedules: AT_FUNCTIONS },
+  { name: 'second faults',      weight: 20,  needs: ['no-traces'],               schedules: SECOND_FAULTS },
+  { name: 'any options',        weight: 12,  needs: [],                          schedules: nemeses('built-in') },
+  { name: 'plugins',            weight: 24,  needs: [],                          schedules: nemeses('other') },
+  // Faults that have a run to themselves.
+  { name: 'outages',            weight: 20,  needs: ['promised-service'],        schedules: OUTAGES,          isAlone: true },
+  { name: 'setbacks',           weight: 70,  needs: ['successor', 'cheap-runs'], schedules: SETBACKS,         isAlone: true },
+  { name: 'contested terms',    weight: 64,  needs: ['successor', 'cheap-runs'], schedules: CONTESTED_TERMS,  isAlone: true },
+  { name: 'changed laggards',   weight: 40,  needs: ['successor', 'program'],    schedules: CHANGED_LAGGARDS, isAlone: true },
+  { name: 'joins',              weight: 40,  needs: ['leader', 'program'],       schedules: JOINS,            isAlone: true },
+  { name: 'slow changes',       weight: 50,  needs: ['leader', 'program'],       schedules: SLOW_CHANGES,     isAlone: true },
+  { name: 'recalled members',   weight: 40,  needs: ['successor', 'program'],    schedules: RECALLED_MEMBERS, isAlone: true },
+  { name: 'failed writes',      weight: 50,  needs: ['successor', 'program'],    schedules: FAILED_WRITES,    isAlone: true },
+  // The same, for one kind of cluster each.
+  { name: 'rival candidates',   weight: 215, needs: ['leader', 'no-disk'],       schedules: RIVAL_CANDIDATES, isAlone: true },
+  { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
+  { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: sequences,        isAlone: true },
+  { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },
-  { name: 'exposed treason',    weight: 300, needs: ['no-traces', 'traitors'], schedules: EXPOSING_TREASON, isAlone: true },
+  { name: 'exposed treason',    weight: 300, needs: ['no-traces', 'traitors'],   schedules: EXPOSING_TREASON, isAlone: true },
 ];
 
 /** A table in which every run takes one of these schedules. */
@@ -117,10 +116,6 @@ function nemeses(which: 'built-in' | 'other'): Family['schedules'] {
     const chosen = all.filter(({ name }) => isBuiltInNemesis(name, target.catalogue) === (which === 'built-in'));
     return withAnyOptions(chosen, random);
   };
-}
-
-function elections({ possible }: Cluster): DirectedSchedule[] {
-  return timedElections(possible.target.smallCluster());
 }
 
 function sequences({ possible, has }: Cluster, random: Random): DirectedSchedule[] {

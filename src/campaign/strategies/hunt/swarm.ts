@@ -32,8 +32,8 @@ export async function drawSwarm(
     const own = random.fork(name);
     const all = typeof schedules === 'function' ? schedules(cluster, own) : schedules;
     const suitable = all.filter(cluster.suits);
-    // A program gets too few runs to leave it to chance whether each schedule has its turn.
-    const due = cluster.has('program') ? suitable[Math.floor(inFamily * suitable.length)] : undefined;
+    // A hunt may have too few runs to leave it to chance whether each schedule has its turn.
+    const due = suitable[Math.floor(inFamily * suitable.length)];
     const schedule = await cluster.possible.oneOf(suitable, own, due);
     left = left.filter((other) => other !== family && !(schedule && other.isAlone));
     if (schedule === undefined) continue;

@@ -1,6 +1,6 @@
 import { areGuests, defaultBackendOf, nodeTraitsOf } from '../../../core/contracts/node-traits.js';
 import type { System } from '../../../core/contracts/system.js';
-import { smallCluster, variesOptions } from '../../../core/contracts/system-groups.js';
+import { variesOptions } from '../../../core/contracts/system-groups.js';
 import { type BackendTraits, mostlyWaits } from '../../../core/contracts/traits.js';
 import type { Workload } from '../../../core/contracts/workload.js';
 import { nodeIds } from '../../../core/kernel/ids.js';
@@ -12,7 +12,6 @@ import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
 import { isLeaderless, workloadsFor } from '../../../run/plan/plan-run.js';
 import { guestScale, REAL, type Scale, SERVER_TEMPOS, SIMULATED, serverScale, waitingScale } from './pace/scales.js';
-import type { TimedCluster } from './schedules/rare.js';
 
 /** What all runs of a hunt have in common. */
 export interface Quarry {
@@ -138,11 +137,6 @@ export class Target {
   get judgesHeals(): boolean {
     const { steadiness, catchUpMs, electionMs } = this.system;
     return this.traits.virtualTime && (steadiness ?? catchUpMs ?? electionMs) !== undefined;
-  }
-
-  smallCluster(): TimedCluster {
-    const nodes = this.quarry.nodes ?? smallCluster(this.system);
-    return { nodes, steadiness: this.system.steadiness?.(this.chosenOptions(), nodes) };
   }
 
   get drawsSizes(): boolean {

@@ -68,7 +68,7 @@ export const PURSUITS: readonly DirectedSchedule[] = [
  * Schedules that fit as many contested terms as possible into a run. A hunt of a user's program sees a few
  * hundred elections, not a million as with the references, so it cannot rely on luck.
  */
-export const CONTESTED_TERMS: readonly DirectedSchedule[] = [
+export const RIVAL_CANDIDATES: readonly DirectedSchedule[] = [
   FEW_ENTRIES,
   UNDER_WAY,
   STALE_MESSAGES,
@@ -86,7 +86,7 @@ export const CONTESTED_TERMS: readonly DirectedSchedule[] = [
 ];
 
 /** Leaders are replaced while much is in flight, and a client or the next leader soon depends on what they have left. */
-export const TAKEOVERS: readonly DirectedSchedule[] = [
+const TAKEOVERS: readonly DirectedSchedule[] = [
   // Each new leader is cut off at once, so that whole terms are overwritten.
   ...times(3, [
     ...twice([
@@ -107,6 +107,8 @@ export const TAKEOVERS: readonly DirectedSchedule[] = [
   UNDER_WAY,
   [{ ...ELECTIONS, rounds: 6 }, SLOW],
 ];
+
+export const CONTESTED_TERMS: readonly DirectedSchedule[] = [...RIVAL_CANDIDATES, ...TAKEOVERS];
 
 /** The operation timeout in a sparse schedule. It spans several elections of up to a second each. */
 const PATIENCE_MS = { usual: 3000, least: 1500 } as const;

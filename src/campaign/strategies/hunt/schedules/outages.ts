@@ -1,5 +1,7 @@
 import { type DirectedSchedule, kill, membership, partition, pause, WAITED_OUT } from './notation.js';
-import { STEADY } from './rare.js';
+
+/** With these options, Raft promises to keep serving during the faults. */
+export const STEADY = { preVote: 'true', checkQuorum: 'true', roaming: 'false' } as const;
 
 const WHEN_IDLE = { ...WAITED_OUT, pausesMs: [4000, 8000], isQuiet: true } as const;
 
