@@ -147,7 +147,7 @@ export class Target {
   sizes(): readonly number[] {
     const { leastNodes = 1, mostNodes = Infinity, defaultNodes } = this.system;
     if (!this.drawsSizes) return [this.quarry.nodes ?? defaultNodes];
-    const sizes = leastNodes === 1 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
+    const sizes = leastNodes <= 2 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
     return sizes.map((size) => Math.min(size, mostNodes));
   }
 

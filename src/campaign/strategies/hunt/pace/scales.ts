@@ -17,7 +17,7 @@ interface Tempo {
 export interface Scale {
   /** Cluster sizes. A size is repeated to make it more likely. */
   readonly sizes: readonly number[];
-  /** Like `sizes`, for systems with a minimum size: the number of nodes above that minimum. */
+  /** Like `sizes`, for systems that need three nodes or more: the number of nodes above that minimum. */
   readonly moreNodes: readonly number[];
   /** How far timeouts and intervals of a system go from their default. */
   readonly systemDurations: Spread;

@@ -128,6 +128,11 @@ it('a hunt of guests learns from all its runs, and its shards divide them as any
   expect(paceOf(new RunDrawer(RAFT, catalogue).target, 3)).toMatchObject({ lanes: 8, shares: 8 });
 });
 
+it('a system that needs two nodes mostly gets enough for a failover', () => {
+  const sizes = new RunDrawer({ system: 'nats', systemOptions: {}, backend: 'sim' }, catalogue).target.sizes();
+  expect(sizes.filter((size) => size < 3).length).toBeLessThan(sizes.length / 5);
+});
+
 it('a schedule gets no option that the adapter keeps out of hunts', () => {
   const readsOf = (system: string) => {
     const { target } = new RunDrawer({ system, systemOptions: {} }, catalogue);
