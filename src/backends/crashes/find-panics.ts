@@ -58,7 +58,7 @@ const PATTERNS: readonly Pattern[] = [
   { begins: /^Fatal Python error: / },
   { begins: /^Kernel pid terminated \(/ },
   // Redis and its forks.
-  { begins: /^=== [A-Z]+ BUG REPORT START: /, why: /==> |crashed by signal/, isHeading: true },
+  { begins: /^=== [A-Z]+ BUG REPORT START: /, why: /==> |Guru Meditation: |crashed by signal/, isHeading: true },
 ];
 
 /** Node prints its version after an uncaught error, below the error and its stack. */

@@ -79,6 +79,15 @@ terminate called after throwing an instance of 'std::out_of_range'
 1:M 11 Dec 2023 22:17:07.091 # ==> scripting.c:957 'script != NULL' is not true`,
     reason: "1:M 11 Dec 2023 22:17:07.091 # ==> scripting.c:957 'script != NULL' is not true",
   },
+  'Valkey, a panic with a message': {
+    log: `
+=== VALKEY BUG REPORT START: Cut & paste starting from here ===
+47:S 01 Jan 2025 00:01:11.901 # ------------------------------------------------
+47:S 01 Jan 2025 00:01:11.901 # !!! Software Failure. Press left mouse button to continue
+47:S 01 Jan 2025 00:01:11.901 # Guru Meditation: Replica was unable to write command to disk. #server.c:4520`,
+    reason:
+      '47:S 01 Jan 2025 00:01:11.901 # Guru Meditation: Replica was unable to write command to disk. #server.c:4520',
+  },
   'Node, an error that nobody caught': {
     log: `
 /srv/server.js:21
