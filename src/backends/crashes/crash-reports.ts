@@ -43,13 +43,21 @@ interface Circumstances {
   readonly hasAnswered: boolean;
 }
 
+/** An interval of the engine's wall clock. */
+interface Explained {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Whether it explains only lines at the level `fatal`, and no other panic. Default: false. */
+  readonly isOnlyFatal?: boolean;
+}
+
 /** Reports servers that ended or panicked by themselves, with excerpts of their logs. */
 export class CrashReports {
   /**
    * By node, the intervals (in engine time) in which panics are not reported: the lifetimes of processes whose exit was
    * already reported, and periods of disk faults.
    */
-  private readonly explained = new Map<NodeId, { readonly fromMs: number; readonly toMs: number }[]>();
+  private readonly explained = new Map<NodeId, Explained[]>();
 
   constructor(
     private readonly options: {
@@ -70,7 +78,7 @@ export class CrashReports {
     const lines = excerpt(texts, panic?.line);
     const reason = panic?.reason ?? uncaughtInPython(texts);
     const toMs = Math.max(endedMs, own.at(-1)?.wallMs ?? 0);
-    this.leaveOut(node, fromMs, toMs);
+    this.leaveOut(node, { fromMs, toMs });
     this.options.onCrash({
       kind: 'crash',
       timeUs: this.onAxis(endedMs),
@@ -88,7 +96,12 @@ export class CrashReports {
    */
   expected(node: NodeId, fromMs: number, toMs: number): void {
     const { engineAheadMs } = this.options;
-    this.leaveOut(node, fromMs + engineAheadMs, toMs + engineAheadMs);
+    this.leaveOut(node, { fromMs: fromMs + engineAheadMs, toMs: toMs + engineAheadMs });
+  }
+
+  /** Ignores the fatal lines of a server that refuses to join, from this time of the harness's wall clock on. */
+  refused(node: NodeId, fromMs: number): void {
+    this.leaveOut(node, { fromMs: fromMs + this.options.engineAheadMs, toMs: Infinity, isOnlyFatal: true });
   }
 
   /**
@@ -103,7 +116,9 @@ export class CrashReports {
     for (const { line, reason, isFatalLevel } of findPanics(texts)) {
       const wallMs = log[line]?.wallMs ?? 0;
       const timeUs = this.onAxis(wallMs);
-      if (this.explained.get(node)?.some(({ fromMs, toMs }) => fromMs <= wallMs && wallMs <= toMs)) continue;
+      const explains = ({ fromMs, toMs, isOnlyFatal }: Explained) =>
+        fromMs <= wallMs && wallMs <= toMs && (isFatalLevel || !isOnlyFatal);
+      if (this.explained.get(node)?.some(explains)) continue;
       if (isFatalLevel && timeUs >= stoppingUs) continue;
       if (++found > MAX_PANICS) return;
       const lines = excerpt(texts, line);
@@ -112,8 +127,8 @@ export class CrashReports {
     }
   }
 
-  private leaveOut(node: NodeId, fromMs: number, toMs: number): void {
-    this.explained.set(node, [...(this.explained.get(node) ?? []), { fromMs, toMs }]);
+  private leaveOut(node: NodeId, interval: Explained): void {
+    this.explained.set(node, [...(this.explained.get(node) ?? []), interval]);
   }
 
   private onAxis(engineWallMs: number): Micros {

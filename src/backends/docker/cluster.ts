@@ -163,6 +163,7 @@ export class DockerCluster implements Cluster {
       random: random.fork('power'),
       onDown: (node) => this.serving.delete(node),
       onSpoilt: (node, fromMs) => this.crashes.expected(node, fromMs, Date.now()),
+      onRefused: (node, fromMs) => this.crashes.refused(node, fromMs),
       untilServing: (node) => this.untilServing(node),
       answers: async (node) => (await this.ask(this.direct, node, 300)).up,
     });

@@ -40,7 +40,10 @@ const isFragile = id === 'n2';
 process.on('SIGTERM', isFragile && failure === 'last-words' ? fail : stop);
 if (isFragile) {
   const mark = '/assay/data/started';
-  if (failure === 'stillborn' && existsSync(mark)) process.exit(4);
+  if (failure === 'stillborn' && existsSync(mark)) {
+    console.error(JSON.stringify({ level: 'fatal', msg: 'cannot start' }));
+    process.exit(4);
+  }
   writeFileSync(mark, '');
   setTimeout(() => {
     const eaten = [];

@@ -12,6 +12,8 @@ export class ContainerMember implements MemberServer {
     private readonly node: NodeContainer,
     /** Called when clients must stop sending requests to the node. */
     private readonly onDown: (node: NodeId) => void,
+    /** Called if the server, started empty at `fromMs`, has refused to join. */
+    private readonly onRefused: (node: NodeId, fromMs: number) => void,
     /** Waits until the node answers, unless another fault keeps it down or paused. */
     private readonly probeServing: (node: NodeId) => Promise<ProbeResult>,
   ) {}
@@ -36,11 +38,15 @@ export class ContainerMember implements MemberServer {
   async returns(files: Readonly<Record<string, string>>, isEmpty: boolean): Promise<ProbeResult> {
     const { node } = this;
     await node.writeFiles(files);
-    node.process.mayEnd = isEmpty;
+    node.process.mayEnd = isEmpty || node.isSpoilt;
+    const fromMs = Date.now();
     const probe = await this.start();
-    if (isEmpty && (await node.process.examine()) === 'stopped' && !node.isHeld('down'))
+    if (!isEmpty) return probe;
+    if ((await node.process.examine()) === 'stopped' && !node.isHeld('down') && !node.isSpoilt) {
+      this.onRefused(this.id, fromMs);
       return { confirmed: false, detail: `${this.id} has ended instead of joining` };
-    node.process.mayEnd = false;
+    }
+    node.process.mayEnd = node.isSpoilt;
     return probe;
   }
 

@@ -58,6 +58,17 @@ describe('crash reports', () => {
     expect(crashes).toHaveLength(2);
   });
 
+  it('leave out the fatal line of a server that refuses to join, but not its panic', () => {
+    const fatal = (msg: string) => [JSON.stringify({ level: 'fatal', msg }), 'starting', 'reading', 'listening'];
+    reports.refused('n1', beganMs - 800);
+    reports.examine(
+      'n1',
+      [...said(-900, fatal('earlier')), ...said(-500, fatal('refused')), ...said(-100, GO_PANIC)],
+      1e6,
+    );
+    expect(crashes.map(({ reason }) => reason)).toEqual(['earlier', GO_PANIC[0]]);
+  });
+
   it('distinguish bugs from what others did to the server', () => {
     const causeOf = (exitCode: number, texts: readonly string[], known: Partial<typeof ordinary> = {}) => {
       reports.ended('n1', ended(exitCode, -100, -50), said(-60, texts), { ...ordinary, ...known });
