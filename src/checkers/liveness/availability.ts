@@ -159,8 +159,8 @@ export class Availability implements ProgressRule {
       ...(missing.length > 0 ? [this.notRecovered(missing, recoveryAt)] : []),
       ...(this.phases.has('end') ? this.lostFinalReads() : []),
     ];
-    const { hasUnhealedLinks, hasUnhealedMachine } = this.health;
-    if (anomalies.length > 0 && (hasUnhealedLinks || hasUnhealedMachine)) {
+    const { hasUnhealedLinks, slowMachines } = this.health;
+    if (anomalies.length > 0 && (hasUnhealedLinks || slowMachines.size > 0)) {
       const what = hasUnhealedLinks ? 'its network' : 'a slow state machine';
       const summary = `The cluster did not recover, but no probe confirmed that ${what} was healed.`;
       return { ...base, verdict: 'unknown', reason: 'probe-failed', summary, anomalies: [] };

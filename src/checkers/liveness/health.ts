@@ -41,8 +41,8 @@ export class Health {
    * system's.
    */
   hasUnhealedLinks = false;
-  /** Whether a node did not answer the request that ends `slow-apply`. Its state machine may then still be slow. */
-  hasUnhealedMachine = false;
+  /** The nodes that may not have got the request that ends `slow-apply`, and have not been restarted since. */
+  readonly slowMachines = new Set<NodeId>();
   /** When a fault last began or ended. */
   changedUs: Micros = 0;
   /** The state just before the latest fault event. */
@@ -116,8 +116,9 @@ export class Health {
     else if (phase === 'heal' && !probe.confirmed) {
       this.doubts.add(`a probe did not confirm the end of ${fault.kind}`);
       this.hasUnhealedLinks ||= 'links' in fault;
-      this.hasUnhealedMachine ||= fault.kind === 'slow-apply';
+      if (fault.kind === 'slow-apply') for (const node of fault.nodes) this.slowMachines.add(node);
     }
+    if (fault.kind === 'kill' || fault.kind === 'power') for (const node of fault.nodes) this.slowMachines.delete(node);
 
     const { fromUs, untilUs } = this.unsettled;
     const sinceUs = Math.min(this.disturbedUs.get(id) ?? beganUs, beganUs < untilUs ? fromUs : beganUs);

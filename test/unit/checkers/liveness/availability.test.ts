@@ -37,15 +37,25 @@ it('a cluster has not recovered if only reads succeed', async () => {
 });
 
 it.each([
-  [true, 'invalid'],
-  [false, 'unknown'],
-])('an outage is a violation only if the end of slow-apply was confirmed: %s', async (confirmed, verdict) => {
-  const fault = { kind: 'slow-apply', nodes: ['n1'], byMs: 100 } as const;
-  const probe = { confirmed, detail: '' };
-  const healed: RunEvent = { kind: 'fault', timeUs: 950_000, id: 1, nemesis: 'disk', phase: 'heal', fault, probe };
-  const result = await judge(...LOAD, healed, RECOVERY, invoke(1100, 2, 'write'), ...END);
-  expect(result.verdict).toBe(verdict);
-});
+  [true, 'n2', 'invalid'],
+  [false, 'n2', 'unknown'],
+  [false, 'n1', 'invalid'],
+])(
+  'an outage counts only if slow-apply has surely ended at n1: confirmed %s, %s restarted',
+  async (confirmed, node, verdict) => {
+    const fault = { kind: 'slow-apply', nodes: ['n1'], byMs: 100 } as const;
+    const probe = { confirmed, detail: '' };
+    const healed: RunEvent = { kind: 'fault', timeUs: 950_000, id: 1, nemesis: 'disk', phase: 'heal', fault, probe };
+    const restarted: RunEvent = {
+      ...healed,
+      id: 2,
+      fault: { kind: 'kill', nodes: [node] },
+      probe: { confirmed: true, detail: '' },
+    };
+    const result = await judge(...LOAD, healed, restarted, RECOVERY, invoke(1100, 2, 'write'), ...END);
+    expect(result.verdict).toBe(verdict);
+  },
+);
 
 it('logs have not recovered if only polls succeed', async () => {
   const polls = done(1300, 1400, 1, 'poll').map((event) => ({ ...event, key: undefined }) as unknown as RunEvent);
