@@ -152,9 +152,10 @@ export default defineSystem({
   limits: {
     // `sync` is not varied, because NATS 2.9 does not start with that setting.
     varies: ['history', 'paddingBytes'],
-    // NATS documents that a power failure can lose acknowledged writes, even on one node, unless it syncs each write.
-    intolerable: ({ sync }) => (sync === 'always' ? [] : ['power']),
-    mayFailUnder: { 'disk-error': 'after a failed write, NATS stops the stream on that server until it is restarted' },
+    mayFailUnder: ({ sync }) => ({
+      'disk-error': 'after a failed write, NATS stops the stream on that server until it is restarted',
+      ...(sync !== 'always' && { power: 'without --sync always, NATS documents that acknowledged writes can be lost' }),
+    }),
     leastNodes: 2,
   },
   administration: {
