@@ -32,13 +32,13 @@ export type Need =
   | 'leader'
   /** One node leads, and the others can go on without it. */
   | 'successor'
-  /** The nodes are simulated or child processes, so that a hunt makes more than a few runs. */
+  /** The nodes are simulated or child processes, so that a hunt plays many schedules. */
   | 'cheap-runs'
-  /** The nodes are a user's program, and their timing is measured. */
+  /** The nodes are a user's program or a simulated server, and their timing is measured. */
   | 'program'
   /** Such a program is no server, and loses nothing in a power failure or cannot be given one. */
   | 'no-disk'
-  /** Such a program is asked through messages that Assay reads. */
+  /** Such a program has a disk, and is asked through messages that Assay reads. */
   | 'messages'
   /** The nodes are calibrated servers in real time. */
   | 'servers'

@@ -9,7 +9,7 @@ import { type Bounds, between, type Spread, within } from '../option-space.js';
 interface Tempo {
   /** For the timeouts and intervals of the system. */
   readonly system: number;
-  /** For schedules, which are written for elections of up to a second. */
+  /** For schedules, which are written for an election timeout of 500 ms, and so for elections of up to a second. */
   readonly faults: number;
 }
 
