@@ -37,8 +37,10 @@ export default async function guestBugs(args: readonly string[]): Promise<void> 
     const seconds = () => Object.values(process.cpuUsage(before)).reduce((sum, us) => sum + us / 1e6, 0);
     const stop = new AbortController();
     const systemOptions = { bin: DURABLE_RAFT, durable: true, ...(!isCorrect && { args: `--bug ${bug}` }) };
+    // Linux's usual file systems hide a missing sync of the folder.
+    const posixDisk = bug === 'no-folder-sync';
     const { record } = await hunt(
-      { system: 'maelstrom', backend: 'sim', systemOptions, seed: Number(values.seed) },
+      { system: 'maelstrom', backend: 'sim', systemOptions, seed: Number(values.seed), posixDisk },
       {
         ...{ catalogue, store, signal: stop.signal, failFast: true },
         runs: isCorrect ? Number(values.runs) : 1_000_000,
