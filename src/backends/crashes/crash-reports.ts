@@ -55,7 +55,7 @@ interface Explained {
 export class CrashReports {
   /**
    * By node, the intervals (in engine time) in which panics are not reported: the lifetimes of processes whose exit was
-   * already reported, and periods of disk faults.
+   * already reported, periods of disk faults, and the time after a refusal to join.
    */
   private readonly explained = new Map<NodeId, Explained[]>();
 

@@ -49,7 +49,10 @@ export function progressLimitsOf(system: System, options: Record<string, unknown
   };
 }
 
-/** An option may void the promise of steady service. A protocol that tolerates traitors still needs more than a majority. */
+/**
+ * The quorum under the system's default options. An option may switch off `steadiness`, but the quorum stays the same,
+ * and for a protocol such as PBFT it is more than a majority.
+ */
 function usualQuorum(system: System, nodes: number): number {
   const defaults = system.options.safeParse({}).data;
   return (defaults && system.steadiness?.(defaults, nodes)?.quorum) ?? majority(nodes);

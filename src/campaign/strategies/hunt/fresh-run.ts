@@ -50,6 +50,7 @@ export interface Drawn {
   readonly hasTinyLimits?: boolean | undefined;
 }
 
+/** A run that repeats the faults of an earlier one, so that no family gets credit for it. */
 export function again(run: RunOptions): Drawn {
   return { run, families: [] };
 }

@@ -1,7 +1,7 @@
 import type { Anomaly, CheckResult } from '../../../core/contracts/checker.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../../core/kernel/units.js';
 import { AVAILABILITY } from '../availability.js';
-import { CATCH_UP } from '../catch-up.js';
+import { CATCH_UP, LEFT_BEHIND } from '../catch-up.js';
 import type { LastPhase } from './last-phase.js';
 import { TRIES } from './lone-requests.js';
 import { NEVER_SUCCEEDED, STUCK } from './service-goals.js';
@@ -54,7 +54,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
 const OWNERS: Readonly<Record<string, string>> = {
   [STUCK]: AVAILABILITY,
   [NEVER_SUCCEEDED]: AVAILABILITY,
-  'left-behind': CATCH_UP,
+  [LEFT_BEHIND]: CATCH_UP,
 };
 
 function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): CheckResult {
