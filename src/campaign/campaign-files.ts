@@ -21,6 +21,14 @@ export interface Campaign {
   readonly error?: unknown;
 }
 
+/** A campaign that has not ended. */
+export interface CampaignInProgress {
+  /** Judges the runs that have been counted, and writes the record if it can. */
+  soFar(): Campaign;
+  /** Whether a run has found a new violation that {@link soFar} still lacks. */
+  hasUncountedViolation(): boolean;
+}
+
 /** What is known of a campaign before its first run. */
 export type CampaignFrame = Pick<CampaignRecord, 'system' | 'backends' | 'profile' | 'seed' | 'command'> &
   Partial<CampaignRecord>;

@@ -17,7 +17,7 @@ import { countKnown, enterKnown } from './ledgers/known-ledger.js';
 import type { Ledger } from './ledgers/ledger.js';
 import { ListingLedger } from './ledgers/listing-ledger.js';
 import { SearchLedger } from './ledgers/search-ledger.js';
-import { type Pool, RunPool } from './pool/run-pool.js';
+import { type Pool, type PoolEnvironment, RunPool } from './pool/run-pool.js';
 import { SpotChecks } from './repeats.js';
 import type { RunRequest } from './run-request.js';
 import { isInterrupted, leastMsOf, type RunSummary, type Violation } from './run-summary.js';
@@ -60,10 +60,10 @@ export function runCampaign(
 const WRITE_MS = 5000;
 
 /**
- * How long a search's simulated runs may continue after the user interrupts the search. They may already have found a
- * violation.
+ * What happens to a search's simulated runs after the user interrupts it. Most end within the `grace`. The others are
+ * stopped and judged as far as they got. A thread that has not obeyed by `abandon` is terminated.
  */
-const GRACE_MS = 10_000;
+const AFTER_INTERRUPT_MS = { grace: 500, abandon: 3000 } as const;
 
 const OUTLOOK_MS = 500;
 
@@ -72,12 +72,15 @@ interface Begun {
   readonly turn: Turn;
   readonly runs: RunSummary[];
   isOver: boolean;
+  hasNewViolation?: boolean;
   /**
    * Whether the turn is counted as soon as it ends, without waiting for earlier turns. Set for runs on servers: one may
    * last for minutes, and must not delay the report of a violation that a later run has found.
    */
   readonly isUnordered?: boolean;
 }
+
+type Listeners = Pick<PoolEnvironment, 'onProgress' | 'onViolation'>;
 
 class Loop {
   private readonly pool: Pool;
@@ -89,6 +92,8 @@ class Loop {
   private readonly begun: Begun[] = [];
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
+  /** Aborted when the simulated runs of a search must stop. */
+  private readonly graceOver = new AbortController();
   /** Aborted when the campaign abandons the runs in progress. */
   private readonly late = new AbortController();
   private runsLeft: number;
@@ -105,7 +110,7 @@ class Loop {
   ) {
     const { catalogue, jobs = 1, waitingJobs = jobs, budget } = withBudget(environment);
     // Each run in progress adds a listener, so lift the limit.
-    setMaxListeners(0, environment.signal, this.late.signal);
+    setMaxListeners(0, environment.signal, this.graceOver.signal, this.late.signal);
     const earlierMs = record.wallMs;
     this.elapsedMs = () => Math.round(earlierMs + budget.spentMs());
     const headroom = new Headroom(waitingJobs);
@@ -126,6 +131,10 @@ class Loop {
     enterKnown(record, environment.known, environment.catalogue);
     addTime(record, { assay: this.budget.spentMs() - (strategy.measuredMs ?? 0), measuring: strategy.measuredMs ?? 0 });
     this.write();
+    environment.onBegun?.({
+      soFar: () => this.soFar(),
+      hasUncountedViolation: () => this.begun.some(({ hasNewViolation }) => hasNewViolation),
+    });
     const stopWatch = this.watchForEnd();
     await this.takeTurns().catch((error: unknown) => this.errors.push(error));
     await this.until(() => this.begun.length === 0);
@@ -143,6 +152,16 @@ class Loop {
     return { ...campaign, error: this.errors[0] };
   }
 
+  private soFar(): Campaign {
+    const { folder, record, strategy, environment } = this;
+    try {
+      this.write();
+    } catch {
+      // The last write reports a full disk.
+    }
+    return { record: judgeCampaign(record, strategy.rules, environment.store), folder: folder.path };
+  }
+
   /**
    * Abandons the runs in progress some time after the budget has run out or a search was interrupted. Returns a
    * function that stops the timer.
@@ -152,8 +171,10 @@ class Loop {
     let endedMs: number | undefined;
     const watch = setInterval(() => {
       if (signal.aborted && this.record.search) endedMs ??= this.elapsedMs();
-      const isGraceOver = endedMs !== undefined && this.elapsedMs() - endedMs >= GRACE_MS;
-      if (isGraceOver || this.budget.isOverdue()) this.late.abort();
+      const sinceMs = endedMs === undefined ? 0 : this.elapsedMs() - endedMs;
+      const isLate = sinceMs >= AFTER_INTERRUPT_MS.abandon || this.budget.isOverdue();
+      if (isLate || sinceMs >= AFTER_INTERRUPT_MS.grace) this.graceOver.abort();
+      if (isLate) this.late.abort();
     }, 100);
     return () => clearInterval(watch);
   }
@@ -161,7 +182,7 @@ class Loop {
   private async takeTurns(): Promise<void> {
     const { begun, strategy } = this;
     const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
-    for await (const turn of strategy.turns((request) => this.onPool(request, () => {}))) {
+    for await (const turn of strategy.turns((request) => this.onPool(request, { onProgress() {} }))) {
       // Near the limit on runs, a turn waits for earlier turns, to learn how many runs are left for it.
       const mayBegin = () =>
         turn !== 'wait' && begun.length < ahead && (begun.length + 1) * runsPerTurn <= this.runsLeft;
@@ -237,25 +258,30 @@ class Loop {
         const of = record.progress ? Math.max(number, record.progress.of) : 0;
         if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
       };
+      const prepared = ledger.prepare(request);
+      const onViolation = (violation: Violation): void => {
+        begun.hasNewViolation ||= violation.failures.length > 0;
+        this.tell(violation, prepared);
+      };
       this.strategy.forecast?.began(request, this.budget.spentMs());
-      const run = await this.withSpotCheck(ledger.prepare(request), onProgress);
+      const run = await this.withSpotCheck(prepared, { onProgress, onViolation });
       this.strategy.forecast?.end(request, run.stoppedBy ? undefined : run.wallMs);
       begun.runs.push(run);
-      if (run.verdict === 'invalid') this.tell(run, request);
+      if (run.verdict === 'invalid') onViolation(run);
       request = begun.runs.length < most && !isInterrupted(run) ? await begun.turn.propose(run) : undefined;
     }
   }
 
   /** Performs a run of a turn. Some runs of guests are checked for determinism. */
-  private async withSpotCheck(request: RunRequest, onProgress: (progress: Progress) => void): Promise<RunSummary> {
+  private async withSpotCheck(request: RunRequest, listeners: Listeners): Promise<RunSummary> {
     const comparesForMs = hasGuests(request.options, this.environment.catalogue) ? this.spotChecks.take() : undefined;
-    if (comparesForMs === undefined) return await this.onPool(request, onProgress);
-    const run = await this.onPool({ ...request, comparesForMs }, onProgress);
+    if (comparesForMs === undefined) return await this.onPool(request, listeners);
+    const run = await this.onPool({ ...request, comparesForMs }, listeners);
     this.spotChecks.settle(comparesForMs, Math.min(comparesForMs, run.spentMs?.repeats ?? 0));
     return run;
   }
 
-  private async onPool(request: RunRequest, onProgress: (progress: Progress) => void): Promise<RunSummary> {
+  private async onPool(request: RunRequest, listeners: Listeners): Promise<RunSummary> {
     const { catalogue, store, signal } = this.environment;
     const { backend } = request.options;
     const { virtualTime } = traitsOf(backend, catalogue);
@@ -276,9 +302,10 @@ class Loop {
         ...(request.endsEarly && { goesOn: this.afterFailure() }),
       },
       {
-        ...{ catalogue, store, onProgress, leftMs: this.budget.leftMs, overdue: this.late.signal },
-        signal: hasGrace ? this.late.signal : signal,
+        ...{ catalogue, store, leftMs: this.budget.leftMs, overdue: this.late.signal },
+        signal: hasGrace ? this.graceOver.signal : signal,
         onViolation: (violation) => this.tell(violation, request),
+        ...listeners,
       },
     );
     addTime(this.record, run.spentMs);

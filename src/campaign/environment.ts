@@ -5,6 +5,7 @@ import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import type { Progress } from '../run/record/progress.js';
+import type { CampaignInProgress } from './campaign-files.js';
 import type { Pool } from './pool/run-pool.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary, Violation } from './run-summary.js';
@@ -46,6 +47,8 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly shrinks?: boolean | undefined;
   /** Ed25519 private key that signs the certificate. */
   readonly signKey?: KeyObject | undefined;
+  /** Called before the first run. */
+  readonly onBegun?: (campaign: CampaignInProgress) => void;
   /** Reports the progress of the oldest run in progress. `of` is 0 in a search. */
   readonly onProgress?: (
     progress: Progress,

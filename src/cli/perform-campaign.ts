@@ -14,9 +14,10 @@ import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js
 import { runsIn } from '../results/verdict/tally.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { mostWaitingRuns } from '../run/machine/headroom.js';
-import { exitCodeOfCampaign } from './exit-codes.js';
+import { EXIT, exitCodeOfCampaign } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';
+import { CampaignSummary } from './output/campaign-summary.js';
 import { printCampaign, reportLine } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
 import { describeLeft } from './output/progress.js';
@@ -36,18 +37,29 @@ export async function performCampaign(
     command,
     catalogue,
     earlier,
+    documentOf,
   }: {
     readonly session: Session;
     readonly command: Command;
     readonly catalogue: Catalogue;
     /** The campaign that is resumed. */
     readonly earlier: CampaignRecord | undefined;
+    /** What `--json` prints. */
+    readonly documentOf: (record: CampaignRecord) => unknown;
   },
   perform: (environment: CampaignEnvironment) => Promise<Campaign>,
 ): Promise<Campaign> {
   const flags = command.opts<CampaignFlags>();
   const { results, shard, known, verbose } = flags;
   const { budgetMs, failFast, jobs, kept: keptLimits } = limitsOf(flags, earlier);
+  const summary = new CampaignSummary(session, (campaign) =>
+    printCampaign(campaign, session, { system: catalogue.systems.get(campaign.record.system), verbose }),
+  );
+  const conclude = (campaign: Campaign): void => {
+    session.exitCode = exitCodeOfCampaign(campaign.record);
+    summary.print(campaign);
+    session.printJson(documentOf(campaign.record));
+  };
   const campaign = await withProgress(session, (signal, view) => {
     const tell = (...lines: string[]): void => {
       view.clear();
@@ -71,6 +83,15 @@ export async function performCampaign(
       startedMs: 0,
       jobs: jobs ?? defaultJobs(),
       waitingJobs: jobs ?? mostWaitingRuns(),
+      onBegun(running) {
+        summary.follow(running);
+        session.lastWords = () => {
+          conclude(running.soFar());
+          if (!running.hasUncountedViolation()) return;
+          session.exitCode = EXIT.invalid;
+          session.note('The summary lacks a run with a violation, which was not yet stored.');
+        };
+      },
       onProgress: (progress, { number, of, title }) =>
         view.update(
           progress,
@@ -103,10 +124,9 @@ export async function performCampaign(
         tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${title}`, ...details);
       },
     });
-  });
+  }).finally(() => summary.stop());
   const { record, folder } = campaign;
-  session.exitCode = exitCodeOfCampaign(record);
-  printCampaign(campaign, session, { system: catalogue.systems.get(record.system), verbose });
+  conclude(campaign);
   suggestSimulator(catalogue.systems.get(record.system), record.backends, session);
   if (command.getOptionValueSource('results') === 'cli' && dirname(folder) !== resolve(results)) {
     session.noteUnused('--results', 'the runs of a resumed campaign are stored next to it');

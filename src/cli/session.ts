@@ -5,6 +5,9 @@ import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js
 import { pointerOfError } from './docs/pointers.js';
 import { EXIT, type ExitCode, exitCodeOfError } from './exit-codes.js';
 
+/** Signals that come this close together count as one: npm and `timeout` pass on the one that a terminal has sent too. */
+export const SAME_SIGNAL_MS = 200;
+
 /**
  * One invocation of `assay`: its output, its signals and its exit code. Results go to stdout; progress, hints and errors go
  * to stderr, so that `assay … --json | jq` and `assay … > file` hold nothing but the result.
@@ -19,6 +22,8 @@ export class Session {
   hasNoted = false;
   /** Whether the output goes to a file on a full disk. The command still finishes, since it may find a violation. */
   hasLostOutput = false;
+  /** Prints the result so far and sets the exit code, if a second signal ends the process. */
+  lastWords: (() => void) | undefined;
   private wroteJson = false;
   private clearProgress: (() => void) | undefined;
 
@@ -69,12 +74,16 @@ export class Session {
 
   /** Ends the command early on a signal; a second one ends the process at once. */
   async interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    let firstMs = Number.NEGATIVE_INFINITY;
     const stop = (name: NodeJS.Signals) => {
+      if (performance.now() - firstMs < SAME_SIGNAL_MS) return;
       this.clearProgress?.();
       if (this.abort.signal.aborted) {
+        this.lastWords?.();
         this.note('Stopped at once. `assay clean` removes containers that may be left over.');
-        process.exit(EXIT.harnessFailure);
+        process.exit(this.exitCode === EXIT.invalid ? EXIT.invalid : EXIT.harnessFailure);
       }
+      firstMs = performance.now();
       this.note('Stopping and cleaning up. Press Ctrl-C again to stop at once.');
       this.abort.abort(new AssayError('harness', `stopped by ${name}`));
     };

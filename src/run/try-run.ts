@@ -22,7 +22,7 @@ export interface TriedRun {
  * Performs a replayable run in memory, and gives it a folder only if `keeps` says so, because a report costs more than
  * a short run.
  *
- * A kept run is executed a second time up to the same point, unless it was cut short. For a violation or a harness
+ * A kept run is executed a second time up to the same point, unless it was cut short or the signal is aborted. For a violation or a harness
  * failure, `reproduced` says whether it occurred again. If the two executions differ, the folder normally shows the
  * first. The folder is written even after the signal was aborted. The listeners see only the first execution. If
  * the folder cannot be written, the record has that error.
@@ -33,7 +33,15 @@ export async function tryRun(
   options: RunOptions,
   { store, keeps, ...environment }: TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean },
 ): Promise<TriedRun> {
-  const { catalogue, onEvent, review, limits, needsOnlyVerdict = false, repeating = (work) => work() } = environment;
+  const {
+    catalogue,
+    signal,
+    onEvent,
+    review,
+    limits,
+    needsOnlyVerdict = false,
+    repeating = (work) => work(),
+  } = environment;
   const held = new HeldEvents(undefined, ownStepsOf(options, catalogue) !== undefined);
   const livenessEvents: LivenessEvent[] = [];
   try {
@@ -51,26 +59,27 @@ export async function tryRun(
     const stands = (second: RunRecord) =>
       isSameRun(first, second) || (first.verdict !== 'invalid' && second.verdict === 'invalid' && keeps(second));
     // Ignore errors of the second execution: if it cannot even start, the first is still stored.
-    const again = isCutShort(first, environment.signal)
-      ? undefined
-      : await repeating(() =>
-          performTrial(first.options, {
-            ...{ catalogue, store, needsOnlyVerdict, signal: new AbortController().signal },
-            ...(review && { review }),
-            limits: {
-              ...limits,
-              endsAtViolation: false,
-              patienceMs: undefined,
-              episodes: undefined,
-              repeats: first.cutOff,
-            },
-            amend: (second) => (stands(second) ? comparedWith(second, first) : second),
-            dropReplayableTrace: (second) => isSameRun(first, second) && dropsTrace(environment, second),
-          }),
-        ).catch(() => undefined);
+    const again =
+      signal.aborted || isCutShort(first, signal)
+        ? undefined
+        : await repeating(() =>
+            performTrial(first.options, {
+              ...{ catalogue, store, needsOnlyVerdict, signal },
+              ...(review && { review }),
+              limits: {
+                ...limits,
+                endsAtViolation: false,
+                patienceMs: undefined,
+                episodes: undefined,
+                repeats: first.cutOff,
+              },
+              amend: (second) => (stands(second) ? comparedWith(second, first) : second),
+              dropReplayableTrace: (second) => isSameRun(first, second) && dropsTrace(environment, second),
+            }),
+          ).catch(() => undefined);
     if (again && stands(again)) return { record: again, isStored: true };
 
-    const isCompared = again && again.cutOff?.reason !== 'time' && again.error?.code !== 'no-space';
+    const isCompared = again && !isCutShort(again, signal) && again.error?.code !== 'no-space';
     const startedAt = new Date(first.startedAt);
     let record = isCompared ? comparedWith(first, again) : first;
     let writer: RunWriter | undefined;

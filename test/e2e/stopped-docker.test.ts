@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
 import { LABEL } from '../../src/backends/docker/containers/labels.js';
+import { SAME_SIGNAL_MS } from '../../src/cli/session.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
@@ -27,12 +28,13 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
     for (const signal of signals) {
       sendSignal(running, signal);
       await untilOutput(running, /Stop/);
+      await delay(SAME_SIGNAL_MS);
     }
     expect((await running).exitCode).toBe(255);
     expect(await containers()).toEqual([]);
   });
 
-  it('of a hunt leaves no container after a second Ctrl-C, although it has a thread of its own', async () => {
+  it('of a hunt leaves a summary and no container after a second Ctrl-C, although it has a thread of its own', async () => {
     const figures = 'start=2s,restart=1s,election=1s,answer=10ms,rate=100';
     const running = assay(temporaryFolder(), ['hunt', 'etcd', '--seed', '1', '--calibration', figures]);
     const containers = () =>
@@ -40,8 +42,9 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
     while ((await containers()).length < 6) await delay(200);
     sendSignal(running, 'SIGINT');
     await untilOutput(running, /Stop/);
+    await delay(SAME_SIGNAL_MS);
     sendSignal(running, 'SIGINT');
-    expect((await running).exitCode).toBe(255);
+    expect(await running).toMatchObject({ exitCode: 255, stdout: expect.stringContaining('The results are kept.') });
     expect(await containers()).toEqual([]);
   });
 

@@ -17,8 +17,8 @@ import type { CampaignEnvironment } from '../environment.js';
 import { withoutTraceCheckers } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary, suspicionsOf } from '../run-summary.js';
-import { Lookahead } from '../shrink/lookahead.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
+import { ShrinkThreads } from '../shrink/shrink-threads.js';
 import { addTime } from '../stopwatch.js';
 import type { TimeBudget } from '../time-budget.js';
 import type { Ledger } from './ledger.js';
@@ -167,30 +167,31 @@ export class SearchLedger implements Ledger {
     // Only hunts limit how many failures are shrunk. An exploration also looks for the consequences of a failure, so it
     // shrinks all of them.
     const rank = record.hunt ? (record.failures?.indexOf(failure) ?? 0) : 0;
-    if (rank >= MOST.shrunk) return;
+    // After Ctrl-C, even reading the events of each waiting failure would take too long.
+    if (rank >= MOST.shrunk || (signal.aborted && this.shrinkingMs > 0)) return;
     const fromMs = budget.spentMs();
     const shareMs = failFast ? Number.POSITIVE_INFINITY : SHRINKING_SHARE * budget.limitMs - this.shrinkingMs;
     // Leave time to perform the smallest run once more, which stores it.
     const hasTime = () => budget.hasTime(budget.slackMs) && budget.spentMs() - fromMs + budget.slackMs < shareMs;
     // Only a search that has ended leaves the other cores free.
-    const lookahead =
-      failFast && record.hunt?.traces !== false ? Lookahead.of(found.options, jobs, catalogue) : undefined;
+    const threads = ShrinkThreads.of(found.options, failFast ? jobs : 1, catalogue, record.hunt?.traces);
     const position = { number: failure.firstRun, of: 0, title: `shrinking ${nameOf(failure)}` };
     try {
       const shrunk = await shrinkFailure(found, failureOf(failure), {
         catalogue: record.hunt?.traces === false ? withoutTraceCheckers(catalogue) : catalogue,
-        ...{ store, signal, hasTime, headroom, lookahead, onProgress: (progress) => onProgress?.(progress, position) },
+        ...{ store, signal, hasTime, headroom, threads, onProgress: (progress) => onProgress?.(progress, position) },
         limits: { leftMs: budget.leftMs },
         keptOptions: Object.keys(record.search?.systemOptions ?? {}),
         leastNodes: record.search?.nodes,
         tellsStory: rank < MOST.stories,
+        unstoredFile: this.folder.file(`smallest-${record.failures?.indexOf(failure)}.schedule.json`),
       });
       Object.assign(failure, shrunk);
       this.discardUnused(found.id);
     } catch (error) {
       record.leftOut.push(`smaller runs with ${nameOf(failure)} (shrinking failed: ${messageOf(error)})`);
     }
-    await lookahead?.close();
+    await threads?.close();
     this.shrinkingMs += budget.spentMs() - fromMs;
     addTime(record, { shrinking: budget.spentMs() - fromMs });
   }

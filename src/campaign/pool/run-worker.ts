@@ -1,11 +1,11 @@
-import type { MessagePort } from 'node:worker_threads';
+import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { AssayError } from '../../core/kernel/errors.js';
 import { ResultsStore } from '../../results/store/results.js';
-import type { RunOptions } from '../../results/store/run-record.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { type Catalogue, loadPluginFiles, type PluginFiles } from '../../run/catalogue/catalogue.js';
 import type { Progress } from '../../run/record/progress.js';
-import { performRequest } from '../perform-request.js';
+import { performRequest, withoutTraceCheckers } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
 import type { RunSummary, Violation } from '../run-summary.js';
 import { attempt, type FailingRun } from '../shrink/attempt.js';
@@ -23,10 +23,18 @@ export interface Job {
 }
 
 /** A candidate of the shrinker. */
-export interface AttemptJob extends Pick<Job, 'plugins' | 'untilMs'> {
+export interface AttemptJob extends Pick<Job, 'plugins' | 'untilMs' | 'port'> {
   readonly options: RunOptions;
   readonly failure: Failure;
   readonly afterLoadUs: number | undefined;
+  readonly traces: RunRequest['traces'];
+  /** The folder of all results, if the run is to be stored. */
+  readonly results: string | undefined;
+}
+
+export interface Attempted {
+  readonly failing: FailingRun | undefined;
+  readonly stored: RunRecord | undefined;
 }
 
 export type News = Progress | Violation;
@@ -47,28 +55,45 @@ async function catalogueOf(plugins: PluginFiles): Promise<Catalogue> {
   return catalogue;
 }
 
-async function tryCandidate({
-  options,
-  failure,
-  plugins,
-  untilMs,
-  afterLoadUs,
-}: AttemptJob): Promise<FailingRun | 'passed'> {
-  const { signal } = new AbortController();
-  const limits = { leftMs: () => untilMs - Date.now(), afterLoadUs };
-  return (await attempt(options, failure, { catalogue: await catalogueOf(plugins), signal, limits })) ?? 'passed';
-}
-
-async function perform({
-  request,
-  plugins,
-  results,
-  isAmongServers,
-  untilMs,
-  port,
-}: Job): Promise<RunSummary | undefined> {
+/** What ends a job early: a message on its port, or its time. */
+function endOf({ port, untilMs }: Job | AttemptJob): { signal: AbortSignal; leftMs(): number } {
   const stop = new AbortController();
   port?.on('message', () => stop.abort());
+  return {
+    signal: stop.signal,
+    leftMs() {
+      // A simulation blocks the event loop for seconds, but often asks for its time.
+      if (port && receiveMessageOnPort(port)) stop.abort();
+      return untilMs - Date.now();
+    },
+  };
+}
+
+async function tryCandidate(job: AttemptJob): Promise<Attempted> {
+  const { options, failure, plugins, afterLoadUs, traces, results, port } = job;
+  const { signal, leftMs } = endOf(job);
+  const catalogue = await catalogueOf(plugins);
+  let stored: RunRecord | undefined;
+  const failing = await attempt(options, failure, {
+    ...{ signal, limits: { leftMs, afterLoadUs } },
+    catalogue: traces === false ? withoutTraceCheckers(catalogue) : catalogue,
+    ...(results !== undefined && { store: new ResultsStore(results) }),
+    onProgress: (progress) => port?.postMessage(progress satisfies News),
+    onStored(record) {
+      stored = asInJson(record);
+    },
+  });
+  return { failing: failing && { ...failing, record: stored ?? failing.record }, stored };
+}
+
+/** As in run.json. A plugin checker's result may hold values that cannot pass between threads, such as functions. */
+function asInJson<Value>(value: Value): Value {
+  return JSON.parse(JSON.stringify(value));
+}
+
+async function perform(job: Job): Promise<RunSummary | undefined> {
+  const { request, plugins, results, isAmongServers, port } = job;
+  const end = endOf(job);
   // Report no progress at first: most runs of a search end before anyone could read it.
   const quietUntilMs = request.observes && !isAmongServers ? Date.now() + QUIET_MS : 0;
   try {
@@ -76,14 +101,11 @@ async function perform({
       catalogue: await catalogueOf(plugins),
       isAmongServers,
       store: new ResultsStore(results),
-      signal: stop.signal,
-      leftMs: () => untilMs - Date.now(),
+      ...end,
       onProgress: (progress) => Date.now() >= quietUntilMs && port?.postMessage(progress satisfies News),
       onViolation: (violation) => port?.postMessage(violation satisfies News),
     });
-    // Round-trip through JSON, as for run.json. A plugin checker's result may hold values that cannot pass between
-    // threads, such as functions.
-    return summary.record ? JSON.parse(JSON.stringify(summary)) : summary;
+    return summary.record ? asInJson(summary) : summary;
   } catch (error) {
     if (error instanceof AssayError) return undefined;
     throw error;

@@ -1,6 +1,7 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
+import { deleteResult } from '../../results/store/clean-results.js';
 import { readEvents } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -54,7 +55,10 @@ export async function attempt<Options extends RunOptions>(
     },
   );
   if (record === undefined) return undefined;
-  if (environment.store) environment.onStored?.(record);
+  const { store, signal } = environment;
+  // Half of a run that can be replayed is worth nothing.
+  if (store && record.error && signal.aborted && record.virtualTime) deleteResult(store, record.id);
+  else if (store) environment.onStored?.(record);
   const run = failingRun(options, record, failure, recorder);
   // A run with an error does not count, with one exception: it found a violation before a guest began to loop forever
   // (`spun`). That violation is as reproducible as any other in a simulated run.

@@ -13,32 +13,26 @@ import { find, traitsOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { ownStepsOf } from '../../run/judge/own-steps.js';
 import { type FailingRun, readFailingRun } from './attempt.js';
-import { shrinkOptions, shrinkSchedule, stored, whyNotShrinkable } from './shrink-run.js';
+import { keepUnstored, shrinkOptions, shrinkSchedule, stored, whyNotShrinkable } from './shrink-run.js';
 import type { ShrinkEnvironment } from './shrinker.js';
 
 export interface ShrinkSettings
   extends Pick<
     ShrinkEnvironment,
-    | 'catalogue'
-    | 'signal'
-    | 'keptOptions'
-    | 'leastNodes'
-    | 'hasTime'
-    | 'limits'
-    | 'headroom'
-    | 'lookahead'
-    | 'onProgress'
+    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'hasTime' | 'limits' | 'headroom' | 'threads' | 'onProgress'
   > {
   readonly store: ResultsStore;
   /** Whether the failure also gets a schedule and its story. */
   readonly tellsStory: boolean;
+  /** The file for the smallest schedule, if Ctrl-C leaves no time to store its run. */
+  readonly unstoredFile?: string;
 }
 
 /**
  * The stored runs that show a failure best. `headline` describes `smallest`, and is absent if that is the original run.
  */
 export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
-  Pick<FoundFailure, 'story' | 'cameBack' | 'divergence'> & { headline?: string };
+  Pick<FoundFailure, 'story' | 'cameBack' | 'divergence' | 'unstored'> & { headline?: string };
 
 /** The maximum number of runs to spend on one story. */
 const STORY_RUNS = 1000;
@@ -60,7 +54,7 @@ export async function shrinkFailure(
   failure: Failure,
   settings: ShrinkSettings,
 ): Promise<ShrunkFailure> {
-  const { store } = settings;
+  const { store, signal, unstoredFile } = settings;
   const untilMs = performance.now() + STORY_MS;
   const { virtualTime } = traitsOf(found.options.backend, settings.catalogue);
   const trials: RunRecord[] = [];
@@ -89,9 +83,10 @@ export async function shrinkFailure(
   const scheduled =
     tellsStory && !divergence ? await shrinkSchedule(smallest, { ...environment, onUnfinished }, true) : undefined;
   const told = (await stored(scheduled, environment)) ?? smallest;
+  const unstored = scheduled ? told === smallest && scheduled : smallest === given && simpler;
   for (const trial of trials) {
     const isNeedless = sameFailure(failure, firstFailureOf(trial) ?? failure);
-    if (isNeedless && trial !== smallest.record && trial !== told.record) deleteResult(store, trial.id);
+    if (isNeedless && trial.id !== smallest.record.id && trial.id !== told.record.id) deleteResult(store, trial.id);
   }
   const events = tellsStory ? await storyOf(told, settings) : undefined;
   return {
@@ -99,6 +94,7 @@ export async function shrinkFailure(
     ...(smallest !== given && smallest.isFirst && { headline: leadOf(smallest.record).join(' ') }),
     ...(repeated.runs > 0 && !traitsOf(found.options.backend, settings.catalogue).replayable && { cameBack: repeated }),
     ...(divergence && { divergence }),
+    ...(unstored && signal.aborted && unstoredFile && { unstored: keepUnstored(unstored, unstoredFile) }),
     ...(events && { story: { runId: told.record.id, replay: told.record.replay, events, ...unfinished } }),
   };
 }

@@ -1,13 +1,15 @@
+import { writeFileSync } from 'node:fs';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
 import { STUCK } from '../../results/verdict/slow-service.js';
 import { type Catalogue, find, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { divergenceOf } from '../../run/judge/determinism.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
+import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isConfirmed } from '../repeats.js';
 import { attempt, type FailingRun } from './attempt.js';
 import { aroundViolation, fewerEpisodes, involvedClients, involvedKeys } from './involved.js';
@@ -190,15 +192,29 @@ function afterLoadUsFor({ failure, atUs, scheduled, record }: FailingRun): Micro
 }
 
 /**
- * Stores the run, even after Ctrl-C, so that the work is not lost. Returns undefined if the replay does not show the
- * failure.
+ * Stores the run, by performing it again. Returns undefined if the replay does not show the failure.
+ *
+ * A run of guests may take minutes, so Ctrl-C ends it: keep it with {@link keepUnstored}. Others are stored even then.
  */
 export async function stored(
   run: FailingRun | undefined,
   environment: ShrinkEnvironment,
 ): Promise<FailingRun | undefined> {
   if (run === undefined || !isReplayable(run, environment)) return run;
-  return await attempt(run.options, run.failure, { ...environment, signal: new AbortController().signal });
+  const { options, failure } = run;
+  const { catalogue, signal, threads } = environment;
+  if (!hasGuests(options, catalogue))
+    return await attempt(options, failure, { ...environment, signal: new AbortController().signal });
+  if (signal.aborted) return undefined;
+  return await (threads ? threads.attempt(options, [], failure, environment) : attempt(options, failure, environment));
+}
+
+/** Returns the command that repeats a run without a folder. If the run has a schedule, writes that to the file. */
+export function keepUnstored({ options, record }: FailingRun, file: string): string {
+  const { schedule } = options;
+  if (!schedule) return record.replay;
+  writeFileSync(file, scheduleText({ ...options, schedule }));
+  return replayFileCommand(file);
 }
 
 function isReplayable(run: FailingRun, { catalogue }: ShrinkEnvironment): boolean {

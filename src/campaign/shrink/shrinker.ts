@@ -82,7 +82,7 @@ export async function shrink<Options extends RunOptions>(
   const width = widthOf(backend, environment);
   /** Number of candidates that are tried concurrently. */
   const span = Math.max(1, Math.floor(width / stage.tries.simpler));
-  const ahead = environment.lookahead?.width ?? 0;
+  const ahead = environment.threads?.ahead ?? 0;
   let runs = 0;
   let failed = 0;
   let runsAtSuccess = 0;

@@ -4,13 +4,13 @@ import type { Failure } from '../../results/verdict/failure.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
 import type { Headroom } from '../../run/machine/headroom.js';
 import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js';
-import type { Lookahead } from './lookahead.js';
+import type { ShrinkThreads } from './shrink-threads.js';
 
 export interface SideBySideEnvironment extends AttemptEnvironment {
   /** Limits how many real-time runs are in progress. Default: one. */
   readonly headroom?: Headroom | undefined;
-  /** Tries the next candidates of a replayable run on other cores. Default: none. */
-  readonly lookahead?: Lookahead | undefined;
+  /** Where replayable runs are tried. Default: on this thread. */
+  readonly threads?: ShrinkThreads | undefined;
   /** Checked before each run starts. Unlike the signal, it does not interrupt a run in progress. */
   readonly hasTime?: () => boolean;
 }
@@ -45,15 +45,15 @@ export async function attemptAll<Options extends RunOptions>(
   environment: SideBySideEnvironment,
   upcoming: readonly Options[] = [],
 ): Promise<Attempts<Options>> {
-  const { catalogue, signal, limits, headroom, lookahead, hasTime, onProgress = () => {} } = environment;
+  const { catalogue, signal, limits, headroom, threads, hasTime, onProgress = () => {} } = environment;
   const failing: FailingRun<Options>[] = [];
   let runs = 0;
   const perform = async (options: Options): Promise<void> => {
     const { replayable } = traitsOf(options.backend, catalogue);
     if (signal.aborted || hasTime?.() === false) return;
     const own = replayable ? { catalogue, signal, limits, onProgress } : environment;
-    const run = await (replayable && lookahead
-      ? lookahead.attempt(options, upcoming, failure, own)
+    const run = await (replayable && threads
+      ? threads.attempt(options, upcoming, failure, own)
       : attempt(options, failure, own));
     if (run) failing.push(run);
     if (run || replayable || !signal.aborted) runs++;

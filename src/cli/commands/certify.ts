@@ -104,12 +104,15 @@ export function addCertify(program: Command, session: Session): void {
         flags.plugins?.includes('all') ? undefined : flags.plugins,
       );
       const given = resume === undefined ? await optionsOf(systemName, flags, command, catalogue, session) : undefined;
-      const campaign = await performCampaign({ session, command, catalogue, earlier }, (environment) =>
-        given ? certify(given, { ...environment, signKey }) : resumeCampaign(resume ?? '', { ...environment, signKey }),
+      const campaign = await performCampaign(
+        { session, command, catalogue, earlier, documentOf: (record) => record },
+        (environment) =>
+          given
+            ? certify(given, { ...environment, signKey })
+            : resumeCampaign(resume ?? '', { ...environment, signKey }),
       );
       noteUnusedFlags(flags, campaign.record, catalogue, session);
       noteUnusedKey(signKey, campaign, session);
-      session.printJson(campaign.record);
     });
 }
 

@@ -3,6 +3,7 @@ import { defaultJobs } from '../../campaign/pool/default-jobs.js';
 import { EXPLORATIONS, explorationFileOf } from '../../campaign/strategies/explore/exploration-file.js';
 import { explore } from '../../campaign/strategies/explore/explore.js';
 import { count } from '../../core/kernel/count.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { find } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { addSearchFlags, chosenSearch, type SearchFlags } from '../flags/search-flags.js';
@@ -26,12 +27,14 @@ export function addExplore(program: Command, session: Session): void {
       session.note(
         `Exploring ${system.name}, seed ${options.seed}, ${count(jobs, 'run')} at a time. Ctrl-C ends the search.`,
       );
-      const { record } = await performCampaign(
-        { session, command, catalogue, earlier: limits.earlier },
-        (environment) => explore(options, { ...environment, ...limits }),
+      await performCampaign({ session, command, catalogue, earlier: limits.earlier, documentOf }, (environment) =>
+        explore(options, { ...environment, ...limits }),
       );
-      const { failures, ...rest } = explorationFileOf(record);
-      const violations = failures.map(({ story, ...each }) => ({ ...each, runId: story?.runId, story: story?.events }));
-      session.printJson({ ...rest, violations });
     });
+}
+
+function documentOf(record: CampaignRecord): unknown {
+  const { failures, ...rest } = explorationFileOf(record);
+  const violations = failures.map(({ story, ...each }) => ({ ...each, runId: story?.runId, story: story?.events }));
+  return { ...rest, violations };
 }

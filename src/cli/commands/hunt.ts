@@ -52,7 +52,7 @@ export function addHunt(program: Command, session: Session): void {
       const width = describeWidth(traitsOf(backend, catalogue), flags.jobs ?? limits.earlier?.limits?.jobs);
       session.note(`Hunting bugs in ${system.name}, seed ${seed}, ${width}. Ctrl-C ends the hunt.`);
       const { record } = await performCampaign(
-        { session, command, catalogue, earlier: limits.earlier },
+        { session, command, catalogue, earlier: limits.earlier, documentOf: huntFileOf },
         (environment) => hunt(options, { ...environment, ...limits }),
       );
       noteUnusedServerFlags(
@@ -61,7 +61,6 @@ export function addHunt(program: Command, session: Session): void {
         catalogue,
         session,
       );
-      session.printJson(huntFileOf(record));
     });
 }
 

@@ -56,11 +56,10 @@ Examples:
       const used = [...failed, ...population].flatMap(({ usersPlugins = [] }) => usersPlugins);
       const catalogue = await loadPlugins(session, (all) => catalogueFor(id, used, all));
       session.note(explain(plan));
-      const { record } = await performCampaign(
-        { session, command, catalogue, earlier: earlier?.record },
-        (environment) => (earlier ? resumeProof(earlier, plan, environment) : proveFix(plan, environment)),
+      const documentOf = (campaign: unknown) => ({ rate: plan.rate, needed: plan.needed, campaign });
+      await performCampaign({ session, command, catalogue, earlier: earlier?.record, documentOf }, (environment) =>
+        earlier ? resumeProof(earlier, plan, environment) : proveFix(plan, environment),
       );
-      session.printJson({ rate: plan.rate, needed: plan.needed, campaign: record });
     });
 }
 

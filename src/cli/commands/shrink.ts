@@ -1,14 +1,16 @@
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { defaultJobs } from '../../campaign/pool/default-jobs.js';
 import { readFailingRun } from '../../campaign/shrink/attempt.js';
-import { Lookahead } from '../../campaign/shrink/lookahead.js';
 import {
+  keepUnstored,
   LEAST_SIMULATED_RUNS,
   SHRINK_BUDGET_MS,
   shrinkSchedule,
   stored,
   whyNotShrinkable,
 } from '../../campaign/shrink/shrink-run.js';
+import { ShrinkThreads } from '../../campaign/shrink/shrink-threads.js';
 import type { ShrinkEnvironment } from '../../campaign/shrink/shrinker.js';
 import { attemptAll, MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { TimeBudget } from '../../campaign/time-budget.js';
@@ -78,11 +80,11 @@ export function addShrink(program: Command, session: Session): void {
       const trials: RunRecord[] = [];
       const cameBack = { failed: 0, runs: 0 };
       const budget = new TimeBudget({ budgetMs: flags.budget, startedMs: 0 });
-      const lookahead = Lookahead.of(found.options, flags.jobs ?? defaultJobs(), catalogue);
+      const threads = ShrinkThreads.of(found.options, flags.jobs ?? defaultJobs(), catalogue);
       let divergence: string | undefined;
       const smallest = await withProgress(session, async (signal, view) => {
         const environment: ShrinkEnvironment = {
-          ...{ catalogue, store, signal, lookahead, budgetMs: flags.budget },
+          ...{ catalogue, store, signal, threads, budgetMs: flags.budget },
           hasTime: () => steps.length + cameBack.runs === 0 || budget.hasTime(budget.slackMs),
           limits: { leftMs: () => (steps.length === 0 ? Number.POSITIVE_INFINITY : budget.leftMs()) },
           onProgress: (progress) => view.update(progress, `${steps.at(-1)?.left ?? 'repeating the failure'} · `),
@@ -110,7 +112,13 @@ export function addShrink(program: Command, session: Session): void {
         };
         divergence = await whyNotShrinkable(found, environment);
         if (divergence) return undefined;
-        const told = await stored(await shrinkSchedule(found, environment), { ...environment, limits: {} });
+        const best = await shrinkSchedule(found, environment);
+        const told = await stored(best, { ...environment, limits: {} });
+        if (best && !told && signal.aborted)
+          return {
+            ...best.record,
+            replay: keepUnstored(best, join(store.path, `${folder.id}.smallest.schedule.json`)),
+          };
         if (told && waits && steps.length > 1) {
           // Measure the failure rate with fresh runs. The smallest run was chosen because it failed, so counting it
           // would bias the rate.
@@ -126,13 +134,14 @@ export function addShrink(program: Command, session: Session): void {
         await planRun(found.scheduled, catalogue);
         if (signal.aborted) throw new AssayError('harness', 'interrupted before anything was shrunk');
         return undefined;
-      }).finally(() => lookahead?.close());
+      }).finally(() => threads?.close());
       // Delete the trials, except those with a different violation, which may never recur.
       for (const trial of trials) {
         if (trial !== smallest && sameFailure(found.failure, firstFailureOf(trial) ?? found.failure))
           deleteResult(store, trial.id);
       }
-      if (smallest) printRun(smallest, store.open(smallest.id), session);
+      if (smallest)
+        printRun(smallest, store.names().includes(smallest.id) ? store.open(smallest.id) : undefined, session);
       else
         session.print(
           `${divergence ?? `The faults of ${folder.id} did not lead to ${rule} again, so nothing was shrunk.`} Its verdict stands.`,

@@ -220,6 +220,7 @@ function failureLines({ failures = [] }: CampaignRecord, place: Place): Line[] {
       story?.isUnfinished &&
         story.runId !== origin &&
         `  Shrink further: npx assay shrink ${runWord(results, story.runId)}`,
+      failure.unstored && `  Smallest so far: ${failure.unstored}`,
     ];
   };
   return [

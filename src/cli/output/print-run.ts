@@ -7,7 +7,7 @@ import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
 
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
-export function printRun(record: RunRecord, folder: RunFolder, session: Session): void {
+export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
   session.print(renderVerdict(record, { columns: Math.min(100, process.stdout.columns ?? 100) }));
   if (record.facts.notUsed !== undefined) session.print(`Not used: ${record.facts.notUsed}`);
   if (record.facts.refused !== undefined && record.verdict !== 'valid') {
@@ -15,7 +15,7 @@ export function printRun(record: RunRecord, folder: RunFolder, session: Session)
   }
   const pointer = pointerOfChecks(record.checks);
   if (pointer !== undefined) session.print(pointer);
-  if (existsSync(folder.file(REPORT_FILE))) session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
+  if (folder && existsSync(folder.file(REPORT_FILE))) session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
   session.print(`Replay: ${record.replay}`);
   if (record.facts.replayDoubt !== undefined) session.print(`A replay may differ: ${record.facts.replayDoubt}.`);
   if (record.error?.wayOut !== undefined) session.note(record.error.wayOut);

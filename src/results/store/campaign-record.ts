@@ -68,6 +68,8 @@ export const foundFailureSchema = failureSchema.extend({
    * For a run that cannot be replayed: how often it was retried before shrinking, and how often the failure recurred.
    */
   cameBack: z.object({ failed: z.number().int(), runs: z.number().int() }).optional(),
+  /** The command that repeats a run which is smaller than the stored ones. Ctrl-C left no time to store it. */
+  unstored: z.string().optional(),
   /** The smallest run with this failure that was found. */
   smallest: z.object({ options: runOptionsSchema, runId: z.string().optional(), replay: z.string() }).optional(),
   /**

@@ -92,8 +92,9 @@ async function compareWithRepeat(
   forMs: number,
 ): Promise<CheckResult | undefined> {
   const second = new Happenings();
-  const untilMs = performance.now() + Math.min(forMs, limits?.leftMs?.() ?? forMs);
-  const leftMs = () => (second.all.length < MOST_EVENTS ? untilMs - performance.now() : 0);
+  const untilMs = performance.now() + forMs;
+  const leftMs = () =>
+    second.all.length < MOST_EVENTS ? Math.min(untilMs - performance.now(), limits?.leftMs?.() ?? forMs) : 0;
   const record = await performTrial(options, {
     ...{ catalogue, signal, needsOnlyVerdict, onProgress },
     limits: { leftMs, repeats: cutOff },

@@ -11,6 +11,7 @@ import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { HeldEvents } from '../../../src/run/record/held-events.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
+import type { Repeating } from '../../../src/run/trial.js';
 import { tryRun } from '../../../src/run/try-run.js';
 
 const all = await loadCatalogue(process.cwd());
@@ -126,6 +127,17 @@ describe('a run that is tried in memory', () => {
     const onEvent = (event: RunEvent) => event.kind === 'phase' && event.phase === 'heal' && stop.abort();
     const { record, performed, expectStoredAsHeard } = await tried([1], lying, { signal: stop.signal, onEvent });
     expect([record.verdict, record.reproduced, performed]).toEqual(['invalid', undefined, 1]);
+    await expectStoredAsHeard();
+  });
+
+  it('keeps its first execution, and does not doubt it, if the user interrupts the second', async () => {
+    const stop = new AbortController();
+    const repeating: Repeating = (work) => {
+      stop.abort();
+      return work();
+    };
+    const { record, expectStoredAsHeard } = await tried([1, 2], lying, { signal: stop.signal, repeating });
+    expect([record.verdict, record.reproduced, record.error]).toEqual(['invalid', undefined, undefined]);
     await expectStoredAsHeard();
   });
 });

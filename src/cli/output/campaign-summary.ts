@@ -1,0 +1,51 @@
+import type { Campaign, CampaignInProgress } from '../../campaign/campaign-files.js';
+import { decisiveVerdict } from '../../results/verdict/known.js';
+import type { Session } from '../session.js';
+
+/** How long the summary waits after Ctrl-C for the campaign to end. Removing containers takes longer. */
+const PATIENCE_MS = 1500;
+
+const POLL_MS = 100;
+
+/** Prints a campaign's summary at its end. After Ctrl-C it does so earlier, if the last runs are slow to end. */
+export class CampaignSummary {
+  private printed: string | undefined;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly session: Pick<Session, 'signal' | 'note' | 'noteBesideProgress'>,
+    private readonly write: (campaign: Campaign) => void,
+  ) {}
+
+  /** Watches for Ctrl-C until {@link stop} is called. */
+  follow(campaign: CampaignInProgress): void {
+    const { session } = this;
+    let dueMs: number | undefined;
+    this.timer = setInterval(() => {
+      if (session.signal.aborted) dueMs ??= performance.now() + PATIENCE_MS;
+      // Wait for a violation that has been announced: a summary without it would be false.
+      if (dueMs === undefined || performance.now() < dueMs || campaign.hasUncountedViolation()) return;
+      this.stop();
+      session.noteBesideProgress('The last runs are still cleaning up. This is the result so far.');
+      this.print(campaign.soFar());
+    }, POLL_MS);
+  }
+
+  stop(): void {
+    clearInterval(this.timer);
+  }
+
+  /** Prints nothing if an earlier summary had the same verdict, and named the same runs for its violations. */
+  print(campaign: Campaign): void {
+    const { runs, failures = [] } = campaign.record;
+    const gist = JSON.stringify([
+      decisiveVerdict(campaign.record),
+      runs.filter(({ verdict }) => verdict === 'invalid').map(({ runId }) => runId),
+      failures.map(({ smallest, story, unstored }) => [smallest?.runId, story?.runId, unstored]),
+    ]);
+    if (gist === this.printed) return;
+    if (this.printed !== undefined) this.session.note('\nThe last runs have changed the result.');
+    this.printed = gist;
+    this.write(campaign);
+  }
+}
