@@ -89,6 +89,8 @@ describe.skipIf(await lacksDocker())('an unmodified image that an adapter names'
       await under(cluster, { kind: 'disk-slow', nodes, byMs: 200 }, async () => {
         expect((await ask('/synced')).tookMs).toBeGreaterThanOrEqual(200);
       });
+      const overlapping = [400, 200].map((byMs) => under(cluster, { kind: 'disk-slow', nodes, byMs }));
+      await Promise.all(overlapping);
       await under(cluster, { kind: 'disk-full', nodes }, async () => {
         expect(await ask('/large')).toMatchObject({ error: 'ENOSPC' });
       });

@@ -9,7 +9,7 @@ import { WriteFailure } from './files/write-failure.js';
 import type { World } from './world.js';
 
 /** Range of the time that a sync takes, as on a datacentre SSD without a capacitor. */
-const SYNC_US: readonly [Micros, Micros] = [1000, 3000];
+export const SYNC_US: readonly [Micros, Micros] = [1000, 3000];
 
 /**
  * One machine's disk, in memory: its file system, its speed and its faults. A guest uses it through `ProcessFiles`, and Assay's
@@ -44,9 +44,14 @@ export class SimDisk {
     return this.random.int(...SYNC_US) + this.faults.slowUs;
   }
 
+  /** How long a sync that is queued now must wait for earlier operations. */
+  get backlogUs(): Micros {
+    return Math.max(0, this.idleUs - this.world.nowUs);
+  }
+
   /** Queues a sync behind all earlier operations, and fires `completion` when it is done. */
   queue(completion: TimedEvent): void {
-    this.idleUs = Math.max(this.idleUs, this.world.nowUs) + this.drawSyncUs();
+    this.idleUs = this.world.nowUs + this.backlogUs + this.drawSyncUs();
     this.world.at(this.idleUs, completion);
   }
 

@@ -96,6 +96,12 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'how many nodes are healed first, if a quorum is more than a majority',
     affects: ({ options }) => options.heal === 'majority-first',
   },
+  {
+    revision: 6,
+    what: 'the probe of a slow disk',
+    affects: ({ counts, checks }) =>
+      'disk-slow' in counts.faults && checks.some(({ reason }) => reason === 'probe-failed'),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

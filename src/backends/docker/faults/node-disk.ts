@@ -46,6 +46,10 @@ export interface NodeDiskPorts extends PatiencePorts {
 /** All disk faults in force on one node. */
 export class NodeDisk {
   private readonly delays = new Map<symbol, number>();
+  /** Each total delay that was written to the node, in order. */
+  private readonly totalsMs: number[] = [];
+  /** The latest write of the delay. Writes go one after the other, so that the last one stays. */
+  private written: Promise<void> = Promise.resolve();
   /** The faults that damage the disk, each as its line in the fault file that `docker/own-disk` reads. */
   private readonly spoilt = new Map<symbol, string>();
 
@@ -89,11 +93,17 @@ export class NodeDisk {
   private async applyDelay(lessMs?: number): Promise<ProbeResult> {
     const { whyNoLibraries } = this.node;
     if (whyNoLibraries !== undefined) return { confirmed: false, detail: `${this.id}: ${whyNoLibraries}` };
+    const { totalsMs } = this;
     const delayMs = [...this.delays.values()].reduce((sum, byMs) => sum + byMs, 0);
-    await this.node.putFile('/assay', DELAY_FILE, `${delayMs}\n`);
+    totalsMs.push(delayMs);
+    const write = () => this.node.putFile('/assay', DELAY_FILE, `${delayMs}\n`);
+    this.written = this.written.then(write, write);
+    await this.written;
     // Never extend the probe's timeout for other faults: if the server is down or paused, the probe succeeds without
     // measuring.
     return await retryProbe({ isHindered: false }, this.ports, async () => {
+      const first = totalsMs.length - 1;
+      await this.written;
       const state = await this.node.processState();
       if (state !== 'running') {
         return { confirmed: true, detail: `${this.id} is ${state}; each sync will take ${delayMs} ms longer` };
@@ -101,8 +111,10 @@ export class NodeDisk {
       const { exitCode, output } = await this.node.runScript(TIME_SYNCS);
       if (exitCode !== 0) return { confirmed: false, detail: `${this.id}: ${output.trim()}` };
       const fastestMs = Math.min(...output.trim().split('\n').map(Number));
+      // Other faults may have begun or ended meanwhile, so accept each delay that a sync may have met.
+      const metMs = totalsMs.slice(first);
       return {
-        confirmed: fastestMs >= delayMs && (lessMs === undefined || fastestMs < delayMs + lessMs),
+        confirmed: fastestMs >= Math.min(...metMs) && (lessMs === undefined || fastestMs < Math.max(...metMs) + lessMs),
         detail: `${this.id}: a sync takes ${fastestMs} ms`,
       };
     });

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import { sleep } from '../../../core/ports/clock.js';
 import type { ActiveFault } from '../../active-fault.js';
-import type { SimDisk } from '../disk.js';
+import { type SimDisk, SYNC_US } from '../disk.js';
 import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 import { probeServing, release } from './process-faults.js';
@@ -12,7 +12,7 @@ const LOOK_AGAIN_US = 1000;
 /** Time in which a node that restarts on a damaged disk must answer. */
 const ANSWER_WITHIN_US = 2_000_000;
 /**
- * Number of writes with which a disk's speed is measured. The fastest counts, because some queue behind the node's own
+ * Number of writes with which a disk's speed is measured. The fastest is reported, because some queue behind the node's own
  * writes.
  */
 const TIMED_WRITES = 3;
@@ -40,21 +40,24 @@ export function fillDisks(machines: Machines, ids: readonly NodeId[]): ActiveFau
 /** Makes each sync take longer. */
 export function slowDisks(machines: Machines, ids: readonly NodeId[], byUs: Micros): ActiveFault {
   for (const { node } of machines.of(ids)) node.disk.faults.slowUs += byUs;
-  const measure = (isFast: (us: Micros) => boolean) =>
+  const measure = () =>
     machines.probe(ids, async ({ node: { disk } }) => {
       let fastestUs = Number.POSITIVE_INFINITY;
+      let confirmed = true;
       for (let count = 0; count < TIMED_WRITES; count++) {
-        fastestUs = Math.min(fastestUs, (await write(machines, disk)).tookUs);
+        // Judge each write by the faults and the queue that it met: other faults may begin or end during the probe.
+        const leastUs = disk.faults.slowUs + disk.backlogUs;
+        const { tookUs } = await write(machines, disk);
+        confirmed &&= tookUs >= leastUs && tookUs <= leastUs + SYNC_US[1];
+        fastestUs = Math.min(fastestUs, tookUs);
       }
-      // Compare with the total delay of all faults, because other faults may slow the disk too.
-      const confirmed = fastestUs >= disk.faults.slowUs && (disk.faults.slowUs > 0 || isFast(fastestUs));
       return { confirmed, detail: `a sync takes ${formatDuration(fastestUs)}` };
     });
   return {
-    confirm: () => measure(() => false),
+    confirm: measure,
     undo: () => {
       for (const { node } of machines.of(ids)) node.disk.faults.slowUs -= byUs;
-      return measure((us) => us < byUs);
+      return measure();
     },
   };
 }

@@ -64,6 +64,25 @@ describe('faults in the simulator', () => {
     });
   });
 
+  it.each([
+    [50, 50],
+    [10, 200],
+    [200, 1],
+  ])('a slow disk of %d ms is confirmed although one of %d ms begins and ends during its probes', async (...delays) => {
+    const { cluster } = await startCluster();
+    const { clock, faults } = cluster;
+    await cluster.run(async () => {
+      for (let afterUs = 0; afterUs <= 600_000; afterUs += 20_000) {
+        const both = delays.map(async (byMs, place) => {
+          await sleep(clock, place * afterUs);
+          const slow = await faults.inject({ kind: 'disk-slow', nodes: ['n1'], byMs });
+          return [slow.probe, await slow.undo()];
+        });
+        expect((await Promise.all(both)).flat().filter(({ confirmed }) => !confirmed)).toEqual([]);
+      }
+    });
+  });
+
   it('a reordering is confirmed although a duplicate of each late packet is on time', async () => {
     const { cluster } = await startCluster();
     await cluster.run(async () => {
