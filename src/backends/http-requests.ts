@@ -1,7 +1,14 @@
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
-import { type Reply, type Request, type RequestOptions, type Requests, withDefaults } from '../core/ports/requests.js';
+import {
+  portNameOf,
+  type Reply,
+  type Request,
+  type RequestOptions,
+  type Requests,
+  withDefaults,
+} from '../core/ports/requests.js';
 import { decodeBody, encodeRequest } from './http-bodies.js';
 
 /** The largest response that is read; a longer one is abandoned. No known server sends that much on its client port. */
@@ -10,10 +17,12 @@ const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
 export interface HttpRequestsOptions {
   /** Timeout for the TCP connection. A request that exceeds it was surely never delivered. Default: 1000. */
   readonly connectTimeoutMs?: number;
+  /** The ports of a node, for requests that name one. Default: none. */
+  readonly portsOf?: (node: NodeId) => Parameters<typeof portNameOf>[1];
 }
 
 /** The address at which clients reach a node; undefined while the node has none. */
-export type AddressOf = (node: NodeId) => { readonly host: string; readonly port: number } | undefined;
+export type AddressOf = (node: NodeId, port?: string) => { readonly host: string; readonly port: number } | undefined;
 
 /**
  * Sends requests over HTTP/1.1 with persistent connections.
@@ -28,19 +37,20 @@ export class HttpRequests implements Requests {
 
   constructor(
     private readonly addressOf: AddressOf,
-    options: HttpRequestsOptions = {},
+    private readonly options: HttpRequestsOptions = {},
   ) {
     this.connectTimeoutMs = options.connectTimeoutMs ?? 1000;
   }
 
-  request(node: NodeId, request: RequestOptions): Promise<Reply> {
+  async request(node: NodeId, request: RequestOptions): Promise<Reply> {
+    const port = request.port === undefined ? undefined : portNameOf(request.port, this.options.portsOf?.(node));
     let address: ReturnType<AddressOf>;
     try {
-      address = this.addressOf(node);
+      address = this.addressOf(node, port);
     } catch (error) {
-      return Promise.resolve({ kind: 'refused', error: messageOf(error) });
+      return { kind: 'refused', error: messageOf(error) };
     }
-    if (!address) return Promise.resolve({ kind: 'refused', error: `${node} has no address at the moment` });
+    if (!address) return { kind: 'refused', error: `${node} has no address at the moment` };
     return this.exchange(`${address.host}:${address.port}`, address.host, address.port, withDefaults(request));
   }
 

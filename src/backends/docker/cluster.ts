@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { namesNoLeader } from '../../core/contracts/system.js';
+import { forNode, namesNoLeader } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { mergeCausally } from '../../core/history/causal-merge.js';
 import type { NodeStatus } from '../../core/history/events.js';
@@ -133,8 +133,13 @@ export class DockerCluster implements Cluster {
     });
     // Without a handler, Node would end the process if `lost` rejects before anything awaits it.
     this.lost.catch(() => undefined);
-    this.requests = httpRequests((node) => (this.serving.has(node) ? this.container(node).clientAddress : undefined));
-    this.direct = httpRequests((node) => this.container(node).clientAddress);
+    const { image } = nodeTraitsOf(options.system);
+    const ports = { portsOf: (node: NodeId) => image && forNode(image, node) };
+    this.requests = httpRequests(
+      (node, port) => (this.serving.has(node) ? this.address(node, port) : undefined),
+      ports,
+    );
+    this.direct = httpRequests(this.address, ports);
     this.control = httpRequests((node) => this.container(node).controlAddress);
     const waiting = { clock: this.clock, calmFromUs: options.calmFromUs ?? (() => 0) };
     this.clocks = new Map(

@@ -6,6 +6,8 @@ export interface Request {
   readonly method: string;
   /** Absolute path with its query, for example `/status`. */
   readonly path: string;
+  /** A port in `ports` of the system's node, by its name or its number. Default: the client port. */
+  readonly port?: string | number;
   /** Sent as JSON. */
   readonly body?: unknown;
   /** In place of `body`: text, bytes or a form, sent as they are. */
@@ -21,8 +23,8 @@ export interface Request {
   /**
    * For a response that never ends, such as an event stream: how long to read it, from its first byte, before closing
    * the connection. The reply then has everything received so far as text, whose last line may be incomplete. The same
-   * holds if the connection breaks earlier. `timeoutMs` limits the wait for the response to begin. The simulator's
-   * nodes have no such responses. Default: wait for the end of the response.
+   * holds if the connection breaks earlier. `timeoutMs` limits the wait for the response to begin. Nodes that
+   * are no servers have no such responses. Default: wait for the end of the response.
    */
   readonly collectMs?: number;
 }
@@ -37,6 +39,24 @@ export function withDefaults(request: RequestOptions): Request {
   const hasBody = request.body !== undefined || request.rawBody !== undefined;
   const { method = hasBody ? 'POST' : 'GET', timeoutMs = DEFAULT_TIMEOUT_MS } = request;
   return { ...request, method, timeoutMs };
+}
+
+/**
+ * The name of the port that a request asks for; undefined for the client port. Only declared ports count, because
+ * Docker publishes no others.
+ *
+ * @param node absent for a node that is no server
+ * @throws Error if the node has no such port
+ */
+export function portNameOf(
+  port: Request['port'],
+  node?: { readonly clientPort: number; readonly ports?: Readonly<Record<string, number>> | undefined },
+): string | undefined {
+  if (port === undefined || port === node?.clientPort) return undefined;
+  const [name] = Object.entries(node?.ports ?? {}).find((each) => each.includes(port)) ?? [];
+  if (name !== undefined) return name;
+  const wayOut = node ? "Add it to `ports` of the adapter's node." : 'Nodes that are no servers have no ports.';
+  throw new Error(`a request has the unknown \`port\` ${JSON.stringify(port)}. ${wayOut}`);
 }
 
 /**
@@ -63,7 +83,7 @@ export interface Address {
  */
 export type AddressOf = (node: NodeId, port?: string) => Address;
 
-/** Sends requests to the nodes' client ports: over HTTP, or inside the simulator. */
+/** Sends requests to the nodes: over HTTP, or inside the simulator. */
 export interface Requests {
   request(node: NodeId, request: RequestOptions): Promise<Reply>;
 }

@@ -2,14 +2,15 @@ import type { Client, ClientContext } from '../../core/contracts/system.js';
 import type { Operation, Outcome } from '../../core/history/events.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { msFromUs } from '../../core/kernel/units.js';
-import { type Request, withDefaults } from '../../core/ports/requests.js';
+import { type RequestOptions, withDefaults } from '../../core/ports/requests.js';
 import { failoverClient, isRead } from './failover.js';
+import { requireOptions } from './options.js';
 
 /** How to talk to a server over HTTP. */
 export interface HttpClientOptions {
   /**
    * The request for an operation. Default method: POST if there is a body, otherwise GET. `body` is sent as JSON, `rawBody` as
-   * it is.
+   * it is. `timeoutMs` can only shorten the wait.
    */
   request(operation: Operation): HttpRequest;
   /**
@@ -20,7 +21,7 @@ export interface HttpClientOptions {
   outcome(status: number, body: unknown, operation: Operation): Outcome | 'elsewhere';
 }
 
-export type HttpRequest = Pick<Request, 'path' | 'body' | 'rawBody' | 'headers'> & Partial<Pick<Request, 'method'>>;
+export type HttpRequest = RequestOptions;
 
 /**
  * A client for servers that speak HTTP. It chooses nodes and classifies errors as {@link connectedClient} does, and
@@ -37,11 +38,13 @@ export type HttpRequest = Pick<Request, 'path' | 'body' | 'rawBody' | 'headers'>
  *   }),
  */
 export function httpClient(context: ClientContext<unknown>, options: HttpClientOptions): Client {
+  requireOptions('httpClient', options, ['request', 'outcome']);
   const { requests, clock } = context;
   return failoverClient(context, async (node, operation, { repeatableUs, operationUs }) => {
     const request = options.request(operation);
     const untilUs = isRead(operation) ? repeatableUs : operationUs;
-    const timeoutMs = Math.max(1, Math.floor(msFromUs(untilUs - clock.nowUs())));
+    const leftMs = Math.floor(msFromUs(untilUs - clock.nowUs()));
+    const timeoutMs = Math.max(1, Math.min(leftMs, request.timeoutMs ?? leftMs));
     const reply = await requests.request(node, withDefaults({ ...request, timeoutMs }));
     if (reply.kind === 'refused') return { kind: 'unreachable', error: reply.error };
     if (reply.kind === 'lost') return { kind: 'unknown', error: reply.error };

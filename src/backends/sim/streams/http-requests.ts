@@ -1,7 +1,8 @@
+import type { ContainerNode } from '../../../core/contracts/system.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
-import { type Reply, type Request, type Requests, withDefaults } from '../../../core/ports/requests.js';
+import { portNameOf, type Reply, type Request, type Requests, withDefaults } from '../../../core/ports/requests.js';
 import { decodeBody, encodeRequest } from '../../http-bodies.js';
 import type { World } from '../world.js';
 import { type HttpAnswer, parseAnswer } from './http-answer.js';
@@ -13,7 +14,7 @@ interface Context {
   readonly world: World;
   readonly clock: Clock;
   readonly tcp: Tcp;
-  readonly portOf: (node: NodeId) => number;
+  readonly portsOf: (node: NodeId) => Pick<ContainerNode, 'clientPort' | 'ports'>;
 }
 
 /**
@@ -30,6 +31,7 @@ export function simulatedHttp(context: Context): Requests {
 
 class Call {
   private readonly sharesConnection: boolean;
+  private readonly port: number;
   private unsent: Uint8Array;
   private hasSent = false;
   private received = Buffer.alloc(0);
@@ -45,14 +47,18 @@ class Call {
     private readonly resolve: (reply: Reply) => void,
   ) {
     const { method, headers, payload = Buffer.alloc(0) } = encodeRequest(request);
-    this.sharesConnection = headers.connection?.toLowerCase() === 'keep-alive';
-    const fields = Object.entries({ host: `${node}:${context.portOf(node)}`, connection: 'close', ...headers });
+    const own = context.portsOf(node);
+    const portName = portNameOf(request.port, own);
+    this.port = portName === undefined ? own.clientPort : (own.ports?.[portName] as number);
+    // Idle connections are kept only to the client port.
+    this.sharesConnection = portName === undefined && headers.connection?.toLowerCase() === 'keep-alive';
+    const fields = Object.entries({ host: `${node}:${this.port}`, connection: 'close', ...headers });
     const head = [`${method} ${request.path} HTTP/1.1`, ...fields.map(([name, value]) => `${name}: ${value}`)];
     this.unsent = Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), payload]);
   }
 
   start(): void {
-    const { clock, tcp, portOf, world } = this.context;
+    const { clock, tcp, world } = this.context;
     const { timeoutMs } = this.request;
     const host = tcp.host(this.node);
     if (!host) {
@@ -69,7 +75,7 @@ class Call {
       this.socket.owner = owner;
       owner.wake();
     } else {
-      this.socket = tcp.connect(tcp.host(CLIENTS) as Host, { host: this.node, port: portOf(this.node) }, owner);
+      this.socket = tcp.connect(tcp.host(CLIENTS) as Host, { host: this.node, port: this.port }, owner);
     }
   }
 

@@ -149,7 +149,7 @@ describe('HTTP', () => {
         if (closes) stream.close();
       });
       const request = { method: 'POST', path: '/k?x=1', body: ['é'], timeoutMs: 1000, ...more } as const;
-      const reply = await simulatedHttp({ ...cluster, portOf: () => 80 }).request('n1', request);
+      const reply = await simulatedHttp({ ...cluster, portsOf: () => ({ clientPort: 80 }) }).request('n1', request);
       expect(asked).toMatch(expected);
       return reply;
     });
@@ -195,7 +195,7 @@ describe('HTTP', () => {
           stream.close();
         }
       });
-      const requests = simulatedHttp({ ...cluster, portOf: () => 80 });
+      const requests = simulatedHttp({ ...cluster, portsOf: () => ({ clientPort: 80 }) });
       const count = async () => {
         await sleep(cluster.clock, 10_000);
         return requests.request('n1', { path: '/', headers: { Connection: 'keep-alive' } });
@@ -210,7 +210,9 @@ describe('HTTP', () => {
     expect(await ask([], false)).toMatchObject({ kind: 'lost' });
     const cluster = new ScriptedGuests();
     const request = { method: 'GET', path: '/', timeoutMs: 1000 } as const;
-    const reply = await cluster.play(() => simulatedHttp({ ...cluster, portOf: () => 80 }).request('n1', request));
+    const reply = await cluster.play(() =>
+      simulatedHttp({ ...cluster, portsOf: () => ({ clientPort: 80 }) }).request('n1', request),
+    );
     expect(reply).toEqual({ kind: 'refused', error: 'n1: ECONNREFUSED' });
   });
 });

@@ -107,6 +107,31 @@ describe('an HTTP client', () => {
     expect(await received(request)).toMatchObject({ type: 'ok', value });
   });
 
+  it.each([
+    [{ timeout: 5 }, 'unknown field `timeout`. Did you mean "timeoutMs"?'],
+    [{ port: 'admin' }, 'unknown `port` "admin"'],
+    [{ moreBodies: [1] }, 'needs a `body`'],
+  ])('refuses the request %j, which it could not honour', async (request, problem) => {
+    await expect(received(request as HttpRequest)).rejects.toThrow(problem);
+  });
+
+  it('refuses an option that it does not have', () => {
+    const options = { request: () => ({ path: '/' }), outcome: () => outcomes.ok(), surelyNot: ['busy'] };
+    expect(() => httpClient({} as never, options)).toThrow('httpClient has the unknown field `surelyNot`');
+  });
+
+  it("shortens its wait to a request's `timeoutMs`", async () => {
+    const port = await listen(createServer(() => {}));
+    const requests = new HttpRequests(() => ({ host: '127.0.0.1', port }));
+    cleanups.push(() => requests.close());
+    const context = { options: {}, nodes: ['n1'], requests, address: noAddress, clock: new RealClock() };
+    const client = httpClient(
+      { ...context, random: new Random(1), id: 'c1', timeoutMs: 60_000 },
+      { request: () => ({ path: '/', timeoutMs: 20 }), outcome: () => outcomes.ok() },
+    );
+    expect(await client.invoke(READ)).toMatchObject({ error: expect.stringContaining('within 20 ms') });
+  });
+
   it('sends nothing that HTTP cannot carry', async () => {
     await expect(received({ body: 1, rawBody: '1' })).rejects.toThrow('either `body` or `rawBody`');
     await expect(received({ method: 'GET /' })).rejects.toThrow('"GET /" is no method of HTTP');

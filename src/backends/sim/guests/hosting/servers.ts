@@ -44,7 +44,7 @@ export abstract class Servers implements GuestRole {
   ) {
     const { system, nodes, onNote } = context.options;
     this.checksummedFiles = settings.checksummedFiles;
-    this.requests = simulatedHttp({ ...context, portOf: (id) => forNode(settings, id).clientPort });
+    this.requests = simulatedHttp({ ...context, portsOf: (id) => forNode(settings, id) });
     for (const id of nodes) context.tcp.declare(id, forNode(settings, id));
     this.clients = new ClientsProcess(context, (id) => forNode(settings, id));
     this.afterStarts = new AfterStarts({ system, onNote, listens: (id) => this.accepts(id) });
