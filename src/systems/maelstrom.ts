@@ -13,7 +13,6 @@ export default defineSystem({
   description: "Any program that speaks Maelstrom's protocol, lines of JSON on stdin and stdout: --bin ./node.py.",
   options: optionsSchema,
   offers: PLAIN_OFFERS,
-  defaultNodes: 3,
   node: {
     kind: 'program',
     program: (options) => programOf(options as Options),

@@ -70,7 +70,6 @@ export default defineSystem({
   description: 'MariaDB Galera Cluster from its Debian packages.',
   options: optionsSchema,
   offers: ['read', 'write', 'cas', 'txn'],
-  defaultNodes: 3,
   node: {
     kind: 'container',
     image: ([options]) =>

@@ -98,7 +98,6 @@ export function queueingSystem(queueing: Queueing): System {
     description: 'Registers on one node with a queue of any length.',
     options: z.object({}),
     offers: ['read', 'write', 'cas'],
-    defaultNodes: 3,
     leaderless: true,
     catchUpMs: () => 0,
     node: { kind: 'hosted', create: (context) => new Node(context, queueing) },

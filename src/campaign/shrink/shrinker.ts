@@ -1,3 +1,4 @@
+import { keepsSize } from '../../core/contracts/system.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { findSystem, traitsOf } from '../../run/catalogue/catalogue.js';
@@ -74,7 +75,8 @@ export async function shrink<Options extends RunOptions>(
   const { catalogue, signal, keptOptions, hasTime, onStep } = environment;
   const { backend } = given[0] as Options;
   const { replayable } = traitsOf(backend, catalogue);
-  const { leastNodes: needed = 1 } = findSystem(given[0] as Options, catalogue);
+  const system = findSystem(given[0] as Options, catalogue);
+  const needed = keepsSize(system) ? system.defaultNodes : (system.leastNodes ?? 1);
   const limits = { keptOptions, leastNodes: Math.max(needed, environment.leastNodes ?? stage.leastNodes ?? 1) };
   const untilMs = performance.now() + (environment.budgetMs ?? stage.budgetMs);
   const mostRuns = Math.min(stage.mostRuns ?? Infinity, environment.mostRuns ?? Infinity);

@@ -20,7 +20,7 @@ import type { Session } from '../session.js';
 /** `assay hunt <system>`: many short and different runs, to find bugs that long and regular runs miss. */
 export function addHunt(program: Command, session: Session): void {
   const command = program.command('hunt <system>');
-  addSearchFlags(command, HUNTS, 'different in each run', [
+  addSearchFlags(command, HUNTS, 'different in each run, if the adapter allows that', [
     choiceFlag(
       'backend',
       'where the clusters run; by default an image in Docker, a Maelstrom node as child processes, and others in the simulator',

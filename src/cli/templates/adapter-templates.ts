@@ -28,7 +28,7 @@ export function guestSource({ name, folder }: Place, program: string, isPath: bo
 
 /** How to start the server in the simulator, call it and observe it: \`npx assay run ${name}\`. */
 export default defineSystem({
-${headOf(name, `${basename(program)} in the simulator.`, lender, 3)}
+${headOf(name, `${basename(program)} in the simulator.`, lender)}
   node: {
     program: ${literal(isPath ? urlFrom(folder, program) : program, '')},
     // Nodes reach each other by their ids as host names: n1, n2, … They keep their data in /assay/data.
@@ -111,7 +111,8 @@ const COMMANDS: Record<string, NodeCommand> = ${literal(
       : []),
     `/** How to start the cluster, call it and observe it: \`npx assay run ${name} --backend docker\`. */
 export default defineSystem({
-${headOf(name, `${[...new Set(members.map(({ service }) => service))].join(', ')} of ${origin}.`, known, members.length)}
+${headOf(name, `${[...new Set(members.map(({ service }) => service))].join(', ')} of ${origin}.`, known)}
+  defaultNodes: ${members.length},
   node: {
     image: ${literal(common.image, '    ')},
     command: ({ id }) => COMMANDS[id] as NodeCommand,
@@ -175,13 +176,12 @@ function importsOf(known: KnownServer | undefined, more: readonly string[]): str
   return `import { ${names.join(', ')} } from 'assay/plugin';${known ? `\nimport { ${known.name} } from 'assay/systems';` : ''}`;
 }
 
-function headOf(name: string, description: string, known: KnownServer | undefined, nodes: number): string {
+function headOf(name: string, description: string, known: KnownServer | undefined): string {
   return `  name: '${name}',
   description: ${quoted(description)},
   // Each field becomes an option of the command line.
   options: z.object({}),
-  offers: ${literal(known?.offers ?? ['read', 'write'], '  ')},
-  defaultNodes: ${nodes},`;
+  offers: ${literal(known?.offers ?? ['read', 'write'], '  ')},`;
 }
 
 function lentClient({ name }: KnownServer, todos: readonly string[]): string {

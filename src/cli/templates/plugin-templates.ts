@@ -184,7 +184,6 @@ export default defineSystem({
   // Each field becomes an option of the command line.
   options: z.object({}),
   offers: ['read', 'write'],
-  defaultNodes: 3,
   node: {
     kind: 'container',
     // Debian packages go into \`packages\`, and shell commands into \`run\`.

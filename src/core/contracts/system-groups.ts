@@ -97,7 +97,7 @@ export interface Limits<Options> extends Ignores<Options> {
   /**
    * Whether campaigns may draw other values for the options that the user does not give, or a list of the options that
    * they may draw. Default: true if the system has `intolerable`; otherwise only a hunt of a program or a protocol in the
-   * simulator draws them.
+   * simulator draws them. It also decides whether they draw the number of nodes: see `keepsSize`.
    */
   readonly varies?: boolean | readonly string[];
   /**
@@ -348,10 +348,10 @@ export function variedAmong<Value>(
     : drawn;
 }
 
-/** Three nodes, or the nearest number that the system can have. */
-export function smallCluster({
-  leastNodes = 1,
-  mostNodes = 3,
-}: Pick<Limits<never>, 'leastNodes' | 'mostNodes'>): number {
-  return Math.max(leastNodes, Math.min(3, mostNodes));
+/** The number of nodes that the system can have and that is nearest to `wanted`. */
+export function nearestSize(
+  { leastNodes = 1, mostNodes = Infinity }: Pick<Limits<never>, 'leastNodes' | 'mostNodes'>,
+  wanted: number,
+): number {
+  return Math.max(leastNodes, Math.min(wanted, mostNodes));
 }

@@ -13,7 +13,14 @@ import type { OptionsSchema } from './options.js';
 import type { OwnSteps } from './own-steps.js';
 import type { ProgramNode } from './program.js';
 import type { Protocol } from './protocol.js';
-import type { Administration, Limits, Observation, Promises } from './system-groups.js';
+import {
+  type Administration,
+  type Limits,
+  nearestSize,
+  type Observation,
+  type Promises,
+  variesOptions,
+} from './system-groups.js';
 
 /**
  * What a client receives when it is created. It must take time and randomness only from here, so that the simulator can
@@ -328,6 +335,24 @@ export interface System<Schema extends OptionsSchema = OptionsSchema, Prepared =
   readonly hasSpecification?: boolean;
   /** Set by `defineSystem` if the adapter has no `status`. */
   readonly lacksStatus?: boolean;
+  /** Set by `defineSystem` if the adapter has no `defaultNodes`: the number that it has put there. */
+  readonly assumedNodes?: number;
+}
+
+/**
+ * Whether campaigns must use `defaultNodes` unless the user gives `--nodes`. A server that knows of no peers, or of a
+ * fixed list, would be blamed for any other size.
+ */
+export function keepsSize(system: System): boolean {
+  const { defaultNodes, assumedNodes, varies, leastNodes = 1, mostNodes } = system;
+  // Limits that allow only one size need no further rule.
+  if (varies === true || leastNodes === mostNodes) return false;
+  return defaultNodes === 1 || !(variesOptions(system) ?? defaultNodes === assumedNodes);
+}
+
+/** The number of nodes for a search that wants few: three, if the system allows that. */
+export function smallCluster(system: System): number {
+  return keepsSize(system) ? system.defaultNodes : nearestSize(system, 3);
 }
 
 /** The adapter's `node` with the overrides (`perNode`) of one node applied. */

@@ -55,12 +55,16 @@ function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): 
     const problem = `the system ${flat.name} has \`specification\` in \`observation\``;
     throw new AssayError('plugin', problem, 'Move it out of the group, beside `name`.');
   }
+  const given = GIVEN.has(flat.traceCheckers) ? GIVEN.get(flat.traceCheckers) : flat.traceCheckers;
+  if (specification === undefined && 'specification' in flat && flat.hasSpecification) {
+    const { hasSpecification: _, ownSteps: _steps, ...without } = system;
+    return { ...without, traceCheckers: given ?? (() => []) } as System<Schema>;
+  }
   if (specification === undefined)
     return flat.traceCheckers === undefined ? { ...system, traceCheckers: () => [] } : flat;
   const named = (options: z.output<Schema>) =>
     typeof specification === 'function' ? specification(options) : specification;
   if (typeof specification !== 'function') requireSpecification(specification, flat.name);
-  const given = GIVEN.has(flat.traceCheckers) ? GIVEN.get(flat.traceCheckers) : flat.traceCheckers;
   const traceCheckers = (context: TraceContext<z.output<Schema>>): Checker[] => {
     const chosen = named(context.options);
     const checkers = checkersOf(chosen, context, flat.name);

@@ -79,7 +79,6 @@ export default defineSystem({
   description: 'A primary with backups and no consensus.',
   options: z.object({}),
   offers: ['read', 'write', 'cas'],
-  defaultNodes: 3,
   node: { kind: 'hosted', create: ({ id, nodes }) => new CarelessPrimary(id, nodes) },
   client,
   async status(requests, node): Promise<NodeStatus> {

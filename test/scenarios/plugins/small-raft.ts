@@ -289,7 +289,6 @@ export default defineSystem({
   description: 'A Raft of a user, which records more or less of what it does.',
   options,
   offers: ['read', 'write'],
-  defaultNodes: 3,
   node: { kind: 'hosted', create: (context) => new SmallRaft(context) },
   client: (context) =>
     httpClient(context, {

@@ -8,7 +8,6 @@ export default defineSystem({
   description: 'Counts ticks.',
   options,
   offers: ['propose'],
-  defaultNodes: 3,
   node: {
     kind: 'hosted',
     create({ id, options: given }) {

@@ -1,4 +1,4 @@
-import { smallCluster } from '../../../core/contracts/system-groups.js';
+import { smallCluster } from '../../../core/contracts/system.js';
 import { type DirectedSchedule, kill, membership, partition, power, WAITED_OUT } from '../hunt/schedules/notation.js';
 import { STEADY } from '../hunt/schedules/outages.js';
 import type { Target } from '../hunt/target.js';

@@ -1,5 +1,5 @@
 import { defaultBackendOf, nodeTraitsOf, replayableBackendOf } from '../../../core/contracts/node-traits.js';
-import { smallCluster } from '../../../core/contracts/system-groups.js';
+import { smallCluster } from '../../../core/contracts/system.js';
 import { count } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { hash32 } from '../../../core/kernel/hash.js';

@@ -1,5 +1,5 @@
 import { areGuests, defaultBackendOf, nodeTraitsOf } from '../../../core/contracts/node-traits.js';
-import type { System } from '../../../core/contracts/system.js';
+import { keepsSize, type System } from '../../../core/contracts/system.js';
 import { variesOptions } from '../../../core/contracts/system-groups.js';
 import { type BackendTraits, mostlyWaits } from '../../../core/contracts/traits.js';
 import type { Workload } from '../../../core/contracts/workload.js';
@@ -140,7 +140,7 @@ export class Target {
   }
 
   get drawsSizes(): boolean {
-    return this.quarry.nodes === undefined && (this.isVariable || this.adapts);
+    return this.quarry.nodes === undefined && (this.isVariable || this.adapts) && !keepsSize(this.system);
   }
 
   /** The sizes of clusters. One is repeated to make it more likely. */

@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import type { OptionsSchema } from '../options.js';
+import type { System } from '../system.js';
+import { nearestSize } from '../system-groups.js';
 import { checkField, isAbsent, isObject, type Place, type Written } from './check-fields.js';
 import type { Fields } from './fields.js';
 
@@ -77,10 +79,12 @@ export function dependsOnOptions(system: { readonly node: object }): boolean {
 }
 
 /** The system with the values that its fields have under these parsed options. */
-export function withOptions<System extends { readonly node: object }>(system: System, options: unknown): System {
+export function withOptions(system: System, options: unknown): System {
   if (!dependsOnOptions(system)) return system;
   const outer = computedFor(system, options);
-  return { ...outer, node: computedFor(outer.node, options) };
+  const defaultNodes = nearestSize(outer, outer.defaultNodes);
+  const assumed = outer.assumedNodes !== undefined && { assumedNodes: defaultNodes };
+  return { ...outer, defaultNodes, ...assumed, node: computedFor(outer.node, options) };
 }
 
 function computedFor<Fields extends object>(object: Fields, options: unknown): Fields {

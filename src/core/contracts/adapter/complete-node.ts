@@ -21,6 +21,8 @@ const REQUIRED: Readonly<Record<Kind, readonly string[]>> = {
   program: ['program', 'protocol'],
 };
 
+const NO_PEER_PORTS = 'its adapter names no `peerPorts`, to which delays apply';
+
 /** The functions that already return a checked {@link NodeCommand}. */
 const completeCommands = new WeakSet<object>();
 
@@ -44,9 +46,10 @@ export function completeNode(given: Written, { place: outer, defaults }: Convers
   if (typeof node.image === 'string') node.image = { name: node.image };
   node.command = completeCommand((node.command as CommandOf | undefined) ?? usualCommand(node, place), node, place);
   if (kind === 'guest') return node;
-  if (isAbsent(written.peerPorts)) {
-    node.immune = { delay: 'its adapter names no `peerPorts`, to which delays apply', ...(node.immune as Written) };
-  }
+  const { delay, ...others } = (node.immune ?? {}) as Written;
+  if (isAbsent(written.peerPorts)) node.immune = { delay: NO_PEER_PORTS, ...(node.immune as Written) };
+  // The reason is inherited from a node that is spread.
+  else if (delay === NO_PEER_PORTS && Object(node.peerPorts).length > 0) node.immune = others;
   withDefault(node, 'peerPorts', []);
   withDefault(node, 'immune', {});
   return node;
@@ -54,6 +57,8 @@ export function completeNode(given: Written, { place: outer, defaults }: Convers
 
 function kindOf(node: Written, place: Place): Kind {
   const has = (field: string) => !isAbsent(node[field]);
+  // A node that spreads a program's and adds an image has inherited the program's kind.
+  if (node.kind === 'guest' && has('image')) return 'container';
   if (has('kind')) {
     if (Object.hasOwn(NODE_FIELDS, String(node.kind))) return node.kind as Kind;
     const wayOut = "Leave `kind` out, or give 'hosted', 'container', 'guest' or 'program'.";

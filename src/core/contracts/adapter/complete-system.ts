@@ -3,7 +3,7 @@ import { didYouMean } from '../../kernel/did-you-mean.js';
 import { nodeTraitsOf } from '../node-traits.js';
 import type { OptionsSchema } from '../options.js';
 import type { System } from '../system.js';
-import { smallCluster, type Weakness } from '../system-groups.js';
+import { nearestSize, type Weakness } from '../system-groups.js';
 import { asRead, type Conversion, defaultOptionsOf, withDefault } from './by-options.js';
 import { checkFields, isObject, Place, type Written, withInherited } from './check-fields.js';
 import { completeNode } from './complete-node.js';
@@ -53,13 +53,14 @@ export function completeSystem(definition: object): System {
     throw place.error('has no `node` with the default options', 'Give the options that it needs a default.');
   }
   withDefault(system, 'offers', []);
-  withDefault(system, 'defaultNodes', usualSize(system));
+  completeSize(system);
   if (system.mayFailUnder) system.mayFailUnder = completeWeaknesses(system.mayFailUnder as WeaknessesOf);
   system.status ??= usualStatus;
   if (NO_STATUS in Object(system.status)) system.lacksStatus = true;
   else delete system.lacksStatus;
   const complete = unlessSame(written, system) as unknown as System;
   requireConsistent(complete, place);
+  requireInNode(complete, place);
   return complete;
 }
 
@@ -84,6 +85,18 @@ function requireConsistent(system: System, place: Place): void {
   requireVariedOptions(system, place);
 }
 
+/** For each node, the fields that the first system with this node had at its top level. */
+const besideNode = new WeakMap<object, readonly string[]>();
+
+/** Refuses `{ ...system, image }`. An adapter may have a field of its own with such a name, but not add one by spreading. */
+function requireInNode(system: System, place: Place): void {
+  const names = Object.keys(system);
+  const known = besideNode.get(system.node) ?? names;
+  const stray = names.find((name) => !known.includes(name) && Object.hasOwn(NODE_FIELDS[system.node.kind], name));
+  if (stray) throw place.error(`has \`${stray}\` outside \`node\``, `Write \`node: { ...system.node, ${stray} }\`.`);
+  besideNode.set(system.node, known);
+}
+
 /** The lists that have passed. An adapter that builds on another one inherits its list, and may replace its options. */
 const checkedVaries = new WeakSet<object>();
 
@@ -95,9 +108,16 @@ function requireVariedOptions({ varies, options: { shape } }: System, place: Pla
   checkedVaries.add(varies);
 }
 
-function usualSize({ leastNodes = 1, mostNodes, specification }: Written): number {
-  const least = Math.max(leastNodes as number, Object(specification).leastNodes ?? 1);
-  return smallCluster({ leastNodes: least, ...(mostNodes !== undefined && { mostNodes: mostNodes as number }) });
+/** Keeps `defaultNodes` within the limits, which an adapter that spreads another system may have changed. */
+function completeSize(system: Record<string, unknown>): void {
+  const { leastNodes = 1, mostNodes = Infinity, defaultNodes, assumedNodes } = system as Partial<System>;
+  const limits = { leastNodes: Math.max(leastNodes, Object(system.specification).leastNodes ?? 1), mostNodes };
+  const isComputed = Object(system.computed).defaultNodes !== undefined;
+  const isAssumed = !isComputed && (defaultNodes === undefined || defaultNodes === assumedNodes);
+  withDefault(system, 'defaultNodes', nearestSize(limits, 3));
+  if (!isComputed) system.defaultNodes = nearestSize(limits, isAssumed ? 3 : (defaultNodes as number));
+  if (isAssumed) system.assumedNodes = system.defaultNodes;
+  else delete system.assumedNodes;
 }
 
 /** Whether the options are written as the argument of `z.object`. */

@@ -50,7 +50,8 @@ const value = (field: Field): Field => ({ ...field, readAs: 'value' });
 const called = (field: Field): Field => ({ ...field, readAs: 'function' });
 const either = (field: Field): Field => ({ ...field, readAs: 'either' });
 
-export const CONSISTENCY = either(oneOf('linearizable', 'sequential', 'eventual'));
+export const CONSISTENCIES = ['linearizable', 'sequential', 'eventual'] as const;
+export const CONSISTENCY = either(oneOf(...CONSISTENCIES));
 
 export const GROUPS = {
   promises: {
@@ -138,7 +139,14 @@ export const SYSTEM_FIELDS: Fields = {
 };
 
 /** The fields that `defineSystem` adds. An adapter that spreads another system has them too. */
-export const DERIVED = ['ownSteps', 'hasSpecification', 'lacksStatus', 'inheritedPromise', 'computed'] as const;
+export const DERIVED = [
+  'ownSteps',
+  'hasSpecification',
+  'lacksStatus',
+  'assumedNodes',
+  'inheritedPromise',
+  'computed',
+] as const;
 
 const IMAGE = either(
   objectOf({

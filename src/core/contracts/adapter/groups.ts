@@ -1,6 +1,6 @@
 import { distance } from 'fastest-levenshtein';
-import { isObject, type Place, type Written } from './check-fields.js';
-import { CONSISTENCY, GROUPS } from './fields.js';
+import { checkField, isObject, type Place, type Written } from './check-fields.js';
+import { CONSISTENCIES, CONSISTENCY, GROUPS } from './fields.js';
 
 const GROUP_OF: ReadonlyMap<string, string> = new Map(
   Object.entries(GROUPS).flatMap(([group, fields]) => Object.keys(fields).map((field) => [field, group] as const)),
@@ -10,6 +10,12 @@ const NAMES = Object.keys(GROUPS);
 
 export function hasGroups(system: object): boolean {
   return Object.entries(system).some(([name, value]) => isGroup(name, value));
+}
+
+/** Whether a field `consistency` is meant as the promise. An adapter may have a field of its own with that name. */
+export function namesConsistency({ consistency }: { readonly consistency?: unknown }): boolean {
+  if (typeof consistency !== 'string') return typeof consistency === 'function';
+  return CONSISTENCIES.some((each) => distance(consistency.toLowerCase(), each) <= 2);
 }
 
 /**
@@ -36,8 +42,12 @@ export function withoutGroups(written: Written, place: Place): Record<string, un
       flat[name] = value;
     }
   }
-  const { consistency } = flat;
-  if (flat.promises === undefined && CONSISTENCY.schema.safeParse(consistency).success) {
+  if (namesConsistency(flat)) {
+    const { consistency } = flat;
+    checkField(consistency, 'consistency', CONSISTENCY, place);
+    const isInherited = flat.promises === flat.inheritedPromise && !isObject(written.promises);
+    if (flat.promises !== undefined && flat.promises !== consistency && !isInherited)
+      throw place.error('has `consistency` both in `promises` and outside it', 'Give it once.');
     flat.promises = consistency;
     delete flat.consistency;
   }

@@ -14,7 +14,6 @@ export default defineSystem({
   description: 'A key-value store on a Raft in Go.',
   options,
   offers: ['read', 'write'],
-  defaultNodes: 3,
   node: {
     kind: 'container',
     program: (given) => options.parse(given).bin ?? new URL('.', import.meta.url),

@@ -76,6 +76,49 @@ describe('the fields of an adapter', () => {
   });
 });
 
+describe('an adapter that spreads a system', () => {
+  it.each(['eventual', () => 'eventual'] as const)('replaces its consistency with %s', (consistency) => {
+    const weak = defineSystem({ ...zookeeper, consistency } as never);
+    expect(promiseOf(weak, {})).toBe('eventual');
+    expect(promiseOf(defineSystem({ ...weak, consistency: 'sequential' }), {})).toBe('sequential');
+  });
+
+  it('gets a number of nodes within its own limits', () => {
+    const size = (fields: object) => defineSystem({ ...zookeeper, ...fields }).defaultNodes;
+    expect([size({ leastNodes: 5 }), size({ mostNodes: 2 }), size({ defaultNodes: 7 })]).toEqual([5, 2, 7]);
+    const options = z.object({ size: z.number().default(3) });
+    const computed = defineSystem({ ...shortest, options, leastNodes: ({ size }) => size });
+    expect(withOptions(computed, { size: 5 }).defaultNodes).toBe(5);
+  });
+
+  it('may add an image to a program, and then the ports for delays', () => {
+    const program = defineSystem(REGISTERS);
+    const image = defineSystem({ ...program, node: { ...program.node, image: 'redis:7' } } as never);
+    expect(image.node).toMatchObject({ kind: 'container', immune: { delay: expect.any(String) } });
+    const { node } = defineSystem({ ...image, node: { ...image.node, peerPorts: [7000] } } as never);
+    expect((node as ContainerNode).immune).toEqual({});
+  });
+
+  it('may take its specification away', () => {
+    const system = defineSystem({
+      ...defineSystem({ ...shortest, specification: 'raft' }),
+      specification: undefined,
+    } as never);
+    expect([system.hasSpecification, system.traceCheckers({ nodes: [], options: {}, inOrder: true })]).toEqual([
+      undefined,
+      [],
+    ]);
+  });
+
+  it.each([
+    [{ consistency: 'eventul' }, "has 'eventul' as `consistency`"],
+    [{ consistency: 'eventual', promises: { consistency: 'sequential' } }, 'has `consistency` both in'],
+    [{ image: 'zookeeper:3' }, 'has `image` outside `node`'],
+  ])('is refused with %j', (fields, problem) => {
+    expect(() => defineSystem({ ...zookeeper, ...fields } as never)).toThrow(problem);
+  });
+});
+
 describe('the groups of an adapter', () => {
   it('give the same system as its flat form', () => {
     const catchUpMs = () => 1000;

@@ -143,7 +143,6 @@ export default defineSystem({
   description: 'Single-decree Paxos.',
   options: z.object({}),
   offers: ['propose'],
-  defaultNodes: 3,
   node: { kind: 'hosted', create: (context) => new PaxosNode(context) },
   client: (context) =>
     httpClient(context, {
