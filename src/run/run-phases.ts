@@ -372,12 +372,14 @@ export class RunPhases {
     };
     await converge(convergence, {
       ...{ ...common, asksEachNode, virtualTime: traits.virtualTime, operationTimeoutMs: options.operationTimeoutMs },
+      isOver: () => cluster.clock.nowUs() >= lastPhase.deadlineUs,
       newWorkload: () => createWorkload(plan, random.fork('second look')),
     });
+    const hasConverged = !convergence.pending() && !convergence.failure;
     // Skip the examination when replaying a run from before the check of membership changes, so that the run keeps its
     // verdict.
     const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;
-    if (electionMs !== undefined && reportsLeader(plan) && settled && !convergence.failure) {
+    if (electionMs !== undefined && reportsLeader(plan) && settled && hasConverged) {
       await examine(loneRequests, { ...common, electionMs, reads: this.finalReads, operations: this.firstOperations });
     }
     record({ kind: 'rested' });

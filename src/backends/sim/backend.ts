@@ -193,6 +193,8 @@ class SimCluster implements Cluster {
 
   run<T>(main: () => Promise<T>): Promise<T> {
     const { population, world, options } = this;
+    // After the history, an idle server may cause no event before a client's time limit.
+    if (this.hasStarted) world.alwaysLingers = true;
     if (this.hasStarted || !population.start) return world.run(main, options.signal);
     this.hasStarted = true;
     return world

@@ -50,7 +50,7 @@ export class World implements Scheduler {
    */
   constructor(
     private readonly onBusy: () => void = () => {},
-    private readonly alwaysLingers = false,
+    public alwaysLingers = false,
   ) {}
 
   at(timeUs: Micros, event: TimedEvent): void {

@@ -28,6 +28,8 @@ export interface LivenessOptions {
   readonly systemOptions: Record<string, unknown>;
   readonly nodes: readonly NodeId[];
   readonly virtualTime: boolean;
+  /** Whether the nodes are guests of the simulator. Default: false. */
+  readonly hasGuests?: boolean;
   /** Whether the run has few operations and few statuses. Default: false. */
   readonly isLean?: boolean;
   /** Whether the run heals a majority first. Default: false. */

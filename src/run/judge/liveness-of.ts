@@ -1,6 +1,7 @@
 import { Liveness } from '../../checkers/liveness/liveness.js';
 import { reportedStatus, unreportedStatus } from '../../checkers/reported-status.js';
 import type { Checker } from '../../core/contracts/checker.js';
+import { areGuests } from '../../core/contracts/node-traits.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import { type RunPlan, reportsLeader } from '../plan/plan-run.js';
 
@@ -27,6 +28,7 @@ export function livenessOf(run: Judged, changesMembers: boolean): { liveness: Li
     ...{ system, systemOptions, timeLimitMs, recoveryMs, operationTimeoutMs },
     nodes: runNodes(options),
     virtualTime: traits.virtualTime,
+    hasGuests: areGuests(system, traits),
     isLean: options.lean === true,
     healsMajorityFirst: options.heal === 'majority-first',
     reportsLeader: reportsLeader(run),

@@ -29,6 +29,8 @@ export interface ConvergeContext {
   readonly observed: ObservedCluster;
   readonly virtualTime: boolean;
   readonly operationTimeoutMs: number;
+  /** Whether the time for the whole search is up. */
+  readonly isOver: () => boolean;
   /** Whether a request that failed goes to the next node. */
   readonly asksEachNode: boolean;
   /** Creates a fresh workload, because the run's own has ended. */
@@ -43,7 +45,8 @@ export interface ConvergeContext {
 export async function converge(convergence: Convergence, context: ConvergeContext): Promise<void> {
   const asker = new Asker(context);
   try {
-    for (let pending = convergence.pending(); pending; pending = convergence.pending()) await asker.serve(pending);
+    for (let pending = convergence.pending(); pending && !context.isOver(); pending = convergence.pending())
+      await asker.serve(pending);
   } finally {
     asker.closeClient();
   }
@@ -86,7 +89,7 @@ class Asker {
   }
 
   private async nudge(): Promise<void> {
-    for (let tries = 0; tries < TRIES_OF_A_CLIENT; tries++)
+    for (let tries = 0; tries < TRIES_OF_A_CLIENT && !this.context.isOver(); tries++)
       if (serviceOf(await this.askAnything()) === 'update') return;
   }
 
@@ -126,9 +129,9 @@ class Asker {
     const { requests, address } = observed.cluster;
     await observed.poll();
     for (const leader of observed.statuses.withRole('leader')) {
-      await system.changeMembership?.(requests, leader, { change: 'add', node }, address);
+      await observed.inTime(system.changeMembership?.(requests, leader, { change: 'add', node }, address));
       const change = { change: 'promote', node } as const;
-      const reply = await system.changeMembership?.(requests, leader, change, address);
+      const reply = await observed.inTime(system.changeMembership?.(requests, leader, change, address));
       if (reply)
         observed.record({ kind: 'change', change, reply: { confirmed: reply.confirmed, detail: reply.detail } });
     }

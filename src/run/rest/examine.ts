@@ -174,13 +174,13 @@ class Examination {
   private async askToTransfer(node: NodeId, target: NodeId) {
     const { system, observed } = this.context;
     const requests = this.requestsFor(() => `a request to hand the leadership over to ${target}`);
-    return system.transferLeadership?.(requests, node, target, observed.cluster.address);
+    return observed.inTime(system.transferLeadership?.(requests, node, target, observed.cluster.address));
   }
 
   private async askToChange(node: NodeId, change: MembershipChange) {
     const { system, observed } = this.context;
     const requests = this.requestsFor(() => `a request to ${change.change} ${change.node}`);
-    return system.changeMembership?.(requests, node, change, observed.cluster.address);
+    return observed.inTime(system.changeMembership?.(requests, node, change, observed.cluster.address));
   }
 
   private async perform(operations: readonly Operation[], home?: NodeId): Promise<void> {

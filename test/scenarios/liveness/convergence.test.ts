@@ -34,6 +34,26 @@ describe('a Raft without idle heartbeats', () => {
   });
 });
 
+describe('the last phase ends', () => {
+  it('although a node goes on catching up, one entry in ten seconds', async () => {
+    let polls = 0;
+    const status: System['status'] = async (...asked) => ({
+      ...(await raft.status(...asked)),
+      commitIndex: asked[1] === 'n3' ? Math.floor(polls++ / 40) : 1e9,
+    });
+    const record = await runOf({ ...undeclared(raft), status });
+    expect(checkOf(record, 'at-rest')).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('the limit of the last phase'),
+    });
+  });
+
+  it("although the adapter's `transferLeadership` never returns", async () => {
+    const record = await runOf({ ...raft, transferLeadership: () => new Promise(() => {}) });
+    expect(checkOf(record, 'at-rest')?.summary).toContain('the adapter did not return within');
+  });
+});
+
 describe('a system that declares nothing', () => {
   it('is judged by every rule, and is valid if it is correct', async () => {
     const nemeses = [{ name: 'kill', options: { duration: '10s', interval: '1s', target: 'leader' } }];

@@ -29,6 +29,12 @@ const VIRTUAL = {
   mostBacklogUs: usFromMs(6 * 3_600_000),
 } as const;
 
+/**
+ * The limit of the whole search for convergence, in the longest waits for one goal and in elections. Each goal has its
+ * own time, and a node that catches up gets more with each step, so without it the phase could go on for days.
+ */
+const WHOLE = { waits: 2, elections: 50 } as const;
+
 /** The longest wait in real time, even if the machine stays overloaded. */
 const MOST_REAL_US = usFromMs(60_000);
 
@@ -37,6 +43,8 @@ export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' |
   readonly nodes: readonly NodeId[];
   readonly words: NodeWords;
   readonly virtualTime: boolean;
+  /** Whether the nodes are guests of the simulator. A second of theirs may cost a real one. Default: false. */
+  readonly hasGuests?: boolean;
   readonly recoveryMs: number;
   readonly operationTimeoutMs: number;
   readonly health: Health;
@@ -86,6 +94,14 @@ export class LastPhase {
     this.convergence = new Convergence(run.wasSlow ? this.goalsIfSlow() : this.goals());
   }
 
+  /** When the harness stops asking whether the cluster has converged. */
+  get deadlineUs(): Micros {
+    const { virtualTime, nodes, operationTimeoutMs, electionUs } = this.run;
+    const realUs = MOST_REAL_US + (nodes.length + 1) * usFromMs(operationTimeoutMs) + this.startUs;
+    const [fromUs, waitUs] = virtualTime ? [this.drainedUs, this.virtualWaitUs] : [this.startUs, realUs];
+    return fromUs + WHOLE.waits * waitUs + WHOLE.elections * electionUs;
+  }
+
   observe(event: RestEvent): void {
     if (event.kind === 'statuses') this.statuses.update(event.changed);
     else if (event.kind === 'rested') this.end = event;
@@ -132,6 +148,19 @@ export class LastPhase {
     ];
   }
 
+  /**
+   * When a correct cluster has worked off its backlog, in virtual time. The estimate grows with each operation that a
+   * dead cluster leaves unanswered, so guests get no more time for it than their history took.
+   */
+  private get drainedUs(): Micros {
+    const { hasGuests, unserved } = this.run;
+    return this.startUs + Math.min(hasGuests ? this.startUs : VIRTUAL.mostBacklogUs, unserved.backlogUs);
+  }
+
+  private get virtualWaitUs(): Micros {
+    return Math.max(VIRTUAL.leastUs, VIRTUAL.runs * this.startUs);
+  }
+
   private readonly mayStillRecover = (nowUs: Micros): boolean => {
     const { health, unserved, recoveryMs } = this.run;
     return health.usableUs(unserved.recoveryUs, nowUs) < usFromMs(recoveryMs);
@@ -143,10 +172,7 @@ export class LastPhase {
    */
   private readonly patience: Patience = (sinceUs, nowUs) => {
     const { nodes, virtualTime, unserved, health, recoveryMs, operationTimeoutMs, wasSlow } = this.run;
-    if (virtualTime) {
-      const drainedUs = this.startUs + Math.min(VIRTUAL.mostBacklogUs, unserved.backlogUs);
-      return nowUs >= Math.max(sinceUs, drainedUs) + Math.max(VIRTUAL.leastUs, VIRTUAL.runs * this.startUs);
-    }
+    if (virtualTime) return nowUs >= Math.max(sinceUs, this.drainedUs) + this.virtualWaitUs;
     const isPastLimit = !wasSlow || health.usableUs(unserved.recoveryUs, this.unservedUs) > 1.1 * usFromMs(recoveryMs);
     // After timeouts, allow one operation timeout for each node, plus one. The client may time out at every follower
     // before it finds the leader.

@@ -24,9 +24,13 @@ export function withoutLastPhase(checks: readonly CheckResult[], reason: string)
 /** Revises the results of a run's checks by what its last phase showed, and appends the result of `at-rest`. */
 export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase | undefined): CheckResult[] {
   if (!phase?.end || phase.convergence.pending()) {
+    const waitedUs = phase?.end && phase.end.timeUs >= phase.deadlineUs ? phase.end.timeUs - phase.startUs : 0;
     const summary =
-      "The record of the run's last phase is incomplete, so it does not show whether the cluster converged.";
-    return [...checks, { checker: AT_REST, verdict: 'unknown', summary, anomalies: [], facts: { [RESTED_MS]: 0 } }];
+      waitedUs > 0
+        ? `Without load, the cluster had neither converged nor stood still after ${formatDuration(waitedUs)}, the limit of the last phase.`
+        : "The record of the run's last phase is incomplete, so it does not show whether the cluster converged.";
+    const facts = { [RESTED_MS]: msFromUs(waitedUs) };
+    return [...checks, { checker: AT_REST, verdict: 'unknown', summary, anomalies: [], facts }];
   }
   const tookUs = phase.end.timeUs - phase.startUs;
   const { failure } = phase.convergence;
