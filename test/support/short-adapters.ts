@@ -27,6 +27,14 @@ export const REGISTERS = {
     }),
 };
 
+/** A server that knows of no other nodes, and causes no event while it is idle. */
+export const SINGLE = {
+  ...REGISTERS,
+  name: 'single',
+  defaultNodes: 1,
+  node: { program: guest('two-ports-server.cjs'), clientPort: 8080 },
+};
+
 /** A server that needs an operator. */
 export const SEALED = {
   name: 'sealed',

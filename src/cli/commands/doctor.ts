@@ -6,9 +6,12 @@ import pc from 'picocolors';
 import { examineDocker } from '../../backends/docker/doctor.js';
 import type { Requirement } from '../../backends/requirement.js';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
+import { count } from '../../core/kernel/count.js';
 import { messageOf } from '../../core/kernel/errors.js';
+import { ResultsStore } from '../../results/store/results.js';
+import type { Step } from '../../run/doctor/step.js';
 import { describeContainer } from '../container/in-container.js';
-import { EXIT } from '../exit-codes.js';
+import { EXIT, type ExitCode } from '../exit-codes.js';
 import { nodesFlag, recoveryFlag, startTimeoutFlag } from '../flags/load-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag } from '../flags/typed-flags.js';
@@ -78,14 +81,26 @@ async function tryAdapter(name: string, flags: DoctorFlags, command: Command, se
     ...(startTimeout && { startTimeoutMs: startTimeout }),
     ...(recovery && command.getOptionValueSource('recovery') === 'cli' && { recoveryMs: recovery }),
   };
+  const store = new ResultsStore(flags.results);
   const steps = await session.interruptible((signal) =>
-    examineAdapter(given, { catalogue, signal, onProgress: () => {} }, (step) => session.print(renderStep(step))),
+    examineAdapter(given, { catalogue, store, signal, onProgress: () => {} }, (step) =>
+      session.print(renderStep(step)),
+    ),
   );
-  const failure = steps.find(({ result }) => result === 'failed');
+  const { sentence, exitCode } = conclusionOf(name, steps);
   session.print();
-  session.print(failure ? `The step "${failure.name}" failed.` : `The adapter works. Next: assay hunt ${name}`);
-  session.printJson({ system: name, ok: !failure, steps });
-  if (failure) session.exitCode = EXIT.invalid;
+  session.print(sentence);
+  session.printJson({ system: name, ok: exitCode === EXIT.valid, steps });
+  session.exitCode = exitCode;
+}
+
+function conclusionOf(system: string, steps: readonly Step[]): { sentence: string; exitCode: ExitCode } {
+  const named = (wanted: Step['result']) => steps.filter(({ result }) => result === wanted).map(({ name }) => name);
+  const [[failed], [unknown], warnings] = [named('failed'), named('unknown'), named('warning')];
+  if (failed) return { sentence: `The step "${failed}" failed.`, exitCode: EXIT.invalid };
+  if (unknown) return { sentence: `The step "${unknown}" could not be judged.`, exitCode: EXIT.unknown };
+  const but = warnings.length > 0 ? ` See the ${count(warnings.length, 'warning')} above.` : '';
+  return { sentence: `The adapter works.${but} Next: assay hunt ${system}`, exitCode: EXIT.valid };
 }
 
 function readiness(backend: string, ready: boolean): string {

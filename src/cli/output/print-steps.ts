@@ -1,11 +1,11 @@
 import pc from 'picocolors';
 import type { Step } from '../../run/doctor/step.js';
 
-const COLOURS = { ok: pc.green, warning: pc.yellow, failed: pc.red, skipped: pc.dim } as const;
+const COLOURS = { ok: pc.green, warning: pc.yellow, unknown: pc.yellow, failed: pc.red, skipped: pc.dim } as const;
 const INDENT = `\n${' '.repeat(8)}`;
 
 /** One step of `assay doctor NAME`. */
-export function renderStep({ name, result, detail, wayOut }: Step): string {
-  const lines = [...`${name}: ${detail}`.split('\n'), ...(wayOut ? [wayOut] : [])];
+export function renderStep({ name, result, detail, wayOut, logs }: Step): string {
+  const lines = [...`${name}: ${detail}`.split('\n'), ...(wayOut ? [wayOut] : []), ...(logs ? [`Logs: ${logs}`] : [])];
   return `${COLOURS[result](result.padEnd(7))} ${lines.join(INDENT)}`;
 }

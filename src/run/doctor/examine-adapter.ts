@@ -1,4 +1,4 @@
-import type { Cluster } from '../../backends/cluster.js';
+import type { Cluster, ClusterOptions } from '../../backends/cluster.js';
 import { agreedLeader, describeAnswers } from '../../backends/docker/readiness.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
 import { unreadFields } from '../../core/contracts/adapter/complete-system.js';
@@ -10,6 +10,7 @@ import { Random } from '../../core/kernel/random.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { FaultKind } from '../../core/ports/faults.js';
+import { ResultsStore, timeStamp } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { findSystem } from '../catalogue/catalogue.js';
 import type { RunEnvironment } from '../environment.js';
@@ -20,6 +21,7 @@ import { tryPartition, tryRefusal, tryRefusedWrites, tryRestart, tryTimeout } fr
 import { tryCas, tryRead, tryUpdate } from './operation-steps.js';
 import { tryOtherOperations } from './other-operations.js';
 import { Patient } from './patient.js';
+import { Scratch } from './scratch.js';
 import { type Finding, failed, ok, type Step, skipped, warning } from './step.js';
 
 const KINDS: readonly FaultKind[] = ['pause', 'kill', 'cut'];
@@ -29,7 +31,7 @@ type Trial = readonly [name: string, perform: (patient: Patient) => Promise<Find
 
 /**
  * Tries an adapter step by step on one cluster, and stops at the first step that fails. It looks for mistakes in the
- * adapter, not for bugs in the system.
+ * adapter, not for bugs in the system. The environment's `store` gets the logs of a step that went wrong.
  *
  * @throws AssayError for an unknown system or bad options
  */
@@ -54,11 +56,18 @@ export async function examineAdapter(
     report({ name: 'start', ...findingOf(error) });
   });
   if (!plan) return steps;
-  const tried = await examineCluster(plan, environment, report);
-  if (steps.some(({ result }) => result === 'failed')) return steps;
-  const others = system.offers.filter((f) => !tried.includes(f));
-  await tryOtherOperations(plan, others, environment, report);
-  return steps;
+  const scratch = new Scratch(environment.store);
+  try {
+    const name = `${timeStamp(new Date())}-doctor-${system.name}`;
+    const { path: folder } = new ResultsStore(scratch.path).create(name);
+    const { tried, failure } = await examineCluster(plan, { signal: environment.signal, folder }, report);
+    const others = system.offers.filter((f) => !tried.includes(f));
+    if (failure) report({ name: failure.name, ...scratch.keep(name, failure) });
+    else await tryOtherOperations(plan, others, { ...environment, scratch }, report);
+    return steps;
+  } finally {
+    scratch[Symbol.dispose]();
+  }
 }
 
 function examineFields(system: System, workload: string | undefined): Finding[] {
@@ -80,12 +89,15 @@ function examineFields(system: System, workload: string | undefined): Finding[] 
   return findings.length > 0 ? findings : [ok(`all are understood${untested.join('')}`)];
 }
 
-/** @returns the operations that it has tried */
+/**
+ * @returns the operations that it has tried, and the step that failed. That one is not reported, because the logs are
+ * complete only when the cluster is gone.
+ */
 async function examineCluster(
   given: RunPlan,
-  { signal }: RunEnvironment,
+  { signal, folder }: Pick<ClusterOptions, 'signal'> & { readonly folder: string },
   report: (step: Step) => void,
-): Promise<string[]> {
+): Promise<{ tried: string[]; failure: Step | undefined }> {
   const troubles: string[] = [];
   const plugins = new PluginWatch((error) => troubles.push(error.message));
   const plan = plugins.watching(given);
@@ -93,11 +105,15 @@ async function examineCluster(
   const abilities = await backend.abilities(given.system, KINDS, systemOptions);
   const tried: string[] = [];
   let step = 'start';
+  let failure: Step | undefined;
   let cluster: Cluster | undefined;
   try {
     cluster = await backend.start({
-      ...{ system, systemOptions, signal, nodes: runNodes(options), workload: options.workload },
+      ...{ system, systemOptions, signal, folder, nodes: runNodes(options), workload: options.workload },
       ...{ random: new Random(options.seed), startTimeoutMs: options.startTimeoutMs },
+      // One operation at a time leaves the simulator with few events, and the next one may be the doctor's time limit.
+      isLean: true,
+      onWriteError: () => {},
       kinds: KINDS.filter((kind) => abilities[kind].able),
       onCrash: ({ node, reason }) => troubles.push(`${node} crashed${reason ? `: ${reason}` : ''}`),
       onNote: () => {},
@@ -112,19 +128,23 @@ async function examineCluster(
         const ability = needs && abilities[needs];
         const finding = ability && !ability.able ? skipped(ability.reason) : await perform(patient);
         const [trouble] = troubles.splice(0);
-        const wayOut = "`assay run` saves the nodes' logs.";
-        report({ name, ...(trouble ? failed(trouble, wayOut) : finding) });
-        if (trouble || finding.result === 'failed') break;
+        if (trouble || finding.result === 'failed') {
+          failure = { name, ...(trouble ? failed(trouble, undefined) : finding) };
+          break;
+        }
+        report({ name, ...finding });
       }
       patient.close();
     });
   } catch (error) {
     if (error instanceof NeedsContainer || signal.aborted) throw error;
-    report({ name: step, ...findingOf(plugins.blame(error)) });
+    failure ??= { name: step, ...findingOf(plugins.blame(error)) };
   } finally {
     await cluster?.[Symbol.asyncDispose]();
   }
-  return tried;
+  // Some crashes show only in the logs, which a backend reads when it stops.
+  if (troubles[0]) failure ??= { name: 'stop', ...failed(troubles[0], undefined) };
+  return { tried, failure };
 }
 
 function trialsOf({ hasRegisters, plan }: Patient): Trial[] {
@@ -155,7 +175,7 @@ async function tryStart({ cluster, plan }: Patient): Promise<Finding> {
       );
     const areUp = [...statuses.values()].every(({ up }) => up);
     const leader = agreedLeader(statuses);
-    const started = `${nodes.join(', ')} are up in the backend ${plan.backend.name}`;
+    const started = `${nodes.join(', ')} ${nodes.length > 1 ? 'are' : 'is'} up in the backend ${plan.backend.name}`;
     if (areUp && !reportsLeader(plan)) return ok(started);
     if (leader !== undefined && nodes.includes(leader)) return ok(`${started}, and ${leader} leads`);
     if (clock.nowUs() < untilUs) continue;

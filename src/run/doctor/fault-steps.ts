@@ -6,13 +6,19 @@ import { type Call, describeCall, type Patient } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
 
 const OUTCOMES = { ok: 'ok', fail: 'surely not executed', info: 'unknown' } as const;
+const NOT_SERVING = 'The cluster did not serve again after the fault. If it needs longer, raise --recovery.';
 
 /** Sends an update to each node of a healthy cluster. Those that do not lead may refuse it. */
 export async function tryRefusal(patient: Patient): Promise<Finding> {
   const calls = await updateEach(patient, pinnedClients(patient), 'without a fault');
   const unsure = [...calls.values()].find(({ answer }) => answer.type === 'info');
   if (unsure?.breach) return wrong(unsure, '');
-  if (!unsure) return ok(describeEach(calls));
+  if (!unsure && [...calls.values()].some(({ answer }) => answer.type === 'ok')) return ok(describeEach(calls));
+  if (!unsure)
+    return warning(
+      describeEach(calls),
+      'A client that is pinned to the node that leads, `context.home`, must succeed.',
+    );
   const wayOut =
     "If this error proves that the node executed nothing, return 'elsewhere' or list it in `surelyNot`. Clients then try the next node.";
   return warning(`${describeEach(calls)}; ${describeCall(unsure)}`, wayOut);
@@ -46,6 +52,7 @@ export async function tryRestart(patient: Patient): Promise<Finding> {
   if (plan.system.mayFailUnder?.(plan.systemOptions).kill?.treatment === 'left-out')
     return skipped('the adapter names `kill` in `mayFailUnder`');
   const before = await patient.repeat(() => patient.update());
+  if (before.answer.type !== 'ok') return wrong(before, NOT_SERVING);
   const roles = await Promise.all(cluster.nodes.map(async (node) => (await cluster.status(node)).role));
   const node = cluster.nodes[Math.max(0, roles.indexOf('leader'))] as NodeId;
   const kill = await cluster.faults.inject({ kind: 'kill', nodes: [node] });
@@ -62,8 +69,7 @@ export async function tryRestart(patient: Patient): Promise<Finding> {
     return wrong(after, `The cluster did not recover from the restart of ${node}. ${wayOut}`);
   if (!patient.hasRegisters) return ok(`${node} came back`);
   const read = await readBack(patient, before.operation);
-  if (before.answer.type !== 'ok' || holds(read, before.operation)) return restartAll(patient, before, wayOut);
-  return lost(read);
+  return holds(read, before.operation) ? restartAll(patient, before, wayOut) : lost(read);
 }
 
 /** Only this shows that each node serves after a restart: a cluster of three hides one that does not. */
@@ -75,12 +81,13 @@ async function restartAll(patient: Patient, before: Call, wayOut: string): Promi
   if (after.answer.type !== 'ok')
     return wrong(after, `The cluster did not recover from a restart of all nodes. ${wayOut}`);
   const read = await readBack(patient, before.operation);
-  return before.answer.type !== 'ok' || holds(read, before.operation)
+  return holds(read, before.operation)
     ? ok('the cluster serves again and has its data, after a restart of one node and of all')
     : lost(read);
 }
 
 function lost(read: Call): Finding {
+  if (read.answer.type !== 'ok') return wrong(read, `No read succeeded after the restart. ${NOT_SERVING}`);
   const wayOut = "Let the server store its data in /assay/data. If it stores nothing, add `mayFailUnder: ['kill']`.";
   return warning(`${describeCall(read)} after the restart, although a write had been acknowledged`, wayOut);
 }
@@ -89,24 +96,32 @@ function lost(read: Call): Finding {
 export async function tryRefusedWrites(patient: Patient): Promise<Finding> {
   if (!patient.hasRegisters) return skipped('the client offers no `read` and `write`');
   const refused = patient.refusedWrites.splice(0);
+  if (refused.length === 0) return skipped('the client called no write "surely not executed"');
+  const reads = new Map(refused.map((write) => [write, [] as Call[]]));
   // Ask each node: one that has the write may not have passed it on yet.
-  const found = await Promise.all(
+  await Promise.all(
     patient.cluster.nodes.map(async (node) => {
       const client = patient.client(node);
-      for (const write of refused) {
+      for (const [write, calls] of reads) {
         const read = await patient.call(client, { f: 'read', key: write.operation.key as string });
-        if (holds(read, write.operation)) return write;
-        if (read.answer.type === 'info') return undefined;
+        if (read.answer.type === 'ok') calls.push(read);
+        if (read.answer.type === 'info') return;
       }
-      return undefined;
     }),
   );
-  const write = found.find(Boolean);
-  if (!write) return ok(`no write appeared that was "surely not executed" (${refused.length} tried)`);
-  return warning(
-    `${describeCall(write)}, ${write.when}. But a later read found that value`,
-    'Return `outcomes.unknown(…)` for this error. As it is, runs will report violations that are none.',
-  );
+  for (const [write, calls] of reads) {
+    if (calls.length === 0) {
+      const read = await readBack(patient, write.operation, true);
+      if (read.answer.type !== 'ok') return wrong(read, `No read of this key succeeded. ${NOT_SERVING}`);
+      calls.push(read);
+    }
+    if (!calls.some((read) => holds(read, write.operation))) continue;
+    return warning(
+      `${describeCall(write)}, ${write.when}. But a later read found that value`,
+      'Return `outcomes.unknown(…)` for this error. As it is, runs will report violations that are none.',
+    );
+  }
+  return ok(`no write appeared that was "surely not executed" (${refused.length} read)`);
 }
 
 async function updateUnder(
@@ -127,8 +142,7 @@ async function updateUnder(
   if (probe)
     return failed(`the fault or its end was not confirmed: ${probe.detail}`, 'Check that `status` asks the node.');
   const after = await patient.repeat(() => patient.update());
-  if (after.answer.type !== 'ok')
-    return wrong(after, 'The cluster did not serve again after the fault. If it needs longer, raise --recovery.');
+  if (after.answer.type !== 'ok') return wrong(after, NOT_SERVING);
   return judge([...calls.values()]) ?? ok(`${when}, ${describeEach(calls)}`);
 }
 

@@ -55,6 +55,7 @@ export async function tryCas(patient: Patient): Promise<Finding> {
     return wrong(created, '`value` is [expected, new], and null expects a missing key.');
   const key = patient.newKey();
   const first = await patient.repeat(() => ({ f: 'write', key, value: 1 }));
+  if (first.answer.type !== 'ok') return wrong(first, CHECK_CLIENT);
   await readBack(patient, first.operation);
   const cas = (expected: number, value: number) =>
     patient.repeat(

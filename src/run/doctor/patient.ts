@@ -85,6 +85,8 @@ export class Patient {
       if (['ok', 'fail', 'info'].includes(answer?.type)) return { operation, answer };
       return breach('malformed', `the client returned ${JSON.stringify(answer)}`);
     };
+    // Begin right after an event. The simulator then sees the request before it moves on to the time limit.
+    await sleep(this.cluster.clock, 0);
     const invoked = invoke().catch((error) =>
       breach('threw', [messageOf(error), pluginStack(error)[0] ?? []].flat().join(',')),
     );

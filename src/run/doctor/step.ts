@@ -1,11 +1,16 @@
 /** What one step of `assay doctor NAME` showed. */
 export interface Step {
   readonly name: string;
-  /** `warning`: runs work, but they test less than they could, or their verdict may be wrong. */
-  readonly result: 'ok' | 'warning' | 'failed' | 'skipped';
+  /**
+   * `warning`: runs work, but they test less than they could, or their verdict may be wrong. `unknown`: the step was
+   * tried, but did not show whether the adapter is right.
+   */
+  readonly result: 'ok' | 'warning' | 'unknown' | 'failed' | 'skipped';
   readonly detail: string;
   /** What to change. */
   readonly wayOut?: string | undefined;
+  /** The folder with the nodes' logs, for a step that has failed or is unknown. */
+  readonly logs?: string | undefined;
 }
 
 export type Finding = Omit<Step, 'name'>;
@@ -13,4 +18,5 @@ export type Finding = Omit<Step, 'name'>;
 export const ok = (detail: string): Finding => ({ result: 'ok', detail });
 export const skipped = (detail: string): Finding => ({ result: 'skipped', detail });
 export const warning = (detail: string, wayOut: string): Finding => ({ result: 'warning', detail, wayOut });
+export const unknown = (detail: string, wayOut: string): Finding => ({ result: 'unknown', detail, wayOut });
 export const failed = (detail: string, wayOut: string | undefined): Finding => ({ result: 'failed', detail, wayOut });

@@ -1,7 +1,12 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
 import { run } from '../../../src/library.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { type Catalogue, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { examineAdapter } from '../../../src/run/doctor/examine-adapter.js';
 import {
   type ClientContext,
@@ -12,9 +17,12 @@ import {
   z,
 } from '../../../src/systems/plugin/index.js';
 import { lacksSupervisor } from '../../support/native.js';
-import { catalogueOf, pathOf, REGISTERS, SEALED, whenReady } from '../../support/short-adapters.js';
+import { temporaryFolder } from '../../support/program.js';
+import { catalogueOf, pathOf, REGISTERS, SEALED, SINGLE, whenReady } from '../../support/short-adapters.js';
 
 type Adapter = { readonly name: string; readonly [field: string]: unknown };
+
+const noSupervisor = await lacksSupervisor();
 
 const KILLS = [{ name: 'kill', options: { interval: '1s', duration: '200ms' } }];
 
@@ -43,6 +51,33 @@ describe('an adapter with only the required fields', () => {
     const record = await runOf(adapter, { systemOptions: { size: 1, port: 8080 } });
     expect([record.verdict, record.options.nodes]).toEqual(['valid', 1]);
   });
+});
+
+it.each([
+  [{ defaultNodes: 1 }, [1]],
+  [{ defaultNodes: 1, intolerable: ['power'] }, [1]],
+  [{ defaultNodes: 2 }, [2]],
+  [{ defaultNodes: 3 }, [3]],
+  [{ varies: false }, [3]],
+  [{ defaultNodes: 1, varies: true }, [3, 4, 5]],
+  [{}, [3, 4, 5]],
+])('a hunt of an adapter with %j has clusters of %j nodes', async (fields, sizes) => {
+  const drawer = new RunDrawer(
+    { system: 'registers', systemOptions: {} },
+    await catalogueOf({ ...REGISTERS, ...fields }),
+  );
+  const drawn = new Set<number>();
+  for (let seed = 1; seed <= 30; seed++) drawn.add((await drawer.draw(seed)).nodes);
+  expect([...drawn].sort()).toEqual(sizes);
+});
+
+it('a server that stops answering gets no more time for its backlog than its history took', async () => {
+  const adapter = { ...SINGLE, node: { ...SINGLE.node, command: 'server 10' } };
+  const load = { timeLimitMs: 4000, recoveryMs: 4000, rate: 100, concurrency: 30, operationTimeoutMs: 200 };
+  const { counts, checks, narrative } = await runOf(adapter, load);
+  expect(counts.info).toBeGreaterThan(300);
+  expect(narrative.join(' ')).toContain('stuck, not slow');
+  expect(checks.find(({ checker }) => checker === 'at-rest')?.facts.restedMs).toBeLessThan(400_000);
 });
 
 describe('a server that needs an operator', () => {
@@ -100,7 +135,7 @@ describe("an adapter's timers", () => {
   });
 });
 
-describe.skipIf(await lacksSupervisor())('a Linux program', () => {
+describe.skipIf(noSupervisor)('a Linux program', () => {
   it('has `beside`, `envFile` and `execute`, as an image has', async () => {
     let output = '';
     const command = {
@@ -122,16 +157,17 @@ describe.skipIf(await lacksSupervisor())('a Linux program', () => {
 });
 
 describe('the doctor', () => {
-  async function examine(adapter: Adapter) {
+  async function examine(adapter: Adapter, more: { catalogue?: Catalogue; store?: ResultsStore } = {}) {
     const environment = {
-      catalogue: await catalogueOf(adapter),
+      ...more,
+      catalogue: more.catalogue ?? (await catalogueOf(adapter)),
       signal: new AbortController().signal,
       onProgress() {},
     };
     return examineAdapter({ system: adapter.name, systemOptions: {}, nodes: 1 }, environment, () => {});
   }
   const complaints = async (adapter: Adapter) =>
-    (await examine(adapter)).filter(({ result }) => result === 'failed' || result === 'warning');
+    (await examine(adapter)).filter(({ result }) => result !== 'ok' && result !== 'skipped');
   const answering = (outcome: (body: { value: unknown }) => ReturnType<typeof outcomes.ok>) => ({
     ...REGISTERS,
     client: (context: ClientContext<unknown>) =>
@@ -145,6 +181,47 @@ describe('the doctor', () => {
     expect((await examine(REGISTERS)).map(({ name, result }) => `${name} ${result}`).join(', ')).toBe(
       'fields ok, start ok, write ok, read ok, refusal ok, timeout ok, partition skipped, restart ok, outcomes ok',
     );
+  });
+
+  it.skipIf(noSupervisor)('passes an adapter with `ports`, whose requests reach the port that they name', async () => {
+    const steps = await examine({ name: 'two-ports' }, { catalogue: await loadCatalogue('test/guests/javascript') });
+    expect(steps.filter(({ result }) => result !== 'ok' && result !== 'skipped')).toEqual([]);
+  });
+
+  it('keeps the logs only if a step fails', async () => {
+    const store = new ResultsStore(temporaryFolder());
+    await examine(SINGLE, { store });
+    expect(store.names()).toEqual([]);
+    const steps = await examine({ ...SINGLE, client: answering(() => outcomes.ok(7)).client }, { store });
+    expect(readFileSync(join(steps.at(-1)?.logs ?? '', 'n1.log'), 'utf8')).toContain('listening');
+  });
+
+  it('fails if no read succeeds of a write that was "surely not executed"', async () => {
+    const refused = new Set<unknown>();
+    const client = (context: ClientContext<unknown>) => ({
+      async invoke(operation: Operation) {
+        if (refused.has(operation.key)) return outcomes.unknown('no answer');
+        const answer = await REGISTERS.client(context).invoke(operation);
+        if (answer.type === 'fail') refused.add(operation.key);
+        return answer;
+      },
+    });
+    expect(await complaints({ ...REGISTERS, client })).toMatchObject([{ name: 'outcomes', result: 'failed' }]);
+  });
+
+  it('does not call a short run ok if its verdict is unknown', async () => {
+    const undecided = { checker: 'mine', verdict: 'unknown', summary: 'No idea.', anomalies: [], facts: {} };
+    const traceCheckers = () => [{ name: 'mine', reads: 'trace', observe() {}, conclude: () => undecided }];
+    const client = (context: ClientContext<unknown>) => ({
+      invoke: async (operation: Operation) =>
+        operation.f === 'generate'
+          ? outcomes.ok(`${context.id} ${context.clock.nowUs()}`)
+          : REGISTERS.client(context).invoke(operation),
+    });
+    const adapter = { ...REGISTERS, offers: ['read', 'write', 'generate'], client, traceCheckers };
+    expect(await complaints(adapter)).toMatchObject([
+      { name: 'generate', result: 'unknown', detail: expect.stringContaining('No idea.') },
+    ]);
   });
 
   const { afterStart: _, ...sealedForEver } = SEALED;

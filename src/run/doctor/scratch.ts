@@ -1,0 +1,30 @@
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { messageOf } from '../../core/kernel/errors.js';
+import type { ResultsStore } from '../../results/store/results.js';
+import type { Finding } from './step.js';
+
+/** A temporary folder for the doctor's clusters. Only the files of one that went wrong move to the results. */
+export class Scratch implements Disposable {
+  readonly path = mkdtempSync(join(tmpdir(), 'assay-doctor-'));
+
+  constructor(private readonly results: ResultsStore | undefined) {}
+
+  /** Copies the folder `name` to the results, and adds the place of its logs to the finding. */
+  keep(name: string, finding: Finding): Finding {
+    const from = join(this.path, name);
+    if (!this.results || !existsSync(from) || readdirSync(from).length === 0) return finding;
+    try {
+      const folder = this.results.create(name);
+      cpSync(from, folder.path, { recursive: true });
+      return { ...finding, logs: existsSync(folder.file('nodes')) ? folder.file('nodes') : folder.path };
+    } catch (error) {
+      return { ...finding, detail: `${finding.detail}\nThe logs were not kept: ${messageOf(error)}` };
+    }
+  }
+
+  [Symbol.dispose](): void {
+    rmSync(this.path, { recursive: true, force: true });
+  }
+}
