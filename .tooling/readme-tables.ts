@@ -4,14 +4,13 @@ import { RAREST_REQUIRED } from '../src/campaign/strategies/certify/profile-requ
 import { PROFILES } from '../src/campaign/strategies/certify/profiles.js';
 import { FORMATS } from '../src/checkers/importers/formats.js';
 import { COMMANDS } from '../src/cli/command-list.js';
-import { describeOptions, formatOption, formatValue } from '../src/cli/describe-options.js';
+import { describeOptions, formatOption } from '../src/cli/describe-options.js';
 import { EXIT, MEANINGS } from '../src/cli/exit-codes.js';
 import { CLASSES } from '../src/conformance/raft/reach/classes.js';
 import type { CoverageClass } from '../src/core/contracts/coverage.js';
 import type { KillHint, Mutant, StepVerdict } from '../src/core/contracts/mutant.js';
 import type { OptionsSchema } from '../src/core/contracts/options.js';
 import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
-import { flagName } from '../src/run/record/replay-command.js';
 import { MODELS } from '../src/run/recordings/history-models.js';
 
 const TOP = new URL('../', import.meta.url);
@@ -26,9 +25,9 @@ interface Plugin {
 export async function readmeTables(): Promise<ReadonlyMap<string, string>> {
   const catalogue = await loadCatalogue('.');
   return new Map([
-    ['systems', plugins('systems', [...catalogue.systems.values()])],
-    ['workloads', plugins('workloads', [...catalogue.workloads.values()])],
-    ['nemeses', plugins('nemeses', [...catalogue.nemeses.values()])],
+    ['systems', [...catalogue.systems.keys()].map((name) => `\`${name}\``).join(', ')],
+    ['workloads', plugins([...catalogue.workloads.values()])],
+    ['nemeses', plugins([...catalogue.nemeses.values()])],
     ['formats', listing('format', Object.entries(FORMATS))],
     ['models', listing('model', MODELS)],
     ['required', required()],
@@ -122,12 +121,9 @@ function required(): string {
   );
 }
 
-function plugins(kind: string, described: readonly Plugin[]): string {
+function plugins(described: readonly Plugin[]): string {
   const rows = described.map(({ name, description, options }) => {
-    const texts = describeOptions(options).map((option) => {
-      const text = kind === 'systems' ? `--${flagName(option.name)} ${formatValue(option)}` : formatOption(option);
-      return `\`${text.replaceAll('|', '\\|')}\``;
-    });
+    const texts = describeOptions(options).map((option) => `\`${formatOption(option).replaceAll('|', '\\|')}\``);
     return `| \`${name}\` | ${description} | ${texts.join(', ')} |`;
   });
   return ['| name | what | options |', '| --- | --- | --- |', ...rows].join('\n');
