@@ -26,6 +26,8 @@ export interface ClusterOptions {
   readonly isLean?: boolean | undefined;
   /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. Default: false. */
   readonly seesFunctions?: boolean | undefined;
+  /** The functions that faults will wait for, as users type them. They are seen in any library. */
+  readonly awaitedFunctions?: readonly string[] | undefined;
   /** Whether threads may be held at functions. Default: false. */
   readonly holdsThreads?: boolean | undefined;
   /** The system's options, parsed by its schema. */

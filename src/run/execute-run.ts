@@ -26,6 +26,7 @@ import { verdictOf } from '../results/verdict/run-verdict.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { CutOff } from './cut-off.js';
 import type { RunEnvironment } from './environment.js';
+import { awaitedFunctions } from './faults/aim.js';
 import { Cues, DISK_CUES } from './faults/cues.js';
 import { Circumstances } from './judge/circumstances.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
@@ -299,6 +300,7 @@ class Run {
       seesFunctions:
         environment.onFunctions !== undefined ||
         [...plan.nemeses, ...(plan.options.schedule?.faults ?? [])].some(({ at }) => at),
+      awaitedFunctions: awaitedFunctions(plan),
       holdsThreads: plan.options.holdsThreads,
       upgrades: [
         ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),

@@ -28,7 +28,7 @@ export function buildFolder(): string {
 export const TOOLS = ['cc', 'go', 'rustc', 'python3', 'node', 'javac'] as const;
 export type Tool = (typeof TOOLS)[number];
 
-export function lacksTool(tool: Tool): boolean {
+export function lacksTool(tool: Tool | 'c++'): boolean {
   return lack(tool, findInPath(tool) ? undefined : `there is no command \`${tool}\``);
 }
 

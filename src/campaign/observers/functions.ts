@@ -16,11 +16,7 @@ export class FunctionsObserver {
 
   readonly onFunctions: RunEnvironment['onFunctions'] = (view, firstFaultUs = Number.POSITIVE_INFINITY) => {
     const functions = view.all().flatMap((each) => (each.isListed ? covered(each, firstFaultUs) : []));
-    const isNameless = functions.length === 0 && view.names('known').length > 0;
-    const limits = [
-      ...view.limits,
-      ...(isNameless ? ['The program has no names of functions. Build it with symbols.'] : []),
-    ];
+    const limits = [...view.limits];
     if (functions.length + limits.length > 0) this.seen = { functions, limits };
   };
 

@@ -1,4 +1,5 @@
 import { AssayError } from '../../core/kernel/errors.js';
+import { isUnfinished } from '../../core/ports/function-names.js';
 
 /** A plugin as the command line names it: `partition:shape=bridge,interval=5s`. */
 export interface PluginSpec {
@@ -16,7 +17,7 @@ export interface PluginSpec {
 export function parsePluginSpecs(flag: string, text: string): PluginSpec[] {
   if (text.trim() === 'none') return [];
   const specs: { name: string; options: Record<string, string> }[] = [];
-  for (const item of text.split(',').map((each) => each.trim())) {
+  for (const item of itemsOf(text)) {
     const colon = item.indexOf(':');
     const equals = item.indexOf('=');
     const continues = equals >= 0 && (colon < 0 || equals < colon);
@@ -57,6 +58,16 @@ export function parsePluginSpec(flag: string, text: string): PluginSpec {
     );
   }
   return only;
+}
+
+/** The commas in the name of a function separate nothing: `stall:at=put(int, int),duration=5ms`. */
+function itemsOf(text: string): string[] {
+  const items: string[] = [];
+  for (const piece of text.split(',')) {
+    const [, name] = /(?:^\s*|:)at=(.*)/.exec(items.at(-1) ?? '') ?? [];
+    items.push(name && isUnfinished(name) && !/^\s*\w+=/.test(piece) ? `${items.pop()},${piece}` : piece);
+  }
+  return items.map((each) => each.trim());
 }
 
 function addOption(flag: string, text: string, options: Record<string, string>, item: string): void {

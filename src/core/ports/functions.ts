@@ -3,7 +3,7 @@ import type { Micros } from '../kernel/units.js';
 
 /** A function of the nodes' program, and what a run has seen of it. */
 export interface SeenFunction {
-  /** With its package: `go.etcd.io/etcd/raft.(*raft).becomeLeader`, `kv::Store::put`. */
+  /** With its package: `go.etcd.io/etcd/raft.(*raft).becomeLeader`, `kv::Store::put`. An overload has its parameters. */
   readonly name: string;
   /** Or its namespace, its source file or its binary. */
   readonly package: string;
@@ -36,7 +36,7 @@ export interface Entered extends Entry {
 }
 
 export interface Wanted {
-  /** Full names. Each function counts its own entries on each node. */
+  /** Full names. Each function counts its own entries on each node, together with its overloads among them. */
   readonly functions: readonly string[];
   /** Default: any node. */
   readonly node?: NodeId | undefined;
@@ -53,7 +53,8 @@ export interface Functions {
   readonly limits: ReadonlySet<string>;
   /** The functions in the files that the nodes have loaded so far. */
   all(): SeenFunction[];
-  names(which: 'known' | 'run'): string[];
+  /** `extra`: those of libraries that do not count, which a fault of this run names. */
+  names(which: 'known' | 'run' | 'extra'): string[];
   /** Holds the first thread that makes the wanted entry. Undefined if none has by `untilUs`. */
   next(wanted: Wanted): Promise<Entered | undefined>;
 }

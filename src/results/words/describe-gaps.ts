@@ -1,4 +1,5 @@
 import { count, grouped } from '../../core/kernel/count.js';
+import { withoutParameters, wordsOf } from '../../core/ports/function-names.js';
 import { type CoveredFunction, type FunctionCoverage, hasRun } from '../store/function-coverage.js';
 
 interface Topic {
@@ -9,25 +10,25 @@ interface Topic {
   readonly wayOut?: string;
 }
 
-/** What a replicated system does seldom, recognized by the names of its functions. */
+/** What a replicated system does seldom, recognized by the words in the names of its functions. */
 const TOPICS: readonly Topic[] = [
   {
     title: 'snapshots',
-    pattern: /snapshot|snap(?![a-z])/i,
+    pattern: /\bsnap(shot|\b)/,
     wayOut: "To reach snapshots, let the adapter's `command` set a low threshold for them.",
   },
   {
     title: 'changes of members',
     pattern:
-      /conf(ig(uration)?)?_?change|(add|remove|promote|demote)_?(member|voter|peer|server|learner|node)|member_?(add|remove|promote)/i,
+      /\b(conf(ig(uration)?)? ?change|(add|remove|promote|demote) ?(member|voter|peer|server|learner|node)|member ?(add|remove|promote))/,
     needs: 'changeMembership',
   },
   {
     title: 'transfers of leadership',
-    pattern: /transfer_?lead|leader(ship)?_?transfer|move_?leader|timeout_?now/i,
+    pattern: /\b(transfer ?lead|leader(ship)? ?transfer|move ?leader|timeout ?now)/,
     needs: 'transferLeadership',
   },
-  { title: 'compaction', pattern: /compact|defrag/i },
+  { title: 'compaction', pattern: /\b(compact|defrag)/ },
 ];
 
 /** A topic is a gap if less than this share of its functions ran. Some always handle errors that no fault causes. */
@@ -44,10 +45,11 @@ export function describeGaps(coverage: FunctionCoverage | undefined): string | u
   if (coverage === undefined) return undefined;
   const { functions, limits, lacks } = coverage;
   if (functions.length === 0) return limits.join(' ');
+  const words = functions.map(({ name }) => wordsOf(withoutParameters(name)));
   const topics = TOPICS.map((topic) =>
     gapOf(
       topic,
-      functions.filter(({ name }) => topic.pattern.test(name)),
+      functions.filter((_, at) => topic.pattern.test(words[at] as string)),
     ),
   );
   const packages = [...byPackage(functions)].map(([title, own]) => gapOf({ title }, own));
@@ -55,11 +57,11 @@ export function describeGaps(coverage: FunctionCoverage | undefined): string | u
   const told = gaps.map(({ title, ran, of }) => `${title} (${grouped(ran)} of ${grouped(of)})`);
   return [
     `${grouped(functions.filter(hasRun).length)} of ${count(functions.length, 'function')} ran.`,
+    ...limits,
     ...(gaps.length > 0 ? [`Largest gaps: ${told.join(', ')}.`] : []),
     ...gaps.flatMap(({ title, needs, wayOut }) =>
       needs && lacks.includes(needs) ? `To reach ${title}, add \`${needs}\` to the adapter.` : (wayOut ?? []),
     ),
-    ...limits,
   ].join(' ');
 }
 

@@ -3,9 +3,11 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
+import { functionsNamed, partsOf } from '../../core/ports/function-names.js';
 import { type Entered, type Functions, shortName } from '../../core/ports/functions.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import type { RunPlan } from '../plan/plan-run.js';
 
 /** For `at=any`: how many functions are awaited at once, for how long, and the latest entry that is drawn. */
 const ANY = { functions: 6, waitUs: usFromMs(150), lastEntry: 4 } as const;
@@ -78,6 +80,15 @@ export class Aim {
   }
 }
 
+/** The names that the run's nemeses or its schedule wait for. */
+export function awaitedFunctions({ nemeses, options }: RunPlan): string[] {
+  const names = [
+    ...nemeses.map(({ at }) => at?.name),
+    ...(options.schedule?.faults ?? []).map(({ at }) => at?.function),
+  ];
+  return [...new Set(names.flatMap((name) => (name === undefined || isDrawn(name) ? [] : name)))].sort();
+}
+
 function isDrawn(name: string | undefined): boolean {
   return name === 'any' || name === 'rare';
 }
@@ -87,28 +98,25 @@ function sample(names: readonly string[], most: number, random: Random): string[
 }
 
 /**
- * The functions whose names end in `given`: `becomeLeader`, `raft.becomeLeader` and `(*raft).becomeLeader` all name
- * `go.etcd.io/etcd/raft.(*raft).becomeLeader`.
+ * The functions that `given` names: among those that count, or else in the program's other libraries.
  *
  * @throws AssayError `bad-option` with the nearest names, if there is none
  */
 export function named(given: string, functions: Functions, owner: string): string[] {
   const all = functions.names('known');
-  if (all.includes(given)) return [given];
-  const parts = (name: string): string[] => name.replace(/[(*)]|\[\.\.\.\]/g, '').split(/::|[./]/);
-  const wanted = parts(given);
-  const endOf = (name: string): string => parts(name).slice(-wanted.length).join('.');
-  const found = all.filter((name) => endOf(name) === wanted.join('.'));
-  if (found.length > 0) return found;
+  for (const names of [all, functions.names('extra')]) {
+    const found = functionsNamed(given, names);
+    if (found.length > 0) return found;
+  }
+  const wanted = partsOf(given).at(-1) ?? [];
+  const endOf = (parts: readonly string[]): string => parts.slice(-wanted.length).join('.').toLowerCase();
   const nearest = all
-    .map((name) => ({ name, distance: distance(endOf(name).toLowerCase(), wanted.join('.').toLowerCase()) }))
+    .map((name) => ({ name, distance: Math.min(...partsOf(name).map((each) => distance(endOf(each), endOf(wanted)))) }))
     .sort((left, right) => left.distance - right.distance)
     .slice(0, NEAREST)
     .map(({ name }) => shortName(name));
-  const wayOut =
-    nearest.length > 0
-      ? `The nearest are ${nearest.join(', ')}. For a function of a library, name that in \`packages\` of the adapter's node.`
-      : [...functions.limits].join(' ') || 'The program has no functions that Assay can see.';
+  const hints = [...(nearest.length > 0 ? [`The nearest are ${nearest.join(', ')}.`] : []), ...functions.limits];
+  const wayOut = hints.join(' ') || 'The program has no functions that Assay can see.';
   throw new AssayError(
     'bad-option',
     `${owner} waits for the function "${given}", which the program does not have`,

@@ -102,6 +102,11 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ counts, checks }) =>
       'disk-slow' in counts.faults && checks.some(({ reason }) => reason === 'probe-failed'),
   },
+  {
+    revision: 6,
+    what: 'which functions a fault can wait for',
+    affects: ({ options }) => options.nemeses.some(({ options: own }) => own.at !== undefined),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -1,8 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { runOptions } from 'assay';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { FunctionsObserver } from '../../../src/campaign/observers/functions.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
@@ -115,9 +116,56 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     expect(schedule.faults).toMatchObject([{ at: { node: 'n1', function: 'put', entry: 20 } }]);
   });
 
+  it('a fault can wait for a function of a library that does not count', async () => {
+    const [source, file] = [join(folder, 'vendor/kv/kv.c'), join(folder, 'vendored')];
+    cpSync(resolve(NATIVE_GUESTS, 'races/races.c'), source);
+    writeFileSync(
+      join(folder, 'main.c'),
+      '#undef main\nint run(int, char **); int main(int n, char **a) { return run(n, a); }',
+    );
+    await execa('cc', ['-g', '-pthread', '-Dmain=run', '-o', file, join(folder, 'main.c'), source]);
+    const { view, story } = await observed(runOf(file, holds));
+    expect(story[0]).toMatch(/as it enters `put`/);
+    expect([view?.names('run'), view?.all().length]).toEqual([['main'], 1]);
+  });
+
+  it('a name without parameters counts the entries of all its overloads, and the schedule names one', async () => {
+    const [source, file] = [join(folder, 'twin.c'), join(folder, 'twins')];
+    // Each answer enters this `put` first.
+    const twin =
+      'static void put(void) {}\nint __real_fileno(void *);\nint __wrap_fileno(void *file) { put(); return __real_fileno(file); }';
+    writeFileSync(source, twin);
+    await execa('cc', [
+      '-g',
+      '-pthread',
+      '-Wl,--wrap=fileno',
+      '-o',
+      file,
+      resolve(NATIVE_GUESTS, 'races/races.c'),
+      source,
+    ]);
+    const options = runOf(file, { stall: { at: 'put', entry: '20', interval: '1ms', duration: '5ms', rounds: '1' } });
+    const { record, recorder } = await observed(options);
+    const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+    const at = scheduled.schedule.faults[0]?.at;
+    expect(at?.function).toMatch(/^put\(\w+\.c:\d+\)$/);
+    expect(at?.entry).toBeLessThan(20);
+    expect((await performTrial(scheduled, environment)).facts.systemCalls).toBe(record.facts.systemCalls);
+  });
+
   it('a name that is not there is refused, with the nearest ones', async () => {
     const { error } = await performTrial(runOf(bin, { kill: { at: 'compare_and_swap' } }), environment);
     expect(error).toMatchObject({ code: 'bad-option', wayOut: expect.stringMatching(/nearest are compare_and_set/) });
+  });
+
+  it('a count without debug information says what it misses', async () => {
+    const file = join(folder, 'release');
+    await execa('objcopy', ['--strip-debug', bin, file]);
+    const observer = new FunctionsObserver();
+    const record = await performTrial(runOf(file, {}), { ...environment, onFunctions: observer.onFunctions });
+    expect(describeGaps(observer.addTo({}, record, undefined).functions)).toMatch(
+      /functions ran\. release has no debug information, so inlined functions are unseen/,
+    );
   });
 
   it('a hunt holds threads, and tells what never ran', async () => {

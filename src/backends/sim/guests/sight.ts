@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
+import { functionsNamed, withoutParameters } from '../../../core/ports/function-names.js';
 import type { Entered, Functions, SeenFunction, Wanted } from '../../../core/ports/functions.js';
 import type { World } from '../world.js';
 import type { ProcessTime } from './hosting/process-time.js';
@@ -12,6 +13,8 @@ const LEAD_US = 20_000;
 export interface CodeFunction extends Omit<SeenFunction, 'firstUs' | 'mayHaveRun'> {
   /** Whether it may be inlined in places that the file does not tell. */
   readonly mayHide: boolean;
+  /** Whether it has sites only because a fault names it. It is neither counted nor drawn. */
+  readonly isExtra?: boolean;
 }
 
 interface Wait {
@@ -20,6 +23,8 @@ interface Wait {
   readonly functions: Set<string>;
   /** By node and function. */
   readonly counts: Map<string, number>;
+  /** The same, with the overloads of a function together. */
+  readonly jointCounts: Map<string, number>;
   readonly end: (entered: Entered | undefined) => void;
   /** Whether a thread is held for it, in a process that has run ahead of the world. */
   isTaken: boolean;
@@ -31,6 +36,7 @@ export class Sight implements Functions {
   /** Changes when more entries are awaited. */
   version = 0;
   private readonly known = new Map<string, CodeFunction>();
+  private readonly extras = new Map<string, CodeFunction>();
   private readonly files = new Set<readonly CodeFunction[]>();
   private readonly firstUs = new Map<string, Micros>();
   /** The functions that are inlined into one that ran. */
@@ -41,6 +47,8 @@ export class Sight implements Functions {
     private readonly world: World,
     /** Those that the adapter names. */
     readonly packages: readonly string[] | undefined,
+    /** The names that faults wait for, until a function that counts has them. */
+    public missing: readonly string[] = [],
   ) {}
 
   all(): SeenFunction[] {
@@ -51,8 +59,9 @@ export class Sight implements Functions {
     }));
   }
 
-  names(which: 'known' | 'run'): string[] {
-    return [...(which === 'known' ? this.known : this.firstUs).keys()];
+  names(which: 'known' | 'run' | 'extra'): string[] {
+    if (which === 'run') return [...this.firstUs.keys()].filter((name) => this.known.has(name));
+    return [...(which === 'known' ? this.known : this.extras).keys()];
   }
 
   next(wanted: Wanted): Promise<Entered | undefined> {
@@ -62,7 +71,15 @@ export class Sight implements Functions {
         if (waits.delete(wait)) resolve(entered);
       };
       const functions = new Set(wanted.functions);
-      const wait: Wait = { wanted, sinceUs: world.nowUs, functions, counts: new Map(), end, isTaken: false };
+      const wait: Wait = {
+        wanted,
+        sinceUs: world.nowUs,
+        functions,
+        counts: new Map(),
+        jointCounts: new Map(),
+        end,
+        isTaken: false,
+      };
       waits.add(wait);
       this.version++;
       const giveUp = (): void => {
@@ -76,7 +93,11 @@ export class Sight implements Functions {
   know(functions: readonly CodeFunction[]): void {
     if (this.files.has(functions)) return;
     this.files.add(functions);
-    for (const each of functions) if (!this.known.get(each.name)?.mayHide) this.known.set(each.name, each);
+    for (const each of functions) {
+      if (each.isExtra) this.extras.set(each.name, each);
+      else if (!this.known.get(each.name)?.mayHide) this.known.set(each.name, each);
+    }
+    this.missing = this.missing.filter((given) => functionsNamed(given, this.names('known')).length === 0);
   }
 
   hasRun(name: string): boolean {
@@ -104,9 +125,8 @@ export class Sight implements Functions {
       enter: (names, thread, release) => {
         const taken = this.take(node, names);
         if (!taken) return false;
-        const { wait, name } = taken;
-        const { entry = 1 } = wait.wanted;
-        const { file, line } = this.known.get(name) as CodeFunction;
+        const { wait, name, entry } = taken;
+        const { file, line } = (this.known.get(name) ?? this.extras.get(name)) as CodeFunction;
         const entered: Entered = {
           ...{ node, thread, function: name, entry },
           ...(file && line && { source: `${posix.basename(file)}:${line}` }),
@@ -131,22 +151,28 @@ export class Sight implements Functions {
     return [...this.waits].filter(({ isTaken, wanted }) => !isTaken && (wanted.node ?? node) === node);
   }
 
-  /** Counts an entry, and returns the oldest wait that it ends. */
-  private take(node: NodeId, names: readonly string[]): { wait: Wait; name: string } | undefined {
+  /** Counts an entry, and returns the oldest wait that it ends, with the number of the entry into this one function. */
+  private take(node: NodeId, names: readonly string[]): { wait: Wait; name: string; entry: number } | undefined {
     for (const wait of this.waitsAt(node)) {
       const { entry = 1, notBeforeUs = 0 } = wait.wanted;
       for (const name of names.filter((each) => wait.functions.has(each))) {
-        const count = (wait.counts.get(`${node} ${name}`) ?? 0) + 1;
-        wait.counts.set(`${node} ${name}`, count);
+        const own = raise(wait.counts, `${node} ${name}`);
+        const count = raise(wait.jointCounts, `${node} ${withoutParameters(name)}`);
         if (this.world.nowUs < notBeforeUs) wait.functions.delete(name);
         else if (count >= entry) {
           wait.isTaken = true;
-          return { wait, name };
+          return { wait, name, entry: Math.min(own, entry) };
         }
       }
     }
     return undefined;
   }
+}
+
+function raise(counts: Map<string, number>, key: string): number {
+  const count = (counts.get(key) ?? 0) + 1;
+  counts.set(key, count);
+  return count;
 }
 
 export interface ProcessSight {

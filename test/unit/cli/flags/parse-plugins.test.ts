@@ -26,6 +26,16 @@ describe('the grammar of --nemesis and --workload', () => {
     expect(parse('x:at=12:30,of=a=b')).toEqual([{ name: 'x', options: { at: '12:30', of: 'a=b' } }]);
   });
 
+  it.each(['put(int, int)', 'Table<int,kv::Row>::insert', 'operator<', 'operator()(int, int)'])(
+    'keeps the name of a function whole: %s',
+    (at) => {
+      expect(parse(`stall:at=${at},kill:entry=2,at=${at},rounds=1`)).toEqual([
+        { name: 'stall', options: { at } },
+        { name: 'kill', options: { entry: '2', at, rounds: '1' } },
+      ]);
+    },
+  );
+
   it('reads an option without a value as a flag that is on', () => {
     expect(parse('x:fast')).toEqual([{ name: 'x', options: { fast: '' } }]);
   });

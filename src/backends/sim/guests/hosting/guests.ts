@@ -40,7 +40,9 @@ export class Guests implements Population {
     this.resets = tcp.resets;
     const steps = stepsReader(options, (event) => options.onTrace?.(event));
     const { guest, image } = nodeTraitsOf(options.system);
-    this.functions = options.seesFunctions ? new Sight(world, (guest ?? image)?.packages) : undefined;
+    this.functions = options.seesFunctions
+      ? new Sight(world, (guest ?? image)?.packages, options.awaitedFunctions)
+      : undefined;
     const context = { ...surroundings, steps, tcp, sight: this.functions, nodes: this.nodes };
     this.cluster = context;
     this.role = roleIn(context);

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { ProcessSight } from '../sight.js';
 import { type Launch, pathOnMachine } from './launch.js';
-import { isOwnFile, runtimeOf } from './places/own-code.js';
+import { roleOf, runtimeOf } from './places/own-files.js';
 import { isNamedBy, NO_PLACES, type Places, placesOf, type Site } from './places/places.js';
 import type { Answer, Report } from './wire/messages.js';
 import type { Wire } from './wire/wire.js';
@@ -38,7 +38,7 @@ export class Breakpoints {
     const { run } = this.sight;
     const places = this.placesOf(report);
     run.know(places.functions);
-    if (places.limit) run.limits.add(places.limit);
+    for (const limit of places.limits) run.limits.add(limit);
     const watched = new Set(this.awaitedIn(places));
     const isNews = ({ begins, within, hosts }: Site): boolean =>
       [begins, within, hosts].some((names) => names.some((name) => !run.hasRun(name)));
@@ -74,14 +74,20 @@ export class Breakpoints {
       sight.run.limits.add(`Assay cannot see the functions of a program in ${runtime}.`);
     }
     const isOfRuntime = runtime !== undefined || (this.hasRuntime && path.includes('.so'));
-    const isOwn = !isOfRuntime && isOwnFile(path, size, basename(path) === basename(launch.file));
-    if (!isOwn && !packages?.some((each) => isNamedBy(each, basename(path)))) return NO_PLACES;
+    const role = isOfRuntime ? undefined : roleOf(path, size, basename(path) === basename(launch.file));
+    const isNamed = packages?.some((each) => isNamedBy(each, basename(path)));
+    if (!role && !isNamed) return NO_PLACES;
     const onMachine = (each: string): string => pathOnMachine(launch, each);
     // A file on the node's own disk may have the path of another one on this machine.
     const status = statSync(onMachine(path), { throwIfNoEntry: false });
-    if (status?.size === size && Math.floor(status.mtimeMs / 1000) === modifiedSeconds)
-      return placesOf(path, onMachine, packages);
-    return { ...NO_PLACES, limit: `Assay cannot see the functions of ${path}, which lies on the node's own disk.` };
+    if (status?.size !== size || Math.floor(status.mtimeMs / 1000) !== modifiedSeconds) {
+      const limit = `Assay cannot see the functions of ${path}, which lies on the node's own disk.`;
+      return { ...NO_PLACES, limits: role === 'library' && !isNamed ? [] : [limit] };
+    }
+    const usual = placesOf(path, onMachine, { role: isNamed ? 'own' : role, packages });
+    sight.run.know(usual.functions);
+    const awaited = sight.run.missing;
+    return packages || awaited.length === 0 ? usual : placesOf(path, onMachine, { role, awaited });
   }
 }
 

@@ -4,13 +4,17 @@ import { Cursor } from './cursor.js';
 import { IMPLICIT_FORM, type Range, readForm, type Sections, sectionsOf, Unit, type Value } from './dwarf-values.js';
 import type { Elf } from './elf.js';
 
-const TAG = { inlined: 0x1d, subprogram: 0x2e } as const;
+const TAG = { inlined: 0x1d, subprogram: 0x2e, namespace: 0x39 } as const;
+/** A namespace, class, structure or union. */
+const SCOPE_TAGS: readonly number[] = [TAG.namespace, 0x02, 0x13, 0x17];
 const AT = {
   ...{ name: 0x03, lines: 0x10, low: 0x11, high: 0x12, home: 0x1b, origin: 0x31, file: 0x3a, line: 0x3b },
   ...{ specification: 0x47, ranges: 0x55, linkageName: 0x6e, texts: 0x72, addresses: 0x73, rangeLists: 0x74 },
+  ...{ olderSplitName: 0x2130, callFile: 0x58 },
 } as const;
 /** The types of unit that describe code in this file. */
 const UNIT_TYPES: readonly number[] = [1, 3];
+const SKELETON_UNIT = 4;
 
 /** More would take many seconds in each thread. */
 const MOST_BYTES = 128 * 2 ** 20;
@@ -22,22 +26,54 @@ interface Abbreviation {
   readonly fields: readonly { readonly attribute: number; readonly form: number; readonly implicit: number }[];
 }
 
-/** A subprogram or an inlined call. */
+/** A unit, a scope, a subprogram or an inlined call. */
 interface Entry {
+  readonly tag: number;
+  /** The scope, subprogram or call that it lies in. */
+  readonly parent: Entry | undefined;
   readonly unit: Unit;
   readonly values: ReadonlyMap<number, Value>;
   readonly calls: Entry[];
+  /** The number of the file in which it makes a call that is inlined. */
+  callsFrom?: number | undefined;
 }
 
-/** The functions that the file's DWARF describes, with mangled names. Empty if it has none that can be read. */
-export function dwarfBodies(elf: Elf): Body[] {
-  if ((elf.section('.debug_info')?.size ?? Number.POSITIVE_INFINITY) > MOST_BYTES) return [];
+export interface Dwarf {
+  /** The functions that it describes, with mangled names where it has them. */
+  readonly bodies: readonly Body[];
+  /** Whether the address is in a unit that it describes. */
+  covers(address: number): boolean;
+  /** Why some or all of it was not read. */
+  readonly obstacle?: (typeof OBSTACLES)[keyof typeof OBSTACLES] | undefined;
+}
+
+const OBSTACLES = {
+  size: { what: 'is larger than 128 MiB', wayOut: "Build it with less: `-g1`, or `debug = 1` in Cargo's profile." },
+  split: {
+    what: 'is split',
+    wayOut: "Build it without `-gsplit-dwarf`, or without `split-debuginfo` in Cargo's profile.",
+  },
+  shared: { what: 'refers to a file of `dwz`', wayOut: 'Build it with `-g`, and do not run `dwz`.' },
+  zstd: { what: 'is compressed by zstd', wayOut: 'Unpack it with `objcopy --decompress-debug-sections`.' },
+  form: { what: 'cannot be read', wayOut: 'Build it with `-gdwarf-5 -gdwarf32`.' },
+} as const;
+
+export function readDwarf(elf: Elf): Dwarf {
+  // The symbols still name the functions, and none of them will count as surely unreached.
+  const none = { bodies: [], covers: () => false };
+  const size = elf.section('.debug_info')?.size;
+  if (size === undefined) return none;
+  if (size > MOST_BYTES) return { ...none, obstacle: OBSTACLES.size };
   try {
-    const subprograms = readSubprograms(sectionsOf(elf));
-    return [...subprograms.values()].flatMap((entry) => bodyOf(entry, subprograms) ?? []);
+    const sections = sectionsOf(elf);
+    if (sections.info.length === 0) return { ...none, obstacle: OBSTACLES.zstd };
+    const { subprograms, ranges, isSplit } = readUnits(sections);
+    const bodies = [...subprograms.values()].flatMap((entry) => bodyOf(entry, subprograms) ?? []);
+    if (elf.section('.gnu_debugaltlink')) return { ...none, bodies, obstacle: OBSTACLES.shared };
+    const covers = (address: number): boolean => ranges.some(([from, to]) => from <= address && address < to);
+    return { bodies, covers, obstacle: isSplit ? OBSTACLES.split : undefined };
   } catch {
-    // The symbols still name the functions, and none of them will count as surely unreached.
-    return [];
+    return { ...none, obstacle: OBSTACLES.form };
   }
 }
 
@@ -76,25 +112,43 @@ function declared(first: Entry, all: ReadonlyMap<number, Entry>): Declared {
     return entry && read(entry.values.get(attribute) as Value, entry.unit);
   };
   const text = (attribute: number): string | undefined => find(attribute, (value, unit) => unit.text(value));
+  // `-gline-tables-only` names no declarations. A function lies where its calls are, or else probably near its caller.
+  const near = first.callsFrom ?? first.values.get(AT.callFile)?.number;
+  const guess = near === undefined || text(AT.linkageName) ? undefined : first.unit.files[near];
   return {
-    name: text(AT.linkageName) ?? text(AT.name) ?? '',
-    file: find(AT.file, ({ number }, unit) => unit.files[number]),
+    name: text(AT.linkageName) ?? scopedName(chain.at(-1) as Entry, text(AT.name)),
+    file: find(AT.file, ({ number }, unit) => unit.files[number]) ?? guess,
     line: find(AT.line, ({ number }) => number),
   };
 }
 
-/** By their offsets. */
-function readSubprograms(sections: Sections): Map<number, Entry> {
+/** `Store::put` for a method in an anonymous namespace. A class without a name in a function is taken for a lambda. */
+function scopedName({ parent: first }: Entry, name: string | undefined): string {
+  if (name === undefined) return '';
+  const parts = [name];
+  for (let scope = first; scope && SCOPE_TAGS.includes(scope.tag); scope = scope.parent) {
+    const own = scope.unit.text(scope.values.get(AT.name)) ?? (scope.tag === TAG.namespace ? undefined : '{lambda}');
+    parts.unshift(own ?? '(anonymous namespace)');
+  }
+  return parts.join('::');
+}
+
+/** The subprograms by their offsets, and the code of the units that have theirs in this file. */
+function readUnits(sections: Sections): { subprograms: Map<number, Entry>; ranges: Range[]; isSplit: boolean } {
   const subprograms = new Map<number, Entry>();
+  const ranges: Range[][] = [];
+  let isSplit = false;
   for (let offset = 0, end = 0; offset < sections.info.length; offset = end) {
     const cursor = new Cursor(sections.info, offset);
     end = cursor.fixed(4) + cursor.at;
     const version = cursor.fixed(2);
-    if (version >= 5 && !UNIT_TYPES.includes(cursor.fixed(2) & 0xff)) continue;
+    const type = version >= 5 ? cursor.fixed(2) & 0xff : undefined;
+    isSplit ||= type === SKELETON_UNIT;
+    if (type !== undefined && !UNIT_TYPES.includes(type)) continue;
     const abbreviations = readAbbreviations(new Cursor(sections.abbrev, cursor.fixed(4)));
     if (version < 5) cursor.skip(1);
     const unit = new Unit(sections, offset, version);
-    /** For each open entry, the subprogram that it lies in. */
+    /** For each open entry, the scope, subprogram or call that it lies in. */
     const hosts: (Entry | undefined)[] = [];
     for (let isFirst = true; cursor.at < end; isFirst = false) {
       const { at } = cursor;
@@ -104,19 +158,31 @@ function readSubprograms(sections: Sections): Map<number, Entry> {
         continue;
       }
       const { tag, hasChildren, fields } = abbreviations.get(code) as Abbreviation;
-      const values = isFirst || tag === TAG.subprogram || tag === TAG.inlined ? new Map<number, Value>() : undefined;
+      const isHost = tag === TAG.subprogram || tag === TAG.inlined || (hasChildren && SCOPE_TAGS.includes(tag));
+      const values = isFirst || isHost ? new Map<number, Value>() : undefined;
       for (const { attribute, form, implicit } of fields) {
         const number = readForm(cursor, form) + implicit;
         values?.set(attribute, { form, number });
       }
-      const entry = values && { unit, values, calls: [] };
-      if (entry && isFirst) beginUnit(entry);
+      const entry = values && { tag, parent: hosts.at(-1), unit, values, calls: [] };
+      if (entry && isFirst) {
+        beginUnit(entry);
+        if (values.has(AT.olderSplitName)) isSplit = true;
+        else ranges.push(rangesOf(entry));
+      }
       if (entry && tag === TAG.subprogram) subprograms.set(at, entry);
-      if (entry && tag === TAG.inlined) hosts.at(-1)?.calls.push(entry);
-      if (hasChildren) hosts.push(tag === TAG.subprogram ? entry : hosts.at(-1));
+      if (entry && tag === TAG.inlined) addCall(entry);
+      if (hasChildren) hosts.push(isHost ? entry : hosts.at(-1));
     }
   }
-  return subprograms;
+  return { subprograms, ranges: ranges.flat(), isSplit };
+}
+
+function addCall(call: Entry): void {
+  let host = call.parent;
+  if (host) host.callsFrom ??= call.values.get(AT.callFile)?.number;
+  while (host && host.tag !== TAG.subprogram) host = host.parent;
+  host?.calls.push(call);
 }
 
 function beginUnit({ unit, values }: Entry): void {

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { inflateSync } from 'node:zlib';
 
-const SECTION = { bytes: 64, withoutBytes: 8, isCompressed: 0x800 } as const;
+const SECTION = { bytes: 64, withoutBytes: 8, isCode: 4, isCompressed: 0x800 } as const;
 const SEGMENT = { bytes: 56, loaded: 1 } as const;
 const COMPRESSION = { headBytes: 24, zlib: 1 } as const;
 
@@ -71,6 +71,10 @@ export class Elf {
   bytesFrom(address: number): Buffer {
     const section = this.sections.find((each) => each.address > 0 && holds(each, address));
     return this.bytesOf(section).subarray(address - (section?.address ?? 0));
+  }
+
+  holdsCode(address: number): boolean {
+    return this.sections.some((each) => each.flags & SECTION.isCode && holds(each, address));
   }
 
   offsetOf(address: number): number | undefined {

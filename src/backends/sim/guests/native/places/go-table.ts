@@ -3,25 +3,31 @@ import type { Body, Inlined } from './body.js';
 import { Cursor } from './cursor.js';
 import { type Elf, textAt, wordAt } from './elf.js';
 
-/** Offsets in bytes, except for `data`: the number of the word `gofunc` in the module's data. */
+/** Offsets in bytes, by the first word of the table. */
 const LAYOUTS = new Map([
   // Go 1.18 and 1.19.
-  [0xfffffff0, { functionBytes: 40, data: 38, callBytes: 20, callName: 12, hasStartLines: false }],
-  [0xfffffff1, { functionBytes: 44, data: 40, callBytes: 16, callName: 4, hasStartLines: true }],
+  [0xfffffff0, { functionBytes: 40, callBytes: 20, callName: 12, hasStartLines: false }],
+  [0xfffffff1, { functionBytes: 44, callBytes: 16, callName: 4, hasStartLines: true }],
 ]);
 const HEAD = { count: 8, text: 24, names: 32, units: 40, files: 48, values: 56, functions: 64 } as const;
 /** The byte of the head that has the unit of lengths of code: 1 on x64, 4 on arm64. */
 const QUANTUM_AT = 6;
 const FUNCTION = { name: 4, files: 20, lines: 24, tables: 28, unit: 32, startLine: 36 } as const;
 const CALL_START_LINE = 12;
-const MODULE_TEXT = 22;
+/** The numbers of words in the module's data: `minpc`, `maxpc` and `text`. */
+const MODULE = { first: 20, last: 21, text: 22 } as const;
+/**
+ * Where the module's data may have `gofunc`, from which the trees of inlined calls are counted. It is word 38 in Go 1.18,
+ * 40 from 1.20 and 43 in 1.27. The head of the table does not tell which, so the trees must prove it.
+ */
+const TREES_WORDS = [40, 43, 38, 39, 41, 42, 44, 45, 46, 47, 48];
 const INLINE = { table: 2, tree: 3 } as const;
 const NONE = 0xffffffff;
 
 /** In this stretch of a function, a table has this value. */
 type Row = readonly [offset: number, value: number, length: number];
 
-/** The functions of a Go program. Undefined for any other file, and before Go 1.18. */
+/** The functions of a Go program. Undefined for any other file, before Go 1.18, and if the table does not fit the file. */
 export function goBodies(elf: Elf): Body[] | undefined {
   const found = findTable(elf);
   const layout = found && LAYOUTS.get(found.table.readUInt32LE());
@@ -32,13 +38,17 @@ export function goBodies(elf: Elf): Body[] | undefined {
     ...[part('names'), part('units'), part('files'), part('values'), part('functions')],
   ] as [Buffer, Buffer, Buffer, Buffer, Buffer];
   const module = findModule(elf, address, address + wordAt(table, HEAD.names));
-  const text = module ? wordAt(module, 8 * MODULE_TEXT) : wordAt(table, HEAD.text);
-  if (text === 0) return undefined;
-  const trees = module && elf.bytesFrom(wordAt(module, 8 * layout.data));
+  const text = module ? wordAt(module, 8 * MODULE.text) : wordAt(table, HEAD.text);
+  const total = wordAt(table, HEAD.count);
+  const [first, last] = [text + functions.readUInt32LE(0), text + functions.readUInt32LE(8 * total)];
+  // A trap at a wrong address would break the program. The runtime makes the same check as it starts.
+  if (module && (first !== wordAt(module, 8 * MODULE.first) || last !== wordAt(module, 8 * MODULE.last)))
+    return undefined;
+  if (text === 0 || !elf.holdsCode(first) || !elf.holdsCode(last - 1)) return undefined;
   const rowsAt = (at: number): Row[] => rowsOf(values, at, table.readUInt8(QUANTUM_AT));
   const [nameAt, fileAt] = [textsIn(names), textsIn(files)];
 
-  return Array.from({ length: wordAt(table, HEAD.count) }, (_, index): Body => {
+  const all = Array.from({ length: total }, (_, index) => {
     const start = functions.readUInt32LE(8 * index);
     const head = functions.readUInt32LE(8 * index + 4);
     const field = (offset: number): number => functions.readUInt32LE(head + offset);
@@ -49,6 +59,9 @@ export function goBodies(elf: Elf): Body[] | undefined {
     const fileRows = rowsAt(field(FUNCTION.files));
     const lineRows = layout.hasStartLines ? [] : rowsAt(field(FUNCTION.lines));
 
+    const size = functions.readUInt32LE(8 * index + 8) - start;
+
+    /** Undefined if these bytes do not have the function's tree. */
     const inlinedIn = (calls: Buffer): Inlined[] | undefined => {
       const tables = field(FUNCTION.tables);
       const data = functions.readUInt8(head + layout.functionBytes - 1);
@@ -58,9 +71,11 @@ export function goBodies(elf: Elf): Body[] | undefined {
       for (const [offset, call, length] of rowsAt(field(layout.functionBytes + 4 * INLINE.table))) {
         if (call < 0) continue;
         const at = tree + call * layout.callBytes;
-        const name = at + layout.callBytes <= calls.length ? calls.readUInt32LE(at + layout.callName) : NONE;
-        // A later Go may lay out its data differently.
-        if (name > 0 && names[name - 1] !== 0) return undefined;
+        if (at + layout.callBytes > calls.length) return undefined;
+        const name = calls.readUInt32LE(at + layout.callName);
+        // The name is followed by the place of the call in this function.
+        const caller = calls.readUInt32LE(at + layout.callName + 4);
+        if ((name > 0 ? names[name - 1] !== 0 : caller === 0) || caller >= size) return undefined;
         const inlined = found.get(call) ?? {
           name: nameAt(name),
           file: fileOf(valueAt(fileRows, offset)),
@@ -75,22 +90,28 @@ export function goBodies(elf: Elf): Body[] | undefined {
       return [...found.values()];
     };
 
-    return {
+    const body: Body = {
       name: nameAt(field(FUNCTION.name)),
       file: fileOf(valueAt(fileRows, 0)),
       line: layout.hasStartLines ? field(FUNCTION.startLine) : valueAt(lineRows, 0),
       address: text + start,
-      size: functions.readUInt32LE(8 * index + 8) - start,
-      inlined: trees && inlinedIn(trees),
+      size,
     };
+    return { body, inlinedIn };
   });
-}
 
-/** The path of the program's module, or else of its main package. */
-export function goModuleOf(elf: Elf): string | undefined {
-  const info = elf.bytesOf('.go.buildinfo').toString('latin1');
-  const [, path] = /\nmod\t(\S+)/.exec(info) ?? /path\t(\S+)\n/.exec(info) ?? [];
-  return path === 'command-line-arguments' ? undefined : path;
+  for (const word of TREES_WORDS) {
+    if (!module || module.length < 8 * word + 8) continue;
+    const trees = elf.bytesFrom(wordAt(module, 8 * word));
+    const bodies: Body[] = [];
+    for (const { body, inlinedIn } of all) {
+      const inlined = inlinedIn(trees);
+      if (!inlined) break;
+      bodies.push({ ...body, inlined });
+    }
+    if (bodies.length === total) return bodies;
+  }
+  return all.map(({ body }) => body);
 }
 
 /** In a position-independent program, the linker may have merged the table into another section. */

@@ -1,12 +1,16 @@
 import { statSync } from 'node:fs';
 import { posix } from 'node:path';
+import { count } from '../../../../../core/kernel/count.js';
+import { functionsNamed } from '../../../../../core/ports/function-names.js';
 import type { CodeFunction } from '../../sight.js';
-import type { Body, Declared } from './body.js';
-import { dwarfBodies } from './dwarf.js';
+import type { Declared } from './body.js';
+import type { Code } from './code.js';
 import { Elf } from './elf.js';
-import { goBodies, goModuleOf } from './go-table.js';
-import * as own from './own-code.js';
-import { debugFileOf, demangler, symbolBodies, unwoundAddresses } from './symbols.js';
+import { goCode, whyNoGoCode } from './go-code.js';
+import { mentionedSources, nativeCode } from './native-code.js';
+import { isCentral, isGenerated, isOfConsensus, type Origin } from './own-code.js';
+import type { FileRole } from './own-files.js';
+import { debugFileOf } from './symbols.js';
 
 /** Beyond this many in one file, breakpoints slow down each start. */
 const MOST_FUNCTIONS = 20_000;
@@ -14,12 +18,7 @@ const MOST_FUNCTIONS = 20_000;
 /** A function of up to this many bytes, such as a getter, may be inlined so well that nothing in the file tells of it. */
 const TINY = { body: 32, inlined: 16 } as const;
 
-/** Closures and what compilers add. They have no name in the source, so a report does not list them. */
-const UNNAMED_IN_GO = /\.(func|gowrap|deferwrap)\d|-(fm|range\d)|\.init(\.\d+)?$|\.glob\./;
-const UNNAMED = /\{\{?(closure|lambda|shim|vtable)/;
-
-/** What compilers append to the name of a copy or a part of a function. */
-const VARIANT = /\.(cold|part|isra|constprop|lto_priv|llvm|localalias)\b.*/;
+const MOST_LIBRARIES = 3;
 
 /** An instruction that can have a breakpoint. */
 export interface Site {
@@ -40,19 +39,25 @@ export interface Places {
   readonly sites: readonly Site[];
   /** The indexes of the sites at which each function begins. */
   readonly entries: ReadonlyMap<string, readonly number[]>;
-  /** What is left out, as a sentence. */
-  readonly limit?: string | undefined;
+  /** What is left out, in sentences. */
+  readonly limits: readonly string[];
 }
 
-export const NO_PLACES: Places = { functions: [], sites: [], entries: new Map() };
+export const NO_PLACES: Places = { functions: [], sites: [], entries: new Map(), limits: [] };
 
-/** How the functions of one file are named and chosen. */
-interface Code {
-  readonly bodies: readonly Body[];
-  nameOf(declared: Declared): string;
-  packageOf(declared: Declared): string;
-  isOwn(declared: Declared): boolean;
-  isListed(name: string): boolean;
+/** Which functions of a file get sites. */
+export interface Choice {
+  /** Default: `own`. */
+  readonly role?: FileRole | undefined;
+  /** They take the place of the usual choice: packages, namespaces, source files or libraries. */
+  readonly packages?: readonly string[] | undefined;
+  /** What faults wait for, as users type it. Such a function has sites even in a library that does not count. */
+  readonly awaited?: readonly string[] | undefined;
+}
+
+/** A function under its name in the source, before the choice. */
+interface Candidate extends Declared {
+  readonly origin: Origin;
 }
 
 const known = new Map<string, Places>();
@@ -61,32 +66,77 @@ const known = new Map<string, Places>();
  * Reads a file once in each thread. A malformed file has no places.
  *
  * @param path as the program sees it
- * @param packages take the place of the usual choice: packages, namespaces, source files or libraries
  */
-export function placesOf(path: string, onMachine: (path: string) => string, packages?: readonly string[]): Places {
+export function placesOf(path: string, onMachine: (path: string) => string, choice: Choice = {}): Places {
   const { size, mtimeMs } = statSync(onMachine(path));
-  const key = JSON.stringify([onMachine(path), size, mtimeMs, packages]);
-  const places = known.get(key) ?? readPlaces(path, onMachine, packages);
+  const key = JSON.stringify([onMachine(path), size, mtimeMs, choice]);
+  const places = known.get(key) ?? readPlaces(path, onMachine, choice);
   known.set(key, places);
   return places;
 }
 
-function readPlaces(path: string, onMachine: (path: string) => string, packages?: readonly string[]): Places {
+function readPlaces(path: string, onMachine: (path: string) => string, choice: Choice): Places {
   const elf = Elf.open(onMachine(path));
   if (!elf) return NO_PLACES;
   const binary = posix.basename(path);
+  const { role = 'own', packages, awaited = [] } = choice;
   try {
-    const code = goCode(elf) ?? otherCode(elf, debugFileOf(elf, path, onMachine) ?? elf, binary);
-    const isNamed = (declared: Declared) =>
-      packages?.some((each) => isNamedBy(each, binary) || isNamedBy(each, code.packageOf(declared)));
-    const places = collect(elf, code, (declared) => isNamed(declared) ?? code.isOwn(declared));
-    if (packages || places.functions.length <= MOST_FUNCTIONS) return places;
-    const limit = `${binary} is large, so only functions with names of replication and storage count. The adapter can name \`packages\`.`;
-    return { ...collect(elf, code, (declared) => code.isOwn(declared) && own.seemsCentral(declared)), limit };
+    const counts = role === 'own' || [binary, ...mentionedSources(elf)].some(isOfConsensus);
+    if (!counts && awaited.length === 0) return NO_PLACES;
+    const go = goCode(elf, binary);
+    const code = go ?? nativeCode(elf, debugFileOf(elf, path, onMachine) ?? elf, binary);
+    const all = candidatesIn(code);
+    const { chosen, limits } = packages
+      ? { chosen: all.filter((each) => isInPackages(each, packages, code, binary)), limits: [] }
+      : usualChoice(counts ? all : [], binary);
+    const counted = new Set(chosen.map(({ name }) => name));
+    const others = all
+      .filter(({ name, origin }) => origin !== 'standard' && !counted.has(name))
+      .map(({ name }) => name);
+    const extra = new Set(awaited.flatMap((given) => functionsNamed(given, others)));
+    const unread = go ? undefined : whyNoGoCode(elf, binary);
+    const unseen = unread ? [unread] : code.limitsOf(code.bodies.filter((body) => counted.has(code.nameOf(body))));
+    return { ...collect(elf, code, counted, extra), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return { ...NO_PLACES, limit: `The functions of ${binary} cannot be read.` };
+    return { ...NO_PLACES, limits: [`The functions of ${binary} cannot be read.`] };
   }
+}
+
+function candidatesIn(code: Code): Candidate[] {
+  const byName = new Map<string, Candidate>();
+  const add = (raw: Declared): void => {
+    const [name, { file }] = [code.nameOf(raw), raw];
+    if (!byName.has(name) && !isGenerated(raw)) byName.set(name, { name, file, origin: code.originOf({ name, file }) });
+  };
+  for (const body of code.bodies) add(body);
+  for (const { inlined = [] } of code.bodies) for (const call of inlined) add(call);
+  return [...byName.values()];
+}
+
+/** The program's own code, and its libraries for consensus. */
+function usualChoice(all: readonly Candidate[], binary: string): { chosen: Candidate[]; limits: string[] } {
+  const origins = all.flatMap(({ origin }) => (typeof origin === 'string' ? [] : origin));
+  const sizes = new Map<string, number>();
+  for (const { library } of origins) sizes.set(library, (sizes.get(library) ?? 0) + 1);
+  const parts = new Map(origins.map(({ library, part }) => [part, library]));
+  for (const [part, library] of parts) if (isOfConsensus(part)) sizes.delete(library);
+  const chosen = all.filter(({ origin }) => origin === 'own' || (origin !== 'standard' && !sizes.has(origin.library)));
+  if (chosen.length > MOST_FUNCTIONS) {
+    const limit = `${binary} is large, so only functions and source files with names of replication and storage count. The adapter can name \`packages\`.`;
+    return { chosen: chosen.filter(isCentral), limits: [limit] };
+  }
+  const largest = [...sizes].sort((left, right) => right[1] - left[1]).slice(0, MOST_LIBRARIES);
+  const which = `${sizes.size > MOST_LIBRARIES ? 'such as ' : ''}${largest.map(([name]) => name).join(', ')}`;
+  const limit = `The count leaves out ${count(sizes.size, 'library', 'libraries')} in ${binary} (${which}); the adapter can name \`packages\`.`;
+  return { chosen, limits: sizes.size > 0 ? [limit] : [] };
+}
+
+function isInPackages(each: Candidate, packages: readonly string[], code: Code, binary: string): boolean {
+  const { file = '', origin } = each;
+  const source = origin === 'standard' || file.endsWith('.go') ? '' : posix.basename(file);
+  const holders = [binary, code.packageOf(each), source, typeof origin === 'string' ? '' : origin.library];
+  return packages.some((part) => holders.some((holder) => isNamedBy(part, holder)));
 }
 
 /** Whether `path` has these whole parts: `raft` names `go.etcd.io/raft/v3/tracker`, and `libraft` names `libraft.so.2`. */
@@ -95,54 +145,22 @@ export function isNamedBy(part: string, path: string): boolean {
   return spaced(path).includes(spaced(part));
 }
 
-function goCode(elf: Elf): Code | undefined {
-  const bodies = goBodies(elf);
-  if (!bodies) return undefined;
-  // A build without modules has only the folder of its main package to go by.
-  const mainFile = bodies.find(({ name }) => name === 'main.main')?.file ?? '';
-  const module = goModuleOf(elf) ?? posix.dirname(mainFile).replace(/.*\/src\//, '');
-  return {
-    bodies,
-    nameOf: ({ name }) => name,
-    packageOf: own.goPackageOf,
-    isOwn: (declared) =>
-      !/^(type|go)[:.][.(a-z]\W/.test(declared.name) && own.isOwnGoPackage(own.goPackageOf(declared), module),
-    isListed: (name) => !UNNAMED_IN_GO.test(name),
-  };
-}
-
-function otherCode(elf: Elf, debug: Elf, binary: string): Code {
-  const byAddress = new Map<number, Body>();
-  for (const address of unwoundAddresses(elf))
-    byAddress.set(address, { name: `${binary}+0x${address.toString(16)}`, address, size: 0 });
-  const symbols = [...new Set([elf, debug])].flatMap(symbolBodies);
-  for (const body of symbols) byAddress.set(body.address, body);
-  // DWARF also describes functions that the linker has dropped, and several that it has folded into one.
-  const described = dwarfBodies(debug).filter(({ address, name }) => name !== '' && byAddress.has(address));
-  for (const { address } of described) byAddress.delete(address);
-  const rest = [...byAddress.values()].filter(({ name }) => !name.includes('.cold'));
-  const bodies = [...described, ...rest];
-  const plain = demangler(bodies.flatMap(({ name, inlined = [] }) => [name, ...inlined.map((each) => each.name)]));
-  return {
-    bodies,
-    nameOf: ({ name }) => plain(name).replace(VARIANT, ''),
-    packageOf: (declared) => own.packageOf(declared, binary),
-    isOwn: own.isOwnFunction,
-    isListed: (name) => !UNNAMED.test(name) && !name.startsWith(`${binary}+0x`),
-  };
-}
-
-function collect(elf: Elf, code: Code, isWanted: (declared: Declared) => boolean): Places {
+/** @param extra the functions that get sites, but do not count */
+function collect(
+  elf: Elf,
+  code: Code,
+  counted: ReadonlySet<string>,
+  extra: ReadonlySet<string>,
+): Omit<Places, 'limits'> {
   const functions = new Map<string, CodeFunction>();
   const sites = new Map<number, Site>();
-  const wanted = new Map<string, boolean>();
   const add = (raw: Declared): string | undefined => {
-    const declared = { name: code.nameOf(raw), file: raw.file, line: raw.line };
-    const { name } = declared;
-    if (!wanted.has(name) && !own.isGenerated(raw)) wanted.set(name, isWanted(declared));
-    if (!wanted.get(name) || own.isGenerated(raw)) return undefined;
+    const name = code.nameOf(raw);
+    if (!(counted.has(name) || extra.has(name)) || isGenerated(raw)) return undefined;
+    const declared = { name, file: raw.file, line: raw.line };
     const traits = () => ({ package: code.packageOf(declared), isListed: code.isListed(name), mayHide: false });
-    if (!functions.has(name)) functions.set(name, { ...declared, ...traits() });
+    if (!functions.has(name))
+      functions.set(name, { ...declared, ...traits(), ...(extra.has(name) && { isExtra: true }) });
     return name;
   };
   const mark = (address: number, role: Exclude<keyof Site, 'offset'>, name: string): void => {

@@ -4,22 +4,38 @@ import type { Body } from './body.js';
 import { Elf, holds, textAt, wordAt } from './elf.js';
 
 const SYMBOL_TABLES: readonly number[] = [2, 11];
-const SYMBOL = { bytes: 24, function: 2 } as const;
+const SYMBOL = { bytes: 24, function: 2, file: 4, local: 0, weak: 2 } as const;
 
 /** The version and the encodings with which linkers write `.eh_frame_hdr`. */
 const UNWIND_HEAD = 0x3b031b01;
 
+export interface SymbolBody extends Body {
+  /** The source or object that it comes from. Only a local symbol tells. */
+  readonly unit?: { readonly name: string } | undefined;
+  readonly isWeak: boolean;
+}
+
 /** The functions in the file's tables of symbols, with mangled names. */
-export function symbolBodies(elf: Elf): Body[] {
+export function symbolBodies(elf: Elf): SymbolBody[] {
   const tables = elf.sections.filter(({ type }) => SYMBOL_TABLES.includes(type));
   return tables.flatMap((table) => {
     const [symbols, names] = [elf.bytesOf(table), elf.bytesOf(elf.sections[table.link])];
-    const bodies: Body[] = [];
+    const bodies: SymbolBody[] = [];
+    let unit: SymbolBody['unit'];
     for (let at = 0; at < symbols.length; at += SYMBOL.bytes) {
       const isDefined = symbols.readUInt16LE(at + 6) !== 0;
-      if (!isDefined || (symbols.readUInt8(at + 4) & 0xf) !== SYMBOL.function) continue;
+      const [type, binding] = [symbols.readUInt8(at + 4) & 0xf, symbols.readUInt8(at + 4) >> 4];
+      if (!isDefined || (type !== SYMBOL.function && type !== SYMBOL.file)) continue;
       const name = textAt(names, symbols.readUInt32LE(at));
-      bodies.push({ name, address: wordAt(symbols, at + 8), size: wordAt(symbols, at + 16) });
+      if (type === SYMBOL.file) unit = name === '' ? undefined : { name };
+      else
+        bodies.push({
+          name,
+          address: wordAt(symbols, at + 8),
+          size: wordAt(symbols, at + 16),
+          unit: binding === SYMBOL.local ? unit : undefined,
+          isWeak: binding === SYMBOL.weak,
+        });
     }
     return bodies;
   });
@@ -56,10 +72,11 @@ export function debugFileOf(elf: Elf, path: string, onMachine: (path: string) =>
 }
 
 /** Maps names of C++ and Rust to those in the source. `c++filt` comes with the compiler that builds the supervisor. */
-export function demangler(names: Iterable<string>): (name: string) => string {
+export function demangler(names: Iterable<string>, withParameters = false): (name: string) => string {
   const mangled = [...new Set(names)].filter((name) => /^_[ZR]/.test(name));
   const options = { input: mangled.join('\n'), reject: false, maxBuffer: 2 ** 30 };
-  const lines = mangled.length > 0 ? (execaSync('c++filt', ['--no-params'], options).stdout ?? '').split('\n') : [];
+  const flags = withParameters ? [] : ['--no-params'];
+  const lines = mangled.length > 0 ? (execaSync('c++filt', flags, options).stdout ?? '').split('\n') : [];
   const plain = new Map(mangled.map((name, at) => [name, lines[at]?.replace(/::h[\da-f]{16}$|\[[\da-f]{8,}\]/g, '')]));
   return (name) => plain.get(name) || name;
 }

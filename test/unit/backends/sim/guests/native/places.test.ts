@@ -6,6 +6,7 @@ import { loadGuest } from '../../../../../../src/backends/sim/guests/load.js';
 import { Elf } from '../../../../../../src/backends/sim/guests/native/places/elf.js';
 import { goBodies } from '../../../../../../src/backends/sim/guests/native/places/go-table.js';
 import { placesOf } from '../../../../../../src/backends/sim/guests/native/places/places.js';
+import { functionsNamed } from '../../../../../../src/core/ports/function-names.js';
 import { NATIVE_GUESTS } from '../../../../../support/linux-guests.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../../../support/native.js';
 import { nightly, sized } from '../../../../../support/nightly.js';
@@ -14,6 +15,7 @@ import { ScriptedGuests } from '../../../../../support/scripted-guests.js';
 const folder = buildFolder();
 const placesIn = (file: string) => placesOf(file, (path) => path);
 const byName = (file: string) => new Map(placesIn(file).functions.map((each) => [each.name, each]));
+const saidOf = (file: string) => placesIn(file).limits.join(' ');
 
 describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   const source = resolve(NATIVE_GUESTS, 'races/races.c');
@@ -41,11 +43,103 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
     await execa('objcopy', ['--strip-all', `--add-gnu-debuglink=${linked}.debug`, full, linked]);
     expect(placesIn(bare).sites.length).toBeGreaterThan(4);
     expect(placesIn(bare).functions.filter(({ isListed }) => isListed)).toEqual([]);
+    expect(saidOf(bare)).toMatch(/It is stripped, so no functions have names/);
+    expect(saidOf(linked)).toBe('');
     expect(placesIn(linked).functions).toEqual(placesIn(full).functions);
   });
 
   it('without DWARF, any of them may be inlined unseen', async () => {
     expect(byName(await compiled('symbols')).get('put')).toMatchObject({ mayHide: true, file: undefined });
+  });
+
+  it('debug information that Assay cannot use is named, with the reason', async () => {
+    expect(saidOf(await compiled('split', '-g', '-gsplit-dwarf'))).toMatch(/of split is split, so inlined functions/);
+  });
+
+  it('two static functions of one name are two functions', async () => {
+    const [other, file] = [join(folder, 'other.c'), join(folder, 'twins')];
+    writeFileSync(other, 'int puts(const char *); static void slot_of(void) { puts(""); } void f(void) { slot_of(); }');
+    await compiled('twins', '-g', other);
+    expect(functionsNamed('slot_of', [...byName(file).keys()]).sort()).toEqual([
+      'slot_of(other.c:1)',
+      expect.stringMatching(/^slot_of\(races\.c:\d+\)$/),
+    ]);
+  });
+
+  it.skipIf(lacksTool('c++'))('a release of C++ is said to hide its inlined functions', async () => {
+    const file = join(folder, 'cas');
+    await execa('c++', ['-std=c++17', '-O2', '-pthread', '-o', file, resolve(NATIVE_GUESTS, 'races/cas.cc')]);
+    expect(saidOf(file)).toMatch(/^cas has no debug information, so inlined functions are unseen.* with `-g`/);
+  });
+
+  it.skipIf(lacksTool('c++')).each(sized([['-g', '-static']], [['-g', '-static'], ['-g'], ['-static-libstdc++']]))(
+    'each overload and instance in C++ is a function of its own: %s',
+    async (...flags) => {
+      const file = join(folder, `names${flags.join('')}`);
+      await execa('c++', ['-O1', ...flags, '-o', file, resolve(NATIVE_GUESTS, 'names/names.cc')]);
+      const names = [...byName(file).keys()];
+      const found = (given: string) => functionsNamed(given, names).sort();
+      expect(found('put')).toEqual([
+        'kv::Store::put(int)',
+        'kv::Store::put(std::string const&, int)',
+        'kv::Store::put(std::vector<int, std::allocator<int> > const&)',
+      ]);
+      expect(found('get')).toEqual(['kv::Store::get()', 'kv::Store::get() const']);
+      expect(found('flush')).toEqual(['flush(char const*)', 'flush(int)']);
+      expect(found('Store::Store')).toEqual(['kv::Store::Store']);
+      expect(found('twice')).toEqual(['kv::twice<int>', 'kv::twice<long>']);
+      expect(found('Table<string, int>::insert')).toHaveLength(1);
+      if (flags.includes('-g')) expect(found('Reader::run')).toEqual(['(anonymous namespace)::Reader::run']);
+      expect(names.filter((name) => !/^(kv::|main$|flush|\(anonymous namespace\)::(Read|Writ)er)/.test(name))).toEqual(
+        [],
+      );
+    },
+  );
+
+  it.skipIf(lacksTool('rustc')).each(sized([['-Csymbol-mangling-version=v0']], [['-Csymbol-mangling-version=v0'], []]))(
+    "a method in Rust has the name of its type, and the standard library's debug information is not the program's: %s",
+    async (...flags) => {
+      const file = join(folder, `methods${flags.length}`);
+      await execa('rustc', ['-O', ...flags, '-o', file, resolve(NATIVE_GUESTS, 'names/names.rs')]);
+      const names = [...byName(file).keys()];
+      const given = ['Disk::put', 'Memory::clear', 'Disk::sync', 'Engine::sync', 'Log::append', 'main'];
+      const found = given.map((each) => functionsNamed(each, names));
+      expect(found.slice(0, 4).map(({ length }) => length)).toEqual([1, 1, 1, 2]);
+      expect(new Set(found.flat())).toEqual(new Set(names));
+      expect(saidOf(file)).toMatch(/^methods\d has no debug information, .* `debug = true`/);
+    },
+  );
+
+  it.skipIf(lacksTool('go'))("Go's tables are read wherever they prove to be, and any doubt is said", async () => {
+    const file = join(folder, 'tables');
+    await execa('go', ['build', '-buildvcs=false', '-ldflags=-s -w', '-o', file], {
+      cwd: resolve(NATIVE_GUESTS, 'functions'),
+    });
+    const [elf, original] = [Elf.open(file) as Elf, readFileSync(file)];
+    const table = Buffer.from(BigUint64Array.of(BigInt(elf.section('.gopclntab')?.address ?? 0)).buffer);
+    const module = original.indexOf(table, (elf.section('.go.module') ?? elf.section('.noptrdata'))?.offset);
+    const word = (number: number): number => module + 8 * number;
+    const changed = (name: string, change: (bytes: Buffer) => unknown): string => {
+      const bytes = Buffer.from(original);
+      change(bytes);
+      writeFileSync(join(folder, name), bytes);
+      return join(folder, name);
+    };
+    const inlinedIn = (path: string) => goBodies(Elf.open(path) as Elf)?.flatMap(({ inlined = [] }) => inlined);
+    expect(inlinedIn(file)?.length).toBeGreaterThan(1000);
+
+    // Go 1.27 has three more words before `gofunc`.
+    const moved = changed('moved', (bytes) => bytes.copyWithin(word(38), word(35), word(45)));
+    expect(inlinedIn(moved)).toEqual(inlinedIn(file));
+    const lost = changed('lost', (bytes) => bytes.fill(table, word(37), word(49)));
+    expect(inlinedIn(lost)).toEqual([]);
+    expect(saidOf(lost)).toMatch(/cannot read where lost has inlined functions.*-gcflags=all=-l/);
+    const shifted = changed('shifted', (bytes) => bytes.copyWithin(word(21), word(20), word(45)));
+    expect(saidOf(shifted)).toMatch(/cannot read Go's table of functions in shifted/);
+    const later = changed('later', (bytes) =>
+      bytes.write('go1.99', bytes.indexOf('go1.', elf.section('.go.buildinfo')?.offset)),
+    );
+    expect(saidOf(later)).toMatch(/^Assay knows Go 1\.18 to 1\.\d+, but later was built with go1\.99/);
   });
 
   it('a damaged file has none, and throws nothing', async () => {

@@ -1,0 +1,14 @@
+import type { Body, Declared } from './body.js';
+import type { Origin } from './own-code.js';
+
+/** The functions of one file, as its language names and groups them. */
+export interface Code {
+  readonly bodies: readonly Body[];
+  nameOf(declared: Declared): string;
+  /** This and the next take a function under the name that `nameOf` gives it. */
+  packageOf(declared: Declared): string;
+  originOf(declared: Declared): Origin;
+  isListed(name: string): boolean;
+  /** What the file does not tell of these bodies, in sentences. */
+  limitsOf(counted: readonly Body[]): string[];
+}
