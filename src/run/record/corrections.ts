@@ -107,6 +107,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'which functions a fault can wait for',
     affects: ({ options }) => options.nemeses.some(({ options: own }) => own.at !== undefined),
   },
+  {
+    revision: 6,
+    what: 'how long an empty etcd waits before it joins',
+    affects: ({ facts, counts }) => facts.systemCalls !== undefined && 'remove-member' in counts.faults,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

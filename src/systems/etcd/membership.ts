@@ -23,7 +23,7 @@ export function clusterText(state: 'new' | 'existing', peerUrls: readonly string
 export async function changeMembers(
   requests: Requests,
   leader: NodeId,
-  { change, node }: MembershipChange,
+  { change, node, wiped }: MembershipChange,
 ): Promise<MembershipReply> {
   const members = await listMembers(requests, leader);
   if (members.length === 0) return { confirmed: false, detail: `${leader} does not list the members` };
@@ -36,8 +36,13 @@ export async function changeMembers(
         : await ask('remove', { ID: member.ID });
     case 'add': {
       const files = { [CLUSTER_FILE]: clusterText('existing', urlsWith(members, node)) };
-      if (member !== undefined) return { confirmed: true, detail: `${node} is a member`, files };
-      return { ...(await ask('add', { peerURLs: [peerUrl(node)], isLearner: true })), files };
+      const added =
+        member === undefined
+          ? await ask('add', { peerURLs: [peerUrl(node)], isLearner: true })
+          : { confirmed: true, detail: `${node} is a member` };
+      const unaware = added.confirmed && wiped ? await unawareOf(requests, leader, node) : undefined;
+      if (unaware === undefined) return { ...added, files };
+      return { confirmed: false, detail: `${added.detail}, but ${unaware} does not list it yet` };
     }
     case 'promote':
       if (member === undefined) return { confirmed: false, detail: `${node} is no member` };
@@ -45,6 +50,23 @@ export async function changeMembers(
         ? await ask('promote', { ID: member.ID })
         : { confirmed: true, detail: `${node} has a vote` };
   }
+}
+
+/**
+ * A voter that does not list the added node under its new id. An empty server takes its id from the first member that
+ * answers. If that one lags, the server exits, or runs under the id that was removed (etcd-io/etcd 9613). So it must
+ * not start yet.
+ */
+async function unawareOf(requests: Requests, leader: NodeId, node: NodeId): Promise<NodeId | undefined> {
+  const idIn = (members: readonly EtcdMember[]) => members.find(({ peerURLs }) => peerURLs.includes(peerUrl(node)))?.ID;
+  const members = await listMembers(requests, leader);
+  const id = idIn(members);
+  if (id === undefined) return leader;
+  // A learner refuses to list the members.
+  const voters = members.filter(({ ID, isLearner }) => ID !== id && !isLearner);
+  for (const voter of voters.flatMap(({ peerURLs }) => peerURLs.map((url) => new URL(url).hostname)))
+    if (idIn(await listMembers(requests, voter)) !== id) return voter;
+  return undefined;
 }
 
 function urlsWith(members: readonly EtcdMember[], node: NodeId): string[] {

@@ -49,6 +49,22 @@ describe("changes of etcd's members", () => {
     expect(asked).toEqual([]);
   });
 
+  it('keep an empty server waiting while a voter still lists it under its old id, or is silent', async () => {
+    const [current, old] = [clusterOf('n1', 'n2', 'n3'), clusterOf('n1', 'n2', 'n3')];
+    const silent: Requests = { request: async () => ({ kind: 'lost', error: 'timed out' }) };
+    const add = (n1: Requests) => {
+      const requests: Requests = { request: (node, ask) => (node === 'n1' ? n1 : current.requests).request(node, ask) };
+      return changeMembers(requests, 'n2', { change: 'add', node: 'n3', wiped: true });
+    };
+    await changeMembers(current.requests, 'n2', { change: 'remove', node: 'n3' });
+    expect(await add(old.requests)).toEqual({ confirmed: false, detail: 'n2 did add n3, but n1 does not list it yet' });
+    expect(await add(silent)).toMatchObject({ confirmed: false });
+    expect(await add(current.requests)).toMatchObject({
+      confirmed: true,
+      files: { [CLUSTER_FILE]: expect.any(String) },
+    });
+  });
+
   it('are not confirmed if etcd refuses them', async () => {
     const requests: Requests = {
       async request(node, request) {
