@@ -1,4 +1,5 @@
 import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
+import type { MemberChanges } from '../core/contracts/member-changes.js';
 import { LEADER_WORDS, type NodeWords } from '../core/contracts/node-words.js';
 import type { System } from '../core/contracts/system.js';
 import type { FaultEvent, NodeStatus, RunEvent, StatusEvent } from '../core/history/events.js';
@@ -117,8 +118,9 @@ interface Reports {
 export function reportedStatus(
   words: NodeWords = LEADER_WORDS,
   reportedTerm: System['reportedTerm'] = 'current',
+  memberChanges: () => MemberChanges | undefined = () => undefined,
 ): Checker & { reportsCounter(): boolean } {
-  return new StatusChecker(words, reportedTerm === 'current');
+  return new StatusChecker(words, reportedTerm === 'current', memberChanges);
 }
 
 /** Says what is not checked of a system whose adapter has no `status`. */
@@ -143,6 +145,8 @@ class StatusChecker implements Checker {
   private readonly leaders = new Map<number, Map<NodeId, Micros>>();
   private readonly terms = new Set<number>();
   private readonly falls: Fall[] = [];
+  /** When each recorded removal began. */
+  private readonly removalsUs = new Set<Micros>();
   private readonly slowWrites = new SlowWrites();
   private readonly counter = new RestartingCounter();
   /** Number of elections seen. It substitutes for the term in a system that reports none. */
@@ -163,6 +167,7 @@ class StatusChecker implements Checker {
   constructor(
     private readonly words: NodeWords,
     private readonly checksTerms: boolean,
+    private readonly memberChanges: () => MemberChanges | undefined,
   ) {}
 
   observe(event: RunEvent): void {
@@ -180,7 +185,7 @@ class StatusChecker implements Checker {
   private allFalls(): Fall[] {
     const latest = [...this.nodes.values()].flatMap(({ doubtful }) => [...doubtful.values()]);
     return [...this.falls, ...latest]
-      .filter((fall) => !this.traitors.has(fall.node) && !this.wasStillWriting(fall))
+      .filter((fall) => !this.traitors.has(fall.node) && !this.wasStillWriting(fall) && !this.wasBeingWiped(fall))
       .filter(({ kind, isBlank }) => !(kind === 'term-fell' && isBlank && this.blanks.has('term')))
       .sort((left, right) => left.timeUs - right.timeUs);
   }
@@ -274,8 +279,11 @@ class StatusChecker implements Checker {
     this.slowWrites.observe(event);
     if (fault.kind === 'byzantine') for (const node of fault.nodes) this.traitors.add(node);
     if (fault.kind === 'remove-member') this.observeRemoval(fault.nodes, id, phase);
-    if (fault.kind === 'remove-member' && fault.staysAt === 'learner' && phase === 'inject')
-      this.forgetFalls(fault.nodes, event.beganUs ?? 0);
+    if (fault.kind === 'remove-member' && phase === 'inject') {
+      const { beganUs = fault.staysAt === 'learner' ? 0 : event.timeUs } = event;
+      this.removalsUs.add(beganUs);
+      this.forgetFalls(fault.nodes, beganUs);
+    }
     if (fault.kind === 'upgrade') for (const node of fault.nodes) this.explainFalls(this.reportsOf(node));
     if (!RESTARTS[fault.kind] || !('nodes' in fault)) return;
     for (const node of fault.nodes) {
@@ -300,8 +308,8 @@ class StatusChecker implements Checker {
   }
 
   /**
-   * Forgets the falls of these nodes since `sinceUs`. A node that is re-added as a learner returns empty, and may
-   * report that before the fault's event is recorded.
+   * Forgets the falls of these nodes since `sinceUs`. A removed node may drop its state, or return empty as a learner,
+   * and report that before the fault's event is recorded.
    */
   private forgetFalls(nodes: readonly NodeId[], sinceUs: Micros): void {
     const isExplained = ({ node, timeUs }: Fall) => nodes.includes(node) && timeUs >= sinceUs;
@@ -490,6 +498,12 @@ class StatusChecker implements Checker {
   private wasStillWriting({ node, reported, restarted }: Fall): boolean {
     if (!restarted || !reported) return false;
     return this.slowWrites.longestFreeUs(node, reported.fromUs, reported.toUs) < DURABLE_AFTER_US;
+  }
+
+  /** Whether the run ended during a removal that wipes the node, so that the removal has no event. */
+  private wasBeingWiped({ node, timeUs }: Fall): boolean {
+    const { wipes = [] } = this.memberChanges() ?? {};
+    return wipes.some((wipe) => wipe.node === node && wipe.timeUs <= timeUs && !this.removalsUs.has(wipe.timeUs));
   }
 
   private twoLeaders(term: number, leaders: ReadonlyMap<NodeId, Micros>): Anomaly {

@@ -1,4 +1,5 @@
 import type { CheckResult, Verdict } from '../core/contracts/checker.js';
+import type { MemberChanges } from '../core/contracts/member-changes.js';
 import type { DataFile, LogStep, LogSteps } from '../core/contracts/server-logs.js';
 import { type ServerLog, savedDataFile } from '../core/contracts/server-logs.js';
 import type { System } from '../core/contracts/system.js';
@@ -7,6 +8,7 @@ import { count } from '../core/kernel/count.js';
 import { AssayError, messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { excusedInWords, NEVER_APPLIED } from './raft/partial/findings.js';
+import { allowancesInWords } from './raft/partial/unrecorded-changes.js';
 import { raftTraceSpecification } from './raft/trace-specification.js';
 
 /** The name of the check in a run's record. */
@@ -21,6 +23,8 @@ interface LogCheck {
   readonly nodes: readonly NodeId[];
   readonly logs: ReadonlyMap<NodeId, ServerLog>;
   readonly files?: ReadonlyMap<NodeId, readonly DataFile[]>;
+  /** Undefined if Assay did not change the members. */
+  readonly memberChanges?: MemberChanges | undefined;
 }
 
 /**
@@ -31,8 +35,11 @@ interface LogCheck {
  * @throws AssayError `plugin` if the adapter throws or returns malformed steps
  */
 export function checkServerLogs(check: LogCheck): CheckResult | undefined {
-  const { system, systemOptions, nodes, logs, files = new Map() } = check;
+  const { system, systemOptions, nodes, logs, memberChanges } = check;
   if (!system.logSteps || logs.size === 0) return undefined;
+  // The files of a wiped node do not belong to its whole log.
+  const files = new Map(check.files);
+  for (const { node } of memberChanges?.wipes ?? []) files.delete(node);
   const texts = new Map([...logs].map(([node, { lines }]) => [node, lines.map(({ text }) => text)]));
   let groups: { readonly read: LogSteps; readonly steps: readonly LogStep[] }[];
   try {
@@ -53,7 +60,7 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
         .map((node): PartialTraceEvent => ({ name: 'State', node, file: logFile(node), line: 0 })),
       ...steps.map((step) => eventOf(step, logs.get(step.node), system.name)),
     ];
-    return inGroup(judge(events, read, members), read.group);
+    return inGroup(judge(events, read, members, memberChanges), read.group);
   });
   const someGroupIs = (verdict: Verdict) => results.some((result) => result.verdict === verdict);
   const verdict = (['invalid', 'valid'] as const).find(someGroupIs) ?? 'unknown';
@@ -80,7 +87,7 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   const clusters = groups.length > 1 ? [count(groups.length, 'Raft group')] : [];
   const checked = [...clusters, count(steps, 'step'), count(rules, 'rule')].join(', ');
   const agree = `The servers' logs agree with Raft's specification (${checked}).`;
-  const summary = `${[agree, ...excusedInWords(excused)].join(' ')}${limits}${missing}`;
+  const summary = `${[agree, ...excusedInWords(excused), ...allowancesInWords(facts)].join(' ')}${limits}${missing}`;
   return { ...common, verdict, summary, ...(excused.length > 0 && { caveat: 'warning' }), facts };
 }
 
@@ -119,11 +126,16 @@ function sumOf(results: readonly CheckResult[]): Record<string, number | string>
   return facts;
 }
 
-function judge(events: readonly PartialTraceEvent[], { recorded }: LogSteps, nodes: readonly NodeId[]): CheckResult {
+function judge(
+  events: readonly PartialTraceEvent[],
+  { recorded }: LogSteps,
+  nodes: readonly NodeId[],
+  memberChanges: MemberChanges | undefined,
+): CheckResult {
   const survey = raftTraceSpecification.survey();
   for (const event of events) survey.note(event);
   const header = { kind: 'header', format: TRACE_FORMAT, nodes, recorded } as const;
-  survey.finish({ header, hidesMessages: true, doubtful: [], inRunTime: true });
+  survey.finish({ header, hidesMessages: true, doubtful: [], inRunTime: true, memberChanges });
   const checker = survey.partialChecker(nodes);
   for (const event of events) checker.observe(event);
   return checker.conclude(0);

@@ -6,6 +6,7 @@ import { RunCounts } from '../checkers/evidence/run-counts.js';
 import { LIVELOCK, STANDSTILL_CHECKS } from '../checkers/liveness/checks.js';
 import { checkServerLogs } from '../conformance/server-logs.js';
 import type { CheckResult } from '../core/contracts/checker.js';
+import type { MemberChanges } from '../core/contracts/member-changes.js';
 import { patchedMutant } from '../core/contracts/mutant.js';
 import { areGuests, nodeTraitsOf } from '../core/contracts/node-traits.js';
 import { wordsOf } from '../core/contracts/node-words.js';
@@ -131,6 +132,7 @@ class Run {
       plan,
       this.random.fork('workload'),
       () => this.phases?.droppedOperations ?? 0,
+      () => this.memberChanges,
     );
     this.workload = workload;
     this.ownSteps = system.ownSteps?.(plan.systemOptions);
@@ -408,6 +410,10 @@ class Run {
     };
   }
 
+  private get memberChanges(): MemberChanges | undefined {
+    return this.phases?.members.changes;
+  }
+
   private async check(): Promise<CheckResult[]> {
     const checks: CheckResult[] = [];
     for (const checker of this.checkers) {
@@ -419,8 +425,8 @@ class Run {
     }
     await this.keepingError(() => {
       const { system, systemOptions, options } = this.plan;
-      const { logs, files } = this;
-      const check = checkServerLogs({ system, systemOptions, nodes: runNodes(options), logs, files });
+      const { logs, files, memberChanges } = this;
+      const check = checkServerLogs({ system, systemOptions, nodes: runNodes(options), logs, files, memberChanges });
       if (check) checks.push(check);
     });
     await this.keepingError(() => {
@@ -522,6 +528,7 @@ class Run {
       ...(words && { words }),
       ...(this.ownSteps && { ownSpecification: this.ownSteps.specification }),
       ...(mutant && { mutant }),
+      ...(this.memberChanges && { memberChanges: this.memberChanges }),
       ...(hasSteadyClocks(this.plan) && { steadyClocks: true }),
       ...(this.plan.traits.virtualTime && { virtualTime: true, revision: REVISION }),
       ...(nodeTraitsOf(system).program && { workingFolder: process.cwd() }),

@@ -13,6 +13,7 @@ import { sleep } from '../core/ports/clock.js';
 import { nodesOf, TAKES_AWAY } from '../core/ports/faults.js';
 import { processesOf } from '../results/store/run-record.js';
 import { Aim } from './faults/aim.js';
+import { ChangedMembers } from './faults/changed-members.js';
 import { CrashRestarts } from './faults/crash-restarts.js';
 import type { Cues } from './faults/cues.js';
 import { type EpisodeLimits, episodeLimit } from './faults/episode-limit.js';
@@ -93,6 +94,7 @@ export class RunPhases {
   private readonly nemeses: NemesisRounds;
   private readonly majorityFirst: MajorityFirst | undefined;
   readonly sequences: FaultSequences;
+  readonly members: ChangedMembers;
   /** Undefined before the load, and in a run without episodes. */
   episodes: Episodes | undefined;
   /** Undefined before the load, and unless the run restarts crashed nodes. */
@@ -152,8 +154,10 @@ export class RunPhases {
       // The run waits for these reports.
       if (event.phase === 'heal' && liveness.healedMajority) for (const node of nodes) this.poller.hurry(node, 2);
     };
+    this.members = new ChangedMembers(nodes.length, plan.system);
     this.injector = new FaultInjector({
       ...{ clock, faults, record },
+      members: this.members,
       onJoining: (node) => cues.joining(node),
       ...(plan.options.nodeClients && { pauses }),
     });

@@ -24,10 +24,10 @@ class RaftTraceSurvey implements PartialTraceSurvey {
     this.observations.note(event);
   }
 
-  finish({ header, hidesMessages, doubtful, inRunTime = false }: TraceFileFacts): void {
+  finish({ header, hidesMessages, doubtful, inRunTime = false, memberChanges }: TraceFileFacts): void {
     this.observations.otherMessages = hidesMessages;
     this.observations.inRunTime = inRunTime;
-    this.observations.finish(header);
+    this.observations.finish(header, memberChanges);
     for (const node of doubtful) this.observations.distrust(node);
   }
 

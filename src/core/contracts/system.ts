@@ -9,6 +9,7 @@ import type { AddressOf, Requests } from '../ports/requests.js';
 import type { Checker } from './checker.js';
 import type { Consistency } from './consistency.js';
 import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
+import type { MemberChanges } from './member-changes.js';
 import type { OptionsSchema } from './options.js';
 import type { OwnSteps } from './own-steps.js';
 import type { ProgramNode } from './program.js';
@@ -282,6 +283,8 @@ export interface TraceContext<Options> {
   readonly steadyClocks?: boolean;
   /** Whether the times of events are virtual and `afterFault` gets every fault, so that timers can be judged. Default: false. */
   readonly virtualTime?: boolean;
+  /** What Assay has done to the cluster's members so far. Undefined while it has changed nothing. */
+  readonly memberChanges?: () => MemberChanges | undefined;
 }
 
 /** How to start the nodes, how clients talk to them, and how to observe them. */

@@ -2,6 +2,7 @@ import type { PartialTraceEvent, TraceHeader } from '../history/raft/schema.js';
 import type { TraceEvent } from '../history/trace.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Checker, CheckResult } from './checker.js';
+import type { MemberChanges } from './member-changes.js';
 
 /**
  * Checks traces that other implementations recorded: `assay spec trace FILES --spec NAME`. The files are read twice:
@@ -59,6 +60,8 @@ export interface TraceFileFacts {
   readonly doubtful: Iterable<NodeId>;
   /** Whether all times come from the run's one clock. If not, each node used its own. Default: false. */
   readonly inRunTime?: boolean;
+  /** Only for the trace of a run in which Assay changed the members. */
+  readonly memberChanges?: MemberChanges | undefined;
 }
 
 export interface PartialTraceChecker {

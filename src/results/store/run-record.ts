@@ -213,6 +213,14 @@ export const runRecordSchema = z.object({
   ownSpecification: z.string().optional(),
   /** The known bug with which the nodes started (`--mutant`), if it is a patch. */
   mutant: z.object({ name: z.string(), summary: z.string(), origin: z.string(), patch: z.string() }).optional(),
+  /** What Assay may have done to the members. Absent if it changed nothing, and in runs of older releases. */
+  memberChanges: z
+    .object({
+      firstUs: z.number(),
+      fewestVoters: z.number(),
+      wipes: z.array(z.object({ node: z.string(), timeUs: z.number() })).readonly(),
+    })
+    .optional(),
   /** True if the trace checkers could assume that the nodes' clocks show the run's time. */
   steadyClocks: z.boolean().optional(),
   /** Whether the trace checkers could judge timers. Absent in runs that predate those checks. */

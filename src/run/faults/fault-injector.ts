@@ -14,6 +14,7 @@ import {
 } from '../../core/ports/faults.js';
 import type { Entered, Entry } from '../../core/ports/functions.js';
 import { stageOf } from './change-stages.js';
+import type { ChangedMembers } from './changed-members.js';
 
 /** How often healing a held membership change polls whether other faults have released the nodes that it needs. */
 const RETRY_US = 10_000;
@@ -31,6 +32,7 @@ interface InjectorContext {
   readonly clock: Clock;
   readonly faults: Faults;
   readonly record: (event: FaultEvent) => void;
+  readonly members?: ChangedMembers;
   /** Called when a removed node runs again, and begins to join the cluster. */
   readonly onJoining?: (node: NodeId) => void;
   /** Hooks around each `pause` fault. The nodes resume when `beforeResume` has resolved. */
@@ -151,6 +153,7 @@ export class FaultInjector {
     for (const node of takenBy(fault)) this.away.add(node);
     if (fault.kind === 'pause') this.context.pauses?.beforePause(fault.nodes);
     const beganUs = clock.nowUs();
+    this.context.members?.begin(id, fault, beganUs);
     const injection = faults.inject(fault);
     entered?.release();
     const injected = await this.probing(fault, injection);
@@ -200,6 +203,7 @@ export class FaultInjector {
       fault,
       injected.undo((node) => this.beginJoin(node)),
     );
+    if (injected.probe.confirmed && probe.confirmed) this.context.members?.end(id);
     this.hasLostNode ||= !probe.confirmed && takenBy(fault).length > 0;
     const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
     this.calmUs = Math.max(this.calmUs, event.timeUs);

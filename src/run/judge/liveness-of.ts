@@ -1,6 +1,7 @@
 import { Liveness } from '../../checkers/liveness/liveness.js';
 import { reportedStatus, unreportedStatus } from '../../checkers/reported-status.js';
 import type { Checker } from '../../core/contracts/checker.js';
+import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import { type RunPlan, reportsLeader } from '../plan/plan-run.js';
@@ -13,7 +14,11 @@ type Judged = Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' 
  *
  * @param changesMembers whether the run changes the cluster's members
  */
-export function livenessOf(run: Judged, changesMembers: boolean): { liveness: Liveness; checkers: Checker[] } {
+export function livenessOf(
+  run: Judged,
+  changesMembers: boolean,
+  memberChanges?: () => MemberChanges | undefined,
+): { liveness: Liveness; checkers: Checker[] } {
   const { system, systemOptions, options, traits } = run;
   const {
     timeLimitMs,
@@ -22,7 +27,7 @@ export function livenessOf(run: Judged, changesMembers: boolean): { liveness: Li
     schedule,
     judgesChanges = schedule?.shows === undefined,
   } = options;
-  const status = reportedStatus(system.words, system.reportedTerm);
+  const status = reportedStatus(system.words, system.reportedTerm, memberChanges);
   const ofStatus = system.lacksStatus ? unreportedStatus(system.name) : status;
   const liveness = new Liveness({
     ...{ system, systemOptions, timeLimitMs, recoveryMs, operationTimeoutMs },

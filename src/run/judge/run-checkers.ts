@@ -1,6 +1,7 @@
 import { crashes } from '../../checkers/crashes.js';
 import { evidence } from '../../checkers/evidence/evidence.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
+import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
@@ -21,6 +22,7 @@ export function createWorkloadAndCheckers(
   plan: RunPlan,
   random: Random,
   dropped: () => number = () => 0,
+  memberChanges: () => MemberChanges | undefined = () => undefined,
 ): {
   workload: WorkloadRun;
   checkers: IsolatedChecker[];
@@ -43,9 +45,10 @@ export function createWorkloadAndCheckers(
       inOrder: plan.traits.orderedTraces,
       steadyClocks: hasSteadyClocks(plan),
       virtualTime: plan.traits.virtualTime,
+      memberChanges,
     }),
   );
-  const { liveness, checkers: ofNodes } = livenessOf(plan, plannedKinds(plan).includes('remove-member'));
+  const { liveness, checkers: ofNodes } = livenessOf(plan, plannedKinds(plan).includes('remove-member'), memberChanges);
   const checkers = [
     ...ofWorkload,
     ...traceCheckers,

@@ -70,7 +70,12 @@ export async function checkRecordedRun(
   const checks = record.cutOff ? judgedForSafety(judged, checkers, record.cutOff) : ofWhole();
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
   const logs = recordedLogs(folder, record, nodes);
-  const fromLogs = checkServerLogs({ ...run, logs, files: recordedDataFiles(folder, nodes) });
+  // The stored logs go on through the last phase, which removes one member and adds it again.
+  const oneLeft = later.some(({ kind }) => kind === 'change')
+    ? { firstUs: record.durationUs, fewestVoters: nodes.length - 1, wipes: [] }
+    : undefined;
+  const memberChanges = run.memberChanges ?? oneLeft;
+  const fromLogs = checkServerLogs({ ...run, logs, files: recordedDataFiles(folder, nodes), memberChanges });
   if (fromLogs) checks.push(fromLogs);
   notes.push(...notJudgedAgain(record, checks));
   checks.push(...findingsOutsideHistory(run, checks));
@@ -146,7 +151,11 @@ function checkersOfRun(
   // Use only the checkers that the run had. For example, runs of older releases did not record crashes, so their
   // histories cannot show that there were none.
   const wasUsed = ({ name }: Checker) => checks.some(({ checker }) => checker === name);
-  const { liveness, checkers: ofNodes } = livenessOf({ system, systemOptions, workload, options, traits }, true);
+  const { liveness, checkers: ofNodes } = livenessOf(
+    { system, systemOptions, workload, options, traits },
+    true,
+    () => record.memberChanges,
+  );
   // Judge availability only if the run finished: an interrupted run had no recovery phase in which the cluster could
   // have served again.
   const applies = (checker: Checker) => (checker.name === AVAILABILITY ? finished && !error : wasUsed(checker));

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Checker } from '../../core/contracts/checker.js';
+import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import { type NodeId, runNodes } from '../../core/kernel/ids.js';
@@ -20,6 +21,7 @@ export interface StoredRun {
   readonly nodes: readonly NodeId[];
   readonly traits: BackendTraits;
   readonly traceCheckers: readonly Checker[];
+  readonly memberChanges: MemberChanges | undefined;
   /** Whether the trace checkers also need the faults from the history. */
   readonly needsFaults: boolean;
 }
@@ -35,7 +37,26 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   // Claim virtual time only if the history exists. The checkers then judge the nodes' timers, and need the history to
   // know which faults disturbed them.
   const virtualTime = record.virtualTime === true && existsSync(recordedFile(join(folder, HISTORY_FILE)));
+  const memberChanges = record.memberChanges ?? mostChanges(record, nodes);
   const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
-  const traceCheckers = system.traceCheckers(context);
-  return { record, catalogue, system, systemOptions, nodes, traits, traceCheckers, needsFaults: virtualTime };
+  const traceCheckers = system.traceCheckers({ ...context, memberChanges: () => memberChanges });
+  return {
+    record,
+    catalogue,
+    system,
+    systemOptions,
+    nodes,
+    traits,
+    traceCheckers,
+    memberChanges,
+    needsFaults: virtualTime,
+  };
+}
+
+/** All that the removals of a run may have done. Older releases stored only their number. */
+function mostChanges({ counts }: RunRecord, nodes: readonly NodeId[]): MemberChanges | undefined {
+  const removals = counts.faults['remove-member']?.injected;
+  if (removals === undefined) return undefined;
+  const wipes = Array.from({ length: removals }, () => nodes.map((node) => ({ node, timeUs: 0 }))).flat();
+  return { firstUs: 0, fewestVoters: 1, wipes };
 }

@@ -125,27 +125,14 @@ export function readLogLine(line: string, names: ReadonlyMap<string, NodeId>): L
   return undefined;
 }
 
-/**
- * Whether a server rejoined with an empty disk, and so under a new member id. Its log and its votes then belong to two
- * members.
- */
-export function hasNewMembers(logs: ReadonlyMap<NodeId, readonly string[]>): boolean {
-  return [...logs.values()].some((lines) => new Set(lines.flatMap((line) => memberIdIn(line) ?? [])).size > 1);
-}
-
-function memberIdIn(line: string): string | undefined {
-  return /"local-member-id":"([0-9a-f]+)"/.exec(line)?.[1];
-}
-
-/** Maps the member ids in etcd's logs to nodes. */
+/** Maps the member ids in etcd's logs to nodes. A node gets another id each time that it joins with an empty disk. */
 export function memberNames(logs: ReadonlyMap<NodeId, readonly string[]>): Map<string, NodeId> {
   const names = new Map<string, NodeId>();
   for (const [node, lines] of logs) {
     for (const line of lines) {
-      const member = memberIdIn(line);
-      if (member === undefined) continue;
-      names.set(member, node);
-      break;
+      const member = /"local-member-id":"([0-9a-f]+)"/.exec(line)?.[1];
+      // A server that has not learnt its id yet logs 0, which also stands for no vote and no leader.
+      if (member !== undefined && member !== '0') names.set(member, node);
     }
   }
   return names;

@@ -1,5 +1,5 @@
 import type { DataFile, LogStep, LogSteps, NodeId } from 'assay/plugin';
-import { hasNewMembers, type LogEnd, type LogMessage, memberNames, readLogLine } from './log-messages.js';
+import { type LogEnd, type LogMessage, memberNames, readLogLine } from './log-messages.js';
 import { WalSteps } from './wal-steps.js';
 import { readWriteAheadLog } from './write-ahead-log.js';
 
@@ -26,8 +26,6 @@ export function readLogSteps(
   logs: ReadonlyMap<NodeId, readonly string[]>,
   { nodes, files }: { readonly nodes: readonly NodeId[]; readonly files: ReadonlyMap<NodeId, readonly DataFile[]> },
 ): LogSteps {
-  // Record nothing: the specification assumes a fixed set of members, none of which forgets its votes.
-  if (hasNewMembers(logs)) return { recorded: [], steps: [] };
   const names = memberNames(logs);
   const named = new Set(names.values());
   const read = new Map<NodeId, Line[]>();

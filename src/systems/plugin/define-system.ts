@@ -9,12 +9,14 @@ import { AssayError } from '../../core/kernel/errors.js';
 import {
   checkersOf,
   expectationOf,
+  memberKnowledgeOf,
   type NamedSpecification,
   ownStepsOf,
   requireSpecification,
   specificationName,
 } from './named-specification.js';
 import { watchingEnd } from './trace-end.js';
+import { allowingForChanges } from './unknown-changes.js';
 import { ofWrittenSteps } from './written-trace.js';
 
 /** A system as an adapter defines it. */
@@ -69,7 +71,12 @@ function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): 
     const chosen = named(context.options);
     const checkers = checkersOf(chosen, context, flat.name);
     const isWritten = !nodeTraitsOf(flat).hosted;
-    const judges = checkers.map((checker) => {
+    const { memberChanges } = context;
+    const judges = checkers.map((each) => {
+      const checker =
+        flat.changeMembership && memberChanges
+          ? allowingForChanges(each, memberKnowledgeOf(chosen), memberChanges)
+          : each;
       const watched = watchingEnd(checker, { nodes: context.nodes, expectation: expectationOf(chosen), isWritten });
       return isWritten ? ofWrittenSteps(watched, specificationName(chosen)) : watched;
     });

@@ -17,6 +17,7 @@ import { surveyedChecker } from './surveyed-checker.js';
 import { parallelRaftSurvey, pbftSurvey, raftSurvey } from './surveys.js';
 import { TakenSteps } from './taken-steps.js';
 import type { Expectation } from './trace-end.js';
+import type { MemberKnowledge } from './unknown-changes.js';
 
 const flag = z.boolean().optional();
 const time = z.number().positive().optional();
@@ -83,6 +84,11 @@ export function expectationOf(named: NamedSpecification): Expectation {
   return recorded.includes('appends') || recorded.includes('commits') ? 'writes' : 'unknown';
 }
 
+export function memberKnowledgeOf(named: NamedSpecification): MemberKnowledge {
+  if (isFile(named) || isOwn(named)) return 'steps';
+  return ['raft', 'multiraft'].includes(specificationName(named)) ? 'all' : 'nothing';
+}
+
 /** How to describe the steps of a user's own specification. Undefined for a built-in one. */
 export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
   if (isFile(named)) return fileSteps(named);
@@ -140,7 +146,7 @@ function builtInCheckers(named: BuiltIn, context: Context): Checker[] {
     case 'raft': {
       const checkers = (preVote = false) => raftCheckers(context, raftSettings(named, preVote));
       if (named.complete) return checkers();
-      return [surveyedChecker('raft', raftSurvey(context.nodes, named.recorded, checkers))];
+      return [surveyedChecker('raft', raftSurvey(context, named.recorded, checkers))];
     }
     case 'multiraft':
       return multiRaftCheckers(context, raftSettings(named, false));

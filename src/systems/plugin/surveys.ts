@@ -2,6 +2,7 @@ import { pbftTraceSpecification } from '../../conformance/pbft/trace-specificati
 import { raftTraceSpecification } from '../../conformance/raft/trace-specification.js';
 import type { Checker } from '../../core/contracts/checker.js';
 import type { Reached } from '../../core/contracts/coverage.js';
+import type { TraceContext } from '../../core/contracts/system.js';
 import type { TraceSurvey } from '../../core/contracts/trace-specification.js';
 import { Ignored } from '../../core/history/ignored.js';
 import {
@@ -23,7 +24,7 @@ import { RUN_TRACE, type Survey } from './surveyed-checker.js';
  * @param recorded what the nodes record completely; default: every class of events that occurs
  */
 export function raftSurvey(
-  nodes: readonly NodeId[],
+  { nodes, memberChanges }: Pick<TraceContext<unknown>, 'nodes' | 'memberChanges'>,
   recorded: readonly Recorded[] | undefined,
   checkers: (preVote: boolean) => Checker[],
 ): Survey {
@@ -68,7 +69,13 @@ export function raftSurvey(
         steps.has('InstallSnapshot') &&
         steps.has('Receive AppendEntries') &&
         !steps.has('Receive InstallSnapshot');
-      survey.finish({ header, hidesMessages, doubtful: hidesSnapshots ? nodes : doubtful, inRunTime: true });
+      survey.finish({
+        header,
+        hidesMessages,
+        doubtful: hidesSnapshots ? nodes : doubtful,
+        inRunTime: true,
+        memberChanges: memberChanges?.(),
+      });
       if (isOfEtcd) return 'the events of etcd-io/raft lack the terms and digests of entries, Durable and Apply';
       const absent = [...survey.lacking, ...lacking];
       const lacks = [

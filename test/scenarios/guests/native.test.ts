@@ -53,6 +53,22 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     },
   );
 
+  it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`'))(
+    "etcd's logs are judged after three of four members have elected a leader, and the fourth has returned empty",
+    async () => {
+      const nemeses = [{ name: 'membership', options: { change: 'leader', rounds: '1', interval: '1s' } }];
+      const options = { ...etcdRun(1, 6, []), system: 'etcd-members', nodes: 4, rate: 5, nemeses };
+      const { verdict, checks, memberChanges } = await performTrial(options, environment);
+      expect(verdict).toBe('valid');
+      expect(memberChanges).toMatchObject({ fewestVoters: 3, wipes: [expect.anything()] });
+      expect(checks.find(({ checker }) => checker === 'server-logs')?.facts).toMatchObject({
+        'step BecomeLeader': 2,
+        'fewest voters': '3',
+        'starts that may follow a wipe': 1,
+      });
+    },
+  );
+
   it('the stored schedule of a run with stalls repeats the calls of its load', async () => {
     const options = runOptions({
       system: 'maelstrom',

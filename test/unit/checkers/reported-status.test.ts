@@ -37,6 +37,25 @@ describe('reportedStatus', () => {
     ]);
   });
 
+  it('allows for a removal from its request on, also if the run ends before it is confirmed', async () => {
+    const fall = [status(1, 'n1', { commitIndex: 9 }), status(3, 'n1', { commitIndex: 0 })];
+    const removal = (began: number): FaultEvent => ({
+      ...fault(4, 'inject', 'kill'),
+      beganUs: at(began),
+      fault: { kind: 'remove-member', nodes: ['n1'], wipe: true },
+    });
+    expect(violations(...fall, removal(2))).toEqual([]);
+    expect(violations(...fall, removal(3.5))).toEqual(['commit-index-fell']);
+
+    const cutOff = async (node: string) => {
+      const changes = { firstUs: at(2), fewestVoters: 2, wipes: [{ node, timeUs: at(2) }] };
+      const checker = reportedStatus(undefined, 'current', () => changes);
+      for (const event of fall) checker.observe(event);
+      return (await checker.conclude(1000)).verdict;
+    };
+    expect([await cutOff('n1'), await cutOff('n2')]).toEqual(['valid', 'invalid']);
+  });
+
   it('finds a term that falls, with and without a restart', () => {
     const before = [status(1, 'n1', { term: 5 }), status(3, 'n1', { term: 5 })];
     const twice = (term: number) => [status(7, 'n1', { term }), status(7.3, 'n1', { term })];

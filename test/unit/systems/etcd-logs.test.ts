@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { checkServerLogs } from '../../../src/conformance/server-logs.js';
+import type { MemberChanges } from '../../../src/core/contracts/member-changes.js';
 import etcd from '../../../src/systems/etcd.js';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -30,12 +31,22 @@ function edited(node: string, edits: readonly (readonly [from: string, to: strin
   return logs;
 }
 
-function check(logs: ReadonlyMap<string, readonly string[]>, cutOff: readonly string[] = []) {
+function check(
+  logs: ReadonlyMap<string, readonly string[]>,
+  cutOff: readonly string[] = [],
+  memberChanges?: MemberChanges,
+) {
   const timed = [...logs].map(([node, texts]) => {
     const lines = texts.map((text, place) => ({ text, timeUs: 1000 * place }));
     return [node, { lines, isCutOff: cutOff.includes(node) }] as const;
   });
-  const result = checkServerLogs({ system: etcd, systemOptions: {}, nodes: NODES, logs: new Map(timed) });
+  const result = checkServerLogs({
+    system: etcd,
+    systemOptions: {},
+    nodes: NODES,
+    logs: new Map(timed),
+    memberChanges,
+  });
   if (result === undefined) throw new Error('nothing was checked');
   return result;
 }
@@ -54,12 +65,18 @@ describe('the logs of etcd as a trace of Raft', () => {
     expect(facts).toHaveProperty('in part: DurableSurvivesRestart');
   });
 
-  it('accuses no server that returned without its data: as another member, it may vote again', () => {
+  it.each([
+    ['a new id', '1234567890abcdef'],
+    ['its old id', N3],
+  ])('accuses no server that Assay has wiped, and that returned under %s', (_, id) => {
     const logs = recorded();
-    const again = (logs.get('n3') ?? []).map((line) => line.replaceAll(N3, '1234567890abcdef'));
-    logs.set('n3', [...(logs.get('n3') ?? []), ...again]);
-    const { verdict, summary } = check(logs);
-    expect([verdict, summary]).toEqual(['valid', expect.stringContaining('tell too little')]);
+    const lines = logs.get('n3') ?? [];
+    const firstStart = lines.slice(0, lines.findIndex((line) => line.includes('newRaft')) + 1);
+    logs.set('n3', [...lines, ...firstStart.map((line) => line.replaceAll(N3, id))]);
+    expect(check(logs).anomalies.map(({ kind }) => kind)).toEqual(['DurableSurvivesRestart']);
+    const { verdict, summary } = check(logs, [], { firstUs: 0, fewestVoters: 2, wipes: [{ node: 'n3', timeUs: 0 }] });
+    expect(verdict).toBe('valid');
+    expect(summary).toContain('Assay wiped disks, so 1 start could not be compared with the state before.');
   });
 
   it('finds a second vote in a term', () => {

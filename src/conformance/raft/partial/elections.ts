@@ -459,7 +459,9 @@ export function voteArrived(
   voter: NodeId,
   term: number,
 ): void {
-  const { cluster, findings } = context;
+  const { cluster, findings, observations } = context;
+  // After a wipe, the voter is another server with the same name.
+  if (observations.unrecorded.wasWiped(voter)) return;
   const key = `${voter} ${term}`;
   const earlier = cluster.votes.get(key);
   findings.checked(PARTIAL_RULES.voteOnce);

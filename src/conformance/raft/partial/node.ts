@@ -136,6 +136,8 @@ export class PartialNode {
     readonly observed: Observed,
     /** Undefined if the trace records no configurations. */
     private readonly configurations?: RecordedConfigurations,
+    /** Set if any of the voters may have left unseen, but never so many that fewer remained. */
+    private readonly fewestVoters = Number.POSITIVE_INFINITY,
   ) {
     this.voters = nodes && [nodes];
   }
@@ -320,7 +322,9 @@ export class PartialNode {
    */
   isQuorum(state: PossibleState, has: (peer: NodeId) => boolean, elected?: number): boolean {
     const possible = this.possibleVoters(state, elected);
-    return possible?.some((lists) => lists.every((list) => list.filter(has).length >= majority(list.length))) ?? true;
+    const hasMajority = (list: readonly NodeId[]) =>
+      list.filter(has).length >= majority(Math.min(list.length, this.fewestVoters));
+    return possible?.some((lists) => lists.every(hasMajority)) ?? true;
   }
 
   /**

@@ -1,7 +1,9 @@
+import type { MemberChanges } from '../../../core/contracts/member-changes.js';
 import type { PartialMessage, PartialTraceEvent, Recorded, TraceHeader } from '../../../core/history/raft/schema.js';
 import { RecordedConfigurations } from './configurations.js';
 import { Leaderships } from './leaderships.js';
 import { RecordedFields } from './recorded-fields.js';
+import { UnrecordedChanges } from './unrecorded-changes.js';
 
 /**
  * The kinds of events that one node records completely. If an event of such a kind is absent, it did not happen. For
@@ -156,6 +158,7 @@ export class Observations {
   inRunTime = false;
   /** Present if the network recorded the trace, and not the nodes. */
   network: TraceHeader['network'];
+  unrecorded = new UnrecordedChanges();
 
   note(event: PartialTraceEvent): void {
     this.of(event.node).note(event);
@@ -182,7 +185,9 @@ export class Observations {
    * Called after the last event. Decides which kinds of events are recorded completely: from the header, or else from
    * the events that occur.
    */
-  finish(header: TraceHeader | undefined): void {
+  finish(header: TraceHeader | undefined, changes?: MemberChanges): void {
+    const voters = this.tellsVoters || this.configurations.changes;
+    this.unrecorded = new UnrecordedChanges(changes, { voters, wipes: this.tells('joinedIndex') });
     this.nodesOfHeader = header?.nodes;
     this.network = header?.network;
     for (const voter of this.configurations.named()) this.named.add(voter);
@@ -259,6 +264,7 @@ export class Observations {
   /** Whether the trace reveals who the voters are, so that majorities can be counted. */
   get knowsVoters(): boolean {
     if (this.tellsVoters) return true;
+    if (this.unrecorded.fewestVoters !== undefined) return false;
     if (!this.configurations.any) return !this.namesStrangers;
     return this.configurations.areKnown && this.everyNode((node) => node.has('appends'));
   }
@@ -301,6 +307,7 @@ export class Observations {
         ...(lacksStarts ? ['InitState as the first step'] : []),
         ...fields,
         ...this.fields.unsent(),
+        ...this.unrecorded.lacking(),
       ]),
     ];
   }

@@ -44,6 +44,7 @@ import {
 import { PARTIAL_RULES } from './rules.js';
 import { covers, install, mayInstall } from './snapshots.js';
 import { start } from './starts.js';
+import { allowancesInWords } from './unrecorded-changes.js';
 
 type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 
@@ -75,10 +76,12 @@ export class RaftPartial {
     // Use `nodes` as the fixed set of voters, unless the trace records voters or configurations itself, or mentions
     // nodes outside the cluster.
     const more = [...observations.named].some((id) => !nodes.includes(id));
-    const { configurations, tellsVoters } = observations;
+    const { configurations, tellsVoters, unrecorded } = observations;
     const voters = tellsVoters || configurations.any || more ? undefined : nodes;
     const recorded = configurations.any ? configurations : undefined;
-    this.nodes = new Map(nodes.map((id) => [id, new PartialNode(id, voters, observations.of(id), recorded)]));
+    this.nodes = new Map(
+      nodes.map((id) => [id, new PartialNode(id, voters, observations.of(id), recorded, unrecorded.fewestVoters)]),
+    );
     this.context = { observations, cluster: new Cluster(), findings: new Findings(observations) };
     this.network = observations.network && new NetworkTrace(this.context, this.nodes, observations.network.durable);
   }
@@ -260,7 +263,7 @@ export class RaftPartial {
     const missing = observations.missing();
     const facts: Record<string, number | string> = { consumed: events - foreign, foreign };
     for (const [step, times] of this.taken) facts[`step ${step}`] = times;
-    Object.assign(facts, findings.facts());
+    Object.assign(facts, findings.facts(), observations.unrecorded.facts());
     for (const what of missing) facts[`not recorded: ${what}`] = '';
     const excused = findings.excused();
     const unchecked = findings.unchecked();
@@ -271,6 +274,7 @@ export class RaftPartial {
         ? ''
         : `Unknown events: ${kinds}. The traces of the nodes that recorded them are treated as incomplete.`,
       ...excusedInWords(excused),
+      ...allowancesInWords(facts),
       ignored === '' ? '' : `Ignored, because the trace is partial: ${ignored}.`,
       missing.length === 0 ? '' : `Not recorded: ${missing.join(', ')}.`,
       uncheckedInWords(unchecked),

@@ -14,8 +14,7 @@ type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
  * state starts from zero.
  */
 export function start(context: PartialContext, node: PartialNode, event: Step<'InitState'>): void {
-  if ((event.joinedIndex ?? 0) > node.joinedIndex) {
-    // A higher `joinedIndex` means that the node rejoins with an empty disk, so forget its earlier state.
+  if (returnsEmpty(context, node, event)) {
     node.joinedIndex = event.joinedIndex ?? 0;
     node.states = [ANYTHING];
     node.durable = null;
@@ -78,6 +77,13 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
     vote: votedFor === undefined ? keptVote : votedFor,
     lastIndex: entries === undefined ? durable.lastIndex : lengthOf(recovered),
   };
+}
+
+/** Whether the node may start with an empty disk. It says so with a higher `joinedIndex`, or Assay has wiped it. */
+function returnsEmpty({ observations }: PartialContext, node: PartialNode, event: Step<'InitState'>): boolean {
+  if ((event.joinedIndex ?? 0) > node.joinedIndex) return true;
+  const before = { term: Math.min(...node.states.map(({ term }) => term.from)), durableTerm: node.durable?.term ?? 0 };
+  return node.eventNumber > 1 && observations.unrecorded.explainsStart(node.id, event.term, before);
 }
 
 /**

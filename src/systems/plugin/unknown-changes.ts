@@ -1,0 +1,59 @@
+import { type Anomaly, type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/checker.js';
+import type { MemberChanges } from '../../core/contracts/member-changes.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
+
+/**
+ * What a specification knows of changes of members. With `steps`, it may have steps for those that the nodes take part
+ * in. No node takes part in a wipe, though: it is down meanwhile.
+ */
+export type MemberKnowledge = 'all' | 'steps' | 'nothing';
+
+const WAY_OUT = 'To judge such steps, leave out the nemesis `membership`.';
+
+/** Makes a violation unknown if a change of members or a wipe that the specification does not know may explain it. */
+export function allowingForChanges(
+  checker: Checker,
+  knows: MemberKnowledge,
+  memberChanges: () => MemberChanges | undefined,
+): Checker {
+  if (knows === 'all') return checker;
+  return {
+    name: checker.name,
+    reads: checker.reads,
+    isSafety: checker.isSafety,
+    hasViolation: checker.hasViolation?.bind(checker),
+    afterFault: (event) => checker.afterFault?.(event),
+    observeHistory: checker.observeHistory?.bind(checker),
+    observe: (event) => checker.observe(event),
+    async conclude(budgetMs) {
+      const result = await checker.conclude(budgetMs);
+      const changes = memberChanges();
+      return changes && result.verdict === 'invalid' ? judge(result, knows, changes) : result;
+    },
+  };
+}
+
+function judge(result: CheckResult, knows: MemberKnowledge, { firstUs, wipes }: MemberChanges): CheckResult {
+  const follows = (timeUs: Micros, { fromUs, toUs = fromUs }: Anomaly) => toUs === undefined || toUs >= timeUs;
+  const changed = `Assay changed the members from ${showTime(firstUs)} on.`;
+  const explain = (anomaly: Anomaly): string | undefined => {
+    if (knows === 'nothing')
+      return follows(firstUs, anomaly) ? `${changed} The specification has a fixed set of them.` : undefined;
+    const wipe = wipes.find(({ node, timeUs }) => follows(timeUs, anomaly) && anomaly.nodes?.includes(node));
+    return wipe && `Assay wiped the disk of ${wipe.node} after ${showTime(wipe.timeUs)}, which no step records.`;
+  };
+  const [first] = result.anomalies;
+  const explanation = first && explain(first);
+  if (first && explanation !== undefined && result.anomalies.every(explain)) {
+    return {
+      ...result,
+      verdict: 'unknown',
+      reason: 'undecided',
+      summary: `${explanation} That may be why ${first.title}. ${WAY_OUT}`,
+      anomalies: [],
+      facts: { ...result.facts, [JUDGED_BY]: 'The specification judged only the steps before a change of members.' },
+    };
+  }
+  if (knows === 'nothing' || !result.anomalies.every((anomaly) => follows(firstUs, anomaly))) return result;
+  return { ...result, summary: `${result.summary} ${changed} The specification must have steps for that.` };
+}
