@@ -283,7 +283,7 @@ export interface TraceContext<Options> {
   readonly steadyClocks?: boolean;
   /** Whether the times of events are virtual and `afterFault` gets every fault, so that timers can be judged. Default: false. */
   readonly virtualTime?: boolean;
-  /** What Assay has done to the cluster's members so far. Undefined while it has changed nothing. */
+  /** What Assay has done to the cluster's members so far. Absent if it cannot change them. */
   readonly memberChanges?: () => MemberChanges | undefined;
 }
 

@@ -45,7 +45,7 @@ export function createWorkloadAndCheckers(
       inOrder: plan.traits.orderedTraces,
       steadyClocks: hasSteadyClocks(plan),
       virtualTime: plan.traits.virtualTime,
-      memberChanges,
+      ...(system.changeMembership && { memberChanges }),
     }),
   );
   const { liveness, checkers: ofNodes } = livenessOf(plan, plannedKinds(plan).includes('remove-member'), memberChanges);

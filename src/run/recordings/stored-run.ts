@@ -39,7 +39,10 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   const virtualTime = record.virtualTime === true && existsSync(recordedFile(join(folder, HISTORY_FILE)));
   const memberChanges = record.memberChanges ?? mostChanges(record, nodes);
   const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
-  const traceCheckers = system.traceCheckers({ ...context, memberChanges: () => memberChanges });
+  const traceCheckers = system.traceCheckers({
+    ...context,
+    ...(memberChanges && { memberChanges: () => memberChanges }),
+  });
   return {
     record,
     catalogue,

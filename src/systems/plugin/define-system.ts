@@ -73,10 +73,7 @@ function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): 
     const isWritten = !nodeTraitsOf(flat).hosted;
     const { memberChanges } = context;
     const judges = checkers.map((each) => {
-      const checker =
-        flat.changeMembership && memberChanges
-          ? allowingForChanges(each, memberKnowledgeOf(chosen), memberChanges)
-          : each;
+      const checker = memberChanges ? allowingForChanges(each, memberKnowledgeOf(chosen), memberChanges) : each;
       const watched = watchingEnd(checker, { nodes: context.nodes, expectation: expectationOf(chosen), isWritten });
       return isWritten ? ofWrittenSteps(watched, specificationName(chosen)) : watched;
     });
