@@ -64,10 +64,11 @@ export class SearchLedger implements Ledger {
     let isNew = run.failures.some((seen) => !this.found(seen));
     for (const seen of run.failures) this.addFailure(seen, run);
     // A failure that was found before must not hide the next one. What follows a new one is mostly its consequence.
-    for (const { failure, ...told } of run.later ?? []) {
+    const { later = [] } = run;
+    for (const [place, { failure, ...told }] of later.entries()) {
       if (isNew) break;
       isNew = !this.found(failure);
-      this.addFailure(failure, { ...run, ...told });
+      this.addFailure(failure, { ...run, ...told, later: later.slice(place + 1) });
     }
     if (run.verdict !== 'invalid') this.addWarnings(run);
     this.discardUnused(run.runId);
@@ -135,7 +136,7 @@ export class SearchLedger implements Ledger {
 
   private addFailure(
     seen: Failure,
-    { number, headline, after, placed = [], reproduced, options, runId, replay, record: found }: RunSummary,
+    { number, headline, after, later = [], placed = [], reproduced, options, runId, replay, record: found }: RunSummary,
   ): void {
     const { record, environment } = this;
     const first = { firstRun: number ?? this.made(), afterMs: environment.elapsedMs() };
@@ -143,6 +144,7 @@ export class SearchLedger implements Ledger {
       ...seen,
       headline,
       ...(after && { after }),
+      ...(later.length > 0 && { alsoFound: later.map((each) => each.failure) }),
       runs: 0,
       ...first,
       ...(reproduced !== undefined && { reproduced }),

@@ -32,6 +32,7 @@ import {
   runsIn,
   tallyOf,
 } from '../../results/verdict/tally.js';
+import { describeAlsoFound } from '../../results/words/describe-also-found.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { byReason } from '../../results/words/describe-left-out.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
@@ -208,6 +209,7 @@ function failureLines({ failures = [] }: CampaignRecord, place: Place): Line[] {
     return [
       `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after ${failure.after}` : ''}`,
       story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : `  ${headline}`,
+      ...describeAlsoFound(failure).map((sentence) => `  ${sentence}`),
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
       divergence && `  ${divergence}`,
       cameBack && `  ${describeComeback(cameBack)}`,

@@ -7,6 +7,7 @@ import { decisiveVerdict, describeKnown } from '../verdict/known.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../verdict/status-alone.js';
 import { byReason, byVerdict, describeTally, runsIn, tallyOf } from '../verdict/tally.js';
+import { describeAlsoFound } from '../words/describe-also-found.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { describeBehaviour, describePeriod } from '../words/describe-traitors.js';
 import { isCertification, kindOf } from './campaign/kind.js';
@@ -135,6 +136,7 @@ function failureCase(failure: FoundFailure): OwnCase {
   const details = [
     ...(story?.events ?? []).map(indented),
     `Found in ${count(failure.runs, 'run')}, first in run ${failure.firstRun}.`,
+    ...describeAlsoFound(failure),
     ...describeReproduced(failure),
     ...(shown?.runId === undefined ? [] : [`run: ${shown.runId}`]),
     ...(shown ? [`replay: ${shown.replay}`] : []),

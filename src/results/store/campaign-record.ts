@@ -53,6 +53,8 @@ export const foundFailureSchema = failureSchema.extend({
   headline: z.string(),
   /** The name of a known or found failure that preceded this one in each of its runs, if any. */
   after: z.string().optional(),
+  /** The failures that followed it in its first run. They do not count for that run, because they may be its effects. */
+  alsoFound: z.array(failureSchema).optional(),
   /** In an exploration, which counts a rule once for all places: the places at which it was broken. */
   places: z.array(z.string()).optional(),
   /** Number of runs that ended with it. */

@@ -9,6 +9,7 @@ import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { huntFileOf } from '../../../src/campaign/strategies/hunt/hunt-file.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
 import { messageOf } from '../../../src/core/kernel/errors.js';
+import { failuresSection } from '../../../src/results/report/campaign/failures-section.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { hasSequences } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -104,6 +105,20 @@ describe('a hunt in real time', () => {
     expect(runs.toSorted()).toEqual([...new Set(kept)].sort());
     expect((await store.open(smallest?.runId ?? '').readRecord()).options.backend).toBe('other');
     expect(story?.events.at(-1)).toContain('PreVote');
+  });
+
+  it('names the violations that follow a new one in its run, without counting them', async () => {
+    const own = new RunPool(0, catalogueWith());
+    const later = [{ failure: { rule: 'unexpected-exit', checker: 'crashes' }, headline: 'n3 exited.' }];
+    const pool: Pool = {
+      width: () => 1,
+      close: () => own.close(),
+      perform: async (request, environment) => ({ ...(await own.perform(request, environment)), later }),
+    };
+    const systemOptions = { mutant: 'elect-no-prevote-partial-partition', preVote: true };
+    const { campaign } = await hunted({ runs: 1, systemOptions }, undefined, pool);
+    expect(campaign.failures).toMatchObject([{ rule: 'PreVote' }]);
+    expect(failuresSection(campaign)?.text).toContain('Its first run also had unexpected-exit (crashes)');
   });
 
   it('gives up after three runs that could not start, and keeps them', async () => {

@@ -2,6 +2,7 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignRecord, FoundFailure } from '../../store/campaign-record.js';
 import { nameOf } from '../../verdict/failure.js';
 import { describeComeback } from '../../verdict/findings.js';
+import { describeAlsoFound } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
@@ -20,7 +21,7 @@ function failurePart(failure: FoundFailure): Markup {
   const events = story?.events ?? [];
   const headline = events.length === 0 ? failure.headline : '';
   return html`<h3>${nameOf(failure)}<span class="kind">${failure.checker}</span></h3>
-<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeReproduced(failure, headline), ...(failure.divergence ? [failure.divergence] : []), ...(failure.cameBack ? [describeComeback(failure.cameBack)] : [])].join(' ')}</p>
+<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeAlsoFound(failure), ...describeReproduced(failure, headline), ...(failure.divergence ? [failure.divergence] : []), ...(failure.cameBack ? [describeComeback(failure.cameBack)] : [])].join(' ')}</p>
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run it was shrunk from</a>`}.</p>`}
 ${shown && html`<code class="pick">${commandWords(shown.replay)}</code>`}`;
