@@ -8,7 +8,6 @@ import { describeOptions, formatOption } from '../src/cli/describe-options.js';
 import { EXIT, MEANINGS } from '../src/cli/exit-codes.js';
 import { CLASSES } from '../src/conformance/raft/reach/classes.js';
 import type { CoverageClass } from '../src/core/contracts/coverage.js';
-import type { KillHint, Mutant, StepVerdict } from '../src/core/contracts/mutant.js';
 import type { OptionsSchema } from '../src/core/contracts/options.js';
 import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
 import { MODELS } from '../src/run/recordings/history-models.js';
@@ -33,9 +32,6 @@ export async function readmeTables(): Promise<ReadonlyMap<string, string>> {
     ['required', required()],
     ['commands', commands()],
     ['exit-codes', exitCodes()],
-    ...[...catalogue.systems.values()].flatMap(({ name, mutants = [] }): [string, string][] =>
-      mutants.length === 0 ? [] : [[`${name}-mutants`, mutantTable(name, mutants)]],
-    ),
   ]);
 }
 
@@ -63,35 +59,6 @@ export function manualPages(): string[] {
     readdirSync(new URL(folder, TOP), { recursive: true, encoding: 'utf8' }).map((path) => `${folder}/${path}`),
   );
   return ['README.md', 'results/README.md', ...below.filter((path) => path.endsWith('.md')).sort()];
-}
-
-/** The known bugs of a system. The last column is the step checker's verdict, or the checker that notices the bug. */
-function mutantTable(system: string, mutants: readonly Mutant[]): string {
-  const hasSteps = mutants.some(({ kill }) => kill.steps !== undefined);
-  const rows = mutants.map(({ name, summary, kill }) => {
-    const noticed = kill.steps ? stepVerdict(kill.steps) : noticedBy(system, kill);
-    return `| \`${name}\` | ${summary} | ${noticed} |`;
-  });
-  const last = hasSteps ? `${system}-steps` : 'noticed by';
-  return [`| --mutant | what is wrong | ${last} |`, '| --- | --- | --- |', ...rows].join('\n');
-}
-
-function stepVerdict(steps: StepVerdict): string {
-  if ('rule' in steps) return `\`${steps.rule}\`${steps.onlyIf ? `, if ${steps.onlyIf}` : ''}`;
-  return `blind: ${steps.blind}${steps.safety ? ` (\`${steps.safety}\`)` : ''}`;
-}
-
-function noticedBy(system: string, { noticedBy }: KillHint): string {
-  const checkers: Readonly<Record<KillHint['noticedBy'], string>> = {
-    history: "the clients' history",
-    trace: `\`${system}-safety\``,
-    steps: `\`${system}-steps\``,
-    availability: '`availability`',
-    'steady-service': '`steady-service`',
-    'catch-up': '`catch-up`',
-    membership: '`membership`',
-  };
-  return checkers[noticedBy];
 }
 
 function listing(what: string, entries: Iterable<readonly [name: string, description: string]>): string {

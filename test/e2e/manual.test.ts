@@ -41,6 +41,8 @@ describe('assay docs', () => {
     [['stale-read'], /^- `stale-read`: a read returned an old value/],
     [['known', 'failures'], /^## Known failures/],
     [['ElectionSafety'], /`ElectionSafety` of Raft \(§5\.2\): /],
+    [['elect-double-vote'], /ignores votedFor.*`raft-steps` reports `HandleRequestVoteRequest`/s],
+    [['raft-mutants'], /`elect-double-vote`.*`session-no-dedup`.*is blind to it/s],
     [['paxos-steps', 'nemesis'], /NAME-steps.*injects faults/s],
   ])('prints %j', async (topics, text) => {
     expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });

@@ -4,22 +4,23 @@ import { packageFolder } from '../../backends/package-files.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { CONTENTS, findTopics, readManual, type Topic, topicName } from '../docs/manual.js';
+import { mutantTopics } from '../docs/mutants.js';
 import { protocolRules } from '../docs/protocol-rules.js';
 import { shortPath } from '../output/print-checks.js';
 import type { Session } from '../session.js';
 
-/** `assay docs [topic...]`: prints chapters of the manual, or the entries of checks, rules and words. */
+/** `assay docs [topic...]`: prints chapters of the manual, or the entries of checks, rules, mutants and words. */
 export function addDocs(program: Command, session: Session): void {
   program.command('docs [topic...]').action((names: string[]) => {
     const manual = readManual();
     if (manual.length === 0)
       throw new AssayError('not-found', `the manual is missing from ${packageFolder()}`, 'Install Assay again.');
-    const topics = [...manual, ...protocolRules()];
+    const topics = [...manual, ...protocolRules(), ...mutantTopics()];
     // Several words may be one topic, such as "known failures".
     const whole = names.join(' ') || CONTENTS;
     const asked = findTopics(topics, whole).length > 0 ? [whole] : names;
     const found = asked.flatMap((name) => requireTopics(topics, name));
-    session.print([...new Set(found)].map(render).join('\n\n'));
+    session.print(render([...new Set(found)]));
   });
 }
 
@@ -35,15 +36,21 @@ function requireTopics(topics: readonly Topic[], name: string): Topic[] {
   );
 }
 
+/** Names the source once after each series of topics from one file. */
+function render(topics: readonly Topic[]): string {
+  return topics
+    .flatMap((topic, place) =>
+      topics[place + 1]?.source === topic.source ? [plain(topic)] : [plain(topic), `From ${pathOf(topic.source)}`],
+    )
+    .join('\n\n');
+}
+
 /** The text for a terminal, where links cannot be clicked: each becomes a command or a path. */
-function render({ text, source }: Topic): string {
-  const plain = text
+function plain({ text, source }: Topic): string {
+  return text
     .replace(/^<!--.*-->\n+/gm, '')
-    .replace(
-      /!?\[([^\]]+)\]\(([^)\s]+)\)/g,
-      (_, words: string, link: string) => `${words} (${targetOf(link, source)})`,
-    );
-  return `${plain.trim()}\n\nFrom ${pathOf(source)}`;
+    .replace(/!?\[([^\]]+)\]\(([^)\s]+)\)/g, (_, words: string, link: string) => `${words} (${targetOf(link, source)})`)
+    .trim();
 }
 
 function targetOf(link: string, source: string): string {
