@@ -26,7 +26,7 @@ const LIBRARY = '/usr/share/gocode/src/github.com/hashicorp/raft';
 type Quarry = Pick<SearchOptions, 'system' | 'systemOptions'>;
 type Edit = readonly [file: string, from: string, to: string];
 
-/** Each builds a server with its race, or its mended twin. No race has a system call in its window. */
+/** Each builds a server with its race, or its fixed twin. No race has a system call in its window. */
 const RACES: Readonly<Record<string, (folder: string, isRacy: boolean) => Promise<Quarry>>> = {
   'go-cas': store('go', 'cas'),
   'c-cas': store('cc', 'cas'),
@@ -55,15 +55,15 @@ const RACES: Readonly<Record<string, (folder: string, isRacy: boolean) => Promis
  * Breakpoints in the functions of Linux programs. Times include the supervisors and the programs.
  *
  * - `npm run bench -- functions cost [seeds]`: etcd under faults, with and without coverage. Exits with 1 if an event differs.
- * - `npm run bench -- functions races|unheld|mended [CPU seconds] [race …]`: default hunts of planted races, the same
- *   with `--without stall`, or of their mended twins and of `etcd`.
+ * - `npm run bench -- functions races|unheld|fixed [CPU seconds] [race …]`: default hunts of planted races, the same
+ *   with `--without stall`, or of their fixed twins and of `etcd`.
  */
 export default async function functions([what, size, ...names]: readonly string[]): Promise<void> {
   const catalogue = await loadCatalogue(NATIVE_GUESTS);
   if (what === 'cost') return cost(catalogue, Number(size ?? 5));
   for (const name of names.length > 0 ? names : Object.keys(RACES)) {
     const folder = mkdtempSync(join(tmpdir(), 'assay-races-'));
-    const quarry = (await RACES[name]?.(folder, what !== 'mended')) ?? { system: `${name}-guest`, systemOptions: {} };
+    const quarry = (await RACES[name]?.(folder, what !== 'fixed')) ?? { system: `${name}-guest`, systemOptions: {} };
     const [before, stop] = [allCpuSeconds(), new AbortController()];
     let [seconds, holds] = [0, 0];
     const { record } = await hunt(

@@ -80,13 +80,13 @@ export class TestCommand extends Command {
    */
   override parseOptions(words: string[]) {
     const end = words.includes('--') ? words.indexOf('--') : words.length;
-    const mended = words.map((word, index) => {
+    const fixed = words.map((word, index) => {
       const flag = word.replace(/^-?[–—][-–]?/, '--');
       if (index >= end || flag === word || !this.options.some(({ long }) => long === flag.split('=')[0])) return word;
       this.session.note(`Read ${word} as ${flag}: it has a dash instead of a hyphen. Maelstrom would ignore it.`);
       return flag;
     });
-    return super.parseOptions(mended);
+    return super.parseOptions(fixed);
   }
 
   private remember(flag: Option): void {

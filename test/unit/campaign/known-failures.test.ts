@@ -79,8 +79,8 @@ describe('known failures', () => {
 
     const other = await hunt(FORGETFUL, { ...environment, pool: poolWith(() => ({ ...OLD, rule: 'new' })) });
     expect(exitCodeOfCampaign(other.record)).toBe(1);
-    const mended = await hunt(FORGETFUL, { ...environment, pool: imaginaryPool(2, () => 'valid') });
-    expect(printed(mended)).toContain('did not occur in 20 runs');
+    const fixed = await hunt(FORGETFUL, { ...environment, pool: imaginaryPool(2, () => 'valid') });
+    expect(printed(fixed)).toContain('did not occur in 20 runs');
   });
 
   it('limit the time of the runs of a hunt, once it knows how long they take', async () => {
@@ -119,7 +119,7 @@ describe('known failures', () => {
     const file = join(temporaryFolder(), KNOWN_FILE);
     const reason = 'see https://example.org/1 /* or "2",] */';
     const entry = `{ "rule": "panic", "checker": "crashes", /* why: */ "reason": ${JSON.stringify(reason)}, }`;
-    writeFileSync(file, `\uFEFF{ "failures": [\r\n${entry},\r\n// { "rule": "mended }\r\n] }\r\n`, encoding);
+    writeFileSync(file, `\uFEFF{ "failures": [\r\n${entry},\r\n// { "rule": "fixed }\r\n] }\r\n`, encoding);
     expect(readKnownFailures(file).failures).toEqual([{ ...OLD, reason }]);
   });
 });

@@ -1,7 +1,7 @@
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
+import type { Fixer } from './fixer.js';
 import { fuzzWith, type Lies } from './fuzz.js';
 import type { Hooks } from './hooks.js';
-import type { Mender } from './mender.js';
 import { contentFields, type Fields, isFields, type MessageParts } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
 
@@ -23,7 +23,7 @@ const FALSE_REPLIES = 0.1;
 export function boundaryValues(tools: TraitorTools): Hooks {
   const { random } = tools;
   return {
-    ...fuzzWith(tools, (parts, mender) => new BoundaryValues(tools, parts, mender)),
+    ...fuzzWith(tools, (parts, fixer) => new BoundaryValues(tools, parts, fixer)),
     reply(id, response, asked) {
       if (response.type !== 'vouched' || asked === undefined || !random.chance(FALSE_REPLIES)) {
         return [{ kind: 'reply', id, response }];
@@ -40,7 +40,7 @@ class BoundaryValues implements Lies {
   constructor(
     private readonly tools: TraitorTools,
     private readonly parts: MessageParts,
-    private readonly mender: Mender,
+    private readonly fixer: Fixer,
   ) {
     this.hasHighViews = tools.random.chance(HIGH_VIEWS);
   }
@@ -57,7 +57,7 @@ class BoundaryValues implements Lies {
     const fields = contentFields(part).filter((field) => field !== except && hasNumber(part[field], field));
     if (fields.length === 0) return part;
     const field = this.tools.random.pick(fields);
-    return this.mender.mend({ ...part, [field]: this.changed(part[field], field, part) }, field);
+    return this.fixer.fix({ ...part, [field]: this.changed(part[field], field, part) }, field);
   }
 
   private changed(value: unknown, field: string, within: Fields): unknown {

@@ -3,9 +3,9 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
 import { primaryOf } from '../quorums.js';
+import { Fixer } from './fixer.js';
 import type { Effects, Hooks } from './hooks.js';
 import { Memo } from './memo.js';
-import { Mender } from './mender.js';
 import { MessageParts } from './message-parts.js';
 import { SmallChanges } from './small-changes.js';
 import type { TraitorTools } from './tools.js';
@@ -58,19 +58,19 @@ export interface Lies {
  * rare and need the most validation.
  */
 export function fuzz(tools: TraitorTools): Hooks {
-  return fuzzWith(tools, (parts, mender) => new SmallChanges(tools, parts, mender));
+  return fuzzWith(tools, (parts, fixer) => new SmallChanges(tools, parts, fixer));
 }
 
 /** Like {@link fuzz}, but `liesOf` supplies the lies. */
 export function fuzzWith(
   tools: TraitorTools,
-  liesOf: (parts: MessageParts, mender: Mender) => Lies,
+  liesOf: (parts: MessageParts, fixer: Fixer) => Lies,
 ): Required<Pick<Hooks, 'begin' | 'end' | 'filterInput' | 'send' | 'timer'>> {
   const { random, peers, options, context } = tools;
   const parts = new MessageParts(random.fork('parts'));
-  const mender = new Mender(tools);
-  const changes = liesOf(parts, mender);
-  const untimely = new UntimelyMessages(tools, parts, mender);
+  const fixer = new Fixer(tools);
+  const changes = liesOf(parts, fixer);
+  const untimely = new UntimelyMessages(tools, parts, fixer);
   const isRestless = random.chance(RESTLESS);
   const lieShares = new Map<PbftMessage['type'], number>();
   const plots = new Memo<PbftMessage, (to: NodeId) => Effects>();

@@ -8,8 +8,8 @@ import type {
   ViewChange,
 } from '../messages.js';
 import { primaryOf, quorumsOf } from '../quorums.js';
+import type { Fixer } from './fixer.js';
 import type { Lies } from './fuzz.js';
-import type { Mender } from './mender.js';
 import type { Quotes } from './quotes.js';
 import type { TraitorTools } from './tools.js';
 
@@ -25,7 +25,7 @@ export class Misquotations implements Lies {
   constructor(
     private readonly tools: TraitorTools,
     private readonly quotes: Quotes,
-    private readonly mender: Mender,
+    private readonly fixer: Fixer,
   ) {
     this.quorum = quorumsOf(tools.context.nodes.length).quorum;
   }
@@ -50,12 +50,12 @@ export class Misquotations implements Lies {
       claim === undefined || this.tools.random.chance(ABOUT_CHECKPOINTS) ? this.checkpoint() : undefined;
     if (checkpoint !== undefined) {
       const { sequence: stable, proof } = checkpoint;
-      return this.mender.mend({ ...message, stable, proof, prepared: [], prePrepared: [] }, 'stable');
+      return this.fixer.fix({ ...message, stable, proof, prepared: [], prePrepared: [] }, 'stable');
     }
     if (claim === undefined) return message;
     const others = message.prepared.filter(({ sequence }) => sequence !== claim.sequence);
     const prepared = [...others, claim].sort((left, right) => left.sequence - right.sequence);
-    return this.mender.mend({ ...message, prepared }, 'prepared');
+    return this.fixer.fix({ ...message, prepared }, 'prepared');
   }
 
   /**
@@ -80,7 +80,7 @@ export class Misquotations implements Lies {
       .votesFor('ViewChange', { view }, [id, ...random.shuffle(peers)])
       .slice(0, this.quorum);
     const empty = authenticator.sign<NewView>({ type: 'NewView', view, viewChanges, prePrepares: [], replica: id });
-    return this.mender.mend(empty, 'viewChanges');
+    return this.fixer.fix(empty, 'viewChanges');
   }
 
   /** A false proof of a later checkpoint, made from the CHECKPOINTs for an earlier one. */
@@ -114,7 +114,7 @@ export class Misquotations implements Lies {
     const primary = primaryOf(place.view, context.nodes);
     const backups = random.shuffle(context.nodes.filter((node) => node !== primary));
     const prepares = this.quotes.votesFor('Prepare', place, backups).slice(0, this.quorum - 1);
-    const moved: PrePrepare = this.mender.mend({ ...proof.prePrepare, ...place, replica: primary }, 'view');
+    const moved: PrePrepare = this.fixer.fix({ ...proof.prePrepare, ...place, replica: primary }, 'view');
     return { ...place, proof: { prePrepare: random.pick([moved, proof.prePrepare]), prepares } };
   }
 }

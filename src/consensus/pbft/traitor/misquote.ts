@@ -1,8 +1,8 @@
 import type { PbftMessage, Proposal } from '../messages.js';
+import { Fixer } from './fixer.js';
 import { fuzzWith } from './fuzz.js';
 import type { Hooks } from './hooks.js';
 import { Memo } from './memo.js';
-import { Mender } from './mender.js';
 import { Misquotations } from './misquotations.js';
 import { Quotes } from './quotes.js';
 import type { TraitorTools } from './tools.js';
@@ -22,7 +22,7 @@ const CERTIFIED = 0.25;
 export function misquote(tools: TraitorTools): Hooks {
   const { id, peers, random } = tools;
   const quotes = new Quotes(tools);
-  const lies = new Misquotations(tools, quotes, new Mender(tools));
+  const lies = new Misquotations(tools, quotes, new Fixer(tools));
   const hooks = fuzzWith(tools, () => lies);
   const proposals = new Memo<Proposal, readonly PbftMessage[]>();
   let former: Proposal | undefined;

@@ -1,6 +1,6 @@
 import type { Operation } from '../../../core/history/events.js';
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
-import type { Mender } from './mender.js';
+import type { Fixer } from './fixer.js';
 import { contentFields, type Fields, isFields, type MessageParts } from './message-parts.js';
 import { tamperedOperation } from './tamper-request.js';
 import type { TraitorTools } from './tools.js';
@@ -34,7 +34,7 @@ export class SmallChanges {
   constructor(
     private readonly tools: TraitorTools,
     private readonly parts: MessageParts,
-    private readonly mender: Mender,
+    private readonly fixer: Fixer,
   ) {}
 
   /** Returns a mutated copy. It may still be valid, because some changes break no rule. */
@@ -65,7 +65,7 @@ export class SmallChanges {
     const after = this.changed(before, field, scope);
     const isRepeated = typeof before !== 'object' && field !== 'replica' && random.chance(THROUGHOUT);
     const rest = isRepeated ? this.replacedInside(part, meaningOf(field), before, after) : part;
-    return this.mender.mend({ ...rest, [field]: after }, field);
+    return this.fixer.fix({ ...rest, [field]: after }, field);
   }
 
   private changed(value: unknown, field: string, scope: Scope): unknown {
@@ -133,7 +133,7 @@ export class SmallChanges {
       const field = Object.keys(value).find((each) => meaningOf(each) === meaning && value[each] === before);
       if (field === undefined && 'auth' in value) return value;
       const inside = this.replacedInside(value, meaning, before, after);
-      return field === undefined ? inside : this.mender.mend({ ...inside, [field]: after }, field);
+      return field === undefined ? inside : this.fixer.fix({ ...inside, [field]: after }, field);
     };
     const inner = contentFields(part).filter((field) => field !== 'operation' && hasParts(part[field]));
     return { ...part, ...Object.fromEntries(inner.map((field) => [field, replaced(part[field])])) };

@@ -1,5 +1,5 @@
 import type { NewView, PbftMessage, Proposal, ViewChange } from '../messages.js';
-import type { Mender } from './mender.js';
+import type { Fixer } from './fixer.js';
 import type { MessageParts } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
 
@@ -11,7 +11,7 @@ export class UntimelyMessages {
   constructor(
     private readonly tools: TraitorTools,
     private readonly parts: MessageParts,
-    private readonly mender: Mender,
+    private readonly fixer: Fixer,
   ) {}
 
   /**
@@ -22,13 +22,13 @@ export class UntimelyMessages {
     const { id, random } = this.tools;
     const message = this.parts.any();
     if (message === undefined || !('replica' in message)) return message;
-    if (!('view' in message)) return this.mender.mend({ ...message, replica: id }, 'replica');
+    if (!('view' in message)) return this.fixer.fix({ ...message, replica: id }, 'replica');
     const current = this.tools.view();
     // Do not move a VIEW-CHANGE far ahead: receivers keep only a replica's highest one, so it would mask all lies in
     // lower views.
     const later = message.type === 'ViewChange' ? [] : [this.tools.nextOwnView()];
     const view = random.pick([message.view, current, current + 1, ...later]);
-    return this.mender.mend({ ...message, view, replica: id }, 'view');
+    return this.fixer.fix({ ...message, view, replica: id }, 'view');
   }
 
   /** A valid VIEW-CHANGE, each time for a later view. */
@@ -50,14 +50,14 @@ export class UntimelyMessages {
     const stable = Math.max(...viewChanges.map((change) => change.stable));
     const last = stable + prePrepares.length;
     const sequence = random.chance(0.7) ? last + 1 : random.pick([stable, last]);
-    return this.mender.mend({ ...latest, view, sequence, replica: id }, 'sequence');
+    return this.fixer.fix({ ...latest, view, sequence, replica: id }, 'sequence');
   }
 
   /** Moves the proposal to a later sequence number that is still free, usually between the watermarks. */
   proposalAhead(proposal: Proposal): Proposal {
     const { random, options } = this.tools;
     const sequence = proposal.sequence + random.int(1, Math.ceil(options.logWindow / 2));
-    return this.mender.mend({ ...proposal, sequence }, 'sequence');
+    return this.fixer.fix({ ...proposal, sequence }, 'sequence');
   }
 
   /** The traitor's PREPARE and COMMIT for a proposal, even if it is the primary. */

@@ -105,12 +105,12 @@ describe('raftSafety with forgotten log beginnings', () => {
       ['n3', { name: 'BecomeLeader', term: 3, voters: ['n3', 'n2'] }],
       ['n3', { name: 'BecomeFollower', term: 3, leader: null }],
     ];
-    const mended = Array.from({ length: 11 }, (_, place) => entry(place === 0 ? 1 : 4, 110 + place));
+    const fixed = Array.from({ length: 11 }, (_, place) => entry(place === 0 ? 1 : 4, 110 + place));
     const goesOn: Line[] = [
       ...elect('n1', 4, 'n2', { n1: 10, n2: 10 }),
       ['n3', { name: 'UpdateTerm', term: 4 }],
-      ...replicate('n1', 'n2', 4, 11, ...mended.slice(1)),
-      ...follow('n1', 'n3', 4, 10, ...mended),
+      ...replicate('n1', 'n2', 4, 11, ...fixed.slice(1)),
+      ...follow('n1', 'n3', 4, 10, ...fixed),
       ...NODES.flatMap((node) => [compact(node, 18), compact(node, 19)]),
     ];
     const { forgetful, exact } = await broken([...first, ...usurps, ...goesOn]);

@@ -56,7 +56,7 @@ describe('raftSafety', () => {
   it("accepts the same trace if nodes' traces are read one after another, in any order", async () => {
     const legal = [...PROLOGUE, ...elect('n2', 2, 'n3', { n2: 2 }), ...replicate('n2', 'n3', 2, 3, entry(2, 0))];
     // n3 appends all entries from index 1 on, and n2 applies them.
-    const mended = legal.map((line): Line => {
+    const fixed = legal.map((line): Line => {
       const [node, { name }] = line;
       const entries = [entry(1, 0), entry(1, 11), entry(2, 0)];
       if (node === 'n3' && name === 'Append') return append('n3', 2, 1, ...entries);
@@ -67,7 +67,7 @@ describe('raftSafety', () => {
       ['n3', 'n2', 'n1'],
       ['n2', 'n3', 'n1'],
     ]) {
-      const lines = order.flatMap((node) => mended.filter(([of]) => of === node));
+      const lines = order.flatMap((node) => fixed.filter(([of]) => of === node));
       expect(await broken(lines), order.join()).toEqual([]);
     }
   });

@@ -87,8 +87,8 @@ describe('a restart', () => {
   it('resets the commit index, because uncommitted entries may be lost', async () => {
     const former = [enters('n3', 1), append('n3', 1, 1, ...BOTH), commits('n3', 1, 2), init('n3')];
     const others = [receive('n3', 'n2', appendEntries(0)), append('n3', 0, 1, entry(0, 5), entry(0, 6))];
-    const mends = [enters('n3', 1), receive('n3', 'n1', appendEntries(1)), append('n3', 1, 1, ...BOTH)];
-    expect(await after(...former, ...others, ...mends)).toEqual([]);
+    const repairs = [enters('n3', 1), receive('n3', 'n1', appendEntries(1)), append('n3', 1, 1, ...BOTH)];
+    expect(await after(...former, ...others, ...repairs)).toEqual([]);
   });
 
   it('StateMachineSafety: no entry is applied before the commit index has advanced again', async () => {

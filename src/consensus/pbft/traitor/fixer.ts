@@ -11,7 +11,7 @@ import type { TraitorTools } from './tools.js';
 const STALE_DIGESTS = 0.3;
 
 /** Makes a part of a message consistent again after one of its fields has changed. */
-export class Mender {
+export class Fixer {
   private readonly certificates: Certificates;
   /** Cache of signed pre-prepares (elements of O), because the false versions of one NEW-VIEW share most of them. */
   private readonly headers: BoundedMap<string, PrePrepare>;
@@ -26,7 +26,7 @@ export class Mender {
   /**
    * If the traitor is the part's author, recomputes the fields that depend on `field` and re-authenticates the part.
    */
-  mend<Part extends Fields | PbftMessage>(part: Part, field: string): Part {
+  fix<Part extends Fields | PbftMessage>(part: Part, field: string): Part {
     const { id, authenticator } = this.tools;
     if (!('replica' in part) || part.replica !== id) return part;
     const statement = this.recomputed(part as Statement, field);
