@@ -35,7 +35,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: 'certify',
     group: GROUPS.test,
-    summary: 'run every workload and fault, and give one verdict',
+    summary: 'run a plan of workloads and faults, and give one verdict',
     description:
       'run a system many times with different workloads and faults, and give one verdict; writes JSON, HTML and JUnit',
     load: async () => (await import('./commands/certify.js')).addCertify,
