@@ -43,21 +43,26 @@ async function tryWorkload(
   environment: Environment,
 ): Promise<Finding> {
   const { scratch } = environment;
-  const errors = new Map(operations.map((f) => [f, 'it was not invoked']));
+  const succeeded = new Set<string>();
+  const errors = new Map<string, string>();
   const onEvent = (event: RunEvent) => {
-    if (event.kind === 'ok') errors.delete(event.f);
-    else if ((event.kind === 'fail' || event.kind === 'info') && errors.has(event.f))
-      errors.set(event.f, `${event.error}`);
+    if (event.kind === 'ok') succeeded.add(event.f);
+    else if (event.kind === 'fail' || event.kind === 'info') errors.set(event.f, `${event.error}`);
   };
   const record = await executeRun(options, { ...environment, store: new ResultsStore(scratch.path), onEvent });
-  const [f, error] = [...errors][0] ?? [];
+  const unserved = operations.filter((each) => !succeeded.has(each));
+  const f = unserved.find((each) => errors.has(each));
   const isThin = record.verdict === 'valid' ? f !== undefined : doubtOf(record)?.reason === 'thin-evidence';
   if (isThin && options.timeLimitMs < LONGER_MS)
     return tryWorkload({ ...options, timeLimitMs: LONGER_MS }, operations, environment);
-  if (record.verdict === 'valid' && f === undefined)
-    return ok(`a short run of the workload ${options.workload} is valid`);
+  if (record.verdict === 'valid' && f === undefined) {
+    // A workload may use an operation only with certain options.
+    const run = `a short run of the workload ${options.workload}`;
+    if (unserved.length === operations.length) return skipped(`${run} does not invoke that`);
+    return ok(`${run} is valid${unserved.length > 0 ? `; not invoked: ${unserved.join(', ')}` : ''}`);
+  }
   const again = `Repeat the run: ${record.replay}`;
   const lead = leadOf(record).join(' ');
   if (record.verdict === 'invalid' || record.error) return scratch.keep(record.id, failed(lead, again));
-  return scratch.keep(record.id, unknown(f === undefined ? lead : `no ${f} succeeded: ${error}`, again));
+  return scratch.keep(record.id, unknown(f === undefined ? lead : `no ${f} succeeded: ${errors.get(f)}`, again));
 }

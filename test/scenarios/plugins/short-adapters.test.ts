@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
+import type { Workload } from '../../../src/core/contracts/workload.js';
 import { run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
@@ -207,6 +208,18 @@ describe('the doctor', () => {
       },
     });
     expect(await complaints({ ...REGISTERS, client })).toMatchObject([{ name: 'outcomes', result: 'failed' }]);
+  });
+
+  it('skips an operation that a workload invokes only with other options', async () => {
+    const catalogue = await catalogueOf({ ...SINGLE, offers: ['read', 'write', 'rare'] });
+    const plain = [...catalogue.workloads.values()].find(({ needs }) => needs.join() === 'read,write') as Workload;
+    const workloads = new Map([[plain.name, { ...plain, uses: ['rare'] }]]);
+    const steps = await examine(SINGLE, { catalogue: { ...catalogue, workloads } });
+    expect(steps.at(-1)).toMatchObject({
+      name: 'rare',
+      result: 'skipped',
+      detail: expect.stringContaining('short run'),
+    });
   });
 
   it('does not call a short run ok if its verdict is unknown', async () => {
