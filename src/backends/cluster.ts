@@ -3,7 +3,7 @@ import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
 import type { Abilities, System } from '../core/contracts/system.js';
 import type { BackendTraits } from '../core/contracts/traits.js';
 import type { OptionValues } from '../core/contracts/upgrades.js';
-import type { CrashEvent, NodeStatus } from '../core/history/events.js';
+import type { CrashEvent, Excuse, NodeStatus } from '../core/history/events.js';
 import type { TraceEvent } from '../core/history/trace.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Random } from '../core/kernel/random.js';
@@ -83,7 +83,7 @@ export interface ClusterOptions {
    */
   readonly onCrash?: (event: CrashEvent) => void;
   /** Called with remarks for the run's report: a node left no trace, a log has unreadable lines. */
-  readonly onNote: (text: string) => void;
+  readonly onNote: (text: string, excuse?: Excuse) => void;
   /** Called with progress during the start: "building the image". */
   readonly onProgress: (text: string) => void;
   /**

@@ -10,7 +10,7 @@ import { PATIENCE_MS } from './patience.js';
 /** What a backend does to the server that leaves the cluster and returns. */
 export interface MemberServer {
   readonly id: NodeId;
-  /** From now until {@link returns}, an exit of the server does not count as a crash. */
+  /** From now until {@link returns}, an orderly exit of the server does not count as a crash. */
   leaves(): void;
   /** Keeps the server down until {@link returns} or {@link staysOutside}. */
   stop(): Promise<void>;
@@ -19,7 +19,7 @@ export interface MemberServer {
   /**
    * Writes the files, starts the server if it is down, and waits until it answers.
    *
-   * @param isEmpty whether its files were deleted. Its exit is then no crash until it has answered: an empty server may
+   * @param isEmpty whether its files were deleted. An orderly exit is then no crash until it has answered: an empty server may
    * refuse to join, as etcd does if the peer that it asks has not yet heard of it.
    */
   returns(files: Readonly<Record<string, string>>, isEmpty: boolean): Promise<ProbeResult>;

@@ -1,11 +1,12 @@
 import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
 import { STREAMS } from '../core/contracts/program.js';
-import { describeCrash } from '../core/history/crash-words.js';
-import type { CrashCause, CrashEvent, FaultEvent, RunEvent } from '../core/history/events.js';
+import { describeCrash, signalOf } from '../core/history/crash-words.js';
+import type { CrashCause, CrashEvent, Excuse, FaultEvent, RunEvent } from '../core/history/events.js';
 import { count } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, showTime } from '../core/kernel/units.js';
-import { briefPlaceOf, placeOfCrash } from './crash-place.js';
+import { placeOfCrash } from './crash-place.js';
+import { formerPlacesOf } from './former-crash-places.js';
 
 export const CRASHES = 'crashes';
 
@@ -30,6 +31,15 @@ const IS_BUG: Readonly<Record<CrashCause, boolean>> = {
   killed: false,
   'no-memory': false,
   'no-space': false,
+};
+
+/** Each continues "2 stops or panics". */
+const EXCUSED: Readonly<Record<Excuse | 'traitor', string>> = {
+  'bad-disk': 'on a bad disk',
+  'no-member': 'of a removed or empty member',
+  'lost-connection': 'of a thread that had lost a connection',
+  shutdown: 'while the run stopped the nodes',
+  traitor: 'of a traitor',
 };
 
 /** A fault, from its injection at `timeUs` until its heal. */
@@ -67,15 +77,16 @@ class CrashChecker implements Checker {
   private readonly faults = new Map<number, FaultSpan>();
   /** Nodes that were Byzantine at any time of the run. Their crashes are not violations. */
   private readonly traitors = new Set<NodeId>();
-  private ofTraitors = 0;
+  private readonly excused = new Map<keyof typeof EXCUSED, number>();
   /** Whether a node has answered anything. */
   private wasUp = false;
 
   observe(event: RunEvent): void {
     this.wasUp ||= event.kind === 'ok' || (event.kind === 'status' && event.status.up);
     if (event.kind === 'fault') this.observeFault(event);
+    if (event.kind === 'note' && event.excuse) this.excuse(event.excuse);
     if (event.kind !== 'crash') return;
-    if (this.traitors.has(event.node)) this.ofTraitors++;
+    if (this.traitors.has(event.node)) this.excuse('traitor');
     else if (IS_BUG[event.cause]) this.own.push(event);
     else this.foreign.push(event);
   }
@@ -85,6 +96,24 @@ class CrashChecker implements Checker {
   }
 
   conclude(): CheckResult {
+    const result = this.judge();
+    if (this.excused.size === 0) return result;
+    const each = [...this.excused].map(
+      ([why, times]) => `${count(times, 'stop or panic', 'stops or panics')} ${EXCUSED[why]}`,
+    );
+    const excused = [...this.excused.values()].reduce((sum, times) => sum + times);
+    return {
+      ...result,
+      summary: `${result.summary} Excused: ${each.join(', ')}.`,
+      facts: { ...result.facts, excused },
+    };
+  }
+
+  private excuse(why: keyof typeof EXCUSED): void {
+    this.excused.set(why, (this.excused.get(why) ?? 0) + 1);
+  }
+
+  private judge(): CheckResult {
     const { own, foreign } = this;
     const base = { checker: this.name, facts: { crashes: own.length, endedFromOutside: foreign.length } };
     const [first] = own;
@@ -98,7 +127,7 @@ class CrashChecker implements Checker {
       const summary = `Inconclusive: ${titleOf(outside)}, and no fault of the run caused this.`;
       return { ...base, verdict: 'unknown', summary, anomalies: [] };
     }
-    const summary = `No ${this.ofTraitors > 0 ? 'honest ' : ''}node crashed by itself.`;
+    const summary = `No ${this.excused.has('traitor') ? 'honest ' : ''}node crashed by itself.`;
     if (this.wasUp) return { ...base, verdict: 'valid', summary, anomalies: [] };
     return {
       ...base,
@@ -123,16 +152,25 @@ class CrashChecker implements Checker {
     const faults = [...this.faults.values()].filter(
       (fault) => fault.timeUs <= timeUs + NEAR_US && fault.toUs >= timeUs - NEAR_US,
     );
-    const [place, formerPlace] = [placeOfCrash(crash), briefPlaceOf(crash)];
+    const [kind, place, formerPlaces] = [kindOf(crash), placeOfCrash(crash), formerPlacesOf(crash)];
+    const hasBadDisk = faults.some(
+      ({ fault }) => /^disk-(full|error)$/.test(fault.kind) && 'nodes' in fault && fault.nodes.includes(node),
+    );
     return {
       ...(place !== undefined && { place }),
-      ...(formerPlace !== undefined && formerPlace !== place && { formerPlace }),
-      kind: kindOf(crash),
+      ...(formerPlaces.length > 0 && { formerPlaces }),
+      // Earlier releases gave the same crash either kind, depending on the backend and on the faults in force.
+      ...((kind === 'panic' || crash.reason !== undefined) &&
+        crash.exitCode !== undefined && { formerKind: kind === 'panic' ? 'unexpected-exit' : 'panic' }),
+      kind,
       title: titleOf(crash),
       story: [
         `Faults within ${NEAR_US / 1e6} s of the crash: ${faults.map(describeFault).join(', ') || 'none'}.`,
         ...(crash.refused
-          ? [`Before that, the simulator had refused ${node}: ${crash.refused.join(', ')}. Rule that out as the cause.`]
+          ? [`Just before, the simulator had refused ${node}: ${crash.refused.join(', ')}. Rule that out as the cause.`]
+          : []),
+        ...(hasBadDisk && signalOf(crash) !== 'SIGSEGV'
+          ? [`A stop on a failing disk is excused if its last words tell of the failed call. Those of ${node} do not.`]
           : []),
         log.length > 0 ? `Log of ${node}:\n${log.join('\n')}` : `${node} logged nothing.`,
       ],
@@ -155,8 +193,10 @@ function listed(all: readonly CrashEvent[]): CrashEvent[] {
   return chosen.slice(0, 2 * MAX_LISTED);
 }
 
-function kindOf({ cause }: CrashEvent): string {
-  return cause === 'panic' || cause === 'crash' ? 'panic' : 'unexpected-exit';
+/** A signal that the process brings upon itself is a `panic`, whether the backend sees the signal or an exit code. */
+function kindOf({ cause, exitCode = 0 }: CrashEvent): string {
+  const isSignal = signalOf({ exitCode, log: [] }) !== undefined;
+  return cause === 'panic' || cause === 'crash' || isSignal ? 'panic' : 'unexpected-exit';
 }
 
 function titleOf(crash: CrashEvent): string {

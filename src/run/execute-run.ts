@@ -13,7 +13,7 @@ import { wordsOf } from '../core/contracts/node-words.js';
 import type { OwnSteps } from '../core/contracts/own-steps.js';
 import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
 import type { WorkloadRun } from '../core/contracts/workload.js';
-import type { CrashEvent } from '../core/history/events.js';
+import type { CrashEvent, Excuse } from '../core/history/events.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { type NodeId, runNodes } from '../core/kernel/ids.js';
 import { Random } from '../core/kernel/random.js';
@@ -165,11 +165,10 @@ class Run {
         this.storyteller?.observe(event);
         this.guestStory?.onEvent(event);
         this.livelock?.observe(event);
-        // The crash checker needs the faults, because the crash of a traitor is not a violation.
-        if (event.kind === 'fault') this.lateCrashes.observe(event);
+        if (event.kind !== 'trace') this.lateCrashes.observe(event);
         if (event.kind === 'fault') this.likelyCause.observe(event);
         if (event.kind === 'fault') this.firstFaultUs ??= event.beganUs;
-        if (event.kind === 'crash') this.phases?.restarts?.onCrash(event.node);
+        if (event.kind === 'crash' && !event.hasSurvived) this.phases?.restarts?.onCrash(event.node);
         this.circumstances.observe(event);
         this.unserving.observe(event);
         this.versions.observe(event);
@@ -326,7 +325,7 @@ class Run {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),
       }),
       onCrash: (event) => (recorder.isClosed ? this.recordLateCrash(event) : recorder.record(event)),
-      onNote: (text) => this.note(text),
+      onNote: (text, excuse) => this.note(text, excuse),
       onProgress: (text) => this.progress.say(text),
       onBusy: () => {
         this.cutOff.look();
@@ -583,8 +582,8 @@ class Run {
     };
   }
 
-  private note(text: string): void {
-    this.recorder.record({ kind: 'note', timeUs: this.cluster?.clock.nowUs() ?? 0, text });
+  private note(text: string, excuse?: Excuse): void {
+    this.recorder.record({ kind: 'note', timeUs: this.cluster?.clock.nowUs() ?? 0, text, ...(excuse && { excuse }) });
   }
 }
 

@@ -8,6 +8,7 @@ import { listEverything } from '../support/docker.js';
 import { sized } from '../support/nightly.js';
 import { lacksDocker } from '../support/requirements.js';
 import { describeClusterContract } from './cluster.js';
+import { describeCrashes, puppetServer } from './crashes.js';
 import { describePromises } from './promises.js';
 import { witnessServer } from './witness/systems.js';
 
@@ -20,4 +21,5 @@ describe.skipIf(await lacksDocker())('with a Docker engine', () => {
   describeClusterContract(dockerBackend, pbft, leftovers, sized(['byzantine'], undefined));
   describeClusterContract(dockerBackend, etcd, leftovers, sized(OF_THE_SERVER, undefined));
   describePromises(dockerBackend, witnessServer);
+  describeCrashes('a container', dockerBackend, puppetServer);
 });

@@ -1,162 +1,133 @@
-import type { CrashCause, CrashEvent } from '../../core/history/events.js';
+import type { Excuse } from '../../core/history/events.js';
+import { kindOfLine } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import type { Clock } from '../../core/ports/clock.js';
-import { findPanics, type Panic, uncaughtInPython } from './find-panics.js';
-import { type LogLine, plainText } from './log-line.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { ClusterOptions } from '../cluster.js';
+import { findPanics, type Panic, reportedSignal } from './find-panics.js';
+import { plainText } from './log-line.js';
+import { type End, type Incident, type Judgement, judgeCrash, SHUTDOWN_US, type Situation } from './rule.js';
 
-const LINES_SHOWN = 16;
-/** A panic gives its reason within this many lines of its start. */
-const REASON_LINES = 3;
-/** The most panics reported for one server: it may panic at each request, always for the same reason. */
-const MAX_PANICS = 10;
+/** The most crashes with the same words that a node's log yields: a server may panic at each request. */
+const MOST_ALIKE = 10;
 
-/** Exit codes after signals that come from other processes: SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGTERM. */
-const SENT_BY_OTHERS: ReadonlySet<number> = new Set([129, 130, 131, 137, 143]);
+/** How many lines before a panic or an end may explain it. */
+const LINES_BEFORE = 100;
 
-/** Messages of runtimes that ran out of memory or disk space. */
-const OUT_OF_RESOURCES: readonly (readonly [CrashCause, RegExp])[] = [
-  ['no-memory', /\b(out of memory|OutOfMemoryError|cannot allocate memory|std::bad_alloc|insufficient memory)\b/i],
-  ['no-memory', /^memory allocation of \d+ bytes failed/],
-  ['no-space', /\b(no space left on device|disk quota exceeded|ENOSPC)\b/i],
-];
+/** Each continues "n1 stopped" or "n1 panicked". */
+const EXCUSED: Readonly<Record<Excuse, string>> = {
+  'bad-disk': 'on a bad disk',
+  'no-member': 'after its removal',
+  'lost-connection': 'in a thread that had lost a connection',
+  shutdown: 'while the run stopped it',
+};
 
-/** A process exit that neither a fault nor the run's shutdown caused. */
-export interface UnexpectedExit {
-  readonly exitCode: number;
-  /** Whether the kernel killed a process of the container because memory ran out. */
-  readonly outOfMemory: boolean;
-  /**
-   * When the harness asked the engine to start the process, in milliseconds of the harness's wall clock. The engine's
-   * own start time is not used, because the engine records it too late.
-   */
-  readonly startedMs: number;
-  /** Time of the end, in milliseconds of the engine's wall clock. */
-  readonly endedMs: number;
+interface Line {
+  readonly text: string;
+  readonly timeUs: Micros;
 }
 
-/** Facts about an exit that neither the engine's answer nor the log contains. */
-interface Circumstances {
-  /** Whether another program made the engine send a signal to the process. */
-  readonly wasSignalled: boolean;
-  /** Whether the server has answered at least once since the cluster was started. */
-  readonly hasAnswered: boolean;
+export interface Finding extends Judgement {
+  readonly timeUs: Micros;
 }
 
-/** An interval of the engine's wall clock. */
-interface Explained {
-  readonly fromMs: number;
-  readonly toMs: number;
-  /** Whether it explains only lines at the level `fatal`, and no other panic. Default: false. */
-  readonly isOnlyFatal?: boolean;
-}
-
-/** Reports servers that ended or panicked by themselves, with excerpts of their logs. */
+/** Finds the ends and panics of one node, and has {@link judgeCrash} judge each of them once. */
 export class CrashReports {
-  /**
-   * By node, the intervals (in engine time) in which panics are not reported: the lifetimes of processes whose exit was
-   * already reported, periods of disk faults, and the time after a refusal to join.
-   */
-  private readonly explained = new Map<NodeId, Explained[]>();
+  private readonly judged = new Set<string>();
+  private readonly alike = new Map<string, number>();
 
   constructor(
-    private readonly options: {
-      readonly clock: Clock;
-      /** How far the engine's wall clock is ahead of the harness's. */
-      readonly engineAheadMs: number;
-      readonly onCrash: (event: CrashEvent) => void;
-    },
+    private readonly node: NodeId,
+    private readonly listeners: Pick<ClusterOptions, 'onCrash' | 'onNote'>,
   ) {}
 
-  /** Reports a process that ended although no fault had ended it. */
-  ended(node: NodeId, end: UnexpectedExit, log: readonly LogLine[], known: Circumstances): void {
-    const { endedMs } = end;
-    const fromMs = end.startedMs + this.options.engineAheadMs;
-    const own = log.filter(({ wallMs }) => wallMs >= fromMs);
-    const texts = own.map(plainText);
-    const panic = findPanics(texts).at(-1);
-    const lines = excerpt(texts, panic?.line);
-    const reason = panic?.reason ?? uncaughtInPython(texts);
-    const toMs = Math.max(endedMs, own.at(-1)?.wallMs ?? 0);
-    this.leaveOut(node, { fromMs, toMs });
-    this.options.onCrash({
-      kind: 'crash',
-      timeUs: this.onAxis(endedMs),
-      node,
-      cause: causeOf(end, panic, lines, known),
-      exitCode: end.exitCode,
-      ...(reason !== undefined && { reason }),
-      log: lines,
+  /**
+   * Judges a process that ended although no fault had ended it, with the panic that caused that.
+   *
+   * @param log the last lines of that process
+   */
+  ofEnd(log: readonly Line[], timeUs: Micros, end: End, situation: Situation): Finding {
+    const read = new ReadLog(log);
+    const isRecent = ({ line }: Panic) => read.timeOf(line) >= timeUs - SHUTDOWN_US;
+    const last = read.panics.at(-1);
+    let panic: Panic | undefined;
+    if (end.kind === 'crashed' || end.code !== 0) {
+      const isCause = last && (isRecent(last) || last.kind === 'process');
+      const isSurvivable = !isCause || last.kind === 'thread' || last.kind === 'exception';
+      const from = Math.max(read.firstSince(timeUs - SHUTDOWN_US), isCause ? last.line + 1 : 0);
+      panic = (isSurvivable ? reportedSignal(read.texts, from) : undefined) ?? (isCause ? last : undefined);
+    } else if (last?.kind === 'fatal-line' && isRecent(last)) panic = last;
+    // A logger, the runtime and a handler of signals may each report the same failure.
+    const isSame = (each: Panic) => isRecent(each) && (each.kind === 'process' || each.kind === 'fatal-line');
+    if (panic) for (const each of [panic, ...read.panics.filter(isSame)]) this.judged.add(read.keyOf(each));
+    return { timeUs, ...judgeCrash({ ...read.incident(panic, timeUs), end }, situation) };
+  }
+
+  /**
+   * Judges the panics in these lines that ended no process: it lived on, or a fault or the run stopped it first.
+   *
+   * @param untilUs later panics are left for another call
+   */
+  ofLog(
+    log: readonly Line[],
+    situationAt: (timeUs: Micros) => Situation,
+    untilUs = Number.POSITIVE_INFINITY,
+  ): Finding[] {
+    const read = new ReadLog(log);
+    return read.panics.flatMap((panic) => {
+      const timeUs = read.timeOf(panic.line);
+      if (timeUs > untilUs || this.judged.has(read.keyOf(panic))) return [];
+      this.judged.add(read.keyOf(panic));
+      const finding = { timeUs, ...judgeCrash(read.incident(panic, timeUs), situationAt(timeUs)) };
+      if (finding.excuse) return finding;
+      const kind = kindOfLine(panic.reason);
+      const times = (this.alike.get(kind) ?? 0) + 1;
+      this.alike.set(kind, times);
+      return times > MOST_ALIKE ? [] : finding;
     });
   }
 
-  /**
-   * Ignores a node's panics between two times of the harness's wall clock. Use it while a fault damages the node's
-   * disk, when a panic is a correct reaction.
-   */
-  expected(node: NodeId, fromMs: number, toMs: number): void {
-    const { engineAheadMs } = this.options;
-    this.leaveOut(node, { fromMs: fromMs + engineAheadMs, toMs: toMs + engineAheadMs });
-  }
-
-  /** Ignores the fatal lines of a server that refuses to join, from this time of the harness's wall clock on. */
-  refused(node: NodeId, fromMs: number): void {
-    this.leaveOut(node, { fromMs: fromMs + this.options.engineAheadMs, toMs: Infinity, isOnlyFatal: true });
-  }
-
-  /**
-   * Searches a server's whole log for panics without a reported exit: either the server survived the panic, or the run
-   * stopped it before it exited.
-   *
-   * @param stoppingUs time at which the run began to stop its servers
-   */
-  examine(node: NodeId, log: readonly LogLine[], stoppingUs: Micros): void {
-    const texts = log.map(plainText);
-    let found = 0;
-    for (const { line, reason, isFatalLevel } of findPanics(texts)) {
-      const wallMs = log[line]?.wallMs ?? 0;
-      const timeUs = this.onAxis(wallMs);
-      const explains = ({ fromMs, toMs, isOnlyFatal }: Explained) =>
-        fromMs <= wallMs && wallMs <= toMs && (isFatalLevel || !isOnlyFatal);
-      if (this.explained.get(node)?.some(explains)) continue;
-      if (isFatalLevel && timeUs >= stoppingUs) continue;
-      if (++found > MAX_PANICS) return;
-      const lines = excerpt(texts, line);
-      const lack = missingResource(lines.slice(0, REASON_LINES));
-      this.options.onCrash({ kind: 'crash', timeUs, node, cause: lack ?? 'panic', reason, log: lines });
+  /** Records a crash, or a note that the checker of crashes counts. */
+  report({ timeUs, crash, excuse }: Finding, refused: readonly string[] = []): void {
+    const { node, listeners } = this;
+    if (excuse === undefined) {
+      const event = { kind: 'crash', timeUs: Math.max(0, timeUs), node, ...crash } as const;
+      listeners.onCrash?.(refused.length > 0 ? { ...event, refused } : event);
+      return;
     }
-  }
-
-  private leaveOut(node: NodeId, interval: Explained): void {
-    this.explained.set(node, [...(this.explained.get(node) ?? []), interval]);
-  }
-
-  private onAxis(engineWallMs: number): Micros {
-    const { clock, engineAheadMs } = this.options;
-    const agoMs = clock.wallMs() + engineAheadMs - engineWallMs;
-    return Math.max(0, clock.nowUs() - Math.max(0, usFromMs(agoMs)));
+    const what = `${node} ${crash.hasSurvived ? 'panicked' : 'stopped'} ${EXCUSED[excuse]}`;
+    listeners.onNote(crash.reason === undefined ? what : `${what}: ${crash.reason}`, excuse);
   }
 }
 
-function causeOf(
-  { exitCode, outOfMemory }: UnexpectedExit,
-  panic: Panic | undefined,
-  lines: readonly string[],
-  { wasSignalled, hasAnswered }: Circumstances,
-): CrashCause {
-  const hasPanicked = panic?.isFatalLevel === false;
-  const lack = outOfMemory ? 'no-memory' : missingResource(hasPanicked ? lines.slice(0, REASON_LINES) : lines);
-  if (lack || hasPanicked) return lack ?? 'exit';
-  if (wasSignalled || SENT_BY_OTHERS.has(exitCode)) return 'killed';
-  return hasAnswered ? 'exit' : 'never-ready';
-}
+/** A log without colours and blank lines, and its panics. */
+class ReadLog {
+  readonly texts: readonly string[];
+  readonly panics: readonly Panic[];
+  private readonly lines: readonly Line[];
 
-function missingResource(lines: readonly string[]): CrashCause | undefined {
-  return OUT_OF_RESOURCES.find(([, said]) => lines.some((line) => said.test(line)))?.[0];
-}
+  constructor(log: readonly Line[]) {
+    this.lines = log.map((line) => ({ ...line, text: plainText(line) })).filter(({ text }) => text.trim() !== '');
+    this.texts = this.lines.map(({ text }) => text);
+    this.panics = findPanics(this.texts);
+  }
 
-/** The lines from the panic on, or the last lines if there was none. */
-function excerpt(lines: readonly string[], from: number | undefined): string[] {
-  const start = from ?? Math.max(0, lines.length - LINES_SHOWN);
-  return lines.slice(start, start + LINES_SHOWN).filter((line) => line.trim() !== '');
+  timeOf(line: number): Micros {
+    return this.lines[line]?.timeUs ?? 0;
+  }
+
+  firstSince(timeUs: Micros): number {
+    return this.lines.findLastIndex((line) => line.timeUs < timeUs) + 1;
+  }
+
+  keyOf({ line }: Panic): string {
+    return `${this.timeOf(line)} ${this.texts[line]}`;
+  }
+
+  incident(panic: Panic | undefined, timeUs: Micros): Incident {
+    const to = panic?.line ?? this.lines.length;
+    const fromUs = (panic ? this.timeOf(to) : timeUs) - SHUTDOWN_US;
+    const lines = this.lines.slice(Math.max(0, to - LINES_BEFORE), to).filter((line) => line.timeUs >= fromUs);
+    const panics = this.panics.filter(({ line }) => line < to && this.timeOf(line) >= fromUs);
+    return { panic, log: this.texts, before: { lines: lines.map(({ text }) => text), panics } };
+  }
 }

@@ -1,14 +1,21 @@
+import { signalIn } from '../../core/history/crash-words.js';
+import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
+
+/**
+ * - `process`: it ends the process that prints it
+ * - `thread`: it ends a thread or a request, and the process may live on
+ * - `exception`: the same for an uncaught exception of Java or Python. A wrong command line causes one too.
+ * - `fatal-line`: a message of the level "fatal", after which most loggers exit
+ */
+export type PanicKind = 'process' | 'thread' | 'exception' | 'fatal-line';
+
 /** A panic found in a server's log. */
 export interface Panic {
   /** Index of its first line. */
   readonly line: number;
   /** Its reason, in one line. */
   readonly reason: string;
-  /**
-   * Whether the only evidence is a log message of level "fatal", after which loggers exit the process. A server may log
-   * one during shutdown, which is harmless.
-   */
-  readonly isFatalLevel: boolean;
+  readonly kind: PanicKind;
 }
 
 interface Pattern {
@@ -22,11 +29,19 @@ interface Pattern {
   readonly why?: RegExp;
   /** Whether the first line is only a heading and no part of the reason. */
   readonly isHeading?: boolean;
+  /** Default: `process`. */
+  readonly kind?: PanicKind;
 }
 
 const FOLLOWS_WITHIN = 40;
-const WHY_WITHIN = 8;
+const WHY_WITHIN = 24;
+const LINES_SHOWN = 16;
+/** A report may print all registers before its stack, or several exceptions that wrap each other. */
+const REPORT_LINES = 200;
 const GOROUTINE = /^(goroutine \d+ (gp=\S+ )?.*\[.+\]:|runtime stack:)$/;
+const PYTHON_THREAD = /^Exception (in thread [^"].*:$|occurred during processing of request from )/;
+const TRACEBACK = /^Traceback \(most recent call last\):$/;
+const CHAINED = /^(During handling of the above exception|The above exception was the direct cause)/;
 
 /**
  * First lines of failures, as runtimes and some widely used servers print them. They match only at the start of a line,
@@ -37,10 +52,10 @@ const PATTERNS: readonly Pattern[] = [
   { begins: /^panic: /, follows: GOROUTINE },
   { begins: /^fatal error: /, follows: GOROUTINE },
   { begins: /^(SIGSEGV|SIGBUS|SIGFPE|SIGILL|SIGABRT|SIGTRAP): /, follows: /^PC=0x/ },
-  { begins: /^(\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(\.\d+)? )?http2?: panic serving /, follows: GOROUTINE },
+  { begins: /^(\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(\.\d+)? )?http2?: panic serving /, follows: GOROUTINE, kind: 'thread' },
   // Rust: std/src/panicking.rs and rt.rs.
-  { begins: /^thread '[^']*' (\(\d+\) )?panicked at .+:\d+:\d+:$/, why: /./ },
-  { begins: /^thread '[^']*' panicked at '/ },
+  { begins: /^thread '[^']*' (\(\d+\) )?panicked at .+:\d+:\d+:$/, why: /./, kind: 'thread' },
+  { begins: /^thread '[^']*' panicked at '/, kind: 'thread' },
   { begins: /^fatal runtime error: / },
   { begins: /^memory allocation of \d+ bytes failed/ },
   // C: `assert` of glibc and musl, checks of glibc's allocator and stack protector.
@@ -57,6 +72,14 @@ const PATTERNS: readonly Pattern[] = [
   { begins: /^# A fatal error has been detected by the Java Runtime Environment:/, why: /^# {2}\S/, isHeading: true },
   { begins: /^Fatal Python error: / },
   { begins: /^Kernel pid terminated \(/ },
+  // What the default handlers of Java and Python print. Programs log the exceptions that they handle in other ways.
+  {
+    begins: /^Exception in thread ".*" [\w$]+\.[\w$.]+(:|$)|^Exception in thread ".*" [\w$]+(Exception|Error)\b/,
+    kind: 'exception',
+  },
+  { begins: PYTHON_THREAD, follows: TRACEBACK, kind: 'exception' },
+  // PostgreSQL, which outlives its processes.
+  { begins: /^\S.* LOG: {2}.*\(PID \d+\) was terminated by signal 11: /, kind: 'thread' },
   // Redis and its forks.
   { begins: /^=== [A-Z]+ BUG REPORT START: /, why: /==> |Guru Meditation: |crashed by signal/, isHeading: true },
 ];
@@ -75,8 +98,21 @@ const LAST_MESSAGES: readonly RegExp[] = [
   /^F\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ (?<reason>\S+:\d+\] .*)$/,
 ];
 
+const JSON_LEVEL = /"level": ?"(panic|fatal)"/;
+
 /** A logger's last message and the runtime's panic belong together if they are at most this many lines apart. */
 const SAME_WITHIN = 3;
+
+const FIRST_LINES = new RegExp(
+  [...PATTERNS.map(({ begins }) => begins), NODE_VERSION, ...LAST_MESSAGES, JSON_LEVEL]
+    .map(({ source }) => source.replace(/\(\?<\w+>/g, '('))
+    .join('|'),
+);
+
+/** A quick test of a single line: false if {@link findPanics} would recognise nothing at it. */
+export function mayBePanic(line: string): boolean {
+  return FIRST_LINES.test(line);
+}
 
 /** All panics in these lines, in order. */
 export function findPanics(lines: readonly string[]): Panic[] {
@@ -86,7 +122,7 @@ export function findPanics(lines: readonly string[]): Panic[] {
     if (panic === undefined) continue;
     const before = panics.at(-1);
     if (before?.byLogger && panic.line - before.line <= SAME_WITHIN) {
-      panics[panics.length - 1] = { ...before, isFatalLevel: panic.isFatalLevel };
+      panics[panics.length - 1] = { ...before, kind: panic.kind };
     } else panics.push(panic);
   }
   return panics.map(({ byLogger: _, ...panic }) => panic);
@@ -102,6 +138,49 @@ export function uncaughtInPython(lines: readonly string[]): string | undefined {
   return heading >= 0 && later.length === 0 ? reason : undefined;
 }
 
+/**
+ * Where a process that has ended reports a signal in words of its own, as Tarantool, MariaDB and glog do. In the log of
+ * a process that goes on, such a line proves nothing.
+ */
+export function reportedSignal(lines: readonly string[], from: number): Panic | undefined {
+  const first = Math.max(from, lines.length - REPORT_LINES);
+  const line = lines.findIndex((text, at) => at >= first && signalIn(text) !== undefined);
+  return line < 0 ? undefined : { line, reason: lines[line]?.trim() ?? '', kind: 'process' };
+}
+
+/** The lines that tell most of a panic: its first ones, and its innermost frames. Without a panic, the last lines. */
+export function excerpt(lines: readonly string[], panic: Panic | undefined): string[] {
+  if (!panic) return lines.slice(-LINES_SHOWN);
+  const report = lines.slice(panic.line, panic.line + REPORT_LINES);
+  if (panic.kind === 'exception') return ofException(report);
+  const first = report.slice(0, LINES_SHOWN);
+  if (ownFrameIn(first) !== undefined && signalIn(panic.reason) === undefined) return first;
+  return [...first, ...report.slice(LINES_SHOWN).filter(isFrame).slice(0, LINES_SHOWN)];
+}
+
+/** Python prints its innermost frame last, and Java the exception that the others wrap. */
+function ofException(lines: readonly string[]): string[] {
+  const [heading = '', ...rest] = lines;
+  if (PYTHON_THREAD.test(heading)) return [heading, ...rest.slice(0, endOfTraceback(rest) + 1).slice(-LINES_SHOWN)];
+  const end = rest.findIndex((line) => line.startsWith('Exception in thread '));
+  const trace = rest.slice(0, end < 0 ? undefined : end).filter((line) => /^(\s|Caused by: )/.test(line));
+  const cause = Math.max(
+    LINES_SHOWN,
+    trace.findLastIndex((line) => line.startsWith('Caused by: ')),
+  );
+  const ofCause = trace[cause]?.startsWith('Caused by: ') ? trace.slice(cause, cause + LINES_SHOWN) : [];
+  return [heading, ...trace.slice(0, LINES_SHOWN), ...ofCause];
+}
+
+/** The index of the line with the exception, after the last of the chained tracebacks that begin these lines. */
+function endOfTraceback(lines: readonly string[]): number {
+  const isEnd = (line: string, at: number) =>
+    /^[\w.]+(: |$)/.test(line) &&
+    lines[at - 1]?.startsWith(' ') &&
+    !CHAINED.test(lines[at + 1] || (lines[at + 2] ?? ''));
+  return lines.findIndex(isEnd);
+}
+
 interface Found extends Panic {
   readonly byLogger?: boolean;
 }
@@ -109,23 +188,29 @@ interface Found extends Panic {
 /** The panic that is recognised at this line, if any. The panic itself may begin on an earlier line. */
 function panicAt(lines: readonly string[], line: number): Found | undefined {
   const text = lines[line] ?? '';
+  if (!mayBePanic(text)) return undefined;
   const pattern = PATTERNS.find(({ begins }) => begins.test(text));
   if (pattern) {
-    const { follows } = pattern;
+    const { follows, kind = 'process' } = pattern;
     const isWhole = !follows || lines.slice(line + 1, line + 1 + FOLLOWS_WITHIN).some((next) => follows.test(next));
-    return isWhole ? { line, reason: reasonOf(lines, line, pattern), isFatalLevel: false } : undefined;
+    return isWhole ? { line, reason: reasonOf(lines, line, pattern), kind } : undefined;
   }
   if (NODE_VERSION.test(text)) {
     const error = uncaughtAbove(lines, line);
-    return error === undefined ? undefined : { line: error, reason: lines[error] ?? '', isFatalLevel: false };
+    return error === undefined ? undefined : { line: error, reason: lines[error] ?? '', kind: 'process' };
   }
   const message = lastMessage(text);
   if (message === undefined) return undefined;
-  return { line, reason: message.reason, isFatalLevel: message.level.toLowerCase() === 'fatal', byLogger: true };
+  const kind = message.level.toLowerCase() === 'fatal' ? 'fatal-line' : 'process';
+  return { line, reason: message.reason, kind, byLogger: true };
 }
 
 function reasonOf(lines: readonly string[], line: number, { why, isHeading }: Pattern): string {
   const first = lines[line] ?? '';
+  if (PYTHON_THREAD.test(first)) {
+    const rest = lines.slice(line + 1, line + REPORT_LINES);
+    return rest[endOfTraceback(rest)] ?? first;
+  }
   const second = why && lines.slice(line + 1, line + 1 + WHY_WITHIN).find((next) => why.test(next));
   if (second === undefined) return first;
   const reason = second.replace(/^#? +/, '');
@@ -156,7 +241,7 @@ function lastMessage(text: string): LastMessage | undefined {
 
 function lastMessageInJson(text: string): LastMessage | undefined {
   // Test the level before parsing: most lines have other levels, and parsing them all would be slow.
-  if (!/"level": ?"(panic|fatal)"/.test(text)) return undefined;
+  if (!JSON_LEVEL.test(text)) return undefined;
   try {
     const { level, msg, message, error } = JSON.parse(text) as Record<string, unknown>;
     if (level !== 'panic' && level !== 'fatal') return undefined;

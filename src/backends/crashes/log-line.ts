@@ -9,6 +9,6 @@ export interface LogLine {
 }
 
 /** The line without colours and control characters, safe to print on a terminal. */
-export function plainText({ text }: LogLine): string {
+export function plainText({ text }: Pick<LogLine, 'text'>): string {
   return stripVTControlCharacters(text).replace(/[^\P{Cc}\t]/gu, '');
 }

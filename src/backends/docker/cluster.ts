@@ -14,8 +14,6 @@ import type { Identities } from '../../core/ports/keys.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import { AfterStarts } from '../after-starts.js';
 import type { Cluster, ClusterOptions } from '../cluster.js';
-import type { UnexpectedExit } from '../crashes/crash-reports.js';
-import { CrashReports } from '../crashes/crash-reports.js';
 import { type LogLine, plainText } from '../crashes/log-line.js';
 import { httpRequests } from '../http-requests.js';
 import { RunClock } from '../run-clock.js';
@@ -23,12 +21,14 @@ import { saveDataFiles, saveLog } from '../saved-log.js';
 import { STATUS_TIMEOUT_MS, statusWithin } from '../status-within.js';
 import { stepsReader, stepsSink } from '../written-steps.js';
 import { abilitiesFor } from './abilities.js';
+import { ContainerCrashes } from './container-crashes.js';
 import { DATA_DIR } from './containers/first-files.js';
 import { endedHelpers } from './containers/helpers.js';
 import { removeRun } from './containers/leftovers.js';
 import { isSameLine } from './containers/log-lines.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { PublishedPorts } from './containers/published-ports.js';
+import type { UnexpectedExit } from './containers/server-process.js';
 import { type Engine, engineLost } from './engine/engine.js';
 import { wasSignalled, watchEvents } from './engine/events.js';
 import { DockerFaults } from './faults/faults.js';
@@ -108,7 +108,7 @@ export class DockerCluster implements Cluster {
    * events stay in order.
    */
   private readonly machineClock = new ClockOffset();
-  private readonly crashes: CrashReports;
+  private readonly crashes: ContainerCrashes;
   /** Nodes that have answered at least once. */
   private readonly haveAnswered = new Set<NodeId>();
   /** The first line of each node's log. */
@@ -146,8 +146,7 @@ export class DockerCluster implements Cluster {
       [...containers].map(([id, node]) => [id, new NodeClock(node, this.direct, this.control, waiting)]),
     );
     this.behaviours = new Map([...containers].map(([id, node]) => [id, new NodeBehaviour(node, this.direct, waiting)]));
-    const onCrash = options.onCrash ?? (() => undefined);
-    this.crashes = new CrashReports({ clock: this.clock, engineAheadMs, onCrash });
+    this.crashes = new ContainerCrashes(options, this.clock, engineAheadMs);
     this.sidecars = new Sidecars(engine, this.control, (node) => this.container(node).sidecar);
     this.afterStarts = new AfterStarts({ system, onNote: options.onNote, listens: (node) => this.listens(node) });
     for (const [id, { process }] of containers) process.onStart = () => this.afterStarts.started(id);
@@ -167,8 +166,6 @@ export class DockerCluster implements Cluster {
       startTimeoutMs: options.startTimeoutMs,
       random: random.fork('power'),
       onDown: (node) => this.serving.delete(node),
-      onSpoilt: (node, fromMs) => this.crashes.expected(node, fromMs, Date.now()),
-      onRefused: (node, fromMs) => this.crashes.refused(node, fromMs),
       untilServing: (node) => this.untilServing(node),
       answers: async (node) => (await this.ask(this.direct, node, 300)).up,
     });
@@ -312,10 +309,7 @@ export class DockerCluster implements Cluster {
   /** Looks for panics in a server's log and saves the log in the run's folder. */
   private async readLog(node: NodeContainer, stoppingUs: Micros): Promise<void> {
     const log = await node.log();
-    // Ignore panics under a disk fault that is still in force: an interrupted run may end before its disk faults are
-    // undone.
-    if (node.isSpoilt) this.crashes.expected(node.id, node.spoiltSinceMs, Date.now());
-    this.crashes.examine(node.id, log, stoppingUs);
+    this.crashes.examine(node, log, stoppingUs, this.haveAnswered.has(node.id));
     const stoppingMs = this.clock.wallMs() - (this.clock.nowUs() - stoppingUs) / 1000 + this.parts.engineAheadMs;
     const { onLog, onNote } = this.options;
     const lines = log.map(({ text, wallMs }) => ({
@@ -362,12 +356,17 @@ export class DockerCluster implements Cluster {
   /** Reports a server that ended although neither a fault nor the run had ended it. */
   async reportCrash(node: NodeContainer, end: UnexpectedExit): Promise<void> {
     this.serving.delete(node.id);
+    const trouble = node.troubleAt();
     // The crash is reported even if its log cannot be read.
     const log = await node.log(LOG_LINES_READ).catch(() => []);
     const fromMs = end.startedMs + this.parts.engineAheadMs;
-    this.crashes.ended(node.id, end, log, {
-      wasSignalled: await wasSignalled(this.parts.engine, node.server, fromMs, end.endedMs),
+    this.crashes.ended(node, end, log, {
+      ...trouble,
       hasAnswered: this.haveAnswered.has(node.id),
+      machine: {
+        wasSignalled: await wasSignalled(this.parts.engine, node.server, fromMs, end.endedMs),
+        outOfMemory: end.outOfMemory,
+      },
     });
   }
 
@@ -428,6 +427,7 @@ export class DockerCluster implements Cluster {
     const deadline = performance.now() + Math.max(SERVING_TIMEOUT_MS, this.options.startTimeoutMs ?? 0);
     while (performance.now() < deadline) {
       if (this.afterStarts.isDone(id) && (await this.ask(this.direct, id, 500)).up) {
+        if (this.container(id).troubleAt().member === 'empty') this.container(id).setTrouble({ member: undefined });
         await this.clocks.get(id)?.afterStart();
         await this.behaviours.get(id)?.afterStart();
         if (!this.container(id).isHeld('down')) this.serving.add(id);

@@ -106,10 +106,9 @@ export class ProcessCluster implements Cluster {
 
   /** @throws AssayError `not-ready` as soon as one node has failed to start */
   async start(): Promise<void> {
-    const { signal, onCrash = () => {} } = this.options;
-    const crashes = new CrashReports({ clock: this.clock, engineAheadMs: 0, onCrash });
+    const { signal } = this.options;
     const budget = { used: 0, nodes: this.nodes.length };
-    for (const node of this.nodes) this.addMachine(node, crashes, budget);
+    for (const node of this.nodes) this.addMachine(node, budget);
     const interrupt = () => this.fail(new AssayError('harness', 'the run was interrupted'));
     signal.addEventListener('abort', interrupt);
     if (signal.aborted) interrupt();
@@ -153,7 +152,7 @@ export class ProcessCluster implements Cluster {
     return this.removal;
   }
 
-  private addMachine(node: NodeId, crashes: CrashReports, budget: InputBudget): void {
+  private addMachine(node: NodeId, budget: InputBudget): void {
     const { command, workspace, clockLibrary, limits } = this.parts;
     const { clock, exchange, carrier } = this;
     const files = workspace.filesOf(node);
@@ -167,7 +166,7 @@ export class ProcessCluster implements Cluster {
       clock,
       limits,
       budget,
-      crashes,
+      crashes: new CrashReports(node, this.options),
       exchange,
       env: wallClock?.env ?? {},
       log: new NodeLog(node, new Fifo(files.stderr), clock, mostLog, this.options.onStderr),

@@ -1,16 +1,12 @@
 import type { Exchange } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { msFromUs } from '../../core/kernel/units.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
 import type { Finding } from '../lines/findings.js';
 import { endOfLog } from './log-end.js';
 import { NodeProcess, type ProcessEnd, type ProcessPorts } from './node-process.js';
 import { continueTree, type Signalled, stopTree, type TreeMarks } from './tree/process-tree.js';
-
-/** Lines read from the log of a crashed node: it may print the stacks of all its threads after the reason. */
-const LOG_LINES_READ = 5000;
 
 export interface MachinePorts extends ProcessPorts {
   readonly exchange: Exchange;
@@ -148,7 +144,7 @@ export class Machine {
   }
 
   private onEnd(process: NodeProcess, end: ProcessEnd): void {
-    const { clock, crashes, log, onNote } = this.ports;
+    const { crashes, log, onNote } = this.ports;
     this.lastEnd = end;
     this.hasWritten ||= process.output.lastLineUs !== undefined;
     // Unread input is only a warning if a fault killed the node: under faults, a correct node may be blocked for a
@@ -160,18 +156,11 @@ export class Machine {
     }
     if (end.survivors.length > 0) onNote(`process ${end.survivors.join(', ')} of ${this.id} could not be killed`);
     this.ports.exchange.ended(this.id);
-    if (end.exitCode === undefined) return;
-    const originMs = clock.wallMs() - msFromUs(clock.nowUs());
-    const startedMs = originMs + msFromUs(process.startedUs);
-    crashes.ended(
-      this.id,
-      { exitCode: end.exitCode, outOfMemory: false, startedMs, endedMs: originMs + msFromUs(end.timeUs) },
-      log
-        .lines(process.startedUs)
-        .slice(-LOG_LINES_READ)
-        .map(({ text, timeUs }) => ({ text, wallMs: originMs + msFromUs(timeUs) })),
-      { wasSignalled: false, hasAnswered: this.wasReady },
-    );
+    const lines = log.lines(process.startedUs);
+    const situation = { hasAnswered: this.wasReady, machine: {} };
+    const { exitCode: code, timeUs } = end;
+    const ofEnd = code === undefined ? [] : [crashes.ofEnd(lines, timeUs, { kind: 'exited', code }, situation)];
+    for (const finding of [...crashes.ofLog(lines, () => situation), ...ofEnd]) crashes.report(finding);
   }
 }
 

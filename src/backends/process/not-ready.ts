@@ -17,7 +17,7 @@ export function notReady(machine: Machine, detail: string): AssayError {
   const log = ports.log
     .lines()
     .slice(-2 * LINES_SHOWN)
-    .map(({ text }) => plainText({ text: text.slice(0, LINE_LENGTH_SHOWN), wallMs: 0 }))
+    .map(({ text }) => plainText({ text: text.slice(0, LINE_LENGTH_SHOWN) }))
     .filter((text) => text.trim() !== '')
     .slice(-LINES_SHOWN);
   const lines = [

@@ -195,14 +195,17 @@ class SimCluster implements Cluster {
     const { population, world, options } = this;
     // After the history, an idle server may cause no event before a client's time limit.
     if (this.hasStarted) world.alwaysLingers = true;
-    if (this.hasStarted || !population.start) return world.run(main, options.signal);
+    if (!population.start) return world.run(main, options.signal);
+    const isFirst = !this.hasStarted;
     this.hasStarted = true;
-    return world
-      .run(async () => {
-        await population.start?.();
-        return main();
-      }, options.signal)
-      .finally(() => population.handOverLogs?.());
+    const startFirst = async () => {
+      await population.start?.();
+      return main();
+    };
+    return world.run(isFirst ? startFirst : main, options.signal).finally(() => {
+      population.examineLogs?.();
+      if (isFirst) population.handOverLogs?.();
+    });
   }
 
   systemCalls(): string | undefined {

@@ -3,12 +3,14 @@ import type { Host, HostRequest, Respond } from '../../consensus/node/host.js';
 import { WAL_FILE } from '../../consensus/node/wal.js';
 import type { Protocol } from '../../core/contracts/protocol.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
+import type { Excuse } from '../../core/history/events.js';
 import type { TraceStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { asError } from '../../core/kernel/thrown.js';
 import type { Link, PowerDamage } from '../../core/ports/faults.js';
 import type { Network } from '../../core/ports/network.js';
+import { judgeCrash, type Situation } from '../crashes/rule.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
 import type { FlippedBit } from './files/file.js';
 import { HostDisk } from './files/host-disk.js';
@@ -23,7 +25,7 @@ export interface NodeEvents {
   /** The process threw an error and ended. */
   crash(node: NodeId, error: Error): void;
   send?(link: Link, message: unknown): void;
-  note(text: string): void;
+  note(text: string, excuse?: Excuse): void;
   readonly storms: StormWatch;
 }
 
@@ -96,13 +98,15 @@ export class HostedSimNode extends SimNode {
       trace: (step) => events.trace(id, step),
       note: (text) => events.note(`${id}: ${text}`),
       refuse: (error) => {
-        if (this.disk.isDamaged) events.note(`${id} refuses to serve: ${error.message}`);
+        const excuse = excuseOf(error, this.disk.isDamaged ? 'damaged' : undefined);
+        if (excuse) events.note(`${id} refuses to serve: ${error.message}`, excuse);
         else events.crash(id, error);
       },
       fatal: (error) => {
         if (!isCurrent()) return;
-        // This is not a crash: a correct node must stop if its disk fails.
-        if (error instanceof WriteFailure) events.note(`${id} stopped: ${error.message}`);
+        // Only the host uses the disk, so the protocol's own errors never come from there.
+        const excuse = excuseOf(error, error instanceof WriteFailure ? 'full' : undefined);
+        if (excuse) events.note(`${id} stopped: ${error.message}`, excuse);
         else crash(error);
         this.kill();
       },
@@ -175,6 +179,11 @@ export class HostedSimNode extends SimNode {
       },
     };
   }
+}
+
+function excuseOf({ message }: Error, disk: Situation['disk']): Excuse | undefined {
+  const end = { kind: 'crashed', reason: `threw ${message}`, stack: [] } as const;
+  return judgeCrash({ end, log: [], before: { lines: [], panics: [] } }, { disk, hasAnswered: true }).excuse;
 }
 
 /**

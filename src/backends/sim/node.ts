@@ -114,10 +114,10 @@ export abstract class SimNode {
   }
 
   /**
-   * Called when the node is being removed from its cluster. A hosted protocol keeps running; a guest is then allowed to
+   * Called when the node is being removed from its cluster, or returns empty. A hosted protocol keeps running; a guest is then allowed to
    * exit.
    */
-  leave(): void {}
+  leave(_how: 'removed' | 'empty'): void {}
 
   /** Called when the node is a member again. Returns whether its process has ended by itself since {@link leave}. */
   rejoin(): boolean {

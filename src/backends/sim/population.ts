@@ -40,6 +40,8 @@ export interface Population {
   systemCalls?(): string | undefined;
   caveats?(): Record<string, string>;
   checks?(): CheckResult[];
+  /** Reports the latest panics that the nodes have survived, when the simulation stops. */
+  examineLogs?(): void;
   /** Delivers and saves the nodes' logs when the run has ended. */
   handOverLogs?(): void;
   /** Stops anything else that was started along with the nodes. */

@@ -10,7 +10,8 @@ import { shortPath } from './print-checks.js';
 export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
   session.print(renderVerdict(record, { columns: Math.min(100, process.stdout.columns ?? 100) }));
   if (record.facts.notUsed !== undefined) session.print(`Not used: ${record.facts.notUsed}`);
-  if (record.facts.refused !== undefined && record.verdict !== 'valid') {
+  // A crash names the refusals that may have caused it. For other violations, the list is a false trail.
+  if (record.facts.refused !== undefined && record.verdict === 'unknown') {
     session.print(`The simulator refused: ${record.facts.refused}`);
   }
   const pointer = pointerOfChecks(record.checks);

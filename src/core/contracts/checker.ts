@@ -76,6 +76,8 @@ export interface Anomaly {
   readonly place?: string;
   /** Like `formerKind`, for `place`. */
   readonly formerPlace?: string;
+  /** The same, if it had several. The empty text stands for none. */
+  readonly formerPlaces?: readonly string[];
   /** What is wrong, without a full stop: "process 3 read k2 = 41, but k2 had held 42 since 1.004 s". */
   readonly title: string;
   /** The events that prove the violation, one sentence each, in the order in which to read them. */

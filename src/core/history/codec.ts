@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { AssayError, messageOf } from '../kernel/errors.js';
 import { FAULT_KINDS } from '../ports/faults.js';
-import { type CompletionEvent, CRASH_CAUSES, PHASES, type RunEvent, type Value } from './events.js';
+import { type CompletionEvent, CRASH_CAUSES, EXCUSES, PHASES, type RunEvent, type Value } from './events.js';
 import { jsonBytes } from './json-bytes.js';
 import { storedTraceEvent } from './trace-codec.js';
 
@@ -46,7 +46,7 @@ const probeSchema = z.object({
   confirmed: z.boolean(),
   accepted: z.boolean().optional(),
   detail: z.string(),
-  hits: z.array(z.object({ timeUs, text: z.string() })).optional(),
+  hits: z.array(z.object({ timeUs, text: z.string(), excuse: z.enum(EXCUSES).optional() })).optional(),
 });
 
 function completionSchema<Kind extends CompletionEvent['kind']>(kind: Kind) {
@@ -88,6 +88,7 @@ const SCHEMAS = {
     exitCode: z.number().int().optional(),
     reason: z.string().optional(),
     log: z.array(z.string()).readonly(),
+    hasSurvived: z.literal(true).optional(),
     refused: z.array(z.string()).readonly().optional(),
     sampledStack: z.array(z.string()).readonly().optional(),
   }),

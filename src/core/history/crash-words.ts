@@ -32,6 +32,33 @@ const SIGNALS: Readonly<Record<number, string>> = {
   143: 'SIGTERM',
 };
 
+/** The signals that a program brings upon itself, and how reports spell them. */
+const OWN_SIGNALS: Readonly<Record<string, RegExp>> = {
+  SIGSEGV: /\b(SIG)?SEGV\b|\bsegmentation (fault|violation)|\bsignal:? \(?11\b/i,
+  SIGBUS: /\bSIGBUS\b|\bbus error\b|\bsignal:? \(?7\b/i,
+  SIGFPE: /\bSIGFPE\b|\bfloating point exception\b|\bsignal:? \(?8\b/i,
+  SIGILL: /\bSIGILL\b|\billegal instruction\b|\bsignal:? \(?4\b/i,
+  SIGTRAP: /\bSIGTRAP\b/,
+  SIGABRT: /\bSIGABRT\b|\bsignal:? \(?6\b/i,
+};
+const PREPARES = /install|regist|ignor|handler for|setting up/i;
+
+/** The signal of a crash that this line tells of. */
+export function signalIn(line: string): string | undefined {
+  const signal = Object.keys(OWN_SIGNALS).find((name) => OWN_SIGNALS[name]?.test(line));
+  return signal !== undefined && !PREPARES.test(line) ? signal : undefined;
+}
+
+/** The signal that began a crash. A handler may report one signal, and then end the process with another. */
+export function signalOf({
+  reason = '',
+  exitCode = 0,
+  log,
+}: Pick<CrashEvent, 'reason' | 'exitCode' | 'log'>): string | undefined {
+  const killedBy = log.findLast((line) => line.startsWith('was killed by '));
+  return signalIn(reason) ?? signalIn(killedBy ?? SIGNALS[exitCode] ?? '');
+}
+
 /**
  * "n3 exited by itself with code 2: panic: tocommit(9) is out of range"
  *

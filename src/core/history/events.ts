@@ -119,7 +119,9 @@ export interface CrashEvent {
   readonly reason?: string;
   /** Lines of the node's log: from the panic on if there was one, otherwise the last lines. */
   readonly log: readonly string[];
-  /** What the simulator had refused this process, although Linux could have done it. */
+  /** Present if the process lived on after its panic. */
+  readonly hasSurvived?: true;
+  /** What the simulator had refused this process shortly before, and no process of the node had outlived. */
   readonly refused?: readonly string[];
   /** Only in runs of older versions: the stack at which a busy-looping process was interrupted. */
   readonly sampledStack?: readonly string[];
@@ -135,9 +137,15 @@ export interface PhaseEvent {
   readonly phase: Phase;
 }
 
+/** Why a node's end or panic is not a crash. `backends/crashes/rule.ts` decides that. */
+export const EXCUSES = ['bad-disk', 'no-member', 'lost-connection', 'shutdown'] as const;
+export type Excuse = (typeof EXCUSES)[number];
+
 /** A remark of the harness for the reader of the report: dropped operations, a node without a trace. */
 export interface NoteEvent {
   readonly kind: 'note';
   readonly timeUs: Micros;
   readonly text: string;
+  /** Present if the note tells of an end or a panic that is not a crash. */
+  readonly excuse?: Excuse;
 }

@@ -18,6 +18,7 @@ const anomalySchema = z.object({
   formerKind: z.string().optional(),
   formerCheckers: z.array(z.string()).readonly().optional(),
   formerPlace: z.string().optional(),
+  formerPlaces: z.array(z.string()).readonly().optional(),
   place: z.string().optional(),
   title: z.string(),
   story: z.array(z.string()).readonly(),

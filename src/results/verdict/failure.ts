@@ -20,8 +20,9 @@ export function sameName(one: string, other: string): boolean {
 /** Whether the finding is this failure, also by the names that an earlier release gave its rule, checker and place. */
 export function isFindingOf(wanted: Failure, finding: Pick<Finding, 'checker' | 'anomaly'>): boolean {
   const seen = failureIn(finding);
-  const { formerKind, formerCheckers = [seen.checker], formerPlace } = finding.anomaly;
-  const place = formerPlace !== undefined && formerPlace === wanted.place ? formerPlace : seen.place;
+  const { formerKind, formerCheckers = [seen.checker], formerPlace, formerPlaces = [] } = finding.anomaly;
+  const place =
+    [formerPlace, ...formerPlaces].find((each) => each !== undefined && each === wanted.place) ?? seen.place;
   const former = formerKind === undefined ? [] : formerCheckers.map((checker) => ({ rule: formerKind, checker }));
   return [seen, ...former].some((names) => sameFailure(wanted, { ...names, place }));
 }

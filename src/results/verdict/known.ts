@@ -51,7 +51,7 @@ export function setAside(
       // Require exactly the same `place`, so that an entry without one does not hide the failures that have one.
       (entry) =>
         matches(entry) &&
-        places.includes(entry.place) &&
+        (places.includes(entry.place) || places.includes(entry.place ?? '')) &&
         (!entry.after || had().some((each) => sameName(nameOf(each), entry.after ?? ''))),
     );
     if (at >= 0) known.add(at);
@@ -69,10 +69,10 @@ export function setAside(
   let after: string | undefined;
   for (const { checker, anomaly } of inTime(all, (each) => each.anomaly)) {
     const step = stepOf(anomaly);
-    const { place, formerPlace = place, fromUs = 0, nodes: [node] = [] } = anomaly;
+    const { place, formerPlace = place, formerPlaces = [], fromUs = 0, nodes: [node] = [] } = anomaly;
     const culprit = node === undefined || checker === CRASHES ? undefined : `${checker} ${node}`;
     if (
-      isListed([place, formerPlace], (entry) => isFindingOf(entry, { checker, anomaly })) ||
+      isListed([place, formerPlace, ...formerPlaces], (entry) => isFindingOf(entry, { checker, anomaly })) ||
       (step && refused.has(step))
     ) {
       refused.add(step);

@@ -112,6 +112,13 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'how long an empty etcd waits before it joins',
     affects: ({ facts, counts }) => facts.systemCalls !== undefined && 'remove-member' in counts.faults,
   },
+  {
+    revision: 6,
+    what: 'which ends and panics of a node are crashes',
+    affects: ({ facts, checks }) =>
+      facts.programHash !== undefined &&
+      checks.some(({ checker, verdict, facts }) => checker === CRASHES && (verdict !== 'valid' || 'excused' in facts)),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -108,8 +108,12 @@ export class Recorder {
   private write(event: RunEvent, file: LineWriter | undefined): void {
     this.options.onEvent?.(event);
     if (!file && !this.unhashed) return;
+    // Stored hashes cover a note without its excuse.
+    const isExcuse = event.kind === 'note' && event.excuse !== undefined;
+    if (isExcuse && !this.isHashEnded)
+      this.unhashed?.add(eventBytes({ kind: 'note', timeUs: event.timeUs, text: event.text }));
     const line = eventBytes(event, this.options.hasOwnSteps);
-    if (!this.isNewerThanHashes(event)) this.unhashed?.add(line);
+    if (!isExcuse && !this.isNewerThanHashes(event)) this.unhashed?.add(line);
     if (!file) return;
     try {
       if (!this.hasFailed) file.write(line);

@@ -9,7 +9,7 @@ import { witnessLines } from './lines.js';
 import { WitnessProtocol } from './protocol.js';
 
 /** A system for tests of backends. Its nodes observe their environment and report it as a `Testimony`. */
-function witness(name: string, node: System['node']): System {
+export function witness(name: string, node: System['node']): System {
   return defineSystem({
     name,
     description: 'Observes the environment that a backend gives its nodes.',

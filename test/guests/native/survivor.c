@@ -13,10 +13,12 @@ static const char *argument;
 
 static void react(const char *call, int round) {
   printf("%s %d: %d\n", call, round, errno);
-  if (strcmp(argument, "assert-at-once") == 0) assert(!"written");
+  if (strcmp(argument, "assert-at-once") == 0) assert(!"voted");
   if (strcmp(argument, "crash-at-once") == 0) *(volatile int *)NULL = 0;
   usleep(20000);
   if (strcmp(argument, "exit") == 0) exit(1);
+  int result = -1;
+  if (strcmp(argument, "assert-result-later") == 0) assert(result == 0);
   if (strcmp(argument, "assert-later") == 0) assert(!"voted");
 }
 

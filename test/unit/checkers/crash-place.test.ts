@@ -1,5 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { briefPlaceOf, placeOfCrash } from '../../../src/checkers/crash-place.js';
+import { CrashReports } from '../../../src/backends/crashes/crash-reports.js';
+import { placeOfCrash } from '../../../src/checkers/crash-place.js';
+import { formerPlacesOf } from '../../../src/checkers/former-crash-places.js';
 
 it.each([
   [
@@ -21,9 +24,10 @@ it.each([
   ['Log::get', "node: log.cc:12: Entry Log::get(int): Assertion `i < n' failed."],
   ['wal not found', "terminate called after throwing an instance of 'std::runtime_error': what():  wal not found"],
   ['fatal no entry in term', 'fatal: no entry 7 in term 3'],
-])('a crash is briefly at %s', (place, text) => {
+])('a crash keeps its brief name %s', (place, text) => {
   const log = text.split('\n');
-  expect(briefPlaceOf({ log, reason: log[0] ?? '' })).toBe(place);
+  const crash = { log, reason: log[0] ?? '' };
+  expect([placeOfCrash(crash), ...formerPlacesOf(crash)]).toContain(place);
 });
 
 const GO_STACK = '\ngoroutine 7 [running]:\ngithub.com/hashicorp/raft.(*Raft).run(0x14)';
@@ -51,4 +55,86 @@ it('an exit without a reason is at its last line only if that is a complaint', (
   expect(placeOfCrash({ log })).toBe('start segment is corrupted');
   expect(placeOfCrash({ log: log.toReversed() })).toBeUndefined();
   expect(placeOfCrash({ log: ['main.serve()'] })).toBeUndefined();
+});
+
+/** The crash of a process that has logged this text. */
+function crashOf(text: string, code: number) {
+  const log = text.split('\n').map((line) => ({ text: line, timeUs: 0 }));
+  const reports = new CrashReports('n1', { onNote: () => {} });
+  return reports.ofEnd(log, 0, { kind: 'exited', code }, { hasAnswered: true }).crash;
+}
+
+const reportIn = (name: string) =>
+  readFileSync(new URL(`../../inputs/crash-reports/${name}.txt`, import.meta.url), 'utf8');
+
+it.each([
+  ['tarantool-own', 134, 'box_tuple_ref: SIGSEGV'],
+  ['redis-segfault', 139, 'debugCommand: SIGSEGV'],
+  ['redis-assert', 134, 'debugCommand: 1 == 2'],
+  ['redis-panic', 134, 'debugCommand: DEBUG PANIC called at Unix'],
+  ['tarantool-libc', 134, 'lj_vm_ffi_call: SIGSEGV'],
+])('the report %s with the exit code %i is at %s', (name, code, place) => {
+  expect(placeOfCrash(crashOf(`ready\n${reportIn(name)}`, code))).toBe(place);
+});
+
+const OF_HANDLER = `2026/01/02 03:04:05 http: panic serving 10.0.0.9:4711: no such key
+goroutine 7 [running]:
+net/http.(*conn).serve.func1()
+panic({0x1, 0x2})
+main.get({0x1})`;
+
+it.each([
+  ['main.get: no such key', 2, OF_HANDLER],
+  ['SIGSEGV', 139, 'ready'],
+  [
+    'a.Log.get: IllegalStateException no vote',
+    1,
+    'Exception in thread "t-1" java.lang.IllegalStateException: no vote\n\tat a.Node.run(Node.java:1)\n' +
+      'Caused by: java.lang.IndexOutOfBoundsException\n\tat java.base/java.util.ArrayList.get(ArrayList.java:4)\n\tat a.Log.get(Log.java:2)',
+  ],
+  [
+    'apply: json decoder JSONDecodeError Expecting value',
+    1,
+    'Exception in thread Thread-1:\nTraceback (most recent call last):\n  File "/srv/a.py", line 2, in apply\n' +
+      '  File "/usr/lib/python3.11/json/decoder.py", line 353, in raw_decode\njson.decoder.JSONDecodeError: Expecting value',
+  ],
+  [
+    'Log::get: SIGSEGV',
+    1,
+    '==7==ERROR: AddressSanitizer: SEGV on unknown address 0x0\n    #0 0x4f1 in __asan_memcpy (/srv/node+0x4f1)\n' +
+      '    #1 0x5a2 in Log::get(int) const /src/log.cc:7:3\n    #2 0x5b3 in main /src/main.cc:3',
+  ],
+  [
+    'braft::Log::get: SIGSEGV',
+    139,
+    '*** SIGSEGV (@0x0) received by PID 7 (TID 0x7f) from PID 0; stack trace: ***\n    @     0x7f3d63a5b050 (unknown)\n' +
+      '    @           0x622200 braft::Log::get()\n    @           0x622300 main',
+  ],
+  [
+    'Log::get: SIGSEGV',
+    1,
+    'caught signal 11\n./node(_Z7handleri+0x1c)[0x4011]\n/lib/x86_64-linux-gnu/libc.so.6(+0x3c050)[0x7f50]\n./node(_ZNK3Log3getEi+0x2)[0x4022]',
+  ],
+])('a crash is named by the innermost frame of its own code, as %s', (place, code, text) => {
+  expect(placeOfCrash(crashOf(text, code))).toBe(place);
+});
+
+it.each([
+  ['node+0x2a: SIGSEGV', 'it was killed by SIGSEGV\nwas killed by SIGSEGV\nat libc.so.6+0x1f\nat node+0x2a'],
+  [
+    'get: it trapped memory access out',
+    'it trapped: memory access out of bounds\ntrapped: memory access out of bounds\nmemcpy\nget\nmain',
+  ],
+])('a crash in the simulator is at %s', (place, text) => {
+  const [reason = '', ...log] = text.split('\n');
+  expect(placeOfCrash({ log, reason })).toBe(place);
+});
+
+it('a crash keeps its earlier names, but not one that it shared with the crashes of other functions', () => {
+  expect(formerPlacesOf(crashOf(OF_HANDLER, 2))).toEqual(['http.conn.serve.func1: http panic serving no such']);
+  expect(formerPlacesOf(crashOf(reportIn('redis-panic'), 134))).toEqual([
+    'M Dec Guru Meditation DEBUG PANIC called at',
+  ]);
+  expect(formerPlacesOf(crashOf(reportIn('redis-segfault'), 139))).toEqual([]);
+  expect(formerPlacesOf(crashOf('ready', 139))).toEqual(['']);
 });

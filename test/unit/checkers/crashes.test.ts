@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../src/checkers/check-events.js';
 import { crashes } from '../../../src/checkers/crashes.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
-import type { CrashEvent, RunEvent } from '../../../src/core/history/events.js';
+import type { CrashEvent, Excuse, RunEvent } from '../../../src/core/history/events.js';
+import { setAside } from '../../../src/results/verdict/known.js';
 import { kill } from './events.js';
 
 async function judge(...events: RunEvent[]): Promise<CheckResult> {
@@ -76,6 +77,26 @@ describe('the checker of crashes', () => {
     const result = await judge(crash(500, { cause, exitCode }));
     expect(result).toMatchObject({ verdict: 'unknown', anomalies: [] });
     expect(result.summary).toContain(said);
+  });
+
+  it('counts what was excused, and says so', async () => {
+    const note = (excuse: Excuse): RunEvent => ({ kind: 'note', timeUs: 0, text: 'n1 stopped', excuse });
+    const result = await judge(note('bad-disk'), note('no-member'), note('bad-disk'));
+    expect(result).toMatchObject({ verdict: 'valid', facts: { excused: 3 } });
+    expect(result.summary).toContain(
+      'Excused: 2 stops or panics on a bad disk, 1 stop or panic of a removed or empty member.',
+    );
+  });
+
+  it('gives a signal the same name on each backend, and still knows the name that it had in Docker', async () => {
+    const { exitCode: _, ...simulated } = crash(1, { cause: 'crash', reason: 'it was killed by SIGSEGV', log: [] });
+    const real = await judge(crash(1, { exitCode: 139, log: [] }));
+    for (const { anomalies } of [await judge(simulated), real])
+      expect(anomalies).toMatchObject([{ kind: 'panic', place: 'SIGSEGV' }]);
+    expect(setAside([real], [{ rule: 'unexpected-exit', checker: 'crashes' }])).toMatchObject({
+      known: [0],
+      checks: [],
+    });
   });
 
   it('ignores nodes that were traitors at any time', async () => {

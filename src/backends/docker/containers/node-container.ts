@@ -6,8 +6,8 @@ import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Address } from '../../../core/ports/requests.js';
-import type { UnexpectedExit } from '../../crashes/crash-reports.js';
 import type { LogLine } from '../../crashes/log-line.js';
+import type { Situation } from '../../crashes/rule.js';
 import { type Engine, hasStatus } from '../engine/engine.js';
 import { BORROWED, borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';
@@ -17,7 +17,7 @@ import { COMMAND_FILE } from './helpers.js';
 import { borrowsTools, Launch } from './launch.js';
 import { logLines } from './log-lines.js';
 import { EMPTY_DISK, OWN_DISK } from './own-disk.js';
-import { type Hold, type ProcessState, ServerProcess } from './server-process.js';
+import { type Hold, type ProcessState, ServerProcess, type UnexpectedExit } from './server-process.js';
 import { serverUidOf } from './server-user.js';
 import { startSidecar } from './sidecar-container.js';
 import { SERVER_UID } from './sidecar-contract.js';
@@ -26,6 +26,8 @@ import { firstFileOfTar, packTar, type TarFile } from './tar.js';
 
 /** Size of /dev/shm. The engine's default of 64 MB is too small for some servers. */
 const SHARED_MEMORY_BYTES = 1 << 30;
+
+type Trouble = Pick<Situation, 'disk' | 'member'>;
 
 /**
  * One node, made of two containers. The sidecar container owns the network namespace (address, published ports,
@@ -38,10 +40,8 @@ export class NodeContainer {
   readonly process: ServerProcess;
   /** The file to which the server writes its protocol steps; undefined if it writes none. */
   readonly steps: StepsFile | undefined;
-  /** Whether a fault is damaging the server's disk. The server is then allowed to exit or stop answering. */
-  isSpoilt = false;
-  /** When the latest disk damage began, by the harness's wall clock. */
-  spoiltSinceMs = 0;
+  /** Each change of what faults do to the server's disk and membership, by the harness's wall clock. */
+  private readonly troubles: (Trouble & { readonly fromMs: number })[] = [];
   /** Why clock jumps and slow disks do not reach the server. See {@link examineLibraries}. */
   whyNoLibraries: string | undefined;
   private launch: Launch | undefined;
@@ -108,6 +108,24 @@ export class NodeContainer {
 
   isHeld(hold: Hold): boolean {
     return this.process.isHeld(hold);
+  }
+
+  /** Records a change of what faults do to the server's disk or membership. */
+  setTrouble(change: Trouble): void {
+    const trouble = { ...this.troubleAt(), ...change, fromMs: Date.now() };
+    this.troubles.push(trouble);
+    this.process.mayEnd = trouble.disk !== undefined || trouble.member !== undefined;
+  }
+
+  /** @param atMs by the harness's wall clock. Default: now. */
+  troubleAt(atMs = Number.POSITIVE_INFINITY): Trouble {
+    const { disk, member } = this.troubles.findLast(({ fromMs }) => fromMs <= atMs) ?? {};
+    return { disk, member };
+  }
+
+  /** Whether a fault is damaging the server's disk. The server then need not answer. */
+  get isSpoilt(): boolean {
+    return this.troubleAt().disk !== undefined;
   }
 
   /** Whether a fault may keep the server from answering. */

@@ -1,13 +1,26 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { AssayError } from '../../../core/kernel/errors.js';
-import type { UnexpectedExit } from '../../crashes/crash-reports.js';
 import type { Engine } from '../engine/engine.js';
 
 /** A fault's demand that the server's process stay killed (`down`) or paused. If there are both kinds, `down` wins. */
 export type Hold = 'down' | 'paused';
 
 export type ProcessState = 'running' | 'paused' | 'stopped';
+
+/** A process exit that neither a fault nor the run's shutdown caused. */
+export interface UnexpectedExit {
+  readonly exitCode: number;
+  /** Whether the kernel killed a process of the container because memory ran out. */
+  readonly outOfMemory: boolean;
+  /**
+   * When the harness asked the engine to start the process, in milliseconds of the harness's wall clock. The engine's
+   * own start time is not used, because the engine records it too late.
+   */
+  readonly startedMs: number;
+  /** Time of the end, in milliseconds of the engine's wall clock. */
+  readonly endedMs: number;
+}
 
 /** Time in which the engine must bring the process into the wanted state. */
 const STATE_TIMEOUT_MS = 10_000;
@@ -25,8 +38,8 @@ const KILLED_CODES: ReadonlySet<number> = new Set([137, 255]);
  */
 export class ServerProcess {
   /**
-   * Whether the server is allowed to exit by itself, because it was removed from the cluster or a fault is damaging its
-   * disk. It then stays down.
+   * Whether the server may have a reason to exit: it is no member of the cluster, or a fault is damaging its disk. It
+   * then stays down until it is asked to run again. Its exit is reported like any other.
    */
   mayEnd = false;
   /** How many holds have been released. If this count changes, a restart may be in progress. */
@@ -204,8 +217,8 @@ export class ServerProcess {
     // After a kill request, only SIGKILL's exit code counts as requested. Any other code means that the process crashed
     // before the signal arrived.
     const wasRequested = this.endRequest === 'stop' || (this.endRequest === 'kill' && KILLED_CODES.has(end.exitCode));
-    if (!wasRequested && !this.mayEnd) {
-      this.hasCrashed = true;
+    if (!wasRequested) {
+      this.hasCrashed = !this.mayEnd;
       await this.onUnexpectedExit(end);
     }
     return state;

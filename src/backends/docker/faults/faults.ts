@@ -27,10 +27,6 @@ export interface DockerFaultsOptions extends LinkFaultsOptions, Omit<ProcessFaul
   readonly commandOf: NodeOptionsPorts['commandOf'];
   /** The system's options at the start of the run. */
   readonly options: OptionValues;
-  /** Reports that a fault has been damaging the node's disk since `fromMs` (harness wall clock). */
-  readonly onSpoilt: NodeDiskPorts['onSpoilt'];
-  /** Reports that an empty server, started at `fromMs` (harness wall clock), has refused to join. */
-  readonly onRefused: (node: NodeId, fromMs: number) => void;
   /** Used to ask the current leader for a leadership transfer or a membership change. */
   readonly leader: LeaderPorts;
 }
@@ -135,11 +131,9 @@ export class DockerFaults implements Faults {
   }
 
   private async removeMembers(fault: Extract<Fault, { readonly kind: 'remove-member' }>): Promise<InjectedFault> {
-    const { nodes, leader, onDown, onRefused } = this.options;
+    const { nodes, leader, onDown } = this.options;
     const removals = fault.nodes.map((id) => {
-      const server = new ContainerMember(lookUp(nodes, id), onDown, onRefused, (node) =>
-        this.processes.probeReleased(node),
-      );
+      const server = new ContainerMember(lookUp(nodes, id), onDown, (node) => this.processes.probeReleased(node));
       return new Removal(leader, server, fault);
     });
     return injected(summarize(await Promise.all(removals.map((removal) => removal.confirm()))), async () =>

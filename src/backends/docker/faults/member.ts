@@ -12,8 +12,6 @@ export class ContainerMember implements MemberServer {
     private readonly node: NodeContainer,
     /** Called when clients must stop sending requests to the node. */
     private readonly onDown: (node: NodeId) => void,
-    /** Called if the server, started empty at `fromMs`, has refused to join. */
-    private readonly onRefused: (node: NodeId, fromMs: number) => void,
     /** Waits until the node answers, unless another fault keeps it down or paused. */
     private readonly probeServing: (node: NodeId) => Promise<ProbeResult>,
   ) {}
@@ -23,7 +21,7 @@ export class ContainerMember implements MemberServer {
   }
 
   leaves(): void {
-    this.node.process.mayEnd = true;
+    this.node.setTrouble({ member: 'removed' });
   }
 
   async stop(): Promise<void> {
@@ -38,15 +36,13 @@ export class ContainerMember implements MemberServer {
   async returns(files: Readonly<Record<string, string>>, isEmpty: boolean): Promise<ProbeResult> {
     const { node } = this;
     await node.writeFiles(files);
-    node.process.mayEnd = isEmpty || node.isSpoilt;
-    const fromMs = Date.now();
+    node.setTrouble({ member: isEmpty ? 'empty' : undefined });
     const probe = await this.start();
     if (!isEmpty) return probe;
     if ((await node.process.examine()) === 'stopped' && !node.isHeld('down') && !node.isSpoilt) {
-      this.onRefused(this.id, fromMs);
       return { confirmed: false, detail: `${this.id} has ended instead of joining` };
     }
-    node.process.mayEnd = node.isSpoilt;
+    node.setTrouble({ member: undefined });
     return probe;
   }
 

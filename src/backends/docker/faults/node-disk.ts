@@ -39,8 +39,6 @@ export interface NodeDiskPorts extends PatiencePorts {
   readonly answers: (node: NodeId) => Promise<boolean>;
   /** Waits until the node answers, unless another fault keeps it down or paused. */
   readonly probeServing: (node: NodeId) => Promise<ProbeResult>;
-  /** Reports that a fault has been damaging the node's disk since `fromMs` (harness wall clock). */
-  readonly onSpoilt: (node: NodeId, fromMs: number) => void;
 }
 
 /** All disk faults in force on one node. */
@@ -155,9 +153,7 @@ export class NodeDisk {
     this.ports.onDown(id);
     this.spoilt.delete(token);
     await this.writeFaults();
-    this.ports.onSpoilt(id, node.spoiltSinceMs);
-    node.isSpoilt = this.spoilt.size > 0;
-    node.process.mayEnd = node.isSpoilt;
+    this.tellTrouble();
     await node.release(hold);
     const serving = await this.ports.probeServing(id);
     if (!serving.confirmed || node.isSpoilt) return serving;
@@ -167,11 +163,15 @@ export class NodeDisk {
   }
 
   private async spoil(token: symbol, line: string): Promise<void> {
-    if (this.spoilt.size === 0) this.node.spoiltSinceMs = Date.now();
     this.spoilt.set(token, line);
-    this.node.isSpoilt = true;
-    this.node.process.mayEnd = true;
+    this.tellTrouble();
     await this.writeFaults();
+  }
+
+  private tellTrouble(): void {
+    const lines = [...this.spoilt.values()];
+    const disk = lines.every((line) => line === 'full') ? 'full' : 'damaged';
+    this.node.setTrouble({ disk: lines.length > 0 ? disk : undefined });
   }
 
   private async writeFaults(): Promise<void> {

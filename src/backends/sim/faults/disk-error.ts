@@ -1,8 +1,8 @@
 import { sleep } from '../../../core/ports/clock.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
+import { SHUTDOWN_US } from '../../crashes/rule.js';
 import { type DiskErrorFault, FailingCall } from '../files/failing-call.js';
-import { SHUTDOWN_US } from '../guests/hosting/chosen-stop.js';
 import type { Machine, Machines } from './machines.js';
 import { release, servesAgain } from './process-faults.js';
 

@@ -31,7 +31,7 @@ function memberOf(machines: Machines, id: NodeId): MemberServer {
   return {
     id,
     leaves() {
-      machine.node.leave();
+      machine.node.leave('removed');
     },
     async stop() {
       killed = killNodes(machines, [id]);
@@ -40,7 +40,7 @@ function memberOf(machines: Machines, id: NodeId): MemberServer {
     returns: async (files, isEmpty) => {
       for (const [path, text] of Object.entries(files)) machine.node.putFile(path, text);
       if (machine.node.rejoin()) killed ??= killNodes(machines, [id]);
-      if (isEmpty) machine.node.leave();
+      if (isEmpty) machine.node.leave('empty');
       const probe = await (killed ? killed.undo() : probeServing(machines, [id]));
       if (isEmpty && probe.confirmed) machine.node.rejoin();
       return probe;

@@ -1,86 +1,141 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CrashReports } from '../../../../src/backends/crashes/crash-reports.js';
-import type { LogLine } from '../../../../src/backends/crashes/log-line.js';
-import { RunClock } from '../../../../src/backends/run-clock.js';
-import type { CrashEvent } from '../../../../src/core/history/events.js';
+import type { End, Situation } from '../../../../src/backends/crashes/rule.js';
 
-/** The engine's clock is an hour ahead of the harness's. */
-const AHEAD_MS = 3_600_000;
+// test/contract/crash-cases.ts has the cases that every backend plays. These are their variants.
+
 const GO_PANIC = ['panic: index out of range', '', 'goroutine 1 [running]:', 'main.main()'];
+const go = (message: string) => [`panic: ${message}`, ...GO_PANIC.slice(1)];
+const rust = (thread: string, message: string) => [`thread '${thread}' panicked at src/log.rs:4:5:`, message];
+const asserts = (condition: string) => [`node: log.c:12: append: Assertion \`${condition}' failed.`];
+const fatal = (msg: string) => [JSON.stringify({ level: 'fatal', msg })];
+const said = (atMs: number, texts: readonly string[]) => texts.map((text) => ({ timeUs: 1000 * atMs, text }));
+const exit = (code: number): End => ({ kind: 'exited', code });
+const newReports = () => new CrashReports('n1', { onNote: () => {} });
+const ORDINARY: Situation = { hasAnswered: true, machine: {} };
 
-describe('crash reports', () => {
-  let beganMs: number;
-  let crashes: CrashEvent[];
-  let reports: CrashReports;
-  beforeEach(() => {
-    beganMs = Date.now();
-    crashes = [];
-    const clock = new RunClock();
-    reports = new CrashReports({ clock, engineAheadMs: AHEAD_MS, onCrash: (crash) => crashes.push(crash) });
-  });
+function judgeEnd(code: number, texts: readonly string[], situation: Partial<Situation> = {}) {
+  return newReports().ofEnd(said(10, texts), 20_000, exit(code), { ...ORDINARY, ...situation });
+}
 
-  const said = (atMs: number, texts: readonly string[]): LogLine[] =>
-    texts.map((text) => ({ wallMs: beganMs + AHEAD_MS + atMs, text }));
-  const ended = (exitCode: number, fromMs: number, toMs: number) => ({
-    exitCode,
-    outOfMemory: false,
-    startedMs: beganMs + fromMs,
-    endedMs: beganMs + AHEAD_MS + toMs,
-  });
-  const ordinary = { wasSignalled: false, hasAnswered: true };
-
+describe('the reports of crashes', () => {
   it('quote the panic of a crashed process, once', () => {
-    const log = [...said(-900, ['ready']), ...said(-500, GO_PANIC), ...said(-400, ['ready', 'no leader'])];
-    reports.ended('n1', ended(2, -1000, -490), log.slice(0, 5), ordinary);
-    reports.ended('n1', ended(3, -450, -300), log, ordinary);
-    reports.examine('n1', log, 0);
-    expect(crashes).toMatchObject([
-      { node: 'n1', cause: 'exit', exitCode: 2, reason: GO_PANIC[0], log: GO_PANIC.filter((line) => line !== '') },
-      { node: 'n1', cause: 'exit', exitCode: 3, log: ['ready', 'no leader'] },
-    ]);
+    const reports = newReports();
+    const log = said(500, ['ready', ...GO_PANIC]);
+    expect(reports.ofEnd(log, 510_000, exit(2), ORDINARY).crash).toEqual({
+      ...{ cause: 'exit', exitCode: 2, reason: GO_PANIC[0] },
+      log: GO_PANIC.filter((line) => line !== ''),
+    });
+    expect(reports.ofLog(log, () => ORDINARY)).toEqual([]);
   });
 
-  it('include panics before a kill or a stop, but not the fatal message of a server that is being stopped', () => {
-    const fatal = '{"level":"fatal","msg":"listener closed"}';
-    const stoppingUs = 0;
-    reports.examine('n2', [...said(-500, GO_PANIC), ...said(50, GO_PANIC), ...said(60, [fatal])], stoppingUs);
-    expect(crashes.map(({ cause, reason }) => [cause, reason])).toEqual([
-      ['panic', GO_PANIC[0]],
-      ['panic', GO_PANIC[0]],
-    ]);
-    reports.examine('n3', said(-500, [fatal]), 1000);
-    expect(crashes.at(-1)).toMatchObject({ node: 'n3', cause: 'panic', reason: 'listener closed' });
+  it('do not take a panic that a thread had long before for the reason of an exit', () => {
+    const reports = newReports();
+    const log = [...said(0, rust('a', 'no entry')), ...said(5000, ['bye'])];
+    expect(reports.ofEnd(log, 5e6, exit(3), ORDINARY).crash.reason).toBeUndefined();
+    expect(reports.ofLog(log, () => ORDINARY)).toMatchObject([{ timeUs: 0, crash: { hasSurvived: true } }]);
   });
 
-  it('leave out panics while a fault had spoilt the disk, but not those before and after', () => {
-    reports.expected('n1', beganMs - 800, beganMs - 300);
-    reports.examine('n1', [...said(-900, GO_PANIC), ...said(-500, GO_PANIC), ...said(-100, GO_PANIC)], 0);
-    expect(crashes).toHaveLength(2);
+  it('include a panic of a server that is being stopped, but not its fatal line or the exception of a thread', () => {
+    const java = ['Exception in thread "timer" java.util.concurrent.RejectedExecutionException: stopped'];
+    const log = [...said(50, GO_PANIC), ...said(55, java), ...said(60, fatal('listener closed'))];
+    const excuses = newReports().ofLog(log, () => ({ ...ORDINARY, isStopping: true }));
+    expect(excuses.map(({ excuse }) => excuse)).toEqual([undefined, 'shutdown', 'shutdown']);
   });
 
-  it('leave out the fatal line of a server that refuses to join, but not its panic', () => {
-    const fatal = (msg: string) => [JSON.stringify({ level: 'fatal', msg }), 'starting', 'reading', 'listening'];
-    reports.refused('n1', beganMs - 800);
-    reports.examine(
-      'n1',
-      [...said(-900, fatal('earlier')), ...said(-500, fatal('refused')), ...said(-100, GO_PANIC)],
-      1e6,
-    );
-    expect(crashes.map(({ reason }) => reason)).toEqual(['earlier', GO_PANIC[0]]);
+  it('judge each panic by the faults of its time', () => {
+    const log = [0, 5000, 10_000].flatMap((atMs) => said(atMs, GO_PANIC));
+    const found = newReports().ofLog(log, (timeUs) => ({ ...ORDINARY, disk: timeUs === 5e6 ? 'damaged' : undefined }));
+    expect(found.map(({ excuse }) => excuse)).toEqual([undefined, 'bad-disk', undefined]);
+  });
+
+  it('list a rare panic after any number of frequent ones', () => {
+    const log = Array.from({ length: 50 }, (_, atMs) => said(atMs, rust('a', atMs < 49 ? 'often' : 'rare'))).flat();
+    const found = newReports().ofLog(log, () => ORDINARY);
+    expect([found.length, found.at(-1)?.crash.reason]).toEqual([11, expect.stringMatching(/rare$/)]);
   });
 
   it('distinguish bugs from what others did to the server', () => {
-    const causeOf = (exitCode: number, texts: readonly string[], known: Partial<typeof ordinary> = {}) => {
-      reports.ended('n1', ended(exitCode, -100, -50), said(-60, texts), { ...ordinary, ...known });
-      return crashes.at(-1)?.cause;
-    };
+    const causeOf = (...args: Parameters<typeof judgeEnd>) => judgeEnd(...args).crash.cause;
     expect(causeOf(139, ['ready'])).toBe('exit');
     expect(causeOf(137, ['ready'])).toBe('killed');
-    expect(causeOf(0, ['bye'], { wasSignalled: true })).toBe('killed');
-    expect(causeOf(2, GO_PANIC, { wasSignalled: true })).toBe('exit');
+    expect(causeOf(0, ['bye'], { machine: { wasSignalled: true } })).toBe('killed');
+    expect(causeOf(2, GO_PANIC, { machine: { wasSignalled: true } })).toBe('exit');
     expect(causeOf(2, ['fatal error: out of memory', 'goroutine 1 [running]:'])).toBe('no-memory');
     expect(causeOf(1, ['write /data/log: no space left on device'])).toBe('no-space');
     expect(causeOf(2, ['flag provided but not defined: -x'], { hasAnswered: false })).toBe('never-ready');
+    const wrongPort = ['Exception in thread "main" java.net.BindException: Address already in use'];
+    expect(causeOf(1, wrongPort, { hasAnswered: false })).toBe('never-ready');
     expect(causeOf(2, GO_PANIC, { hasAnswered: false })).toBe('exit');
+    expect(causeOf(139, [], { hasAnswered: false })).toBe('exit');
   });
+});
+
+describe('after a failed write or sync', () => {
+  const ERROR = '[ERROR] storage.raft.fsm: failed to apply: error="input/output error"';
+  const SOON = [10, 5000, 1_900_000];
+  const excusesOf = (code: number, log: readonly string[], times = SOON) =>
+    times.map((sinceFailedCallUs) => judgeEnd(code, log, { sinceFailedCallUs }).excuse);
+
+  it.each([
+    [134, asserts('fsync(fd) == 0')],
+    [134, asserts('n == (ssize_t) len')],
+    [134, asserts('status.ok()')],
+    [134, ['fsync: Input/output error', ...asserts('0')]],
+    [134, asserts('!"cannot write the log"')],
+    [134, ['F0203 11:22:33.123456       1 log.cc:42] Check failed: rc == 0 (-1 vs. 0)', '*** SIGABRT received']],
+    [134, ["terminate called after throwing an instance of 'std::runtime_error'", '  what():  fdatasync']],
+    [134, ['the log cannot be trusted']],
+    [2, go('failed to persist the vote')],
+    [2, [ERROR, ...go('failed to apply')]],
+    [2, [ERROR, ...go('giving up')]],
+    [1, [ERROR, ...fatal('the loop of Raft has ended')]],
+    [101, [...rust('raft', 'Os { code: 5, message: "Input/output error" }'), ...rust('main', 'Any { .. }')]],
+    [
+      1,
+      [
+        'Exception in thread "main" a.StoreException',
+        '\tat a.B.c(B.java:1)',
+        'Caused by: java.io.IOException: I/O error',
+      ],
+    ],
+    [
+      1,
+      ['Traceback (most recent call last):', '  File "a.py", line 1, in save', 'OSError: [Errno 5] Input/output error'],
+    ],
+  ])('the end with code %i after %j is chosen, however soon it comes', (code, log) => {
+    expect(excusesOf(code, log)).toEqual(SOON.map(() => 'bad-disk'));
+  });
+
+  it.each([
+    [134, asserts('written == acked')],
+    [134, asserts('n == log->count')],
+    [134, asserts('write_index <= last')],
+    [134, asserts('!"voted"')],
+    [134, ['invariant broken: the log has a hole']],
+    [1, ['Assertion failed: term > 0']],
+    [134, [ERROR, 'F0203 11:22:33.123456       1 log.cc:42] Check failed: index <= last (7 vs. 5)']],
+    [2, [ERROR, ...go('the log has a hole')]],
+    [2, go('runtime error: index out of range [1] with length 1')],
+    [101, rust('main', 'assertion failed: self.stored <= self.last')],
+    [1, ['Traceback (most recent call last):', '  File "a.py", line 1, in save', 'KeyError: 7']],
+    [1, [ERROR, 'caught signal 11, cannot continue']],
+    [134, [ERROR, 'free(): invalid pointer']],
+    [135, []],
+  ])('the end with code %i after %j is a crash, however soon it comes', (code, log) => {
+    expect(excusesOf(code, log)).toEqual(SOON.map(() => undefined));
+  });
+
+  it('only an end that names the error is excused after 2 s', () => {
+    const ends = [go('sync: input/output error'), go('failed to persist the vote'), []];
+    expect(ends.flatMap((log) => excusesOf(2, log, [3e6]))).toEqual(['bad-disk', undefined, undefined]);
+  });
+});
+
+it('a SIGBUS on a full disk is excused, because Linux sends it for a mapped file', () => {
+  expect(judgeEnd(135, [], { disk: 'full' }).excuse).toBe('bad-disk');
+});
+
+it('a line about a handler of signals is no crash of a removed member', () => {
+  expect(judgeEnd(1, ['installed a handler for SIGSEGV', 'removed'], { member: 'removed' }).excuse).toBe('no-member');
 });

@@ -1,10 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { findPanics, uncaughtInPython } from '../../../../src/backends/crashes/find-panics.js';
+import {
+  findPanics,
+  mayBePanic,
+  type PanicKind,
+  uncaughtInPython,
+} from '../../../../src/backends/crashes/find-panics.js';
 
 const linesOf = (text: string) => text.replace(/^\n/, '').replace(/\n *$/, '').split('\n');
 
 /** Panics as runtimes and servers print them. */
-const PANICS: Readonly<Record<string, { log: string; reason: string; line?: number }>> = {
+const PANICS: Readonly<Record<string, { log: string; reason: string; line?: number; kind?: PanicKind }>> = {
   'etcd with its logger, and Go after it': {
     log: `
 {"level":"info","ts":"2023-04-20T09:12:16.001Z","caller":"raft/raft.go:1001","msg":"b1 became follower at term 9"}
@@ -39,6 +44,7 @@ runtime.throw({0x4a1f3c?, 0x0?})`,
 goroutine 34 [running]:
 net/http.(*conn).serve.func1()`,
     reason: '2024/02/03 11:22:33 http: panic serving 172.18.0.1:53412: index out of range',
+    kind: 'thread',
   },
   'Rust since 1.73': {
     log: `
@@ -46,10 +52,33 @@ thread 'raft-0' panicked at src/log.rs:178:9:
 called \`Option::unwrap()\` on a \`None\` value
 note: run with \`RUST_BACKTRACE=1\` environment variable to display a backtrace`,
     reason: "thread 'raft-0' panicked at src/log.rs:178:9: called `Option::unwrap()` on a `None` value",
+    kind: 'thread',
   },
   'Rust before': {
     log: "thread '<unnamed>' panicked at 'assertion failed: self.index <= self.last', src/log.rs:178:9",
     reason: "thread '<unnamed>' panicked at 'assertion failed: self.index <= self.last', src/log.rs:178:9",
+    kind: 'thread',
+  },
+  'a thread of Java': {
+    log: 'Exception in thread "raft-1" java.lang.IllegalStateException: no vote\n\tat a.Log.apply(Log.java:7)',
+    reason: 'Exception in thread "raft-1" java.lang.IllegalStateException: no vote',
+    kind: 'exception',
+  },
+  'a thread of Python, with two exceptions': {
+    log: `
+Exception in thread Thread-1 (apply):
+Traceback (most recent call last):
+  File "/srv/node.py", line 2, in get
+KeyError: 7
+
+During handling of the above exception, another exception occurred:
+
+Traceback (most recent call last):
+  File "/srv/node.py", line 5, in apply
+ValueError: no entry
+leader: n2`,
+    reason: 'ValueError: no entry',
+    kind: 'exception',
   },
   'an assertion in C': {
     log: "server: src/raft.c:1178: recvAppendEntries: Assertion `r->commit_index <= r->last_index' failed.",
@@ -116,15 +145,20 @@ const HARMLESS = [
   '2024-03-01 12:00:00.000 UTC [71] FATAL:  terminating connection due to administrator command',
   '2026-12-19 18:00:01,123 [myid:2] - WARN  [RecvWorker:3] - Connection broken for id 3, my id = 2',
   'java.net.SocketException: Connection reset',
+  '2026-12-19 18:00:01,123 WARN Exception in thread "sender" java.io.IOException: closed, retrying',
+  'Exception in thread pool: will retry',
+  'Exception in thread "pool" is logged and ignored',
+  'Segmentation fault',
   'Node.js v20.20.2',
   '/usr/lib/app: 3 assertions checked, none failed.',
 ];
 
 describe('findPanics', () => {
-  it.each(Object.entries(PANICS))('finds %s', (_, { log, reason, line = 0 }) => {
+  it.each(Object.entries(PANICS))('finds %s', (_, { log, reason, line = 0, kind = 'process' }) => {
     const before = ['ready to serve client requests', ''];
     const panics = findPanics([...before, ...linesOf(log)]);
-    expect(panics).toEqual([{ line: line + before.length, reason, isFatalLevel: false }]);
+    expect(panics).toEqual([{ line: line + before.length, reason, kind }]);
+    expect(linesOf(log).some(mayBePanic)).toBe(true);
   });
 
   it.each([
@@ -134,13 +168,13 @@ describe('findPanics', () => {
     ['[2022/02/24 23:59:56.411 +00:00] [FATAL] [lib.rs:466] ["assertion failed"]', '[lib.rs:466] ["assertion failed"]'],
     ['F0203 11:22:33.123456       1 server.go:42] cannot listen', 'server.go:42] cannot listen'],
   ])('tells the last words of a logger that ends the process: %s', (line, reason) => {
-    expect(findPanics([line])).toEqual([{ line: 0, reason, isFatalLevel: true }]);
+    expect(findPanics([line])).toEqual([{ line: 0, reason, kind: 'fatal-line' }]);
   });
 
   it('takes a message of the level "panic" for a panic, even if nothing follows it', () => {
     const line = '{"level":"panic","node":"n1","message":"crashed: commitIndex 7 is beyond lastIndex 5"}';
     const reason = 'crashed: commitIndex 7 is beyond lastIndex 5';
-    expect(findPanics([line])).toEqual([{ line: 0, reason, isFatalLevel: false }]);
+    expect(findPanics([line])).toEqual([{ line: 0, reason, kind: 'process' }]);
   });
 
   it('finds no panic in the output of correct servers', () => {

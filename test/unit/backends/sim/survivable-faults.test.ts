@@ -42,7 +42,8 @@ describe.skipIf(await lacksSupervisor())('a Linux program', () => {
 
   it.each([
     ['exit', false],
-    ['assert-at-once', false],
+    ['assert-result-later', false],
+    ['assert-at-once', true],
     ['assert-later', true],
     ['crash-at-once', true],
   ])('that reacts to a failed write with %s is blamed: %s', (reaction, isBlamed) =>

@@ -1,6 +1,10 @@
+import type { Micros } from '../../../../core/kernel/units.js';
 import type { Refusal } from '../guest.js';
 
 const MOST_LISTED = 40;
+
+/** A process that runs on for this long after a refusal can do without what was refused. */
+const OUTLIVED_US: Micros = 1_000_000;
 
 /** Where a node's Linux programs have met the simulator's limits, without ending the run. */
 export class Caveats {
@@ -8,16 +12,32 @@ export class Caveats {
   readonly refused = new Set<string>();
   /** Why a replay may differ. Each continues "n1 …". */
   readonly doubts = new Set<string>();
-  ofProcess: Refusal[] = [];
+  /** Those of the last process. */
+  ofProcess: (Refusal & { readonly timeUs: Micros })[] = [];
+  /** What one of its processes has done without. */
+  private readonly harmless = new Set<string>();
 
-  refuse(refusal: Refusal): void {
+  refuse(refusal: Refusal, timeUs: Micros): void {
     this.refused.add(refusal.what);
-    this.ofProcess.push(refusal);
+    this.ofProcess.push({ ...refusal, timeUs });
   }
 
-  /** What was refused to the last process, apart from what programs try as a matter of course. */
-  get beforeCrash(): string[] {
-    return [...new Set(this.ofProcess.flatMap(({ what, isRoutine }) => (isRoutine ? [] : [what])))].slice(-MOST_LISTED);
+  /** Records that the process has served, and so has done without all that was refused. */
+  served(): void {
+    for (const { what } of this.ofProcess) this.harmless.add(what);
+  }
+
+  /** Records that the process has run until this time. */
+  ranUntil(nowUs: Micros): void {
+    for (const { what, timeUs } of this.ofProcess) if (nowUs - timeUs > OUTLIVED_US) this.harmless.add(what);
+  }
+
+  /** The refusals that may have caused a crash at this time: the node has never gone on after them. */
+  suspectsAt(crashUs: Micros): string[] {
+    const suspects = this.ofProcess.filter(
+      ({ what, isRoutine, timeUs }) => !isRoutine && !this.harmless.has(what) && timeUs <= crashUs,
+    );
+    return [...new Set(suspects.map(({ what }) => what))].slice(-MOST_LISTED);
   }
 }
 

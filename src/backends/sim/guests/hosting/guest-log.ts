@@ -19,9 +19,16 @@ export class GuestLog {
     for (const dropped of this.lines.splice(0, this.lines.length / 2)) this.characters -= dropped.text.length;
   }
 
+  /** The lines logged since `fromUs`, or the last `most` of them. */
+  since(fromUs: Micros, most = Number.POSITIVE_INFINITY): GuestLog['lines'] {
+    const { lines } = this;
+    return lines.slice(Math.max(lines.findLastIndex(({ timeUs }) => timeUs < fromUs) + 1, lines.length - most));
+  }
+
   /** The last `count` lines logged since `fromUs`, safe to print on a terminal. */
   tail(count: number, fromUs: Micros = 0): string[] {
-    const own = this.lines.slice(-count).filter(({ timeUs }) => timeUs >= fromUs);
-    return own.map(({ text }) => plainText({ text, wallMs: 0 })).filter((text) => text.trim() !== '');
+    return this.since(fromUs, count)
+      .map(plainText)
+      .filter((text) => text.trim() !== '');
   }
 }

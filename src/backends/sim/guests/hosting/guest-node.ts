@@ -8,6 +8,7 @@ import type { Random } from '../../../../core/kernel/random.js';
 import type { Micros } from '../../../../core/kernel/units.js';
 import type { PowerDamage } from '../../../../core/ports/faults.js';
 import type { ClusterOptions } from '../../../cluster.js';
+import type { Situation } from '../../../crashes/rule.js';
 import { modeOf } from '../../../docker/containers/first-files.js';
 import { LineSplitter } from '../../../lines/line-splitter.js';
 import { stepsSink, stepsVariable } from '../../../written-steps.js';
@@ -20,21 +21,15 @@ import { Boot } from '../boot.js';
 import type { GuestProgram, Limit, Spawned } from '../guest.js';
 import type { Sight } from '../sight.js';
 import { Caveats } from './caveats.js';
-import { isChosenStop } from './chosen-stop.js';
-import { causeOf, crashOf, isAbnormal, limitMetBy } from './guest-crash.js';
+import { GuestCrashes } from './guest-crashes.js';
 import { GuestLog } from './guest-log.js';
 import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
+import { limitMetBy } from './met-limit.js';
 
 /** Time in which a guest must be ready for clients. A server may first wait for its peers. */
 export const START_US: Micros = 30_000_000;
 
 const MOST_LINE_BYTES = 32 * 2 ** 20;
-
-/**
- * How many of the last log lines are searched for the cause of a crash. It is enough for a panic with the stacks of all
- * goroutines.
- */
-const LAST_WORDS = 2000;
 
 /**
  * A stall begins at a preemption point drawn from the next this many. Handling one request passes a few dozen of them.
@@ -94,14 +89,15 @@ export class GuestNode extends SimNode {
   /** The count and the hash of the system calls of each process that reports them. */
   readonly calls = new Map<number, readonly [count: number, hash: number]>();
   readonly caveats = new Caveats();
+  readonly crashes: GuestCrashes;
   override readonly servesWithinUs = START_US;
   private isDiskNew = true;
   /** Undefined while the machine is off. */
   private lastBoot: Boot | undefined;
   private process: GuestProcess | undefined;
-  private startedUs: Micros = 0;
+  private program: GuestProgram | undefined;
   private hasServed = false;
-  private mayLeave = false;
+  private member: Situation['member'];
   private outlet: Outlet | undefined;
   private outputs: Readonly<Record<'stdout' | 'stderr', LineSplitter>> | undefined;
 
@@ -113,6 +109,7 @@ export class GuestNode extends SimNode {
   ) {
     super(cluster.world, id, random, cluster.options.systemOptions as OptionValues);
     this.host = cluster.tcp.host(id) as Host;
+    this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
   }
 
   get alive(): boolean {
@@ -131,7 +128,8 @@ export class GuestNode extends SimNode {
     this.isDiskNew = false;
     for (const folder of [DATA_FOLDER, '/tmp']) this.disk.system.putFolder(folder, this.wallUs());
     this.incarnation++;
-    this.startedUs = world.nowUs;
+    this.program = launch.program;
+    this.crashes.started();
     host.hasPower = true;
     this.lastBoot ??= new Boot(world, this.random.fork(`boot ${this.incarnation}`), this.incarnation > 1);
     this.caveats.ofProcess = [];
@@ -164,7 +162,7 @@ export class GuestNode extends SimNode {
       onDiskStep: (step, path) => options.onDiskStep?.(world.nowUs, id, step, path),
       onCalls: (...calls) => this.calls.set(this.incarnation, calls),
       onCall: options.onCall && ((timeUs, text) => options.onCall?.(timeUs, id, text)),
-      onEnd: (ending) => this.ended(ending, launch.program),
+      onEnd: (ending) => this.ended(ending),
     });
     role.started?.(id);
   }
@@ -172,6 +170,7 @@ export class GuestNode extends SimNode {
   addToLog(line: string): void {
     const { world, options } = this.cluster;
     this.log.add(world.nowUs, line);
+    this.crashes.logged(line);
     options.onLogLine?.(world.nowUs, this.id, line);
   }
 
@@ -193,13 +192,31 @@ export class GuestNode extends SimNode {
   /** Answers the faults' probes only. Clients reach a guest through its own protocol. */
   handleRequest({ path }: HostRequest, respond: Respond): void {
     if (path === '/options') respond(200, this.options);
-    else if (this.role.isReady(this)) respond(200, {});
-    else respond(503, { error: 'the node is not ready' });
+    else if (this.role.isReady(this)) {
+      if (this.member === 'empty') this.member = undefined;
+      respond(200, {});
+    } else respond(503, { error: 'the node is not ready' });
   }
 
   /** Records that the node has answered a request. A later exit then counts as a crash, not as a failure to start. */
   served(): void {
     this.hasServed = true;
+    this.caveats.served();
+  }
+
+  situation(): Situation {
+    const { failingCall, faults, isDamaged } = this.disk;
+    const hit = failingCall?.incarnation === this.incarnation ? failingCall.hit : undefined;
+    return {
+      disk: isDamaged ? 'damaged' : faults.full > 0 ? 'full' : undefined,
+      sinceFailedCallUs: hit && this.cluster.world.nowUs - hit.timeUs,
+      member: this.member,
+      hasAnswered: this.hasServed,
+    };
+  }
+
+  limitIn(cause: string, lastWords?: readonly string[]): Limit | undefined {
+    return (lastWords && this.role.limitIn?.(lastWords)) ?? this.program?.limitIn?.(cause, this.caveats.ofProcess);
   }
 
   override losePower(damage: readonly PowerDamage[] = []): number {
@@ -222,12 +239,12 @@ export class GuestNode extends SimNode {
     this.process?.stall(which === 'busy' ? points() : which === 'any' ? 0 : undefined);
   }
 
-  override leave(): void {
-    this.mayLeave = true;
+  override leave(how: NonNullable<Situation['member']>): void {
+    this.member = how;
   }
 
   override rejoin(): boolean {
-    this.mayLeave = false;
+    this.member = undefined;
     return !this.alive;
   }
 
@@ -250,6 +267,8 @@ export class GuestNode extends SimNode {
     this.process?.kill();
     this.process = undefined;
     this.outputs?.stderr.finish();
+    this.crashes.examine();
+    this.caveats.ranUntil(this.cluster.world.nowUs);
     this.closeOutlet();
     this.role.ended?.(this.id);
   }
@@ -271,30 +290,16 @@ export class GuestNode extends SimNode {
     return { file, onWrite: (bytes) => sink(bytes, world.nowUs) };
   }
 
-  private ended(ending: Ending, program: GuestProgram): void {
-    const { id, disk, incarnation } = this;
-    const { world, options } = this.cluster;
-    if (ending.kind === 'unsupported' || ending.kind === 'spun') throw limitMetBy(id, ending);
+  private ended(ending: Ending): void {
+    if (ending.kind === 'unsupported' || ending.kind === 'spun') {
+      this.crashes.forget();
+      throw limitMetBy(this.id, ending);
+    }
+    const { failingCall } = this.disk;
+    const hasMetError = this.situation().sinceFailedCallUs !== undefined;
     this.outputs?.stdout.finish();
-    this.kill();
-    const lastWords = this.log.tail(LAST_WORDS, this.startedUs);
-    const refused = this.caveats.beforeCrash;
-    const crash = { ...crashOf(ending, lastWords, this.hasServed), ...(refused.length > 0 && { refused }) };
-    const limit =
-      this.role.limitIn?.(lastWords) ?? program.limitIn?.(causeOf(crash, lastWords), this.caveats.ofProcess);
-    if (limit) throw limitMetBy(id, { kind: 'unsupported', ...limit });
-    const { failingCall } = disk;
-    const gaveUp =
-      failingCall?.hit &&
-      failingCall.incarnation === incarnation &&
-      isChosenStop(crash, causeOf(crash, lastWords), world.nowUs - failingCall.hit.timeUs, lastWords);
-    if (gaveUp) failingCall.hasStoppedNode = true;
-    // Only note the exit if the node's disk has failed or it has been removed from the cluster: a correct node may stop
-    // then. A failed assertion is no way to leave.
-    const hasLeft = this.mayLeave && !isAbnormal(ending, lastWords);
-    const excuse =
-      gaveUp || disk.faults.full > 0 || disk.isDamaged ? 'on a bad disk' : hasLeft ? 'after its removal' : '';
-    if (excuse) options.onNote(`${id} stopped ${excuse}${crash.reason === undefined ? '' : `: ${crash.reason}`}`);
-    else options.onCrash?.({ kind: 'crash', timeUs: world.nowUs, node: id, ...crash });
+    this.outputs?.stderr.finish();
+    const { excuse } = this.crashes.ended(ending, () => this.kill());
+    if (failingCall && hasMetError && excuse === 'bad-disk') failingCall.hasStoppedNode = true;
   }
 }

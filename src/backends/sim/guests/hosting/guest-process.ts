@@ -112,7 +112,7 @@ export class GuestProcess implements Machine {
       streams: this.streams,
       boot,
       sight: context.sight?.of(node.id, time),
-      refused: (refusal) => caveats.refuse(refusal),
+      refused: (refusal) => caveats.refuse(refusal, world.nowUs),
       doubtReplay: (why) => caveats.doubts.add(why),
       passUntil: (timeUs) => this.passUntil(timeUs),
       countCalls: onCalls,

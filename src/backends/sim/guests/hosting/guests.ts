@@ -86,6 +86,10 @@ export class Guests implements Population {
     return this.role.checks?.() ?? [];
   }
 
+  examineLogs(): void {
+    for (const node of this.nodes.values()) node.crashes.examine();
+  }
+
   handOverLogs(): void {
     for (const node of this.nodes.values()) node.closeOutlet();
     this.cluster.steps?.flush();

@@ -29,5 +29,5 @@ it('lines have their times, including long lines in several pieces and an unfini
 
 it('a printable line has no characters that control a terminal', () => {
   const text = '\u001b[31mred\u001b[0m\u0007 \u001b]0;title\u0007and\tplain\r';
-  expect(plainText({ wallMs: 0, text })).toBe('red and\tplain');
+  expect(plainText({ text })).toBe('red and\tplain');
 });

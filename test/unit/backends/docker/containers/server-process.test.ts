@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { UnexpectedExit } from '../../../../../src/backends/crashes/crash-reports.js';
-import { ServerProcess } from '../../../../../src/backends/docker/containers/server-process.js';
+import { ServerProcess, type UnexpectedExit } from '../../../../../src/backends/docker/containers/server-process.js';
 import { OneContainer } from './one-container.js';
 
 async function started(): Promise<{ container: OneContainer; process: ServerProcess; ends: UnexpectedExit[] }> {
@@ -112,6 +111,6 @@ describe("a server's process", () => {
     expect([container.state.Running, container.starts]).toEqual([true, 2]);
     container.die(0);
     await process.examine();
-    expect([container.state.Running, ends]).toEqual([false, []]);
+    expect([container.state.Running, ends]).toMatchObject([false, [{ exitCode: 0 }]]);
   });
 });

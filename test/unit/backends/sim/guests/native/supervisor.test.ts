@@ -206,6 +206,15 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       expect(end).toMatchObject({ exitCode: 1, refused: [expect.any(String)] });
     });
 
+    it('gets no hint at a refusal that one of its processes has done without', () =>
+      withGuests(1, async (guests) => {
+        const program = await act('refused', 'sctp', 'bad checksum');
+        await guests.start(guests.n1, program);
+        guests.n1.served();
+        await guests.start(guests.n1, program);
+        expect(guests.crashes.map(({ refused }) => refused?.length)).toEqual([1, undefined]);
+      }));
+
     it('is blamed if its last words tell of an error that was no refusal', async () => {
       const { end } = await outcomeOf(await act('refused', '/proc/meminfo', 'Function not implemented'), 1);
       expect(end?.exitCode).toBe(1);
@@ -239,7 +248,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
 
     it('may exit while it is removed from its cluster, but not by a signal', () =>
       withGuests(1, async (guests) => {
-        guests.n1.leave();
+        guests.n1.leave('removed');
         await guests.start(guests.n1, await act('names'));
         await guests.start(guests.n1, await act('crash'));
         expect(guests.crashes).toMatchObject([{ reason: 'it was killed by SIGSEGV' }]);

@@ -1,0 +1,72 @@
+// What the words of a panic say about its cause.
+
+const BAD_MEMORY =
+  /nil pointer dereference|out of bounds memory|memory access out of bounds|^(double free|free\(\): |malloc\(\): |munmap_chunk|corrupted size)|stack smashing|buffer overflow detected|Sanitizer: /;
+
+const DISK_ERROR =
+  /input\/output error|\b(i\/o|io) ?error|no space left|disk (is )?full|quota exceeded|short write|iostream error|SyncFailed|\b(EIO|ENOSPC|EDQUOT)\b|\berrno[ :=]*(5|28)\b/i;
+
+const FAILS = /\b(fail|cannot|can't|could ?n[o']t|unable|error)/i;
+const USES_DISK =
+  /\b(p?writ(e|es|ev|ing)|f?(data)?sync(ing)?|flush(ing)?|persist(ing)?|sav(e|ing)|stor(e|ing)|append(ing)?|f?truncat(e|ing)|renam(e|ing)|disk)\b/i;
+
+/** The condition of a failed assertion in glibc, musl, Rust, glog and Redis. */
+const CONDITION =
+  /Assertion [`'‘](.+)['’] failed|^Assertion failed: (.+) \(.+\)$|assertion failed: (.+)|Check failed: (.+?)(?: \(\S+ vs\. .*)?$|==> \S+ '(.+)' is not true/;
+
+/** Conditions on the outcome of a call: `fsync(fd) == 0`, `rv == 0`, `status.ok()`, `n == len`. */
+const OUTCOMES: readonly RegExp[] = [
+  /(\b|_)(p?writev?|fwrite|[fm]?(data)?sync|f?flush|ftruncate|f?allocate|rename|open|close)(_\w+)?\(/i,
+  /^!?(r|rc|rv|ret|retval|res|result|err|error|ec|status|ok)($| (==|!=|>=?) (0|-1|[A-Z_]+|nullptr)$)/,
+  /\.(is_)?ok\(\)$|^fd (>=? 0|!= -1)$/,
+  /^(\(\w+\) ?)?(n|r|rc|rv|ret|res|n?written) (== (\(\w+\) ?)?[\w.>-]*(len|size|bytes)|(>=? 0|!= -1)$)/,
+];
+
+/** `assert(0)` is a way to write `abort()`, and `assert(!"…")` one to give it a message. */
+const NO_CONDITION = /^(0|false)$/;
+const MESSAGE_AS_CONDITION = /^(?:!|(?:0|false) && )"(.*)"$/;
+
+const ONLY_STOPS =
+  /\b(giving up|(cannot|can't|unable to) (continue|go on)|unrecoverable|shutting down|exiting|aborting)\b/i;
+const ASSERTS = /\b(assert(ion)?|invariant|check failed|unreachable code)\b|AssertionError/i;
+
+const LOST_CONNECTION =
+  /broken pipe|connection (reset|refused|aborted)|\b(BrokenPipe|Connection(Reset|Refused|Aborted)|RemoteDisconnected|Socket(Timeout)?Exception|ConnectException)|^(TimeoutError|socket\.timeout): timed out/i;
+
+export function tellsOfBadMemory(words: string): boolean {
+  return BAD_MEMORY.test(words);
+}
+
+export function namesDiskError(words: string): boolean {
+  return DISK_ERROR.test(words);
+}
+
+/** Whether the words say that the program's state is wrong. */
+export function isAssertion(words: string): boolean {
+  return ASSERTS.test(words);
+}
+
+/** Whether the words fit a program that stops because a call has failed, although they do not name the error. */
+export function fitsFailedCall(words: string): boolean {
+  const condition = CONDITION.exec(words)?.slice(1).find(Boolean);
+  if (condition === undefined) return tellsOfFailedCall(words);
+  const message = MESSAGE_AS_CONDITION.exec(condition)?.[1];
+  if (message !== undefined) return tellsOfFailedCall(message);
+  return NO_CONDITION.test(condition) || OUTCOMES.some((outcome) => outcome.test(condition));
+}
+
+export function tellsOfLostConnection(words: string): boolean {
+  return LOST_CONNECTION.test(words);
+}
+
+function tellsOfFailedCall(words: string): boolean {
+  // What a runtime puts before the message is no part of it.
+  const message = words.replace(
+    /^(fatal error: |panic: (runtime error: .*)?|thread '.*? panicked at \S+: |(it threw )?\w*Error: )/,
+    '',
+  );
+  if (isAssertion(message)) return false;
+  return (
+    (FAILS.test(message) && USES_DISK.test(message)) || /\bf(data)?sync\b/.test(message) || ONLY_STOPS.test(message)
+  );
+}

@@ -1,0 +1,180 @@
+// The one rule for crashes. The manual states it under `crashes`, and test/contract/crashes.ts has its cases.
+import { signalOf } from '../../core/history/crash-words.js';
+import type { CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { excerpt, type Panic, uncaughtInPython } from './find-panics.js';
+import { fitsFailedCall, isAssertion, namesDiskError, tellsOfBadMemory, tellsOfLostConnection } from './last-words.js';
+
+/** How long a process may take to end, after a failed call or a panic. */
+export const SHUTDOWN_US: Micros = 2_000_000;
+
+/** How a process ended when neither a fault nor the run had stopped it. */
+export type End =
+  | {
+      readonly kind: 'exited';
+      /** As a shell reports it: 128 plus the number of a signal. */
+      readonly code: number;
+    }
+  /** The simulator saw it die. `reason` continues "n1 …": "was killed by SIGSEGV", "threw Error: no". */
+  | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] };
+
+/** An end, a panic, or a panic with the end that it caused. */
+export interface Incident {
+  /** Absent if the process lived on. */
+  readonly end?: End | undefined;
+  readonly panic?: Panic | undefined;
+  /** The lines of the process, to which `panic` refers. */
+  readonly log: readonly string[];
+  /** What it had logged in the {@link SHUTDOWN_US} before. */
+  readonly before: { readonly lines: readonly string[]; readonly panics: readonly Panic[] };
+}
+
+/** What the run was doing to the node. */
+export interface Situation {
+  /** `damaged`: a file is unreadable or has a flipped bit. */
+  readonly disk?: 'full' | 'damaged' | undefined;
+  /** The time since a fault made one write or sync of this process fail. */
+  readonly sinceFailedCallUs?: Micros | undefined;
+  /** `empty`: it was added again without its data, and has not answered since. */
+  readonly member?: 'removed' | 'empty' | undefined;
+  /** Whether the run has asked it to stop. */
+  readonly isStopping?: boolean;
+  /** Whether any of its processes has answered. If not, its command is most likely wrong. */
+  readonly hasAnswered: boolean;
+  /** Present on a real machine, where others may end a process or use up its memory and disk. */
+  readonly machine?: { readonly wasSignalled?: boolean; readonly outOfMemory?: boolean };
+}
+
+export type Crash = Pick<CrashEvent, 'cause' | 'exitCode' | 'reason' | 'log' | 'hasSurvived'>;
+
+export interface Judgement {
+  readonly crash: Crash;
+  /** Present if it is not a crash after all. */
+  readonly excuse: Excuse | undefined;
+}
+
+/**
+ * - `orderly`: an exit, or a fatal line
+ * - `abort`: it ends itself by a signal or a trap, and gives no reason
+ * - `panic`: a panic, a failed assertion, an uncaught exception
+ * - `bad-memory`: no program chooses to end so
+ */
+type Manner = 'orderly' | 'abort' | 'panic' | 'bad-memory';
+
+/** A panic gives its reason within this many lines of its start. */
+const REASON_LINES = 3;
+
+/** Exit codes after signals that come from other processes: SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGTERM. */
+const SENT_BY_OTHERS: ReadonlySet<number> = new Set([129, 130, 131, 137, 143]);
+
+const ABORTS = /^it (aborted|trapped: unreachable)$/;
+const ENDS_ITSELF = /^it was killed by SIG(HUP|INT|KILL|TERM)$/;
+
+/** The lines with the exceptions that a panic wraps. */
+const WRAPPED = /^Caused by: |^\s*\[cause\]: |^[\w.]+(Error|Exception): /;
+
+/** Messages of runtimes that ran out of memory or disk space. */
+const OUT_OF_RESOURCES: readonly (readonly [CrashCause, RegExp])[] = [
+  ['no-memory', /\b(out of memory|OutOfMemoryError|cannot allocate memory|std::bad_alloc|insufficient memory)\b/i],
+  ['no-memory', /^memory allocation of \d+ bytes failed/],
+  ['no-space', /\b(no space left on device|disk quota exceeded|ENOSPC)\b/i],
+];
+
+/** Decides whether an end of a process, or a panic in its log, is a crash. Every backend asks this function. */
+export function judgeCrash(incident: Incident, situation: Situation): Judgement {
+  const told = tell(incident);
+  const manner = mannerOf(told, incident);
+  const crash = { cause: causeOf(told, manner, incident, situation), ...told };
+  return { crash, excuse: excuseOf(crash, manner, incident, situation) };
+}
+
+type Told = Omit<Crash, 'cause'>;
+
+function tell({ end, panic, log }: Incident): Told {
+  const lines = excerpt(log, panic);
+  const reason = panic?.reason ?? uncaughtInPython(log);
+  if (end?.kind === 'crashed')
+    return { reason: reason ?? `it ${end.reason}`, log: [...lines, end.reason, ...end.stack] };
+  return {
+    ...(end ? { exitCode: end.code } : { hasSurvived: true }),
+    ...(reason !== undefined && { reason }),
+    log: lines,
+  };
+}
+
+function mannerOf(told: Told, { end, panic, before }: Incident): Manner {
+  const { reason } = told;
+  const signal = signalOf(told);
+  if (/SEGV|BUS|FPE/.test(signal ?? '') || tellsOfBadMemory(reason ?? '')) return 'bad-memory';
+  const isOnlySignal = signal !== undefined && (reason === undefined || signalOf({ reason, log: [] }) === signal);
+  const isWordless = reason === undefined || isOnlySignal || ABORTS.test(reason) || ENDS_ITSELF.test(reason);
+  // A program's own macro for assertions prints a line, and then exits or aborts.
+  if (isWordless && isAssertion(before.lines.at(-1) ?? '') && !(end?.kind === 'exited' && end.code === 0))
+    return 'panic';
+  if (isOnlySignal || ABORTS.test(reason ?? '')) return 'abort';
+  if (isWordless) return 'orderly';
+  const isOnlyFatal = panic?.kind === 'fatal-line' && signal === undefined && end?.kind !== 'crashed';
+  return isOnlyFatal && !isAssertion(reason) ? 'orderly' : 'panic';
+}
+
+function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: Situation): Excuse | undefined {
+  const { disk, member, isStopping, machine } = situation;
+  const { end, panic } = incident;
+  // SIGBUS is how Linux tells a program that it cannot read or write a mapped file.
+  if (manner === 'bad-memory') return disk && signalOf(crash) === 'SIGBUS' ? 'bad-disk' : undefined;
+  // Any check may be the one that notices damaged data.
+  if (disk === 'damaged') return 'bad-disk';
+  if (machine?.wasSignalled || machine?.outOfMemory) return undefined;
+  if (stopsForDisk(crash, manner, incident, situation)) return 'bad-disk';
+  if (member && manner === 'orderly') return 'no-member';
+  if (end) return undefined;
+  if (isStopping && (manner === 'orderly' || panic?.kind === 'exception')) return 'shutdown';
+  const isOfThread =
+    panic?.kind !== 'process' && !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
+  return isOfThread && manner === 'panic' && wordsOf(crash).some(tellsOfLostConnection) ? 'lost-connection' : undefined;
+}
+
+/**
+ * A correct server may refuse to go on after a failed write or sync. What it says tells that from a bug on the way of
+ * the error; how soon it ends does not.
+ */
+function stopsForDisk(crash: Crash, manner: Manner, { panic, before }: Incident, situation: Situation): boolean {
+  const { disk, sinceFailedCallUs } = situation;
+  if (disk === undefined && sinceFailedCallUs === undefined) return false;
+  const isWordless = manner === 'abort' || (manner === 'orderly' && !panic);
+  const last = isWordless || crash.reason === undefined || !panic ? before.lines.slice(-1) : [];
+  const own = wordsOf(crash);
+  // The panic of one thread makes others panic, which find a poisoned lock or a closed channel.
+  const earlier = before.panics.map(({ reason }) => reason);
+  if ([...own, ...earlier, ...(isWordless ? last : [])].some(namesDiskError)) return true;
+  // A program often logs the error, and then ends with the message alone.
+  const message = /^panic: (.+)/.exec(crash.reason ?? '')?.[1];
+  const isLogged = (line: string) =>
+    (manner === 'orderly' || (message && line.includes(message))) && namesDiskError(line);
+  if (before.lines.some(isLogged)) return true;
+  if (disk === undefined && (sinceFailedCallUs ?? 0) > SHUTDOWN_US) return false;
+  const isOwnAssertion = manner === 'panic' && last.some(isAssertion);
+  return isWordless || [...(isOwnAssertion ? last : own), ...earlier].some(fitsFailedCall);
+}
+
+function wordsOf({ reason, log }: Crash): string[] {
+  if (reason === undefined) return [];
+  const hasReport = !reason.startsWith('it ');
+  return [reason, ...(hasReport ? log.filter((line) => WRAPPED.test(line)) : [])];
+}
+
+function causeOf(told: Told, manner: Manner, { end, panic }: Incident, situation: Situation): CrashCause {
+  const { hasAnswered, machine, disk } = situation;
+  if (machine?.outOfMemory) return 'no-memory';
+  const hasPanicked = panic !== undefined && panic.kind !== 'fatal-line';
+  if (machine && manner !== 'bad-memory') {
+    const lines = hasPanicked || !end ? [told.reason ?? '', ...told.log.slice(0, REASON_LINES)] : told.log;
+    const [lack] = OUT_OF_RESOURCES.find(([, said]) => lines.some((line) => said.test(line))) ?? [];
+    if (lack && !(lack === 'no-space' && disk === 'full')) return lack;
+  }
+  if (!end) return 'panic';
+  if (end.kind === 'crashed') return told.reason === `it ${end.reason}` ? 'crash' : 'panic';
+  if (signalOf(told) !== undefined || (hasPanicked && panic.kind !== 'exception')) return 'exit';
+  if (machine && !hasPanicked && (machine.wasSignalled || SENT_BY_OTHERS.has(end.code))) return 'killed';
+  return hasAnswered ? 'exit' : 'never-ready';
+}

@@ -1,0 +1,56 @@
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
+import type { Clock } from '../../core/ports/clock.js';
+import type { ClusterOptions } from '../cluster.js';
+import { CrashReports } from '../crashes/crash-reports.js';
+import type { LogLine } from '../crashes/log-line.js';
+import type { Situation } from '../crashes/rule.js';
+import type { NodeContainer } from './containers/node-container.js';
+import type { UnexpectedExit } from './containers/server-process.js';
+
+/** Reports the servers in containers that ended or panicked by themselves. The engine tells times by its own clock. */
+export class ContainerCrashes {
+  private readonly reports: ReadonlyMap<NodeId, CrashReports>;
+  /** The start of the run, by the harness's wall clock. */
+  private readonly originMs: number;
+
+  /** @param engineAheadMs how far the engine's wall clock is ahead of the harness's */
+  constructor(
+    options: Pick<ClusterOptions, 'nodes' | 'onCrash' | 'onNote'>,
+    clock: Clock,
+    private readonly engineAheadMs: number,
+  ) {
+    this.reports = new Map(options.nodes.map((id) => [id, new CrashReports(id, options)]));
+    this.originMs = clock.wallMs() - msFromUs(clock.nowUs());
+  }
+
+  ended({ id }: NodeContainer, end: UnexpectedExit, log: readonly LogLine[], situation: Situation): void {
+    const own = this.timed(log.filter(({ wallMs }) => wallMs >= end.startedMs + this.engineAheadMs));
+    const reports = this.reports.get(id);
+    reports?.report(reports.ofEnd(own, this.onAxis(end.endedMs), { kind: 'exited', code: end.exitCode }, situation));
+  }
+
+  /**
+   * Searches a server's whole log for the panics that ended no process.
+   *
+   * @param stoppingUs when the run began to stop its servers
+   */
+  examine(node: NodeContainer, log: readonly LogLine[], stoppingUs: Micros, hasAnswered: boolean): void {
+    const situationAt = (timeUs: Micros): Situation => ({
+      ...node.troubleAt(this.originMs + msFromUs(timeUs)),
+      isStopping: timeUs >= stoppingUs,
+      hasAnswered,
+      machine: {},
+    });
+    const reports = this.reports.get(node.id);
+    for (const finding of reports?.ofLog(this.timed(log), situationAt) ?? []) reports?.report(finding);
+  }
+
+  private timed(log: readonly LogLine[]): { text: string; timeUs: Micros }[] {
+    return log.map(({ text, wallMs }) => ({ text, timeUs: this.onAxis(wallMs) }));
+  }
+
+  private onAxis(engineWallMs: number): Micros {
+    return usFromMs(engineWallMs - this.engineAheadMs - this.originMs);
+  }
+}

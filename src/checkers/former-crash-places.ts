@@ -1,0 +1,43 @@
+// How earlier releases named crashes. Stored schedules and known failures use these names, so the patterns must not change.
+import { signalOf } from '../core/history/crash-words.js';
+import { ownFrameIn } from '../core/history/stack-frames.js';
+import { type Crash, messageOf, placeOfCrash, wordsOf } from './crash-place.js';
+
+const FRAMES: readonly { readonly line: RegExp; readonly isReversed?: boolean }[] = [
+  { line: /^ {2}File ".*", line \d+, in (\S+)$/, isReversed: true },
+  { line: /^thread '.* panicked at (?:'.*', )?(?:.*\/)?([^/:]+):\d+:\d+:?$/ },
+  { line: /^\S.*:\d+: (?:.* )??([\w:]+)(?:\(.*)?: Assertion / },
+  { line: /^Assertion failed: .+ \(.+: (\w+): \d+\)$/ },
+  { line: /^(?:[\w.~%-]+\/)*([\w%-]+\.\S+?)\([^()]*\)$/ },
+  { line: /^\s+at (?:async |new )?([\w$.<>]+) ?\(/ },
+];
+const MESSENGERS = /^runtime\.|^zap(core)?\.|(^|\.)([Pp]anic|[Ff]atal|[Mm]ust|assert|abort)(f|ln|w)?$/;
+const NATIVE_FRAME = /^at ([^(]+).* \((?!libc[.-]|libstdc\+\+|libgcc|ld-)\S+\+0x[\da-f]+\)$/;
+
+/**
+ * The earlier names of a crash, without those that it shared with the crashes of other functions. The empty text stands
+ * for a crash that had no name.
+ */
+export function formerPlacesOf(crash: Crash): string[] {
+  const frame = ownFrameIn(crash.log);
+  const ofReport = functionOf(crash);
+  const natives = crash.log.flatMap((line) => NATIVE_FRAME.exec(line)?.[1] ?? []);
+  const name = ofReport ?? natives.find((each) => !/^(std|__gnu_cxx)::/.test(each)) ?? natives[0];
+  const full =
+    name === undefined || crash.reason === undefined ? [] : [[name, messageOf(crash)].filter(Boolean).join(': ')];
+  const brief = crash.reason === undefined ? wordsOf(crash) : (ofReport ?? wordsOf(crash));
+  const hasFunction = frame !== undefined && !frame.includes('+0x');
+  const isOnlySignal = !/^(SIGABRT)?$/.test(signalOf(crash) ?? '') || crash.reason?.startsWith('it trapped: ') === true;
+  const isShared = ofReport === undefined ? isOnlySignal || brief === 'it was killed by SIGABRT' : ofReport !== frame;
+  const place = placeOfCrash(crash) ?? '';
+  return [...new Set(hasFunction && isShared ? full : [...full, brief ?? ''])].filter((each) => each !== place);
+}
+
+function functionOf({ log }: Crash): string | undefined {
+  for (const { line, isReversed } of FRAMES) {
+    const names = log.flatMap((text) => line.exec(text)?.[1] ?? []);
+    const name = (isReversed ? names.reverse() : names).find((each) => !MESSENGERS.test(each));
+    if (name !== undefined) return name.replace(/\(\*?(\w+)\)/, '$1');
+  }
+  return undefined;
+}

@@ -1,0 +1,32 @@
+// A node that fails as it is told, for test/contract/crashes.ts. It speaks the lines of the witness.
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static void obey(const char *hex) {
+  static char order[8192];
+  size_t length = 0;
+  for (unsigned byte; sscanf(hex + 2 * length, "%2x", &byte) == 1;) order[length++] = (char)byte;
+  order[length] = 0;
+  int file = open("log", O_WRONLY | O_CREAT | O_APPEND, 0644);
+  if (write(file, order, length) > 0) fsync(file);
+  close(file);
+  fputs(strchr(order, '\n') + 1, stderr);
+  if (strncmp(order, "exit ", 5) == 0) exit(atoi(order + 5));
+  if (strncmp(order, "abort", 5) == 0) abort();
+  if (strncmp(order, "segv", 4) == 0) *(volatile int *)-16 = 0;
+}
+
+int main(void) {
+  static char line[16384];
+  FILE *first = fopen("order", "r");
+  if (first && fgets(line, sizeof line, first) && unlink("order") == 0) obey(line);
+  for (int request; fgets(line, sizeof line, stdin);) {
+    if (sscanf(line, "%*s %*s %d", &request) != 1) continue;
+    printf("{\"answers\":%d}\n", request);
+    fflush(stdout);
+    if (strchr(line, '"')) obey(strchr(line, '"') + 1);
+  }
+}
