@@ -59,12 +59,17 @@ export function describeCrashes(
     const reports: Report[] = [];
     const ofEnds = new Map<CrashCase, Report[]>();
     const skipped = new Map<CrashCase, string>();
-    let files: Record<string, string> = {};
+    /** What an empty node is to find on its disk. */
+    let files: Record<string, string> | undefined;
     const system: System = {
       ...puppet,
-      // The leader is the node itself, which may be down.
-      status: async (...args) => (files['/assay/data/order'] ? { up: true, role: 'leader' } : puppet.status(...args)),
-      changeMembership: async () => ({ confirmed: true, detail: 'agreed', files }),
+      // The leader that adds the node again is the node itself, which is down then.
+      status: async (...args) => (files ? { up: true, role: 'leader' } : puppet.status(...args)),
+      async changeMembership() {
+        const reply = { confirmed: true, detail: 'agreed', files: files ?? {} };
+        files = undefined;
+        return reply;
+      },
     };
 
     async function play(cluster: Cluster, each: CrashCase): Promise<void> {
@@ -76,7 +81,6 @@ export function describeCrashes(
       if (trouble === 'empty') {
         files = { '/assay/data/order': orderOf(each) };
         await injected?.undo();
-        files = {};
       } else {
         const body = { operation: { f: 'write', value: orderOf(each) } };
         const order = cluster.requests.request('n1', { method: 'POST', path: '/', body, timeoutMs: 30_000 });

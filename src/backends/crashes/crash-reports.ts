@@ -63,7 +63,7 @@ export class CrashReports {
   }
 
   /**
-   * Judges the panics in these lines that ended no process: it lived on, or a fault or the run stopped it first.
+   * Judges the panics of one process that did not end it: it lived on, or a fault or the run stopped it first.
    *
    * @param untilUs later panics are left for another call
    */

@@ -21,7 +21,7 @@ export interface Panic {
 interface Pattern {
   readonly begins: RegExp;
   /**
-   * A pattern that one of the next {@link FOLLOWS_WITHIN} lines must match. Set it if `begins` alone could match an
+   * A pattern that one of the next {@link FOLLOWS_WITHIN} lines must match, before the next panic. Set it if `begins` alone could match an
    * ordinary message.
    */
   readonly follows?: RegExp;
@@ -153,6 +153,8 @@ export function excerpt(lines: readonly string[], panic: Panic | undefined): str
   if (!panic) return lines.slice(-LINES_SHOWN);
   const report = lines.slice(panic.line, panic.line + REPORT_LINES);
   if (panic.kind === 'exception') return ofException(report);
+  const next = panic.kind === 'thread' ? report.findIndex((line, at) => at > 0 && mayBePanic(line)) : -1;
+  if (next > 0) report.length = next;
   const first = report.slice(0, LINES_SHOWN);
   if (ownFrameIn(first) !== undefined && signalIn(panic.reason) === undefined) return first;
   return [...first, ...report.slice(LINES_SHOWN).filter(isFrame).slice(0, LINES_SHOWN)];
@@ -162,8 +164,11 @@ export function excerpt(lines: readonly string[], panic: Panic | undefined): str
 function ofException(lines: readonly string[]): string[] {
   const [heading = '', ...rest] = lines;
   if (PYTHON_THREAD.test(heading)) return [heading, ...rest.slice(0, endOfTraceback(rest) + 1).slice(-LINES_SHOWN)];
-  const end = rest.findIndex((line) => line.startsWith('Exception in thread '));
-  const trace = rest.slice(0, end < 0 ? undefined : end).filter((line) => /^(\s|Caused by: )/.test(line));
+  // The message may have several lines. Whatever follows the frames belongs to something else.
+  const isTrace = (line: string) => /^(\s|Caused by: )/.test(line);
+  const begin = Math.max(0, rest.slice(0, SAME_WITHIN).findIndex(isTrace));
+  const end = rest.findIndex((line, at) => at >= begin && !isTrace(line));
+  const trace = rest.slice(0, end < 0 ? undefined : end);
   const cause = Math.max(
     LINES_SHOWN,
     trace.findLastIndex((line) => line.startsWith('Caused by: ')),
@@ -192,7 +197,8 @@ function panicAt(lines: readonly string[], line: number): Found | undefined {
   const pattern = PATTERNS.find(({ begins }) => begins.test(text));
   if (pattern) {
     const { follows, kind = 'process' } = pattern;
-    const isWhole = !follows || lines.slice(line + 1, line + 1 + FOLLOWS_WITHIN).some((next) => follows.test(next));
+    const isTold = (next: string) => follows?.test(next) || mayBePanic(next);
+    const isWhole = !follows || follows.test(lines.slice(line + 1, line + 1 + FOLLOWS_WITHIN).find(isTold) ?? '');
     return isWhole ? { line, reason: reasonOf(lines, line, pattern), kind } : undefined;
   }
   if (NODE_VERSION.test(text)) {

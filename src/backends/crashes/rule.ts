@@ -71,7 +71,7 @@ const ABORTS = /^it (aborted|trapped: unreachable)$/;
 const ENDS_ITSELF = /^it was killed by SIG(HUP|INT|KILL|TERM)$/;
 
 /** The lines with the exceptions that a panic wraps. */
-const WRAPPED = /^Caused by: |^\s*\[cause\]: |^[\w.]+(Error|Exception): /;
+const WRAPPED = /^Caused by: |^\s+\[cause\]: /;
 
 /** Messages of runtimes that ran out of memory or disk space. */
 const OUT_OF_RESOURCES: readonly (readonly [CrashCause, RegExp])[] = [
@@ -142,25 +142,30 @@ function stopsForDisk(crash: Crash, manner: Manner, { panic, before }: Incident,
   const { disk, sinceFailedCallUs } = situation;
   if (disk === undefined && sinceFailedCallUs === undefined) return false;
   const isWordless = manner === 'abort' || (manner === 'orderly' && !panic);
-  const last = isWordless || crash.reason === undefined || !panic ? before.lines.slice(-1) : [];
-  const own = wordsOf(crash);
+  // Without a panic, the last line has its words.
+  const own =
+    isWordless || (!panic && signalOf(crash) !== undefined) || crash.reason === undefined
+      ? before.lines.slice(-1)
+      : wordsOf(crash);
   // The panic of one thread makes others panic, which find a poisoned lock or a closed channel.
   const earlier = before.panics.map(({ reason }) => reason);
-  if ([...own, ...earlier, ...(isWordless ? last : [])].some(namesDiskError)) return true;
+  if ([...own, ...earlier].some(namesDiskError)) return true;
   // A program often logs the error, and then ends with the message alone.
   const message = /^panic: (.+)/.exec(crash.reason ?? '')?.[1];
   const isLogged = (line: string) =>
     (manner === 'orderly' || (message && line.includes(message))) && namesDiskError(line);
   if (before.lines.some(isLogged)) return true;
   if (disk === undefined && (sinceFailedCallUs ?? 0) > SHUTDOWN_US) return false;
-  const isOwnAssertion = manner === 'panic' && last.some(isAssertion);
-  return isWordless || [...(isOwnAssertion ? last : own), ...earlier].some(fitsFailedCall);
+  return isWordless || [...own, ...earlier].some(fitsFailedCall);
 }
 
+/** The reason, and the exceptions that it wraps. Other lines of the excerpt may tell of other things. */
 function wordsOf({ reason, log }: Crash): string[] {
   if (reason === undefined) return [];
-  const hasReport = !reason.startsWith('it ');
-  return [reason, ...(hasReport ? log.filter((line) => WRAPPED.test(line)) : [])];
+  const [first, ...rest] = log;
+  const end = rest.findIndex((line) => /^\S/.test(line) && !WRAPPED.test(line));
+  const wrapped = first === reason ? rest.slice(0, end < 0 ? undefined : end).filter((line) => WRAPPED.test(line)) : [];
+  return [reason, ...wrapped];
 }
 
 function causeOf(told: Told, manner: Manner, { end, panic }: Incident, situation: Situation): CrashCause {

@@ -43,7 +43,12 @@ export class ContainerCrashes {
       machine: {},
     });
     const reports = this.reports.get(node.id);
-    for (const finding of reports?.ofLog(this.timed(log), situationAt) ?? []) reports?.report(finding);
+    const startsMs = [0, ...node.process.startsMs.slice(1).map((startMs) => startMs + this.engineAheadMs)];
+    for (const [at, fromMs] of startsMs.entries()) {
+      const toMs = startsMs[at + 1] ?? Number.POSITIVE_INFINITY;
+      const own = this.timed(log.filter(({ wallMs }) => fromMs <= wallMs && wallMs < toMs));
+      for (const finding of reports?.ofLog(own, situationAt) ?? []) reports?.report(finding);
+    }
   }
 
   private timed(log: readonly LogLine[]): { text: string; timeUs: Micros }[] {

@@ -44,6 +44,8 @@ export class ServerProcess {
   mayEnd = false;
   /** How many holds have been released. If this count changes, a restart may be in progress. */
   releases = 0;
+  /** When each start was requested, by the harness's wall clock. */
+  readonly startsMs: number[] = [];
   /** Called after each start. */
   onStart: (() => void) | undefined;
   /** Holds of the faults in force. The server runs again when the last one is released. */
@@ -51,8 +53,6 @@ export class ServerProcess {
   private changes: Promise<unknown> = Promise.resolve();
   /** Whether a process was started whose end has not been seen yet. */
   private isAlive = false;
-  /** When the latest start was requested. */
-  private startedMs = 0;
   /** The request that was sent to end the process, if any. */
   private endRequest: 'kill' | 'stop' | undefined;
   /** Whether the last process crashed. A crashed server stays down until a later fault kills it and is undone. */
@@ -68,7 +68,7 @@ export class ServerProcess {
   /** Starts the server for the first time. */
   start(): Promise<void> {
     return this.enqueue(async () => {
-      this.startedMs = Date.now();
+      this.startsMs.push(Date.now());
       await this.engine.ask(`start ${this.container}`, (docker) => docker.getContainer(this.container).start());
       this.isAlive = true;
       this.onStart?.();
@@ -142,7 +142,7 @@ export class ServerProcess {
       state: State.Paused ? 'paused' : State.Running ? 'running' : 'stopped',
       exitCode: State.ExitCode,
       outOfMemory: State.OOMKilled,
-      startedMs: this.startedMs,
+      startedMs: this.startsMs.at(-1) ?? 0,
       endedMs: Date.parse(State.FinishedAt),
     };
   }
@@ -181,7 +181,7 @@ export class ServerProcess {
     }
     if (state === 'stopped') {
       this.endRequest = undefined;
-      this.startedMs = Date.now();
+      this.startsMs.push(Date.now());
       const refusal = await this.order('start', (container) => container.start());
       this.isAlive ||= refusal === undefined;
       if (refusal === undefined) this.onStart?.();

@@ -49,6 +49,13 @@ describe('the reports of crashes', () => {
     expect(found.map(({ excuse }) => excuse)).toEqual([undefined, 'bad-disk', undefined]);
   });
 
+  it('do not excuse a panic by what the node logs afterwards', () => {
+    const java = ['Exception in thread "a" java.lang.IllegalStateException', '\tat a.B.c(B.java:1)'];
+    const later = ['WARN cannot reach n2', 'Caused by: java.net.ConnectException: Connection refused'];
+    const found = newReports().ofLog(said(0, [...rust('a', 'no entry'), ...later, ...java, ...later]), () => ORDINARY);
+    expect(found.map(({ excuse }) => excuse)).toEqual([undefined, undefined]);
+  });
+
   it('list a rare panic after any number of frequent ones', () => {
     const log = Array.from({ length: 50 }, (_, atMs) => said(atMs, rust('a', atMs < 49 ? 'often' : 'rare'))).flat();
     const found = newReports().ofLog(log, () => ORDINARY);
