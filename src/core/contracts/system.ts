@@ -229,7 +229,7 @@ export interface ContainerNode {
   readonly program?: GuestServer['program'];
   /**
    * The code in which the simulator sees functions: packages, namespaces, source files or libraries, such as
-   * `['hashicorp/raft', 'libraft']`. Default: the program's own code, and its libraries for consensus and storage.
+   * `['hashicorp/raft', 'libraft']`. Default: the program's own code, and its libraries for consensus.
    */
   readonly packages?: readonly string[];
   /** Overrides for individual nodes: `{ n1: { hostNames: ['etcd-a'], clientPort: 8001 } }`. */

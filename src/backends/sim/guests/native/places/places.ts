@@ -128,7 +128,7 @@ function usualChoice(all: readonly Candidate[], binary: string): { chosen: Candi
   }
   const largest = [...sizes].sort((left, right) => right[1] - left[1]).slice(0, MOST_LIBRARIES);
   const which = `${sizes.size > MOST_LIBRARIES ? 'such as ' : ''}${largest.map(([name]) => name).join(', ')}`;
-  const limit = `The count leaves out ${count(sizes.size, 'library', 'libraries')} in ${binary} (${which}); the adapter can name \`packages\`.`;
+  const limit = `The count leaves out ${count(sizes.size, 'library', 'libraries')} (${which}); the adapter can name \`packages\`.`;
   return { chosen, limits: sizes.size > 0 ? [limit] : [] };
 }
 

@@ -80,7 +80,7 @@ describe.skipIf(await lacksSupervisor())(
       expect(seenIn('go/kv')).toEqual({
         names: ['example.org/quorum.Save', 'main.main'],
         said: expect.stringMatching(
-          /^The count leaves out 2 libraries in kv \(example.org\/draft, example.org\/thunderbolt\)/,
+          /^The count leaves out 2 libraries \(example.org\/draft, example.org\/thunderbolt\)/,
         ),
       });
       expect(seenIn('go/kv', { awaited: ['draft.Save'] }).names).toContain('extra example.org/draft.Save');
@@ -106,7 +106,7 @@ describe.skipIf(await lacksSupervisor())(
       await run(`rustc -O ${flag} --edition=2021 -L. ${names.map((name) => `--extern ${name}`).join(' ')} src/kv.rs`);
       const { names: seen, said } = seenIn(`rust${flag}/kv`);
       expect(seen).toEqual(['kv::main', 'quorum::save', 'store::save']);
-      expect(said).toMatch(/leaves out 2 libraries in kv \((draft, quiet|quiet, draft)\)/);
+      expect(said).toMatch(/leaves out 2 libraries \((draft, quiet|quiet, draft)\)/);
     });
 
     it('in C, by their folders, and without a static libc', async () => {
@@ -118,7 +118,7 @@ describe.skipIf(await lacksSupervisor())(
       await run('cc -g -static -o whole *.c deps/*/*.c && cc -c log.c && cc -g -o part main.c log.o deps/*/*.c');
       expect(seenIn('c/whole')).toEqual({
         names: ['append', 'main', 'note'],
-        said: 'The count leaves out 1 library in whole (draft); the adapter can name `packages`.',
+        said: 'The count leaves out 1 library (draft); the adapter can name `packages`.',
       });
       expect(seenIn('c/part').said).toMatch(/^A part of part has no debug information \(note\), .* with `-g`/);
 
