@@ -114,6 +114,11 @@ export interface Cluster extends AsyncDisposable {
    */
   lagUs?(): Micros;
   readonly faults: Faults;
+  /**
+   * Lets a node exit in order, because the caller is about to remove it without a fault. The result ends that, and
+   * starts the node again if it has exited. Only in the simulator.
+   */
+  letLeave?(node: NodeId): () => Promise<void>;
   /** Only for guests of the simulator. */
   readonly functions?: Functions | undefined;
   /** Creates keys for clients, if the system uses keys. */

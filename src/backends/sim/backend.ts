@@ -7,7 +7,6 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { type NodeId, nodeIds } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import type { Faults } from '../../core/ports/faults.js';
 import type { Functions } from '../../core/ports/functions.js';
 import type { Identities } from '../../core/ports/keys.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
@@ -118,7 +117,7 @@ class SimCluster implements Cluster {
       'Use `requests`, or run the system in Docker: --backend docker.',
     );
   };
-  readonly faults: Faults;
+  readonly faults: SimFaults;
   readonly identities?: Identities;
   readonly functions: Functions | undefined;
   readonly facts: Readonly<Record<string, string>>;
@@ -218,6 +217,10 @@ class SimCluster implements Cluster {
 
   checks(): CheckResult[] {
     return this.population.checks?.() ?? [];
+  }
+
+  letLeave(node: NodeId): () => Promise<void> {
+    return this.faults.letLeave(node);
   }
 
   bugEffects(): Record<NodeId, number> {

@@ -164,7 +164,9 @@ class Examination {
       away.unshift(...away.map((each) => ({ ...each, staysJoint: true }) as const));
     const back = (['add', 'promote'] as const).map((change) => ({ change, node: member }));
     // Request every change even if one fails, so that the next try finds the node in the cluster.
+    const restore = away.length > 0 ? observed.cluster.letLeave?.(member) : undefined;
     for (const change of [...away, ...back]) {
+      if (change.change === 'promote') await restore?.();
       const reply = await this.askToChange(leader, change);
       if (reply)
         observed.record({ kind: 'change', change, reply: { confirmed: reply.confirmed, detail: reply.detail } });

@@ -18,7 +18,7 @@ import { jumpClocks, skewClocks } from './clock-faults.js';
 import { failOneCall } from './disk-error.js';
 import { fillDisks, flipBits, hideFiles, slowDisks } from './disk-faults.js';
 import { Machines } from './machines.js';
-import { removeMembers } from './member.js';
+import { letLeave, removeMembers } from './member.js';
 import { killNodes, losePower, pauseNodes } from './process-faults.js';
 import { slowStateMachines } from './slow-apply.js';
 import { stallThreads } from './stall.js';
@@ -52,6 +52,10 @@ export class SimFaults implements Faults {
     // known seeds.
     const active = await this.begin(fault);
     return injected(active, await active.confirm());
+  }
+
+  letLeave(node: NodeId): () => Promise<void> {
+    return letLeave(this.machines, node);
   }
 
   private begin(fault: Fault): ActiveFault | Promise<ActiveFault> {

@@ -23,6 +23,15 @@ export function removeMembers(
   };
 }
 
+/** See `Cluster.letLeave`. */
+export function letLeave(machines: Machines, id: NodeId): () => Promise<void> {
+  const [machine] = machines.of([id]);
+  machine?.node.leave('removed');
+  return async () => {
+    if (machine?.node.rejoin()) await killNodes(machines, [id]).undo();
+  };
+}
+
 /** A simulated server that leaves its cluster and returns. */
 function memberOf(machines: Machines, id: NodeId): MemberServer {
   const [machine] = machines.of([id]);
