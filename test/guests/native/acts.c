@@ -192,6 +192,8 @@ int main(int count, char **words) {
     else tell(words[2], open(words[2], strstr(words[2], "/proc/") ? O_RDONLY : O_CREAT, 0600));
     if (count > 3) puts(words[3]);
     exit(1);
+  } else if (!strcmp(act, "crash-in-libc")) {
+    flag = (long)strlen((const char *)flag);
   } else if (!strcmp(act, "semget")) {
     semget(IPC_PRIVATE, 1, 0600);
   } else if (!strcmp(act, "stop")) {

@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { loadGuest } from '../../../../../../src/backends/sim/guests/load.js';
 import { counterLimit } from '../../../../../../src/backends/sim/guests/native/host.js';
+import { placeOfCrash } from '../../../../../../src/checkers/crash-place.js';
 import { messagesHeader } from '../../../../../support/messages-header.js';
 import {
   buildFolder,
@@ -244,6 +245,12 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
         ...['last words', 'was killed by SIGSEGV'],
         expect.stringMatching(/^at main \(acts\+0x/),
       ]);
+    });
+
+    it('has a crash in a function of the C library named by its caller', async (context) => {
+      if (process.arch !== 'x64') context.skip('the caller of a function without a frame is found only on x64');
+      const { end } = await outcomeOf(await act('crash-in-libc'), 1);
+      expect(end && placeOfCrash(end)).toBe('main: SIGSEGV');
     });
 
     it('may exit while it is removed from its cluster, but not by a signal', () =>

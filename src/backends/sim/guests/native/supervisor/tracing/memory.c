@@ -93,7 +93,15 @@ const char *stack_of(const Thread *thread) {
   free(text);
   FILE *lines = open_memstream(&text, &length);
   FILE *maps = open_about(thread->id, "maps");
-  if (!print_frame(lines, maps, next_instruction(&registers))) fprintf(lines, "%lu \n", next_instruction(&registers));
+  bool is_in_code = print_frame(lines, maps, next_instruction(&registers));
+  if (!is_in_code) fprintf(lines, "%lu \n", next_instruction(&registers));
+  fflush(lines);
+  // Functions such as memcpy and strlen have no frame, and nor has a bad address that was called. On x64, their caller
+  // is on top of the stack. Anything else there is hardly ever an address in code.
+  Address caller = 0;
+  bool lacks_frame = !is_in_code || strstr(text, "/libc.so");
+  if (lacks_frame && peek(thread, stack_pointer(&registers), &caller, sizeof caller))
+    print_frame(lines, maps, caller - 1);
   struct {
     Address caller, return_address;
   } frame = {frame_pointer(&registers), 0};
