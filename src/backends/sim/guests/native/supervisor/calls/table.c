@@ -1,4 +1,11 @@
 // How each system call is handled. None may succeed without its effect.
+//
+// The manual lists the usual limits. These rarer ones also differ from Linux:
+// - IP_PKTINFO also describes datagrams that came before it was set.
+// - A TCP socket cannot connect to itself. It can be used again after a disconnect, which newer kernels refuse.
+// - A deadlock of F_SETLKW hangs, without EDEADLK.
+// - Each expiry of a timer whose real-time signal is blocked queues a signal.
+// - A call that waits on a pipe or local socket fails with EBADF if another thread closes it.
 #include "calls.h"
 
 typedef enum { UNLISTED, REAL, PASSED, HANDLED, CONSTANT, REFUSED, MISSING } Treatment;
