@@ -26,6 +26,9 @@ const ENTRIES = /^(__libc_start|_start$|start_thread$|(__)?clone3?$)/;
 /** A handler of a signal prints its own frames first, at most this many. */
 const MOST_OF_HANDLER = 6;
 
+/** A longer line is no frame, and would make some patterns slow. */
+const LONGEST_FRAME = 2000;
+
 interface Form {
   /** It captures the `name` of the function, or its `file`, or both. */
   readonly line: RegExp;
@@ -83,7 +86,7 @@ const FORMS: readonly Form[] = [
 const WASM_STACK = /^(trapped: |overflowed its stack$)/;
 
 export function isFrame(line: string): boolean {
-  return FORMS.some((form) => form.line.test(line));
+  return line.length <= LONGEST_FRAME && FORMS.some((form) => form.line.test(line));
 }
 
 /** The innermost frame of the program's own code in the report of a crash. */
@@ -105,7 +108,7 @@ export function ownFrameIn(report: readonly string[]): string | undefined {
 /** Innermost first. */
 function framesOf(report: readonly string[], { line, isForeign, order }: Form): Frame[] {
   const frames = report.flatMap((text) => {
-    const groups = line.exec(text)?.groups;
+    const groups = text.length <= LONGEST_FRAME && line.exec(text)?.groups;
     if (!groups) return [];
     const file = groups.file ?? '';
     const name = demangled(groups.name?.trim() ?? '') || `${file.replace(/.*\//, '')}+${groups.offset ?? '?'}`;

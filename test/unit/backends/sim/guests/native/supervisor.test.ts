@@ -247,8 +247,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       ]);
     });
 
-    it('has a crash in a function of the C library named by its caller', async (context) => {
-      if (process.arch !== 'x64') context.skip('the caller of a function without a frame is found only on x64');
+    it.skipIf(process.arch !== 'x64')('has a crash in strlen named by its caller, on x64', async () => {
       const { end } = await outcomeOf(await act('crash-in-libc'), 1);
       expect(end && placeOfCrash(end)).toBe('main: SIGSEGV');
     });
