@@ -1,6 +1,6 @@
 import type { Addressed, Specification } from '../specification.js';
 import { Explorer } from './explorer.js';
-import type { Findings } from './findings.js';
+import { type Findings, verdictOfSearch } from './findings.js';
 import { VisitedStates } from './visited-states.js';
 
 export interface ExploreOptions {
@@ -66,7 +66,7 @@ export function* exploreInSlices<Node, Message extends Addressed, Shared>(
   }
   const { distinct, generated, violated } = explorer;
   return {
-    verdict: violated ? 'invalid' : explorer.open > 0 ? 'unknown' : 'valid',
+    ...verdictOfSearch(violated !== undefined, explorer.open === 0, distinct),
     distinct,
     generated,
     depth: violated?.from ? depth + 1 : depth,

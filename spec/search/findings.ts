@@ -4,9 +4,11 @@ import type { Counterexample } from './counterexample.js';
 export interface Findings {
   /**
    * `valid` if the search was completed and no state or step violates an invariant. `unknown` if the search ended
-   * early.
+   * early, or never left the initial state.
    */
   readonly verdict: 'valid' | 'invalid' | 'unknown';
+  /** Set if no step leaves the initial state. */
+  readonly isStuck?: true;
   readonly distinct: number;
   /** Number of steps, plus 1 for the initial state, as TLC counts them. */
   readonly generated: number;
@@ -17,6 +19,17 @@ export interface Findings {
   readonly depth: number;
   readonly coverage: readonly ActionCoverage[];
   readonly violation?: Counterexample;
+}
+
+/** @param isComplete whether no limit ended the search */
+export function verdictOfSearch(
+  isViolated: boolean,
+  isComplete: boolean,
+  distinct: number,
+): Pick<Findings, 'verdict' | 'isStuck'> {
+  if (isViolated) return { verdict: 'invalid' };
+  if (isComplete && distinct <= 1) return { verdict: 'unknown', isStuck: true };
+  return { verdict: isComplete ? 'valid' : 'unknown' };
 }
 
 export interface ActionCoverage {

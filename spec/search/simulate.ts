@@ -1,7 +1,7 @@
 import type { Addressed, Specification } from '../specification.js';
 import type { CompiledStep, RuleViolation } from './compiled-specification.js';
 import { type Counterexample, initialStep, type PathStep, pathStep } from './counterexample.js';
-import { Coverage, type Findings } from './findings.js';
+import { Coverage, type Findings, verdictOfSearch } from './findings.js';
 import { type Choice, type Move, TransitionSystem } from './transition-system.js';
 import { VisitedStates } from './visited-states.js';
 
@@ -49,9 +49,9 @@ export function* simulateInWalks<Node, Message extends Addressed, Shared>(
   }
   const violation = violated && walker.counterexample();
   const { distinct, generated, depth } = walker;
-  const verdict = violated ? 'invalid' : walks < options.walks ? 'unknown' : 'valid';
   return {
-    ...{ verdict, walks, distinct, generated, depth, coverage: walker.coverage.byAction() },
+    ...verdictOfSearch(violated, walks >= options.walks, distinct),
+    ...{ walks, distinct, generated, depth, coverage: walker.coverage.byAction() },
     ...(violation && { violation }),
   };
 }

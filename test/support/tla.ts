@@ -12,6 +12,12 @@ export async function lacksTlc(): Promise<boolean> {
   return lack('tlc', ok ? undefined : `${detail}. ${wayOut}`);
 }
 
+/** Whether this machine's TLC cannot read JSON. Prints the reason. */
+export function lacksTraceModules(): boolean {
+  const hasJson = readFileSync(findTlc().jars[0] as string).includes('StandardModules/Json.tla');
+  return lack('tlc-1.8', hasJson ? undefined : 'trace modules need TLC 1.8.0');
+}
+
 export interface SimulatedEvent {
   readonly action: string;
   readonly state: Record<string, unknown>;

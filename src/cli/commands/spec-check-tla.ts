@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { Progress } from '../../conformance/tla/check-model.js';
+import type { Progress } from '../../conformance/tla/requests.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { EXIT } from '../exit-codes.js';
@@ -20,9 +20,11 @@ export async function checkTla(file: string, command: Command, session: Session)
   }
   const options = optionsFor('tla', command);
   const { checkTlaModel } = await import('../../conformance/tla/check-model.js');
+  const notes: string[] = [];
   const check = await withProgress(session, (signal, view) =>
-    checkTlaModel(file, { ...options, signal, onProgress: (progress) => view.update(searchProgress(progress)) }),
+    checkTlaModel(file, { ...options, signal, onProgress: (progress) => view.update(searchProgress(progress)) }, notes),
   );
+  for (const note of notes) session.note(note);
   const { verdict, summary, anomalies, facts } = check;
   const { distinct, generated, depth } = facts as Record<keyof Progress, number>;
   session.print(`${verdictWord(verdict)}: ${summary}`);
@@ -30,7 +32,7 @@ export async function checkTla(file: string, command: Command, session: Session)
     `  ${count(distinct, 'distinct state')}, ${count(generated, 'step')} generated, ${count(depth, 'level')}`,
   );
   printAnomalies(anomalies, session);
-  session.printJson({ file, verdict, summary, ...facts, anomalies });
+  session.printJson({ file, verdict, summary, ...facts, anomalies, notes });
   session.exitCode = EXIT[verdict];
   if (verdict === 'unknown') session.signal.throwIfAborted();
 }

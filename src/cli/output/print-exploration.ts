@@ -5,6 +5,7 @@ import { nodeName } from '../../../spec/specification.js';
 import type { CheckedSpecification } from '../../conformance/model-checker/check-specification.js';
 import type { Model } from '../../conformance/model-checker/model.js';
 import type { SimulatedSpecification } from '../../conformance/model-checker/simulate-specification.js';
+import { STUCK } from '../../conformance/spec/search-model.js';
 import { count, grouped } from '../../core/kernel/count.js';
 
 /**
@@ -48,8 +49,9 @@ function traitorsInWords(traitors: readonly number[]): string {
 
 export function explorationSummary(
   specification: AnySpecification,
-  { verdict, violation, endedBy }: Pick<CheckedSpecification, 'verdict' | 'violation' | 'endedBy'>,
+  { verdict, violation, endedBy, isStuck }: Pick<CheckedSpecification, 'verdict' | 'violation' | 'endedBy' | 'isStuck'>,
 ): string {
+  if (isStuck) return STUCK;
   switch (verdict) {
     case 'valid': {
       const rules = specification.invariants.length + specification.stepInvariants.length;
@@ -68,7 +70,8 @@ export function explorationSummary(
   }
 }
 
-export function simulationSummary({ verdict, violation, walks }: SimulatedSpecification): string {
+export function simulationSummary({ verdict, violation, walks, isStuck }: SimulatedSpecification): string {
+  if (isStuck) return STUCK;
   switch (verdict) {
     case 'valid':
       return `no invariant was violated in ${count(walks, 'random walk')}; other walks may violate one`;

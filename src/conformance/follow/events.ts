@@ -4,23 +4,22 @@ import { Ignored } from '../../core/history/ignored.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
-import { type Line, readLineBatches } from '../../core/reading/line-reader.js';
+import { type Line, readTraceLines } from '../../core/reading/line-reader.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
 
 const fields = (what: string) => z.custom<Readonly<Record<string, unknown>>>(isObject, `must be ${what}`);
+
+const BIG_INTEGER = z.object({ '#bigint': z.string().regex(/^-?\d+$/) }).transform((big) => BigInt(big['#bigint']));
 
 const EVENT = z.object({
   action: z.string('must be the name of an action'),
   args: z.union([z.array(z.unknown()), fields('')], 'must be an array, or an object by parameter').nullish(),
   picks: fields('an object with the values of nondet definitions').nullish(),
   state: fields('an object with the values of variables').nullish(),
-  node: z.union([z.string(), z.number().transform(String)], 'must be a string or a number').nullish(),
-  order: z
-    .union(
-      [z.number(), z.object({ '#bigint': z.string().regex(/^-?\d+$/) }).transform((big) => BigInt(big['#bigint']))],
-      'must be a number',
-    )
+  node: z
+    .union([z.string(), z.number().transform(String), BIG_INTEGER.transform(String)], 'must be a string or a number')
     .nullish(),
+  order: z.union([z.number(), BIG_INTEGER], 'must be a number').nullish(),
 });
 
 /** The fields that a run adds to each event. */
@@ -57,6 +56,16 @@ export function isObject(json: unknown): json is Readonly<Record<string, unknown
   return typeof json === 'object' && json !== null && !Array.isArray(json);
 }
 
+/** The value of `{"#bigint": "…"}`, which is also how a long integer of a file is read. */
+export function bigIntegerOf(json: unknown): bigint | undefined {
+  return isObject(json) && '#bigint' in json ? BIG_INTEGER.safeParse(json).data : undefined;
+}
+
+/** The name of the node that recorded an event. */
+export function nodeOf({ json }: Recorded): string | undefined {
+  return isObject(json) && json.node != null ? `${bigIntegerOf(json.node) ?? json.node}` : undefined;
+}
+
 /**
  * Splits a name in an event's `state`, such as `nodes[1].term`, into the variable and the keys below it. Undefined if
  * it is not of that form.
@@ -83,7 +92,7 @@ export function nearest(name: string, names: Iterable<string>): string {
  */
 export async function readRecords(file: string, notes: string[]): Promise<Recorded[]> {
   const lines: Line[] = [];
-  for await (const batch of readLineBatches(file)) for (const line of batch) if (line.text.trim()) lines.push(line);
+  for await (const batch of readTraceLines(file)) for (const line of batch) if (line.text.trim()) lines.push(line);
   const records: Recorded[] = [];
   for (const { text, number, open } of lines) {
     const place = `${file}, line ${number}`;

@@ -19,6 +19,7 @@ export type ToldFailure = { readonly chosen?: readonly string[] } & (
   | { readonly kind: 'guard'; readonly quote: string; readonly operands: readonly Named[] }
   | { readonly kind: 'empty-set'; readonly quote: string }
   | { readonly kind: 'not-in-set'; readonly quote: string; readonly name: string; readonly value: string }
+  | { readonly kind: 'contradiction'; readonly name: string; readonly argument: string; readonly pick: string }
   | { readonly kind: 'large-set'; readonly quote: string; readonly name: string }
   | { readonly kind: 'error'; readonly quote: string | undefined; readonly message: string }
 );
@@ -28,14 +29,17 @@ export type ToldReason =
   | { readonly kind: 'failed'; readonly failure: ToldFailure; readonly hasCalled: boolean }
   | { readonly kind: 'differs'; readonly differences: readonly ToldDifference[] }
   | { readonly kind: 'unassigned'; readonly variable: string }
-  | { readonly kind: 'other-action' | 'elsewhere' };
+  | { readonly kind: 'other-action' | 'elsewhere' | 'no-state' };
 
-interface ToldDifference {
-  readonly path: string;
-  readonly recorded: string;
-  /** Undefined if the specification's state has no such part. */
-  readonly specified?: string | undefined;
-}
+export type ToldDifference = { readonly path: string } & (
+  | {
+      /** Each is undefined if its side has no such part. */
+      readonly recorded?: string | undefined;
+      readonly specified?: string | undefined;
+    }
+  /** Of two sets: the elements that only one of them has. */
+  | { readonly onlyRecorded: readonly string[]; readonly onlySpecified: readonly string[] }
+);
 
 /** The last steps to a state, and the number of those before them. */
 export interface ToldPath {
@@ -71,6 +75,9 @@ export type ToldStop = { readonly step: ToldStep } & (
 );
 
 const MOST_REASONS = 6;
+const MOST_ELEMENTS = 3;
+/** Of two values that are compared, longer ones are shown only around the place where they begin to differ. */
+const LONGEST_VALUE = 150;
 /** Maximum length of a line on the terminal, in characters. `--json` does not truncate. */
 const LONGEST_LINE = 500;
 
@@ -100,6 +107,33 @@ export function pathLines({ steps, earlier }: ToldPath): string[] {
       ...changes.map((change) => `       ${change}`),
     ]),
   ];
+}
+
+function differenceInWords(difference: ToldDifference): string {
+  const { path } = difference;
+  if ('onlyRecorded' in difference) {
+    const [recorded, specified] = [difference.onlyRecorded, difference.onlySpecified].map((all) => {
+      const more = all.length - MOST_ELEMENTS;
+      return all.slice(0, MOST_ELEMENTS).join(', ') + (more > 0 ? ` and ${grouped(more)} more` : '');
+    });
+    if (recorded === '') return `${path} has ${specified} in the specification, but not in the trace`;
+    return `${path} has ${recorded} in the trace, but ${specified || 'not'} in the specification`;
+  }
+  const { recorded, specified } = difference;
+  if (recorded === undefined) return `${path} is ${specified} in the specification, but does not exist in the trace`;
+  const [one, other = 'does not exist'] = whereApart(specified === undefined ? [recorded] : [recorded, specified]);
+  return `${path} is ${one} in the trace, but ${other} in the specification`;
+}
+
+/** Shortens two long values to the part in which they begin to differ, so that a line has room for both. */
+function whereApart(values: readonly string[]): readonly string[] {
+  const [one = '', other] = values;
+  if (other === undefined || one.length + other.length <= 2 * LONGEST_VALUE) return values;
+  let same = 0;
+  while (same < one.length && one[same] === other[same]) same++;
+  const start = Math.max(same - LONGEST_VALUE / 3, 0);
+  const end = start + LONGEST_VALUE;
+  return values.map((value) => `${start > 0 ? '…' : ''}${value.slice(start, end)}${end < value.length ? '…' : ''}`);
 }
 
 /** Explains why a trace cannot be followed. */
@@ -148,6 +182,8 @@ export class Stories {
       const state = stop.isFirst ? 'the first state' : `the state after ${step}`;
       return `The invariant ${stop.invariant} cannot be evaluated in ${state}. ${why} Correct the invariant, or leave it out of --invariant.`;
     }
+    if (stop.kind === 'undecided' && stop.reason?.kind === 'no-state')
+      return this.reason(stop.reason, stop.step).join(' ');
     const why =
       stop.kind === 'undecided' && stop.reason
         ? this.reason(stop.reason, stop.step).join(' ')
@@ -172,10 +208,9 @@ export class Stories {
   private reason(reason: ToldReason, { action, picks, event }: ToldStep): string[] {
     switch (reason.kind) {
       case 'differs':
-        return reason.differences.map(
-          ({ path, recorded, specified = 'does not exist' }) =>
-            `After the step, ${path} is ${recorded} in the trace, but ${specified} in the specification.`,
-        );
+        return reason.differences.map((difference) => `After the step, ${differenceInWords(difference)}.`);
+      case 'no-state':
+        return [`${action} allows no state, so nothing was checked.`];
       case 'unassigned':
         return [`It does not assign the variable ${reason.variable}.`];
       case 'other-action':
@@ -196,13 +231,18 @@ export class Stories {
     const where = failure.chosen?.length ? ` for ${failure.chosen.join(', ')}` : '';
     switch (failure.kind) {
       case 'guard': {
-        const operands = failure.operands.flatMap(([text, value]) => (text === value ? [] : [`${text} is ${value}`]));
+        const values = whereApart(failure.operands.map(([, value]) => value));
+        const operands = failure.operands.flatMap(([text, value], place) =>
+          text === value ? [] : [`${text} is ${values[place]}`],
+        );
         return `${guard} ${failure.quote} is false${where}${operands.length > 0 ? `: ${operands.join(', and ')}` : ''}.`;
       }
       case 'empty-set':
         return `The set ${failure.quote} is empty${where}.`;
       case 'not-in-set':
         return `${failure.name} = ${failure.value} is not in the set ${failure.quote}.`;
+      case 'contradiction':
+        return `The event contradicts itself: ${failure.name} is ${failure.argument} in "args", but ${failure.pick} in "picks".`;
       case 'large-set':
         return `The set ${failure.quote} is too large to try each element. Give ${failure.name} in "picks", or make it a parameter of the action.`;
       case 'error':

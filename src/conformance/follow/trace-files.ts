@@ -4,7 +4,7 @@ import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { notUsed } from '../../core/kernel/notes.js';
 import { isFolder, recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
-import { isObject, type Recorded, readRecords } from './events.js';
+import { nodeOf, type Recorded, readRecords } from './events.js';
 import { itfStatesOf } from './itf.js';
 import { isOwnTrace } from './reference-raft.js';
 import { incomplete } from './verdict.js';
@@ -37,7 +37,6 @@ export interface TraceFacts {
 /** One file for each node, unless Assay's own format says how the events depend on each other. */
 export function byNode({ name, records }: TraceFile): TraceFile[] {
   if (records.length === 0 || isOwnTrace(records)) return [{ name, records }];
-  const nodeOf = ({ json }: Recorded) => (isObject(json) ? json.node : undefined);
   const nodes = [...new Set(records.map(nodeOf))];
   return nodes.map((node) => ({ name, records: records.filter((record) => nodeOf(record) === node) }));
 }
@@ -59,9 +58,7 @@ export async function checkFiles(
   const files: TraceFile[] = [];
   for (const name of names) files.push({ name, records: await readRecords(name, notes) });
   const records = files.flatMap((file) => file.records);
-  const nodes = [
-    ...new Set(records.flatMap(({ json }) => (isObject(json) && json.node != null ? `${json.node}` : []))),
-  ];
+  const nodes = [...new Set(records.flatMap((record) => nodeOf(record) ?? []))];
   nodes.sort();
   if (size !== undefined && nodes.length > size) {
     const message = `the trace mentions ${count(nodes.length, 'node')} (${nodes.join(', ')}), more than --nodes ${size}`;

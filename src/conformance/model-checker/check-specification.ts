@@ -30,7 +30,11 @@ export async function checkSpecification(options: CheckSpecificationOptions): Pr
   const { result, elapsedMs, endedBy } = await (options.workers > 1
     ? exploreInParallel(options)
     : exploreHere(options));
-  return { ...result, elapsedMs, ...(result.verdict === 'unknown' && { endedBy: endedBy ?? 'max-states' }) };
+  return {
+    ...result,
+    elapsedMs,
+    ...(result.verdict === 'unknown' && !result.isStuck && { endedBy: endedBy ?? 'max-states' }),
+  };
 }
 
 function exploreHere(options: CheckSpecificationOptions): Promise<Ended<Findings>> {

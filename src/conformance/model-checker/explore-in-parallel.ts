@@ -1,6 +1,6 @@
 import type { ExploreProgress } from '../../../spec/search/explore.js';
 import { Explorer, type ViolatingStep } from '../../../spec/search/explorer.js';
-import type { ActionCoverage, Findings } from '../../../spec/search/findings.js';
+import { type ActionCoverage, type Findings, verdictOfSearch } from '../../../spec/search/findings.js';
 import { VisitedStates } from '../../../spec/search/visited-states.js';
 import { type Model, specificationOf } from './model.js';
 import type { Ended, Limits } from './run-with-limits.js';
@@ -168,7 +168,7 @@ class ParallelExploration {
       distinct: this.covered(rule, 'distinct'),
     }));
     return {
-      verdict: violated ? 'invalid' : this.total('open') + this.total('found') > 0 ? 'unknown' : 'valid',
+      ...verdictOfSearch(Boolean(violated), this.total('open') + this.total('found') === 0, this.total('distinct')),
       distinct: this.total('distinct'),
       generated: this.total('generated'),
       depth: violated?.from ? depth + 1 : depth,

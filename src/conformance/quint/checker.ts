@@ -13,7 +13,7 @@ import type { QuintSpecification } from './specification.js';
 import { hashOf, isSameState } from './states.js';
 import { isActionDefinition, parametersOf, type Step, Steps, shortNames } from './steps.js';
 import { Telling } from './telling.js';
-import { Values } from './values.js';
+import { type Value, Values } from './values.js';
 
 export interface CheckerOptions {
   /** The action that produces the initial state. Default: `init`. */
@@ -108,11 +108,30 @@ export function checkEvents(
 function firstStep(steps: Steps, files: readonly (readonly ActionEvent[])[], implied: ActionEvent): Step {
   const given = files.flatMap(([event]) => (event?.action === implied.action ? [steps.of(event)] : []));
   const [first = steps.of(implied)] = given;
+  requireAgreement(given);
   return {
     ...first,
     picks: new Map(given.flatMap(({ picks }) => [...picks])),
     observed: given.flatMap(({ observed }) => observed),
   };
+}
+
+/** @throws AssayError `bad-file` if two files give `init` different arguments, or different values for one pick */
+function requireAgreement(inits: readonly Step[]): void {
+  const earlier = new Map<string, { readonly value: Value; readonly place: string }>();
+  for (const { event, call, picks } of inits) {
+    const named = [
+      ...call.args.map((value, index) => [`argument ${index + 1}`, value] as const),
+      ...[...picks].map(([name, byType]) => [`the pick ${name}`, [...byType.values()][0] as Value] as const),
+    ];
+    for (const [name, value] of named) {
+      const other = earlier.get(name) ?? { value, place: event.place };
+      earlier.set(name, other);
+      if (other.value.equals(value)) continue;
+      const problem = `${event.place}: ${name} of ${call.name} differs from that in ${other.place}`;
+      throw new AssayError('bad-file', problem, 'Check only files of one run together.');
+    }
+  }
 }
 
 function laterStep(step: Step, init: string, through: Call | undefined): Step {

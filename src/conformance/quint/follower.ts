@@ -29,6 +29,7 @@ export type Reason = { readonly before: State } & (
   | { readonly kind: 'unassigned'; readonly variable: number }
   | { readonly kind: 'other-action' }
   | { readonly kind: 'elsewhere' }
+  | { readonly kind: 'no-state' }
 );
 
 export interface Difference {
@@ -100,6 +101,8 @@ export class Follower {
     const isOther = through !== undefined && through.definition.id !== step.call.definition.id;
     const mustBeCalled = isOther && (step.isHidden || this.rules.alwaysThroughStep);
     let found = mustBeCalled ? undefined : this.search(candidates, step, step.call, { picks: step.picks }, isOther);
+    // The action itself may lack a pick that `step` makes for it.
+    if (isOther && found && 'reasons' in found && found.reasons[0]?.kind === 'elsewhere') found = undefined;
     found ??= this.search(candidates, step, through as Call, { picks: step.picks, call: step.call }, false) as Found;
     if ('kind' in found && step.event.isItf && step.picks.size > 0) {
       const unguided = this.search(candidates, step, step.call, {}, false) as Found;
@@ -107,6 +110,9 @@ export class Follower {
         this.withOtherPicks.add(step);
         found = unguided;
       }
+    }
+    if ('reasons' in found && candidates[0]?.state.length === 0 && this.allowsNoState(candidates, step)) {
+      return { kind: 'undecided', step, reason: { kind: 'no-state', before: [] } };
     }
     if ('kind' in found) return found;
     this.mostCandidates = Math.max(this.mostCandidates, found.length);
@@ -164,6 +170,12 @@ export class Follower {
     if (found.all.length > maxStates) return { kind: 'undecided', step };
     if (doubt !== undefined && !(isComplete && found.all.length > 0)) return { kind: 'undecided', step, reason: doubt };
     return found.all.length > 0 ? found.all : { kind: 'refused', step, reasons, from: from.length };
+  }
+
+  /** Whether `init` fails whatever the trace says, so that the trace is not to blame. */
+  private allowsNoState(start: readonly Candidate[], init: Step): boolean {
+    if (init.call.args.length > 0) return false;
+    return 'reasons' in (this.search(start, { ...init, observed: [] }, init.call, {}, false) as Found);
   }
 
   private mismatch(step: Step, before: State, state: State, called: ReadonlySet<string>): Reason | undefined {

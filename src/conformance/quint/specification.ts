@@ -7,6 +7,7 @@ import type { SourceMap } from '@informalsystems/quint/dist/src/parsing/quintPar
 import type { QuintError } from '@informalsystems/quint/dist/src/quintError.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { textOf } from '../../core/reading/read-text.js';
 import { nearest } from '../follow/events.js';
 import { importersFor, loadQuint, type Quint } from './library.js';
 
@@ -103,8 +104,8 @@ export class QuintSpecification {
     const parsed = this.parseFile(text, file);
     // Parse each imported file separately first, because Quint ignores syntax errors in imported files.
     const load: typeof files.load = (path) =>
-      files.load(path).map((code) => {
-        const imported = withoutMarks(code);
+      files.load(path).map(() => {
+        const imported = readSource(path.normalizedPath);
         this.parseFile(imported, path.toSourceName());
         return imported;
       });
@@ -177,17 +178,12 @@ export class QuintSpecification {
 
 function readSource(file: string): string {
   try {
-    return withoutMarks(readFileSync(file, 'utf8'));
+    return textOf(readFileSync(file)).replaceAll('\r\n', '\n');
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
     const message = isMissing ? `${file} does not exist` : `${file} cannot be read: ${messageOf(cause)}`;
     throw new AssayError(isMissing ? 'not-found' : 'bad-file', message, 'Give --spec the path of a Quint file.');
   }
-}
-
-/** Strips a byte order mark and carriage returns. */
-function withoutMarks(text: string): string {
-  return text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
 }
 
 /** Silences Quint's parser. After some syntax errors it writes to stdout, which is reserved for results. */

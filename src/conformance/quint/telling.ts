@@ -1,6 +1,7 @@
 import { unreachable } from '../../core/kernel/errors.js';
 import type { ToldFailure, ToldReason, ToldState, ToldStep, ToldStop } from '../follow/stories.js';
 import type { Failure } from './choices.js';
+import { differenceOf, type Measured } from './difference.js';
 import type { Reason, Stop } from './follower.js';
 import type { QuintSpecification } from './specification.js';
 import type { State } from './states.js';
@@ -34,9 +35,13 @@ export class Telling {
       case 'undecided':
         return { ...stop, step, reason: stop.reason && this.reason(stop.reason), isFirst: stop.step === first };
       case 'refused': {
-        const [{ before }] = stop.reasons as [Reason];
-        const reasons = stop.reasons.filter((each) => each.before === before).map((each) => this.reason(each));
-        return { ...stop, step, reasons, before: this.state(before) };
+        const distances = stop.reasons.map((each) =>
+          this.differences(each).reduce((sum, { distance }) => sum + distance, 0),
+        );
+        const nearest = stop.reasons[distances.indexOf(Math.min(...distances))] as Reason;
+        const others = stop.reasons.filter((each) => each !== nearest && each.before === nearest.before);
+        const reasons = [nearest, ...others].map((each) => this.reason(each));
+        return { ...stop, step, reasons, before: this.state(nearest.before) };
       }
       default:
         return unreachable(stop);
@@ -45,14 +50,8 @@ export class Telling {
 
   private reason(reason: Reason): ToldReason {
     switch (reason.kind) {
-      case 'differs': {
-        const differences = reason.differences.map(({ observed: { path, value }, specified }) => ({
-          path,
-          recorded: this.values.show(value),
-          specified: specified && this.values.show(specified),
-        }));
-        return { kind: 'differs', differences };
-      }
+      case 'differs':
+        return { kind: 'differs', differences: this.differences(reason).map(({ told }) => told) };
       case 'unassigned':
         return { kind: 'unassigned', variable: this.variables[reason.variable] as string };
       case 'failed':
@@ -60,6 +59,13 @@ export class Telling {
       default:
         return reason;
     }
+  }
+
+  private differences(reason: Reason): Measured[] {
+    const { rv } = this.specification.quint;
+    return (reason.kind === 'differs' ? reason.differences : []).map(({ observed: { path, value }, specified }) =>
+      differenceOf(path, rv.toQuintEx(value), specified && rv.toQuintEx(specified)),
+    );
   }
 
   private failure(failure: Failure): ToldFailure {

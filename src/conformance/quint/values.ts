@@ -201,7 +201,7 @@ function substituted<Part>(part: Part, types: ReadonlyMap<string, QuintType | un
   return Object.fromEntries(Object.entries(part).map(([key, each]) => [key, substituted(each, types)])) as Part;
 }
 
-function textOf(ex: QuintEx): string {
+export function textOf(ex: QuintEx): string {
   if (ex.kind === 'str') return JSON.stringify(ex.value);
   if (ex.kind === 'int' || ex.kind === 'bool') return `${ex.value}`;
   if (ex.kind !== 'app') return ex.kind === 'name' ? ex.name : 'an operator';

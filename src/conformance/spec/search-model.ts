@@ -8,6 +8,8 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { Random } from '../../core/kernel/random.js';
 import { violationStory } from './violation-story.js';
 
+export const STUCK = 'no step leaves the initial state, so only that state was checked';
+
 export interface ModelOptions<Size> {
   /** The bounds that differ from the protocol's defaults. */
   readonly bounds?: Partial<Size>;
@@ -84,6 +86,8 @@ function specificationFor<Size extends Sized>(
 
 function reported(specification: AnySpecification, found: Findings, path: string, otherwise: string): SearchedModel {
   const neverHappened = found.coverage.filter(({ generated }) => generated === 0).map(({ name }) => name);
-  const report = violationStory(specification, found.violation, path).join('\n').trim() || otherwise;
+  const report =
+    violationStory(specification, found.violation, path).join('\n').trim() ||
+    (found.isStuck ? `The verdict is unknown: ${STUCK}.` : otherwise);
   return { ...found, neverHappened, report };
 }

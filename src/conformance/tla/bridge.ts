@@ -7,19 +7,19 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { AssayError, BrokenInvariant } from '../../core/kernel/errors.js';
 import { findTlc, GET_JAVA, GET_TLC, type Installation } from './find-tlc.js';
-import type { Requests } from './requests.js';
+import type { Progress, Requests } from './requests.js';
 
 /** TLC stopped before it had an answer. The message is a sentence for the verdict unknown. */
 export class GaveUp extends Error {}
 
-/** TLC cannot load a module. `printed` has its reasons. */
-export class NotLoaded extends Error {
-  constructor(
-    message: string,
-    readonly printed: string,
-  ) {
-    super(message);
-  }
+/** TLC cannot load a module. It has printed its reasons. */
+export class NotLoaded extends Error {}
+
+/** Gets what the bridge says while it works on a request. */
+export interface Listener {
+  /** Gets what TLC prints. */
+  read(printed: string): void;
+  onProgress?(progress: Progress): void;
 }
 
 export interface BridgeOptions {
@@ -42,6 +42,8 @@ export const OUT_OF_MEMORY = 'TLC ran out of memory. Give it more, as with JAVA_
 export const OUT_OF_STACK = 'TLC ran out of stack, probably in a recursion without end.';
 const JAR = fileURLToPath(new URL('bridge/bridge.jar', import.meta.url));
 const KEPT_CHARACTERS = 1000;
+/** On Linux, Java takes the encoding of paths from the locale alone. In the locale C it cannot open `Spécs`. */
+const UTF8_LOCALE = process.platform === 'linux' ? { LC_ALL: 'C.UTF-8' } : {};
 
 /** The bridges of this thread. A bridge serves all runs of a campaign, and ends with the thread. */
 const bridges = new Map<string, Bridge>();
@@ -91,7 +93,9 @@ export class Bridge {
   readonly folder = mkdtempSync(join(tmpdir(), 'assay-tlc-'));
   readonly traceFile = join(this.folder, 'trace.ndjson');
   private readonly java: ChildProcessWithoutNullStreams;
-  private waiting: { resolve(result: never): void; reject(error: Error): void; print(text: string): void } | undefined;
+  private waiting:
+    | { resolve(result: never): void; reject(error: Error): void; listener: Listener | undefined }
+    | undefined;
   private printed = '';
   private ending: Error | undefined;
 
@@ -105,11 +109,12 @@ export class Bridge {
     writeFileSync(join(folder, '.tlaplus/esc.txt'), 'NO_STATISTICS\n');
     const args = [
       ...['assay.folder', 'user.home', 'java.io.tmpdir'].map((property) => `-D${property}=${folder}`),
+      // The interval makes release 1.8.0 check liveness early, also in a search that never ends.
       ...['-Dfile.encoding=UTF-8', '-Duser.language=en', '-Dtlc2.TLC.progressInterval=2'],
       `-Dtlc2.tool.impl.SpecProcessor.aggressiveConstantCaching=${cachesConstants}`,
       ...['-XX:+UseParallelGC', '-Xss64m', '-cp', JAR, 'assay.Bridge', ...installation.jars],
     ];
-    const env = { ...process.env, ...(traceVariable && { [traceVariable]: this.traceFile }) };
+    const env = { ...process.env, ...UTF8_LOCALE, ...(traceVariable && { [traceVariable]: this.traceFile }) };
     this.java = spawn(installation.java, args, { cwd: cwd ?? folder, env });
     let complaint = '';
     this.java.stderr.on('data', (text) => {
@@ -121,7 +126,7 @@ export class Bridge {
       this.end(new AssayError('not-found', `Java, which TLC needs, does not start: ${message}`, GET_JAVA)),
     );
     this.java.on('close', (code, signal) => {
-      const said = `${complaint}\n${this.printed.slice(-KEPT_CHARACTERS)}`.replace(/^Picked up .*/gm, '').trim();
+      const said = `${complaint}\n${this.printed}`.replace(/^Picked up .*/gm, '').trim();
       this.end(
         said.includes('UnsupportedClassVersionError')
           ? new AssayError('unsupported', `${installation.java} is too old for TLC`, GET_JAVA)
@@ -135,15 +140,14 @@ export class Bridge {
     return this.ending !== undefined;
   }
 
-  /** @param print gets what TLC prints meanwhile */
   ask<Name extends keyof Requests>(
     name: Name,
     request: Requests[Name][0],
-    print: (text: string) => void = () => {},
+    listener?: Listener,
   ): Promise<Requests[Name][1]> {
     return new Promise((resolve, reject) => {
       if (this.ending) return reject(this.ending);
-      this.waiting = { resolve, reject, print };
+      this.waiting = { resolve, reject, listener };
       this.printed = '';
       this.java.stdin.write(`${JSON.stringify({ do: name, ...request })}\n`);
     });
@@ -164,17 +168,20 @@ export class Bridge {
   }
 
   private receive(line: string): void {
+    if (this.ending) return;
     const {
       printed,
+      progress,
       result,
       error,
       message = '',
     } = line.startsWith('{"') ? JSON.parse(line) : { printed: `${line}\n` };
     if (printed !== undefined) {
-      this.printed = `${this.printed}${printed}`.slice(-100 * KEPT_CHARACTERS);
-      this.waiting?.print(printed);
-    } else if (error === undefined) this.waiting?.resolve(result as never);
-    else if (error === 'specification') this.waiting?.reject(new NotLoaded(message, this.printed));
+      this.printed = `${this.printed}${printed}`.slice(-KEPT_CHARACTERS);
+      this.waiting?.listener?.read(printed);
+    } else if (progress !== undefined) this.waiting?.listener?.onProgress?.(progress);
+    else if (error === undefined) this.waiting?.resolve(result as never);
+    else if (error === 'specification') this.waiting?.reject(new NotLoaded(message));
     else this.end(this.errorOf(error, message));
   }
 

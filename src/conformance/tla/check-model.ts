@@ -1,29 +1,26 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
-import { count, enumerated } from '../../core/kernel/count.js';
+import { count } from '../../core/kernel/count.js';
 import { anomalyOf, pathLines, Stories, stateLines } from '../follow/stories.js';
-import { type Bridge, GaveUp, type Limits, withBridge } from './bridge.js';
+import { type Bridge, GaveUp, type Limits, type Listener, withBridge } from './bridge.js';
 import { Checker } from './checker.js';
+import { loadError } from './load-error.js';
 import { Model, type ModelOptions } from './model.js';
 import { parseState } from './printed-state.js';
+import type { Progress, Run, Scope } from './requests.js';
+import { resultOfSuccess } from './scope.js';
 import { Sources } from './sources.js';
 import { load } from './specification.js';
 import { Telling } from './telling.js';
 import { inWords, is, type Message, TlcOutput } from './tlc-output.js';
+import { withWarnings } from './warnings.js';
 
-export interface Progress {
-  readonly depth: number;
-  readonly generated: number;
-  readonly distinct: number;
-  readonly open: number;
-}
-
-export const NO_PROGRESS: Progress = { depth: 0, generated: 0, distinct: 0, open: 0 };
+const NO_PROGRESS: Progress = { depth: 0, generated: 0, distinct: 0, open: 0 };
 
 export interface SearchOptions extends ModelOptions, Limits {
   readonly workers?: number | undefined;
-  /** The search ends as unknown once TLC reports more distinct states. */
+  /** The search ends as unknown once TLC finds more distinct states. */
   readonly maxStates?: number | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
@@ -31,33 +28,37 @@ export interface SearchOptions extends ModelOptions, Limits {
 /**
  * Has TLC explore every state of a model.
  *
+ * @param notes gets TLC's warnings, unless the summary has them
  * @throws AssayError if there is no TLC, or the model does not load
  */
-export async function checkTlaModel(file: string, options: SearchOptions): Promise<CheckResult> {
-  const { workers = 1, maxStates = Number.POSITIVE_INFINITY, onProgress } = options;
+export async function checkTlaModel(file: string, options: SearchOptions, notes: string[] = []): Promise<CheckResult> {
+  const { workers = 1, maxStates, onProgress } = options;
   const model = new Model(new Sources(file), options, 'search');
+  const output = new TlcOutput();
   let progress = NO_PROGRESS;
   const result = (verdict: CheckResult['verdict'], summary: string, anomalies: Anomaly[] = []): CheckResult => ({
     ...{ checker: 'tla-model', verdict, summary, anomalies, facts: { ...progress } },
     ...(verdict === 'unknown' && { reason: 'undecided' }),
   });
-  try {
-    return await withBridge({ cwd: model.sources.folder }, options, async (bridge) => {
-      const onMessage = (message: Message) => {
-        progress = progressAfter(progress, message);
-        if (is(message, 'totals')) onProgress?.(progress);
-        if (progress.distinct > maxStates && progress.open > 0) bridge.end(new GaveUp('TLC reached --max-states.'));
-      };
-      const output = await runTlc(bridge, model, ['-workers', `${workers}`], { onMessage });
-      const { error } = output;
-      if (error === undefined) return result('valid', successOf(model, progress));
-      const anomaly = await counterexampleOf(bridge, model, options, output, error);
-      return result('invalid', `${anomaly.title}.`, [anomaly]);
+  const found = await withBridge({ cwd: model.sources.folder }, options, async (bridge) => {
+    const scope = await runTlc(bridge, model, ['-workers', `${workers}`], output, {
+      maxStates,
+      onProgress(now) {
+        progress = { ...now, distinct: Math.min(now.distinct, maxStates ?? now.distinct) };
+        onProgress?.(progress);
+        if (now.distinct > progress.distinct) bridge.end(new GaveUp('TLC reached --max-states.'));
+      },
     });
-  } catch (error) {
+    progress = output.messages.reduce(progressAfter, progress);
+    const { error } = output;
+    if (error === undefined) return resultOfSuccess(scope, model, progress.distinct, result);
+    const anomaly = await counterexampleOf(bridge, model, options, output, error);
+    return result('invalid', `${anomaly.title}.`, [anomaly]);
+  }).catch((error) => {
     if (!(error instanceof GaveUp)) throw error;
     return result('unknown', `${error.message} It had found no violation in ${count(progress.distinct, 'state')}.`);
-  }
+  });
+  return withWarnings(found, [output], model, notes);
 }
 
 /**
@@ -69,22 +70,27 @@ export async function runTlc(
   bridge: Bridge,
   model: Model,
   more: readonly string[],
-  { toldSteps, onMessage }: { toldSteps?: number; onMessage?: (message: Message) => void },
-): Promise<TlcOutput> {
+  output: TlcOutput,
+  { onProgress, ...run }: Run & Required<Pick<Listener, 'onProgress'>>,
+): Promise<Scope> {
   const folders = model.writeTo(bridge.folder, bridge.installation.libraries);
   const states = join(bridge.folder, 'states');
   const args = ['-tool', '-checkpoint', '0', '-metadir', states, ...more, join(bridge.folder, model.name)];
-  const output = new TlcOutput(onMessage);
-  await bridge.ask('run', { folders, args, ...(toldSteps && { toldSteps }) }, (text) => output.read(text));
+  const { scope } = await bridge.ask(
+    'run',
+    { folders, args, ...run },
+    { read: (text) => output.read(text), onProgress },
+  );
   rmSync(states, { recursive: true, force: true });
-  output.requireLoaded(model);
-  const lack = output.shortage ?? (output.error || output.first('success') ? undefined : 'TLC ended without a result.');
-  if (lack === undefined) return output;
-  bridge.end(new GaveUp(lack));
-  throw new GaveUp(lack);
+  const { error, shortage } = output;
+  if (error && !output.first('searching') && !shortage) throw loadError(model, output, error.text);
+  if (scope && !shortage && (error || output.first('success'))) return scope;
+  const lack = new GaveUp(shortage ?? 'TLC ended without a result.');
+  bridge.end(lack);
+  throw lack;
 }
 
-export function progressAfter(earlier: Progress, message: Message): Progress {
+function progressAfter(earlier: Progress, message: Message): Progress {
   const figure = (pattern: RegExp, otherwise: number) =>
     Number(pattern.exec(message.text)?.[1]?.replace(/\D/g, '') ?? otherwise);
   if (!is(message, 'totals') && !is(message, 'depth')) return earlier;
@@ -94,12 +100,6 @@ export function progressAfter(earlier: Progress, message: Message): Progress {
     distinct: figure(/([\d,.]+) distinct states/, earlier.distinct),
     open: figure(/([\d,.]+) states left/, earlier.open),
   };
-}
-
-function successOf({ checked }: Model, { distinct }: Progress): string {
-  const states = `all ${count(distinct, 'state')}`;
-  if (checked.length === 0) return `TLC explored ${states}. No invariant was checked: name them with --invariant.`;
-  return `${enumerated(checked)} ${checked.length === 1 ? 'holds' : 'hold'} in ${states}.`;
 }
 
 /** @throws GaveUp if the error is no violation, but something that TLC cannot evaluate */

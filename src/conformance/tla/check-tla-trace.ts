@@ -9,12 +9,13 @@ import { conversionNote, convertedIfOwn, upToEnd } from '../follow/reference-raf
 import { checkRun, pathOf } from '../follow/run-trace.js';
 import { type CheckedFiles, checkFiles, type TraceFacts, type TraceFile } from '../follow/trace-files.js';
 import { GaveUp, type Limits, withBridge } from './bridge.js';
-import { CHECKER, Checker, type CheckerOptions } from './checker.js';
+import { Checker, type CheckerOptions, undecided } from './checker.js';
 import { Model, type ModelOptions } from './model.js';
 import { raftConstants, stepsOfRaftTla } from './ongardie-raft.js';
 import { Sources } from './sources.js';
 import { load } from './specification.js';
 import { checkWithTraceModule, inletOf } from './trace-module.js';
+import { withWarnings } from './warnings.js';
 
 type Options = ModelOptions & CheckerOptions & Limits;
 
@@ -77,11 +78,10 @@ async function judge(
     if (options.unrecorded || options.maxStates) {
       notes.push(notUsed('the limits of unrecorded steps and of states', `${sources.root} reads the trace by itself`));
     }
-    return await checkWithTraceModule(files, sources, inlet, { ...options, loadMs: 0 });
+    return await checkWithTraceModule(files, sources, inlet, { ...options, loadMs: 0 }, notes);
   } catch (error) {
     if (!(error instanceof GaveUp)) throw error;
-    const summary = error.message;
-    return { checker: CHECKER, verdict: 'unknown', reason: 'undecided', summary, anomalies: [], facts: {} };
+    return undecided(error.message);
   }
 }
 
@@ -122,12 +122,12 @@ function followEvents(
     onLoaded();
     if (description.hasLiveness) notes.push('liveness properties were not checked, because a trace is finite');
     const checker = new Checker(bridge, model, description, files, options);
-    try {
-      return await checker.check();
-    } catch (error) {
+    if (checker.steps.ignored) notes.push(checker.steps.ignored);
+    const result = await checker.check().catch((error) => {
       if (!(error instanceof GaveUp)) throw error;
       const { taken, steps } = checker.progress;
-      throw new GaveUp(`${error.message} It had allowed ${grouped(taken)} of ${count(steps, 'step')}.`);
-    }
+      return undecided(`${error.message} It had allowed ${grouped(taken)} of ${count(steps, 'step')}.`);
+    });
+    return withWarnings(result, [description.output, checker.output], model, notes);
   });
 }

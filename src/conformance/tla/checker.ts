@@ -9,9 +9,15 @@ import type { Bridge } from './bridge.js';
 import type { Model } from './model.js';
 import type { Candidate, Description, Settings, Undecided } from './requests.js';
 import { type Step, Steps } from './steps.js';
-import { Telling, TOLD_STEPS } from './telling.js';
+import { Telling, TOLD_STEPS, withDraw } from './telling.js';
+import { TlcOutput } from './tlc-output.js';
 
 export const CHECKER = 'tla-steps';
+
+/** The result of a check that TLC did not finish. */
+export function undecided(summary: string): CheckResult {
+  return { checker: CHECKER, verdict: 'unknown', reason: 'undecided', summary, anomalies: [], facts: {} };
+}
 
 export interface CheckerOptions {
   /** Actions that the code takes without recording them. */
@@ -35,8 +41,10 @@ const IDENTITY: Identity<Candidate> = {
 
 /** Follows the events of one trace in a model that TLC has loaded. */
 export class Checker {
+  /** What TLC prints while it takes the steps. */
+  readonly output = new TlcOutput();
   private readonly module: string;
-  private readonly steps: Steps;
+  readonly steps: Steps;
   private readonly first: Step;
   private readonly others: readonly (readonly Step[])[];
   private readonly settings: Omit<Settings, 'isFrugal'>;
@@ -100,7 +108,7 @@ export class Checker {
   }
 
   private async take(from: readonly Candidate[], step: Step, forgets: boolean): Promise<readonly Candidate[] | Stop> {
-    const answer = await this.bridge.ask('take', this.move(from, step, forgets));
+    const answer = await this.bridge.ask('take', this.move(from, step, forgets), this.output);
     if ('undecided' in answer) return { kind: 'undecided', step, from, ...answer.undecided };
     const { candidates } = answer;
     const [first] = candidates;
@@ -120,7 +128,8 @@ export class Checker {
   private async verdict(isFrugal: boolean): Promise<CheckResult> {
     const { sources } = this.model;
     const ending = await this.ending(await this.follow(isFrugal));
-    const result = verdictOf({
+    const { random } = await this.bridge.ask('draws', { module: this.module });
+    const found = verdictOf({
       checker: CHECKER,
       title: `${sources.root} in ${sources.file}`,
       stories: this.stories,
@@ -132,6 +141,7 @@ export class Checker {
       },
       ending,
     });
+    const result = withDraw(found, random, sources, this.description.invariants);
     const times = new Map(this.description.actions.map((action) => [action, 0]));
     for (const action of [...this.taken.values()].flat()) times.set(action, (times.get(action) ?? 0) + 1);
     const never = [...times].flatMap(([action, taken]) => (taken === 0 ? action : []));

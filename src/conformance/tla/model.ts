@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
-import { blanked, readText, type Sources, withoutComments } from './sources.js';
+import { blanked, lineAt, readText, type Sources, withoutComments } from './sources.js';
 
 export interface ModelOptions {
   /** TLC's configuration. Default: the `.cfg` beside the module, if there is one. */
@@ -26,7 +26,8 @@ const SECTION =
 const OF_BEHAVIOURS = /^(CONSTANT|INIT|NEXT|SPECIFICATION|INVARIANT|PROPERT)/;
 const OF_FORMULAS = /^(INVARIANT|PROPERT)/;
 /** What a configuration can have as a value: numbers, strings, model values and sets of them. */
-const PLAIN_VALUE = /^(?:\s*(?:\w+|"[^"\\]*"|[{},]))+\s*$/;
+const PLAIN_VALUE = /^(?=\s*\S)(?:[\s\w{},]|"[^"\\]*")+$/;
+const ASSIGNMENT_OR_BRACKET = /"(?:[^"\\]|\\.)*"|\b([\w!]+)\s*(?:\([^()]*\)\s*)?(=(?![<>=|])|<-)|<<|>>|[[\](){}]/g;
 const STANDARD_SETS = ['Nat', 'Int', 'BOOLEAN', 'STRING'];
 /** A module with one constant. TLC evaluates the constants of modules in the order in which they are extended. */
 const FIRST = 'AssayFirst';
@@ -34,6 +35,14 @@ const FIRST = 'AssayFirst';
 interface Section {
   readonly keyword: string;
   readonly text: string;
+}
+
+interface Assignment {
+  readonly name: string;
+  readonly start: number;
+  readonly end: number;
+  /** Undefined after `<-`. */
+  readonly value: string | undefined;
 }
 
 /**
@@ -51,6 +60,11 @@ export class Model {
   readonly step: string | undefined;
   /** The invariants and properties. */
   readonly checked: readonly string[];
+  /** The constraints on states and on steps. */
+  readonly constraints: readonly string[];
+  readonly hasPostcondition: boolean;
+  /** The first value of the user's configuration that TLC cannot read there. */
+  readonly expression: { readonly line: number; readonly name: string; readonly value: string } | undefined;
 
   /**
    * @param use `search` keeps the bounds, the symmetry and the view of the configuration; `follow` drops them
@@ -70,6 +84,11 @@ export class Model {
       if (name === undefined || sources.mentions(name)) continue;
       throw new AssayError('unknown-name', `${sources.file} has nothing called "${name}"`, 'Correct the name.');
     }
+    for (const [name, value] of Object.entries(constants)) {
+      if (tooLargeIn(value) === undefined) continue;
+      const problem = `the constant ${name} has ${tooLargeIn(value)}, but TLC's integers have 32 bits`;
+      throw new AssayError('bad-argument', problem, 'Give it a smaller number.');
+    }
 
     const isOpen = !named('SPECIFICATION') && !named('NEXT') && (use === 'follow' || !this.configFile);
     const isReplaced = isOpen || options.init !== undefined || options.step !== undefined;
@@ -79,8 +98,11 @@ export class Model {
     this.init = options.init ?? named('INIT') ?? fallback('Init');
     this.step = options.step ?? named('NEXT') ?? fallback('Next');
 
-    const formulas = given.filter(({ keyword }) => OF_FORMULAS.test(keyword));
-    this.checked = invariants ?? formulas.flatMap(({ text }) => text.trim().split(/\s+/).slice(1));
+    const namesAfter = (keywords: RegExp) =>
+      given.flatMap(({ keyword, text }) => (keywords.test(keyword) ? text.trim().split(/\s+/).slice(1) : []));
+    this.checked = invariants ?? namesAfter(OF_FORMULAS);
+    this.constraints = namesAfter(/CONSTRAINT/);
+    this.hasPostcondition = namesAfter(/^(POSTCONDITION|_POSSIBLE)/).length > 0;
 
     const isDropped = (keyword: string) =>
       keyword === 'ALIAS' ||
@@ -92,6 +114,7 @@ export class Model {
       if (isDropped(keyword)) return blanked(text);
       return keyword.startsWith('CONSTANT') ? Object.keys(constants).reduce(withoutConstant, text) : text;
     });
+    this.expression = expressionIn(kept);
     const computed = Object.entries(constants).filter(([name, value]) => !isPlain(name, value, sources));
     const assignments = Object.entries(constants).map(([name, value]) =>
       isPlain(name, value, sources) ? `CONSTANT ${name} = ${value}` : `CONSTANT ${name} <- Given_${name}`,
@@ -121,6 +144,7 @@ export class Model {
 
   /** Writes the files. Returns the folders in which TLC is to look for modules. */
   writeTo(folder: string, libraries: readonly string[]): string[] {
+    for (const [module, text] of this.sources.recoded) writeFileSync(join(folder, `${module}.tla`), text);
     writeFileSync(join(folder, `${FIRST}.tla`), `---- MODULE ${FIRST} ----\nCONSTANT ${FIRST}Value\n====\n`);
     writeFileSync(join(folder, `${this.name}.tla`), this.module);
     writeFileSync(join(folder, `${this.name}.cfg`), this.configuration);
@@ -136,18 +160,41 @@ function sectionsOf(configuration: string): Section[] {
   return starts.map(({ keyword, index }, place) => ({ keyword, text: text.slice(index, starts[place + 1]?.index) }));
 }
 
+/** Splits a section of constants. An assignment ends where the next begins, so its value may be any expression. */
+function assignmentsOf(section: string): Assignment[] {
+  let depth = 0;
+  const starts = [...section.matchAll(ASSIGNMENT_OR_BRACKET)].filter(({ 0: token, 1: name }) => {
+    depth += Number(/^([[({]|<<)$/.test(token)) - Number(/^([\])}]|>>)$/.test(token));
+    return name !== undefined && depth === 0;
+  });
+  return starts.map(({ 0: head, 1: name = '', 2: sign, index: start }, place) => {
+    const end = starts[place + 1]?.index ?? section.length;
+    const value = section.slice(start + head.length, end).replace(/^\s*\[\s*\w+\s*\](?=\s*\S)/, '');
+    return { name, start, end, value: sign === '=' ? value.trim() : undefined };
+  });
+}
+
 /** Blanks `name = value` or `name <- Other` in a section of constants. */
 function withoutConstant(section: string, name: string): string {
-  const tokens = [...section.matchAll(/"(?:[^"\\]|\\.)*"|<-|\[\s*\w+\s*\]|-?\w+|\S/g)];
-  const first = tokens.findIndex(([token], place) => token === name && /^(=|<-)$/.test(tokens[place + 1]?.[0] ?? ''));
-  if (first < 0) return section;
-  let depth = 0;
-  const last = tokens.slice(first + 2).find(([token]) => {
-    depth += Number(token === '{') - Number(token === '}');
-    return depth === 0 && !token.startsWith('[');
-  });
-  const [start, end] = [tokens[first]?.index, last ? last.index + last[0].length : section.length];
+  const { start = 0, end = 0 } = assignmentsOf(section).find((each) => each.name === name) ?? {};
   return section.slice(0, start) + blanked(section.slice(start, end)) + section.slice(end);
+}
+
+/** The first value in the sections of a configuration that TLC cannot read there. */
+function expressionIn(sections: readonly string[]): Model['expression'] {
+  for (const [place, section] of sections.entries()) {
+    for (const { name, start, value } of /^CONSTANT/.test(section) ? assignmentsOf(section) : []) {
+      if (value === undefined || (PLAIN_VALUE.test(value) && tooLargeIn(value) === undefined)) continue;
+      const before = sections.slice(0, place).join('') + section.slice(0, start);
+      if (value !== '') return { name, value: value.replace(/\s+/g, ' '), line: lineAt(before, before.length) };
+    }
+  }
+  return undefined;
+}
+
+/** A number in an expression that is none of TLC's integers. */
+function tooLargeIn(value: string): string | undefined {
+  return value.match(/"(?:[^"\\]|\\.)*"|\w+/g)?.find((word) => /^\d+$/.test(word) && Number(word) >= 2 ** 31);
 }
 
 /** Whether a configuration can have the value. A name in it is a model value, unless it alone names a definition. */

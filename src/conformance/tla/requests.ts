@@ -11,12 +11,43 @@ export interface Requests {
   explainRefusal: [Module & Move, Refusal];
   explainViolation: [Module & { readonly id: number }, Violation];
   describeState: [Module & { readonly id: number }, { readonly state: ToldState; readonly path: Path }];
-  /** Runs TLC's model checker. With `toldSteps`, it watches a module that reads a trace. */
-  run: [
-    { readonly folders: readonly string[]; readonly args: readonly string[]; readonly toldSteps?: number },
-    unknown,
-  ];
-  outcome: [{ readonly isViolated: boolean }, Outcome];
+  /** A call of `RandomElement` or its like in what TLC has evaluated since `begin`. */
+  draws: [Module, { readonly random?: Location }];
+  /**
+   * Runs TLC's model checker. It reports its progress twice a second, and at the first state beyond `maxStates`. With
+   * `toldSteps`, it watches a module that reads a trace.
+   */
+  run: [Run & { readonly folders: readonly string[]; readonly args: readonly string[] }, { readonly scope?: Scope }];
+  outcome: [object, Outcome];
+}
+
+export interface Run {
+  readonly maxStates?: number | undefined;
+  readonly toldSteps?: number;
+}
+
+export interface Progress {
+  readonly depth: number;
+  readonly generated: number;
+  readonly distinct: number;
+  readonly open: number;
+}
+
+/** What TLC's model checker has looked at. */
+export interface Scope {
+  readonly hasBehaviours: boolean;
+  /** The states that the initial predicate allows, also outside of the constraints. */
+  readonly firstStates: number;
+  /** The steps within the constraints, and the others. */
+  readonly steps: number;
+  readonly cutSteps: number;
+  readonly assumptions: number;
+  readonly checksDeadlock: boolean;
+  readonly hasLiveness: boolean;
+  /** The properties without a temporal operator. */
+  readonly ofFirstStates: readonly string[];
+  /** A call of `RandomElement` or its like. */
+  readonly random?: Location;
 }
 
 interface Module {
@@ -87,6 +118,8 @@ export interface Candidate {
 /** Empty if there were too many states. */
 export interface Undecided {
   readonly unassigned?: string;
+  /** Set if the initial predicate allows no state. */
+  readonly hasNoState?: true;
   readonly invariant?: string;
   readonly error?: { readonly message: string; readonly at?: Location };
 }
@@ -101,18 +134,18 @@ export type Failure = { readonly at: Location; readonly chosen: readonly string[
   | { readonly kind: 'guard'; readonly operands: readonly { readonly at: Location; readonly value: string }[] }
   | { readonly kind: 'empty-set' }
   | { readonly kind: 'not-in-set'; readonly name: string; readonly recorded: readonly [unknown] }
+  | { readonly kind: 'contradiction'; readonly name: string; readonly recorded: readonly [arg: unknown, pick: unknown] }
 );
 
 export type Reason =
   | { readonly kind: 'failed'; readonly failure: Failure; readonly hasCalled: boolean }
-  | {
-      readonly kind: 'differs';
-      readonly differences: readonly {
-        readonly path: string;
-        readonly recorded: unknown;
-        readonly specified?: string;
-      }[];
-    };
+  | { readonly kind: 'differs'; readonly differences: readonly Difference[] };
+
+/** Of a part that only one side has, the other value is absent. Of a set or a bag, it has the elements that differ. */
+export type Difference = { readonly path: string } & (
+  | { readonly recorded?: unknown; readonly specified?: string }
+  | { readonly onlyRecorded: readonly unknown[]; readonly onlySpecified: readonly string[] }
+);
 
 export interface Refusal {
   readonly reasons: readonly Reason[];
@@ -136,9 +169,17 @@ export interface Violation {
 /** How far a module got that reads the trace by itself. */
 export interface Outcome {
   readonly invariants?: readonly string[];
-  readonly violation?: Violation | null;
+  /** An invariant that TLC cannot evaluate after an event. */
+  readonly undecided?: Undecided & { readonly event: number };
+  /** A violation on one of the paths that come furthest, and whether each of those has one. */
+  readonly violation?: Violation;
+  readonly isViolated?: boolean;
+  /** Whether TLC failed only when all paths that were left had a violation. */
+  readonly isSettled?: boolean;
   /** The events as the module has them, and the number of the first that no behaviour explains. Absent if not found. */
   readonly log?: readonly unknown[];
   readonly reached?: number;
+  /** The number of the event with which the module begins. */
+  readonly first?: number;
   readonly refusal?: Refusal;
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { textOf } from '../../core/reading/read-text.js';
 import type { Location } from './requests.js';
 
 const LONGEST_QUOTE = 200;
@@ -8,10 +9,12 @@ const TAB = 8;
 
 /** @throws AssayError `not-found` or `bad-file` */
 export function readText(file: string, wayOut: string): string {
+  return textOf(bytesOf(file, wayOut)).replaceAll('\r\n', '\n');
+}
+
+function bytesOf(file: string, wayOut: string): Buffer {
   try {
-    return readFileSync(file, 'utf8')
-      .replace(/^\uFEFF/, '')
-      .replaceAll('\r\n', '\n');
+    return readFileSync(file);
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
     const message = isMissing ? `${file} does not exist` : `${file} cannot be read: ${messageOf(cause)}`;
@@ -46,6 +49,10 @@ export class Sources {
   /** The name of the main module. */
   readonly root: string;
   readonly folder: string;
+  /** The whole text of each module that is in UTF-16, which TLC cannot read. */
+  readonly recoded = new Map<string, string>();
+  /** The place of a PlusCal algorithm that has no translation. */
+  untranslated: { readonly file: string; readonly line: number } | undefined;
   private readonly texts = new Map<string, string>();
 
   /** @throws AssayError `not-found` or `bad-file` */
@@ -53,9 +60,6 @@ export class Sources {
     this.root = basename(file, '.tla');
     this.folder = dirname(file);
     this.add(this.root);
-    if (!/^\w+$/.test(this.root)) {
-      throw new AssayError('bad-file', `${file} is not named like a module`, 'Give the file the name of its module.');
-    }
   }
 
   /** All modules, without comments. */
@@ -100,9 +104,16 @@ export class Sources {
   }
 
   private add(module: string): void {
-    const whole = readText(join(this.folder, `${module}.tla`), 'Give the path of a TLA+ module.');
+    const file = join(this.folder, `${module}.tla`);
+    const bytes = bytesOf(file, 'Give the path of a TLA+ module.');
+    const whole = textOf(bytes).replaceAll('\r\n', '\n');
+    if (/^(fffe|feff)/.test(bytes.toString('hex', 0, 2))) this.recoded.set(module, whole);
     // TLA+ ignores what stands before the module, and after its end.
-    const start = Math.max(whole.search(/-{4,}\s*MODULE/), 0);
+    const start = startOf(module, whole, file);
+    const algorithm = whole.search(/--(fair\s+)?algorithm\b/);
+    if (algorithm >= 0 && !/BEGIN TRANSLATION.*\n\s*(?!\s|.*END TRANSLATION)/.test(whole)) {
+      this.untranslated ??= { file, line: lineAt(whole, algorithm) };
+    }
     const text = withoutComments(blanked(whole.slice(0, start)) + whole.slice(start)).replace(/(?<=={4})[^=]*$/, '');
     this.texts.set(module, text);
     for (const [, names = ''] of text.matchAll(/\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g)) {
@@ -111,6 +122,23 @@ export class Sources {
       }
     }
   }
+}
+
+/** @throws AssayError `bad-file` if the text does not have the module of this name */
+function startOf(module: string, text: string, file: string): number {
+  const header = /-{4,}\s*MODULE\b/.exec(text);
+  if (header === null) {
+    throw new AssayError('bad-file', `${file} has no module`, `Begin it with ---- MODULE ${module} ----.`);
+  }
+  const name = /\w+/.exec(withoutComments(text.slice(header.index + header[0].length)))?.[0];
+  if (name === module) return header.index;
+  const problem = `${file}, line ${lineAt(text, header.index)}: the names of file and module differ: the module is called ${name}`;
+  throw new AssayError('bad-file', problem, `Rename the file to ${name}.tla, or give the module the file's name.`);
+}
+
+/** The number, from 1, of the line that has this index. */
+export function lineAt(text: string, index: number): number {
+  return text.slice(0, index).split('\n').length;
 }
 
 /** TLC counts columns with tabs expanded. */

@@ -1,21 +1,25 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { type Bridge, NotLoaded } from './bridge.js';
+import { loadError } from './load-error.js';
 import type { Model } from './model.js';
 import type { Description } from './requests.js';
-import { loadError } from './tlc-output.js';
+import { TlcOutput } from './tlc-output.js';
 
 /** A hunt varies the number of nodes, and each number is a model. */
 const MOST_LOADED = 8;
 
-const loaded = new WeakMap<Bridge, Map<string, Description>>();
+/** A model that TLC has loaded, with what it printed then. */
+type Loaded = Description & { readonly output: TlcOutput };
+
+const loaded = new WeakMap<Bridge, Map<string, Loaded>>();
 
 /**
  * Has TLC load a model, unless it still has it.
  *
  * @throws AssayError `bad-file` with TLC's place and message, or if the constants break an assumption
  */
-export async function load(bridge: Bridge, model: Model): Promise<Description> {
-  const models = loaded.get(bridge) ?? new Map<string, Description>();
+export async function load(bridge: Bridge, model: Model): Promise<Loaded> {
+  const models = loaded.get(bridge) ?? new Map<string, Loaded>();
   loaded.set(bridge, models);
   const description = models.get(model.name) ?? (await describe(bridge, model));
   models.set(model.name, description);
@@ -26,11 +30,12 @@ export async function load(bridge: Bridge, model: Model): Promise<Description> {
   throw new AssayError('bad-file', problem, 'Give the constants other values.');
 }
 
-async function describe(bridge: Bridge, model: Model): Promise<Description> {
+async function describe(bridge: Bridge, model: Model): Promise<Loaded> {
+  const output = new TlcOutput();
   const folders = model.writeTo(bridge.folder, bridge.installation.libraries);
   try {
-    return await bridge.ask('load', { module: model.name, folders });
+    return { ...(await bridge.ask('load', { module: model.name, folders }, output)), output };
   } catch (error) {
-    throw error instanceof NotLoaded ? loadError(model, error.printed, error.message) : error;
+    throw error instanceof NotLoaded ? loadError(model, output, error.message) : error;
   }
 }

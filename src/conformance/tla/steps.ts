@@ -14,6 +14,8 @@ export interface Step {
 export class Steps {
   /** All steps so far, by their numbers. */
   readonly all: Step[] = [];
+  /** A note on what the events say, but no step checks. */
+  ignored: string | undefined;
 
   /** @param names what the specification calls itself, its initial predicate and its next-state relation */
   constructor(
@@ -29,6 +31,11 @@ export class Steps {
    */
   ofFiles(files: readonly (readonly ActionEvent[])[], start: string): { first: Step; others: Step[][] } {
     const inits = files.flatMap(([event]) => (event && this.isInit(event) ? [event] : []));
+    const [withChoices] = inits.filter(
+      ({ args, picks, isItf }) => !isItf && Object.keys({ ...args, ...picks }).length > 0,
+    );
+    if (withChoices)
+      this.ignored = `${withChoices.place}: the "args" and "picks" of the first state were not checked; give its "state"`;
     const observed = inits.flatMap((event) => this.at(event, () => this.observedOf(event)));
     const [init = { action: this.names.init, place: start }] = inits;
     const first = this.added(init, { action: [], args: {}, picks: {}, observed });

@@ -1,6 +1,8 @@
-import type { ToldFailure, ToldPath, ToldReason, ToldViolation } from '../follow/stories.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { ToldDifference, ToldFailure, ToldPath, ToldReason, ToldViolation } from '../follow/stories.js';
 import type { Model } from './model.js';
-import type { Failure, Path, Reason, Undecided, Violation } from './requests.js';
+import type { Difference, Failure, Location, Path, Reason, Undecided, Violation } from './requests.js';
+import type { Sources } from './sources.js';
 import { inWords } from './tlc-output.js';
 
 /** How many steps to a broken invariant a story shows. */
@@ -8,6 +10,33 @@ export const TOLD_STEPS = 20;
 
 /** Describes a step of a path. `event` is -1 if no event records it, and `call` is absent if its action has no name. */
 export type StepWords = (event: number, call: string | undefined) => string;
+
+/** Says why a call of `RandomElement` or its like leaves a verdict open. */
+export function drawOf(random: Location, sources: Sources): string {
+  return `TLC tries only one of the values that ${sources.quote(random)} allows. Choose the value with \\E instead.`;
+}
+
+/**
+ * The result of a trace for which TLC may have drawn a random value. Another value may allow a refused step, and may
+ * violate an invariant or satisfy it.
+ */
+export function withDraw(
+  result: CheckResult,
+  random: Location | undefined,
+  sources: Sources,
+  invariants: readonly string[],
+): CheckResult {
+  if (random === undefined || (result.verdict === 'valid' && invariants.length === 0)) return result;
+  const [first] = result.anomalies;
+  const rest = first ? `With the value that TLC drew, ${first.title}. ${first.story[0] ?? ''}`.trim() : result.summary;
+  return {
+    ...result,
+    verdict: 'unknown',
+    reason: 'undecided',
+    summary: `${drawOf(random, sources)} ${rest}`,
+    anomalies: [],
+  };
+}
 
 /** Turns the bridge's answers into text, from which `Stories` makes sentences. */
 export class Telling {
@@ -18,11 +47,12 @@ export class Telling {
     return reasons.length === 0 ? [{ kind: 'elsewhere' }] : reasons.map((reason) => this.reason(reason));
   }
 
-  undecided({ unassigned, error }: Undecided): ToldReason | undefined {
+  undecided({ unassigned, hasNoState, error }: Undecided): ToldReason | undefined {
+    if (hasNoState) return { kind: 'no-state' };
     if (unassigned !== undefined) return { kind: 'unassigned', variable: unassigned };
     if (error === undefined) return undefined;
     const quote = error.at && this.model.sources.quote(error.at);
-    const message = inWords(error.message.replace(/@!@!@.*?@!@!@/g, ''), this.model);
+    const message = inWords(error.message, this.model);
     return { kind: 'failed', hasCalled: true, failure: { kind: 'error', quote, message } };
   }
 
@@ -36,19 +66,27 @@ export class Telling {
   }
 
   private reason(reason: Reason): ToldReason {
-    if (reason.kind === 'differs') {
-      const differences = reason.differences.map((each) => ({ ...each, recorded: JSON.stringify(each.recorded) }));
-      return { kind: 'differs', differences };
-    }
+    if (reason.kind === 'differs') return { kind: 'differs', differences: reason.differences.map(toldDifference) };
     const { failure, hasCalled } = reason;
-    return { kind: 'failed', failure: this.failure(failure), hasCalled: hasCalled || failure.kind === 'not-in-set' };
+    return { kind: 'failed', failure: this.failure(failure), hasCalled: hasCalled || 'recorded' in failure };
   }
 
   private failure(failure: Failure): ToldFailure {
     const { sources } = this.model;
     const quote = sources.quote(failure.at);
     if (failure.kind === 'not-in-set') return { ...failure, quote, value: JSON.stringify(failure.recorded[0]) };
+    if (failure.kind === 'contradiction') {
+      const [argument, pick] = failure.recorded;
+      return { ...failure, argument: JSON.stringify(argument), pick: JSON.stringify(pick) };
+    }
     if (failure.kind === 'empty-set') return { ...failure, quote };
     return { ...failure, quote, operands: failure.operands.map(({ at, value }) => [sources.textOf(at), value]) };
   }
+}
+
+function toldDifference(difference: Difference): ToldDifference {
+  if ('onlyRecorded' in difference) {
+    return { ...difference, onlyRecorded: difference.onlyRecorded.map((json) => JSON.stringify(json)) };
+  }
+  return { ...difference, recorded: JSON.stringify(difference.recorded) };
 }

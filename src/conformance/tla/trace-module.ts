@@ -3,19 +3,21 @@ import { dirname, isAbsolute, join } from 'node:path';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { isObject, type Recorded } from '../follow/events.js';
+import { bigIntegerOf, isObject, type Recorded } from '../follow/events.js';
 import { DEFAULT_MAX_STATES } from '../follow/orders.js';
 import { Stories, stepInWords, type ToldStep } from '../follow/stories.js';
 import type { TraceFile } from '../follow/trace-files.js';
 import { type Findings, verdictOf } from '../follow/verdict.js';
 import { type Bridge, GaveUp, type Limits, withBridge } from './bridge.js';
-import { NO_PROGRESS, progressAfter, runTlc } from './check-model.js';
-import { CHECKER } from './checker.js';
+import { runTlc } from './check-model.js';
+import { CHECKER, undecided } from './checker.js';
 import { Model, type ModelOptions } from './model.js';
-import type { Outcome } from './requests.js';
+import { forModule, misfitBehind, misfitInWords } from './module-values.js';
+import type { Outcome, Progress } from './requests.js';
 import type { Sources } from './sources.js';
-import { Telling, TOLD_STEPS } from './telling.js';
-import { inWords, is, type Message, type TlcOutput } from './tlc-output.js';
+import { Telling, TOLD_STEPS, withDraw } from './telling.js';
+import { inWords, is, TlcOutput } from './tlc-output.js';
+import { withWarnings } from './warnings.js';
 
 /** How a module names the file of its trace: by a variable of the environment, a constant or definition, or a path. */
 export interface Inlet {
@@ -25,8 +27,6 @@ export interface Inlet {
 
 /** The fields by which the events of several files are merged. */
 const CLOCKS = ['order', 'ts'];
-/** How a long integer of a file was read. The module gets its digits again. */
-const BIG_INTEGER = /\{"#bigint":"(-?\d{16,})"\}/g;
 
 /** Finds where a module reads a trace by itself. Undefined if it reads none. */
 export function inletOf(sources: Sources, env: NodeJS.ProcessEnv = process.env): Inlet | undefined {
@@ -43,22 +43,26 @@ export function inletOf(sources: Sources, env: NodeJS.ProcessEnv = process.env):
 }
 
 /**
- * Has TLC check a module that reads the trace by itself, with its own configuration. Assay only watches how far it gets.
+ * Has TLC check a module that reads the trace by itself, with its own configuration. Assay watches how far it gets,
+ * and checks the invariants.
  *
- * @throws AssayError if the module does not load, or the files have no common order; {@link GaveUp} at a limit
+ * @throws AssayError if the module does not load, an event has null, or the files have no common order
  */
 export function checkWithTraceModule(
   files: readonly TraceFile[],
   sources: Sources,
   inlet: Inlet,
   options: ModelOptions & Limits,
+  notes: string[],
 ): Promise<CheckResult> {
   const { kind, name } = inlet;
   if (kind === 'path' && (isAbsolute(name) || name.split(/[\\/]/).includes('..'))) {
     const wayOut = 'Give that path a name in the module, such as TraceFile. Assay then replaces its value.';
     throw new AssayError('bad-file', `${sources.file} reads the fixed file ${name}`, wayOut);
   }
-  const records = merged(files);
+  const { records, misfits } = forModule(merged(files));
+  const [misfit] = misfits;
+  if (misfit) notes.push(`${misfitInWords(misfit)}, so the module got ${count(misfits.length, 'such number')} as text`);
   const cwd = kind === 'path' ? undefined : sources.folder;
   const traceVariable = kind === 'variable' ? name : undefined;
   return withBridge(
@@ -66,68 +70,102 @@ export function checkWithTraceModule(
     options,
     async (bridge) => {
       const file = kind === 'path' ? join(bridge.folder, name) : bridge.traceFile;
-      const lines = records.map(({ json }) => JSON.stringify(json).replace(BIG_INTEGER, '$1'));
+      const lines = records.map(({ json }) => JSON.stringify(json));
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, sources.mentions('ndJsonDeserialize') ? `${lines.join('\n')}\n` : `[${lines}]`);
       const path = kind === 'constant' && { [name]: `"${file.replaceAll('\\', '/')}"` };
       const constants = { ...options.constants, ...path };
       const evaluatedFirst = sources.definitionWith('JsonDeserialize');
       const model = new Model(sources, { ...options, constants, evaluatedFirst }, 'search');
-      return judge(bridge, model, records);
+      const output = new TlcOutput();
+      const result = await judge(bridge, model, output, { records, misfits }, notes).catch((error) => {
+        if (!(error instanceof GaveUp)) throw error;
+        return undecided(error.message);
+      });
+      return withWarnings(result, [output], model, notes);
     },
   );
 }
 
-async function judge(bridge: Bridge, model: Model, records: readonly Recorded[]): Promise<CheckResult> {
+async function judge(
+  bridge: Bridge,
+  model: Model,
+  output: TlcOutput,
+  { records, misfits }: ReturnType<typeof forModule>,
+  notes: string[],
+): Promise<CheckResult> {
   const { sources } = model;
   const args = ['-workers', '1', '-deadlock', '-lncheck', 'final', '-fpmem', '0.01'];
-  let progress = NO_PROGRESS;
-  const onMessage = (message: Message) => {
-    progress = progressAfter(progress, message);
+  let depth = 0;
+  const onProgress = (progress: Progress) => {
+    depth = progress.depth;
   };
-  const output = await runTlc(bridge, model, args, { toldSteps: TOLD_STEPS, onMessage }).catch((error) => {
-    if (!(error instanceof GaveUp) || progress.depth === 0) throw error;
+  const scope = await runTlc(bridge, model, args, output, { toldSteps: TOLD_STEPS, onProgress }).catch((error) => {
+    if (!(error instanceof GaveUp) || depth === 0) throw error;
     throw new GaveUp(
-      `${error.message} It had taken ${count(progress.depth - 1, 'step')} for ${count(records.length, 'event')}.`,
+      `${error.message} It had taken ${count(depth - 1, 'step')} for ${count(records.length, 'event')}.`,
     );
   });
-  const outcome = await bridge.ask('outcome', { isViolated: output.first('invariant') !== undefined });
-  const { log, invariants = [] } = outcome;
-  return verdictOf({
+  const outcome = await bridge.ask('outcome', {});
+  const { log, invariants = [], first = 1, reached, undecided: undefinedInvariant } = outcome;
+  const stepAt = (event: number) => stepOf(event, log ?? [], records);
+  const failure = outcome.isSettled ? undefined : (undefinedInvariant?.error?.message ?? output.error?.text);
+  const failedAt = undefinedInvariant?.event ?? reached;
+  const misfit = failure && misfitBehind(failure, failedAt ? stepAt(failedAt).event.place : undefined, misfits);
+  if (misfit) throw new GaveUp(`${misfitInWords(misfit)}, and the module uses it. Record smaller numbers, or strings.`);
+  if (scope.firstStates === 0 && !output.error)
+    throw new GaveUp(`${model.init ?? 'Init'} allows no state, so nothing was checked.`);
+
+  const skipped = log ? records.length - log.length + first - 1 : 0;
+  if (skipped > 0) notes.push(`the module takes no step for ${skipped} of ${count(records.length, 'event')}`);
+  const result = verdictOf({
     checker: CHECKER,
     title: `${sources.root} in ${sources.file}`,
     stories: new Stories('TLC', 'The module', DEFAULT_MAX_STATES),
     files: [log ?? records],
     invariants,
     facts: {},
-    ending: endingOf(outcome, output, model, (event) => stepOf(event, log ?? [], records)),
+    ending: endingOf(outcome, output, model, stepAt),
   });
+  if (result.verdict === 'valid' && first === reached) {
+    throw new GaveUp('The module begins after the last event, so it took no step for any.');
+  }
+  return withDraw(result, scope.random, sources, invariants);
 }
 
 /** @throws GaveUp if TLC's result says nothing certain about the trace */
 function endingOf(
-  { violation, refusal, reached }: Outcome,
+  { violation, isViolated, isSettled, undecided, refusal, reached }: Outcome,
   output: TlcOutput,
   model: Model,
   stepAt: (event: number) => ToldStep,
 ): Findings['ending'] {
   const telling = new Telling(model);
-  if (violation) {
-    const told = telling.violation(violation, (event) => stepInWords(stepAt(event)));
-    const stop = { kind: 'violation', ...told, step: stepAt(violation.event) } as const;
-    return { kind: 'stopped', taken: Math.max(violation.event - 1, 0), stops: [stop] };
+  if (undecided) {
+    const { event, invariant } = undecided;
+    const reason = telling.undecided(undecided);
+    const doubt = { kind: 'undecided', step: stepAt(event), reason, invariant, isFirst: event === 0 } as const;
+    return { kind: 'stopped', taken: Math.max(event - 1, 0), stops: [], doubt };
   }
   const { error } = output;
   // Modules demand with a temporal property or a postcondition that the whole trace is matched.
   const isOfAcceptance =
     error && (is(error, 'temporal') || is(error, 'postcondition') || /postcondition/i.test(error.text));
   const said = error && inWords(error.text, model);
-  if (error && !isOfAcceptance)
+  if (error && !isOfAcceptance && !isSettled)
     throw new GaveUp(`TLC stopped${reached ? ` at ${stepInWords(stepAt(reached))}` : ''}: ${said}`);
+  if (violation && isViolated) {
+    const told = telling.violation(violation, (event) => stepInWords(stepAt(event)));
+    const stop = { kind: 'violation', ...told, step: stepAt(violation.event) } as const;
+    return { kind: 'stopped', taken: Math.max(violation.event - 1, 0), stops: [stop] };
+  }
   if (reached === undefined) {
     const lack =
       'Assay cannot tell how much of the trace the module matched, because it finds no step that reads an event as in `Log[l]`.';
-    throw new GaveUp(`${lack} TLC says: ${said ?? 'No error has been found.'}`);
+    const found = violation
+      ? `${violation.invariant} is violated on one of several paths.`
+      : 'No error has been found.';
+    throw new GaveUp(`${lack} TLC says: ${said ?? found}`);
   }
   if (refusal) {
     const reasons = refusal.reasons.length > 0 ? telling.reasons(refusal.reasons) : [];
@@ -135,7 +173,7 @@ function endingOf(
     return { kind: 'stopped', taken: reached - 1, stops: [stop] };
   }
   if (error) throw new GaveUp(`A behaviour explains all ${count(reached - 1, 'event')}, but TLC says: ${said}`);
-  return { kind: 'followed' };
+  return { kind: 'followed', possible: violation && { invariant: violation.invariant, step: stepAt(violation.event) } };
 }
 
 /** The step for an event of the module's log, by its number from 1. The module may have dropped or moved events. */
@@ -159,12 +197,10 @@ function textsOf(fields: Readonly<Record<string, unknown>>, names: readonly stri
   return names.map((name) => fields[name]).flatMap((value) => (/string|number/.test(typeof value) ? `${value}` : []));
 }
 
-/** JSON as it survives TLC, which has only small integers, and no order of fields. */
+/** JSON as it survives TLC, which has no order of fields. */
 function comparable(json: unknown): string {
   return JSON.stringify(json ?? null, (_, value) => {
-    if (typeof value === 'number') return value | 0;
     if (!isObject(value)) return value;
-    if (/^-?\d+$/.test(`${value['#bigint']}`)) return Number(BigInt.asIntN(32, BigInt(`${value['#bigint']}`)));
     const fields = Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1));
     return fields.length === 0 ? [] : Object.fromEntries(fields);
   });
@@ -174,8 +210,17 @@ function comparable(json: unknown): string {
 export function merged(files: readonly TraceFile[]): readonly Recorded[] {
   const records = files.flatMap((file) => file.records);
   if (files.length === 1) return records;
-  const clock = CLOCKS.find((name) => records.every(({ json }) => typeof Object(json)[name] === 'number'));
-  if (clock !== undefined) return records.sort((one, other) => Object(one.json)[clock] - Object(other.json)[clock]);
+  for (const clock of CLOCKS) {
+    const times = records.map((record) => ({ record, time: timeOf(Object(record.json)[clock]) }));
+    if (times.some(({ time }) => Number.isNaN(time))) continue;
+    return times
+      .sort((one, other) => Number(one.time > other.time) - Number(one.time < other.time))
+      .map(({ record }) => record);
+  }
   const problem = 'a trace module reads one file, and the events of these files have no common order';
   throw new AssayError('bad-argument', problem, 'Give each event a number in "order" or "ts", or merge the files.');
+}
+
+function timeOf(json: unknown): number | bigint {
+  return typeof json === 'number' ? json : (bigIntegerOf(json) ?? Number.NaN);
 }

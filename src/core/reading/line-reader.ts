@@ -1,3 +1,4 @@
+import { asUtf8 } from './encoding.js';
 import { Filler } from './filler.js';
 import { LineSplitter } from './line-splitter.js';
 import { checkMemory } from './memory-limit.js';
@@ -21,11 +22,11 @@ export async function* readLines(file: string): AsyncGenerator<Line> {
 }
 
 /** Like {@link readLines}, but many lines at a time. Awaiting each line takes longer than reading it. */
-export async function* readLineBatches(file: string): AsyncGenerator<readonly Line[]> {
+export async function* readLineBatches(file: string, bytes = readBytes(file)): AsyncGenerator<readonly Line[]> {
   const lines = new LineSplitter(file);
   const filler = new Filler(file);
   let number = 0;
-  for await (const piece of decoded(readBytes(file))) {
+  for await (const piece of decoded(bytes)) {
     checkMemory(file);
     yield lines.push(piece).map((text) => {
       const { length } = text.trim();
@@ -36,4 +37,9 @@ export async function* readLineBatches(file: string): AsyncGenerator<readonly Li
   }
   const rest = lines.rest();
   if (rest !== '') yield [{ text: rest, number: number + 1, open: true }];
+}
+
+/** Like {@link readLineBatches}, for a trace that another program wrote: it may also be in UTF-16. */
+export function readTraceLines(file: string): AsyncGenerator<readonly Line[]> {
+  return readLineBatches(file, asUtf8(readBytes(file), file));
 }

@@ -1,9 +1,9 @@
 import { z } from 'zod';
+import { asUtf8 } from '../../core/reading/encoding.js';
 import { decoded, readBytes } from '../../core/reading/read-bytes.js';
 import { parseEditedJson } from './edited-json.js';
 import { type RunOptions, runOptionsSchema } from './run-record.js';
 import { type Schedule, scheduleSchema } from './schedule.js';
-import { asUtf8 } from './text/encoding.js';
 
 export const SCHEDULE_FILE = 'schedule.json';
 export const STORY_FILE = 'story.txt';

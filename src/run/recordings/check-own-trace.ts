@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { blamingFile, loadProtocol } from '../../conformance/model-checker/protocol-file.js';
 import { HOW_TO_WRITE, WrittenEvents } from '../../conformance/spec/written-events.js';
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { firstRounded, parseExactly } from '../../core/history/exact-json.js';
 import { Ignored } from '../../core/history/ignored.js';
 import { TRACE_LIMITS } from '../../core/history/trace-limits.js';
 import { count } from '../../core/kernel/count.js';
@@ -12,6 +14,8 @@ import { TraceFiles } from './trace-files.js';
 
 /** Packs a file and a line into one position: the file's index times this constant, plus the line number. */
 const LINES = 2 ** 40;
+
+const CLOCK = /^(ts|order)$|time|clock/i;
 
 const HEADER = z.object({
   nodes: z
@@ -34,11 +38,14 @@ export async function checkOwnTrace(
 ): Promise<CheckedTrace> {
   const protocol = await loadProtocol(spec);
   const files = new TraceFiles(names);
+  const placeOf = (at: number) => `${names[Math.floor(at / LINES)]}, line ${at % LINES}`;
   return blamingFile(spec, async () => {
-    const written = new WrittenEvents(protocol, (at) => `${names[Math.floor(at / LINES)]}, line ${at % LINES}`);
+    const written = new WrittenEvents(protocol, placeOf);
     let events = 0;
-    const listed = await eachEvent(files, (json, position) => {
+    let rounded: string | undefined;
+    const listed = await eachEvent(files, (json, position, text) => {
       events++;
+      if (/\d{16}/.test(text)) rounded ??= roundedIn(text, placeOf(position));
       written.survey(json, position);
       requireFewNodes(files, written.mentioned.size, TRACE_LIMITS.nodesIfComplete);
     });
@@ -53,12 +60,30 @@ export async function checkOwnTrace(
     }
     const checker = written.checker(nodes, names.length === 1);
     await eachEvent(files, checker.observe);
-    return checkedTrace(files, { nodes, events, checks: [checker.conclude()] });
+    const check = checker.conclude();
+    return checkedTrace(files, { nodes, events, checks: [rounded ? withRounded(check, rounded) : check] });
   });
 }
 
+/** Says which integer of an event the specification cannot get exactly. Clocks, which it does not read, are left out. */
+function roundedIn(text: string, place: string): string | undefined {
+  const fields = Object.entries(parseExactly(text) as object).filter(([name]) => !CLOCK.test(name));
+  const digits = firstRounded(fields);
+  return digits && `${place} has ${digits}, which JavaScript rounds. Record it as a string.`;
+}
+
+/** A rounded number may hide a difference, and may also make a correct step look wrong. */
+function withRounded(check: CheckResult, rounded: string): CheckResult {
+  const [first] = check.anomalies;
+  const summary = `${rounded} With that rounding: ${first ? `${first.title}.` : check.summary}`;
+  return { ...check, verdict: 'unknown', reason: 'undecided', summary, anomalies: [] };
+}
+
 /** Reads the files once. Returns the nodes that their headers list. */
-async function eachEvent(files: TraceFiles, take: WrittenEvents['survey']): Promise<NodeId[] | undefined> {
+async function eachEvent(
+  files: TraceFiles,
+  take: (json: unknown, position: number, text: string) => void,
+): Promise<NodeId[] | undefined> {
   const others = new Ignored();
   const uncompared = new Ignored();
   let listed: NodeId[] | undefined;
@@ -82,7 +107,7 @@ async function eachEvent(files: TraceFiles, take: WrittenEvents['survey']): Prom
       others.add(json.kind, file, line);
     } else {
       if (json?.name === 'Send' && 'state' in json) uncompared.add('state', file, line);
-      take(json, files.names.indexOf(file) * LINES + line);
+      take(json, files.names.indexOf(file) * LINES + line, text);
       return true;
     }
     return false;

@@ -8,7 +8,7 @@ import { grouped } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
 import { Filler } from '../../core/reading/filler.js';
-import { type Line, readLineBatches } from '../../core/reading/line-reader.js';
+import { type Line, readTraceLines } from '../../core/reading/line-reader.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
 
 /** Reads one line, and returns whether it had a step. It throws if the line is malformed. */
@@ -82,12 +82,12 @@ export class TraceFiles {
 
   private async *batchesOf(file: string): AsyncGenerator<readonly Line[]> {
     if (statSync(file, { throwIfNoEntry: false })?.isFile()) {
-      yield* readLineBatches(file);
+      yield* readTraceLines(file);
       return;
     }
     const kept: (readonly Line[])[] = [];
     let size = 0;
-    for await (const lines of readLineBatches(file)) {
+    for await (const lines of readTraceLines(file)) {
       // Count at least 100 characters per line, because even an empty line takes memory.
       for (const { text } of lines) size += Math.max(text.length, 100);
       if (size > TRACE_LIMITS.piped) {

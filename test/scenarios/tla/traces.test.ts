@@ -1,18 +1,14 @@
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { checkTlaModel } from '../../../src/conformance/tla/check-model.js';
 import { checkTlaTrace } from '../../../src/conformance/tla/check-tla-trace.js';
-import { findTlc } from '../../../src/conformance/tla/find-tlc.js';
-import { lack } from '../../support/requirements.js';
-import { lacksTlc } from '../../support/tla.js';
+import { lacksTlc, lacksTraceModules } from '../../support/tla.js';
 import { told, written } from '../../unit/conformance/quint/support.js';
 import { checked, moduleWith, traceFile } from '../../unit/conformance/tla/support.js';
 
 const SHOP = fileURLToPath(new URL('Shop.tla', import.meta.url));
 const isSkipped = await lacksTlc();
-const hasJson = () => readFileSync(findTlc().jars[0] as string).includes('StandardModules/Json.tla');
-const lacksJson = isSkipped || lack('tlc-1.8', hasJson() ? undefined : 'trace modules need TLC 1.8.0');
+const lacksJson = isSkipped || lacksTraceModules();
 const SLOW = { timeout: 60_000 };
 
 const order = (client: string, size: number, more = {}) => ({ action: 'Order', args: [client, size], ...more });
@@ -41,8 +37,8 @@ describe.skipIf(isSkipped)('a trace against TLA+', SLOW, () => {
     [[order('a', -1)], /^n = -1 is not in the set `Nat`/],
     [[order('a', 1), serve(), order('a', 1)], /^Next does not reach this call. The guard `c # owner`/],
     [[order('a', 1, { state: { queue: [{ from: 'a', size: 2 }] } })], /queue\[1\].size is 2 in the trace, but 1 in/],
-    [[order('a', 1, { state: { queue: [{ from: 'a' }] } })], /queue\[1\] is {"from":"a"} in the trace/],
-    [[order('a', 1), serve({ stock: [] })], /stock is \[\] in the trace/],
+    [[order('a', 1, { state: { queue: [{ from: 'a' }] } })], /queue\[1\].size is 1 in the specification, but does not/],
+    [[order('a', 1), serve({ stock: [] })], /stock\[.*\] is 1 in the specification, but does not exist/],
     [[order('a', 1, { state: { 'queue[2]': 1 } })], /but does not exist/],
     [[{ action: 'Flip', picks: { side: 1 }, state: { coin: 0 } }], /coin is 0 in the trace, but 1/],
     [[{ action: 'Init', state: { coin: 2 } }], /coin is 2 in the trace/],

@@ -24,6 +24,7 @@ final class Actions {
   private static final String ANY = "*";
 
   final Node next;
+  final Draws draws;
   /** The calls that are the alternatives of the relation, as a person would list them. */
   final Set<Node> listed = new LinkedHashSet<>();
   /** The parameters of each action that the relation can call. */
@@ -33,7 +34,8 @@ final class Actions {
   private final Map<List<Object>, Set<Integer>> places = new HashMap<>();
   private final Set<String> listedNames;
 
-  Actions(Node next) {
+  Actions(Node next, Draws draws) {
+    this.draws = draws;
     this.next = next;
     namesIn(next);
     listed.addAll(alternatives(next, true, new HashSet<>()));

@@ -89,17 +89,31 @@ public final class Bridge {
         return follower.explainViolation(Json.integer(request, "id"));
       case "describeState":
         return follower.describeState(Json.integer(request, "id"));
+      case "draws":
+        return Json.object("random", follower.actions.draws.made());
       case "run":
-        var checker = new Tlc(jars, field(request, "folders"));
-        boolean watches = field(request, "toldSteps") != null;
-        watched = watches ? new TraceModule(checker, Json.integer(request, "toldSteps")) : null;
-        checker.run(field(request, "args"), watches ? watched::observe : null);
-        return true;
+        return run(request);
       case "outcome":
-        return watched.outcome(field(request, "isViolated"));
+        return watched.outcome();
       default:
         throw new IllegalArgumentException("unknown request " + request);
     }
+  }
+
+  private Object run(Object request) {
+    var tlc = new Tlc(jars, field(request, "folders"));
+    Number limit = field(request, "maxStates");
+    long maxStates = limit == null ? Long.MAX_VALUE : limit.longValue();
+    var search = new Search(tlc, maxStates, progress -> send(Json.object("progress", progress)));
+    boolean watches = field(request, "toldSteps") != null;
+    watched = watches ? new TraceModule(tlc, Json.integer(request, "toldSteps")) : null;
+    tlc.run(field(request, "args"), (before, after, isNew) -> {
+      search.observe(before, isNew);
+      if (watches) {
+        watched.observe(before, after);
+      }
+    });
+    return Json.object("scope", search.scope());
   }
 
   private static PrintStream printer() {

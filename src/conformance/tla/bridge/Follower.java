@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /** Takes the steps of traces in one specification. Assay refers to its states by number. */
@@ -21,11 +22,11 @@ final class Follower {
   private static final class Undecided extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** The variable that the step does not assign. Null if there are too many states. */
-    final String unassigned;
+    /** Why. Empty if there are too many states. */
+    final transient Map<String, Object> json;
 
-    Undecided(String unassigned) {
-      this.unassigned = unassigned;
+    Undecided(Object... fields) {
+      json = Json.object(fields);
     }
   }
 
@@ -41,7 +42,7 @@ final class Follower {
   Follower(Tlc tlc) {
     this.tlc = tlc;
     variables = tlc.variables();
-    actions = new Actions(tlc.node(get(tlc.tool("getNextStateSpec"), "pred")));
+    actions = new Actions(tlc.node(get(tlc.tool("getNextStateSpec"), "pred")), new Draws(tlc));
     invariants = new Invariants(tlc, actions);
   }
 
@@ -65,6 +66,8 @@ final class Follower {
   void begin(Object settings) {
     this.settings = settings;
     states.clear();
+    actions.draws.forget();
+    tlc.forgetWarnings();
   }
 
   /**
@@ -79,12 +82,11 @@ final class Follower {
       List<Object> candidates = found.stream().map(this::register).collect(Collectors.toList());
       return Json.object("candidates", candidates);
     } catch (Undecided e) {
-      return Json.object("undecided", Json.object("unassigned", e.unassigned));
+      return Json.object("undecided", e.json);
     } catch (Invariants.Undefined e) {
-      var error = error((TlcException) e.getCause());
-      return Json.object("undecided", Json.object("invariant", e.invariant, "error", error));
+      return Json.object("undecided", e.toJson());
     } catch (TlcException e) {
-      return Json.object("undecided", Json.object("error", error(e)));
+      return Json.object("undecided", Json.object("error", e.toJson()));
     }
   }
 
@@ -112,14 +114,20 @@ final class Follower {
   private List<State> search(Object request, Reasons reasons) {
     Object step = field(request, "step");
     int event = Json.integer(step, "event");
+    tlc.seed(event);
     Map<Long, State> found = new LinkedHashMap<>();
     List<State> layer = statesOf(request);
     if (layer.isEmpty()) {
+      var hasStates = new AtomicBoolean();
       tlc.eachInitialState(raw -> {
+        hasStates.set(true);
         if (found.size() <= Json.integer(settings, "maxStates")) {
           keepIfObserved(assigned(new State(raw, variables, null, event)), step, found, reasons);
         }
       });
+      if (!hasStates.get()) {
+        throw new Undecided("hasNoState", true);
+      }
     }
     Set<Long> seen = layer.stream().map(Follower::identityOf).collect(Collectors.toSet());
     for (int left = Json.integer(settings, "maxUnrecorded"); !layer.isEmpty(); left--) {
@@ -182,14 +190,14 @@ final class Follower {
   private State assigned(State state) {
     for (int i = 0; i < variables.length; i++) {
       if (state.get(i) == null) {
-        throw new Undecided(variables[i].toString());
+        throw new Undecided("unassigned", variables[i].toString());
       }
     }
     return state;
   }
 
   private void keepIfObserved(State state, Object step, Map<Long, State> found, Reasons reasons) {
-    List<Object> differences = new ArrayList<>();
+    List<Difference> differences = new ArrayList<>();
     for (Object observed : Json.<List<Object>>field(step, "observed")) {
       Value part = state.get(Json.integer(observed, "variable"));
       for (String key : Json.<List<String>>field(observed, "keys")) {
@@ -202,7 +210,7 @@ final class Follower {
         if (reasons == null) {
           return;
         }
-        differences.add(Match.difference(field(observed, "path"), json, part));
+        differences.add(Difference.of(field(observed, "path"), json, part));
       }
     }
     if (differences.isEmpty()) {
@@ -225,7 +233,7 @@ final class Follower {
 
   private void requireFew(int states) {
     if (states > Json.integer(settings, "maxStates")) {
-      throw new Undecided(null);
+      throw new Undecided();
     }
   }
 
@@ -253,10 +261,6 @@ final class Follower {
 
   private static Guide guideOf(Object step) {
     return new Guide(field(step, "action"), field(step, "args"), field(step, "picks"));
-  }
-
-  private static Map<String, Object> error(TlcException e) {
-    return Json.object("message", e.getMessage(), "at", e.node == null ? null : e.node.location());
   }
 
   private Object falseAssumption() {

@@ -1,6 +1,5 @@
 package assay;
 
-import static assay.Reflect.call;
 import static assay.Reflect.get;
 
 import assay.Reflect.TlcException;
@@ -20,6 +19,10 @@ final class Invariants {
       super(cause);
       this.invariant = invariant;
     }
+
+    Map<String, Object> toJson() {
+      return Json.object("invariant", invariant, "error", ((TlcException) getCause()).toJson());
+    }
   }
 
   private enum Scope {
@@ -35,15 +38,12 @@ final class Invariants {
   private final Tlc tlc;
   private final Actions actions;
   private final List<Formula> formulas = new ArrayList<>();
-  private final List<String> properties = new ArrayList<>();
+  private final List<String> properties;
 
   Invariants(Tlc tlc, Actions actions) {
     this.tlc = tlc;
     this.actions = actions;
-    Object listed = call(tlc.tool("getModelConfig"), "getProperties");
-    for (int i = 0, size = call(listed, "size"); i < size; i++) {
-      properties.add(call(listed, "elementAt", i));
-    }
+    properties = tlc.properties();
     add(Scope.STATE, tlc.tool("getInvariants"), tlc.tool("getInvNames"));
     add(Scope.FIRST_STATE, tlc.tool("getImpliedInits"), tlc.tool("getImpliedInitNames"));
     add(Scope.STEP, tlc.tool("getImpliedActions"), tlc.tool("getImpliedActNames"));
@@ -56,9 +56,26 @@ final class Invariants {
     return names;
   }
 
+  boolean isEmpty() {
+    return formulas.isEmpty();
+  }
+
+  /** Keeps TLC's model checker from checking them, because it would stop at the first violation. */
+  void takeOver() {
+    Object none = tlc.arrayOf("tlc2.tool.Action", List.of());
+    for (String field : List.of("invariants", "impliedInits", "impliedActions")) {
+      Reflect.set(tlc.tool("getSpecProcessor"), field, none);
+    }
+  }
+
+  /** Whether the state, or the step to it, violates something. */
+  boolean areViolatedBy(State state) {
+    return violatedBy(state) != null;
+  }
+
   /** Marks the state if it is the first on its path that violates something. */
   void judge(State state) {
-    if (state.isClean && violatedBy(state) != null) {
+    if (state.isClean && areViolatedBy(state)) {
       state.isClean = false;
       state.violating = state;
     }
@@ -109,10 +126,9 @@ final class Invariants {
   /** TLC splits a property into parts. This finds the property of a part, or returns null. */
   private String propertyWith(Object formula) {
     Node part = tlc.node(get(formula, "pred"));
-    Object module = call(tlc.tool("getSpecProcessor"), "getRootModule");
     for (String name : properties) {
-      Object definition = call(module, "getOpDef", name);
-      if (definition != null && tlc.node(call(definition, "getBody")).mentions(part::equals)) {
+      Node body = tlc.bodyOf(name);
+      if (body != null && body.mentions(part::equals)) {
         return name;
       }
     }

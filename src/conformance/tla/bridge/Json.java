@@ -51,6 +51,9 @@ final class Json {
           .map(Json::write)
           .collect(Collectors.joining(",", "[", "]"));
     }
+    if (json instanceof Double && (Double) json == ((Double) json).longValue()) {
+      return String.valueOf(((Double) json).longValue());
+    }
     if (!(json instanceof String)) {
       return String.valueOf(json);
     }

@@ -52,19 +52,6 @@ enum Match {
     return -1;
   }
 
-  /** The innermost part in which a value differs from its JSON: its path, and both sides. */
-  static Map<String, Object> difference(String path, Object json, Value value) {
-    List<?> items = value != null && value.kind == Kind.FUNCTION ? inOrder(json, value) : null;
-    for (int i = 0; items != null && i < items.size(); i++) {
-      if (!WHOLE.test(items.get(i), value.items().get(i))) {
-        return difference(path + value.selector(i), items.get(i), value.items().get(i));
-      }
-    }
-    var difference = Json.object("path", path, "specified", value == null ? null : "" + value);
-    difference.put("recorded", json);
-    return difference;
-  }
-
   /** Removes a mark of the Informal Trace Format, such as {"#set": [1]}. */
   static Object unmarked(Object json, String mark) {
     boolean isMarked = json instanceof Map && ((Map<?, ?>) json).containsKey(mark);

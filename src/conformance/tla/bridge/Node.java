@@ -73,6 +73,11 @@ final class Node {
     return args().get(place);
   }
 
+  /** The expression inside its wrappers. That of an instance may have no level of its own. */
+  Node unwrapped() {
+    return form == Form.WRAPPER ? arg(0).unwrapped() : this;
+  }
+
   /** The sets over which a quantifier ranges. */
   List<Node> bounds() {
     Object[] bounds = symbol == null ? null : call(raw, "getBdedQuantBounds");
@@ -110,28 +115,45 @@ final class Node {
     return definition == null ? null : tlc.node(body(definition));
   }
 
-  /** The operands, the bounds, and the body of the called operator. */
+  /** What an instance of a module puts in place of the module's constants and variables. */
+  Object[] substitutions() {
+    boolean hasSome = raw.getClass().getSimpleName().contains("SubstIn");
+    return hasSome ? call(raw, "getSubsts") : new Object[0];
+  }
+
+  /** The operands, the bounds, the substitutions, and the body of the operator. */
   List<Node> children() {
     List<Node> children = new ArrayList<>(args());
     children.addAll(bounds());
     children.add(calledBody());
+    if (Reflect.is(raw, "OpArgNode") && Reflect.is(call(raw, "getOp"), "OpDefNode")) {
+      children.addAll(nodes(new Object[] {body(call(raw, "getOp"))}));
+    }
+    for (Object each : substitutions()) {
+      children.add(tlc.node(call(each, "getExpr")));
+    }
     children.removeIf(child -> child == null);
     return children;
   }
 
   /** Whether the expression has such a part, also inside the operators that it calls. */
   boolean mentions(Predicate<Node> isWanted) {
+    return find(isWanted) != null;
+  }
+
+  /** A part that the expression mentions. Null if it has none. */
+  Node find(Predicate<Node> isWanted) {
     List<Node> open = new ArrayList<>(List.of(this));
     for (Set<Node> seen = new HashSet<>(); !open.isEmpty(); ) {
       Node next = open.remove(open.size() - 1);
       if (isWanted.test(next)) {
-        return true;
+        return next;
       }
       if (seen.add(next)) {
         open.addAll(next.children());
       }
     }
-    return false;
+    return null;
   }
 
   /** How many conjuncts hold if this does, along its longest alternative. At least 1. */

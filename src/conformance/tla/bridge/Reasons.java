@@ -15,7 +15,7 @@ final class Reasons {
     /** 2 for a step with other values, 1 inside the event's action, 0 on the way to it. */
     int stage;
 
-    int closeness;
+    double closeness;
     Map<String, Object> json;
   }
 
@@ -33,9 +33,10 @@ final class Reasons {
   }
 
   /** Notes a step that leads to other values than the recorded ones. */
-  void addDifferences(State before, List<Object> differences) {
-    var json = Json.object("kind", "differs", "differences", differences);
-    add(this, before, 2, -differences.size(), json);
+  void addDifferences(State before, List<Difference> differences) {
+    List<Object> told = differences.stream().map(each -> each.told).collect(Collectors.toList());
+    double distance = differences.stream().mapToDouble(each -> each.distance).sum();
+    add(this, before, 2, -distance, Json.object("kind", "differs", "differences", told));
   }
 
   /**
@@ -57,7 +58,7 @@ final class Reasons {
     return Json.object("reasons", kept, "before", before == null ? List.of() : before.toJson());
   }
 
-  private void add(Object place, State before, int stage, int close, Map<String, Object> json) {
+  private void add(Object place, State before, int stage, double close, Map<String, Object> json) {
     var reason = new Reason();
     reason.before = before;
     reason.stage = stage;

@@ -25,6 +25,10 @@ final class Reflect {
     TlcException(Throwable cause) {
       super(cause.getMessage() == null ? cause.toString() : cause.getMessage(), cause);
     }
+
+    Map<String, Object> toJson() {
+      return Json.object("message", getMessage(), "at", node == null ? null : node.location());
+    }
   }
 
   /** The members of one class, found on first use. */

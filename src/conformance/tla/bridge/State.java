@@ -17,6 +17,9 @@ final class State {
   /** The number of the event that led here. */
   final int event;
 
+  /** The number of steps that led here. */
+  final int depth;
+
   /** The action that led here, and its call with the arguments. Null if it has no name. */
   String action;
 
@@ -27,7 +30,6 @@ final class State {
   State violating;
 
   private final Object[] variables;
-  private final int depth;
   private State parent;
   private long[] fingerprints;
 
@@ -53,7 +55,8 @@ final class State {
     for (int i = 0; i < steps && oldest != null; i++) {
       oldest = oldest.parent;
     }
-    if (oldest != null) {
+    // The story of a violation needs the steps to it.
+    if (oldest != null && (violating == null || oldest.depth > violating.depth)) {
       oldest.parent = null;
     }
   }

@@ -22,6 +22,9 @@ final class TraceModule {
   }
 
   private static final int MOST_EXPLAINED = 50;
+  /** Users may give TLC another queue, with JAVA_TOOL_OPTIONS. */
+  private static final boolean IS_BREADTH_FIRST =
+      System.getProperty("tlc2.tool.queue.IStateQueue") == null;
 
   private final Tlc tlc;
   private final int toldSteps;
@@ -34,6 +37,12 @@ final class TraceModule {
   private Map<Object, State> nextLevel = new IdentityHashMap<>();
   private State latest;
   private int reached;
+  /** The first event that a first state expects. */
+  private int first = Integer.MAX_VALUE;
+
+  private final Paths paths = new Paths();
+  private Map<String, Object> undecided;
+  private boolean isStopped;
 
   TraceModule(Tlc tlc, int toldSteps) {
     this.tlc = tlc;
@@ -44,9 +53,10 @@ final class TraceModule {
   void observe(Object before, Object after) {
     if (follower == null) {
       follower = new Follower(tlc);
+      follower.invariants.takeOver();
       cursor = findCursor();
     }
-    if (before == after) {
+    if (isStopped) {
       return;
     }
     if (nextLevel.containsKey(before)) {
@@ -58,9 +68,13 @@ final class TraceModule {
       parent = new State(before, follower.variables, null, State.UNRECORDED);
     }
     latest = new State(after, follower.variables, parent, before == null ? 0 : nextEvent(before));
-    latest.keepSteps(toldSteps);
     nextLevel.put(after, latest);
     int event = nextEvent(after);
+    first = before == null ? Math.min(first, event) : first;
+    if (!follower.invariants.isEmpty()) {
+      judge(before, latest, cursor == null ? latest.depth : event);
+    }
+    latest.keepSteps(toldSteps);
     if (event > reached) {
       reached = event;
       furthest.clear();
@@ -70,19 +84,53 @@ final class TraceModule {
     }
   }
 
+  /** Checks the invariants, and stops TLC once the rest of the trace can change nothing. */
+  private void judge(Object before, State state, int position) {
+    isStopped = isSettled(before);
+    try {
+      boolean violates = !isStopped && follower.invariants.areViolatedBy(state);
+      state.violating = violates && state.violating == null ? state : state.violating;
+      paths.add(fingerprint(before), fingerprint(state.raw), position, violates ? state : null);
+    } catch (Invariants.Undefined e) {
+      undecided = e.toJson();
+      undecided.put("event", state.event);
+      isStopped = true;
+    }
+    if (isStopped) {
+      Reflect.call(tlc.checker(), "stop");
+    }
+  }
+
+  private boolean isSettled(Object expanded) {
+    return IS_BREADTH_FIRST
+        && expanded != null
+        && paths.isViolated()
+        && paths.hasPassedCleanStates(fingerprint(expanded));
+  }
+
+  /** TLC's own fingerprints respect the view and the symmetry by which it merges states. */
+  private static Long fingerprint(Object state) {
+    return state == null ? null : Reflect.<Long>call(state, "fingerPrint");
+  }
+
   /** After TLC has ended: how far it came, and what stopped it. */
-  Map<String, Object> outcome(boolean isViolated) {
+  Map<String, Object> outcome() {
     if (follower == null) {
       return Map.of();
     }
-    var outcome = Json.object("invariants", follower.invariants.names());
-    if (isViolated) {
-      outcome.put("violation", follower.invariants.explain(latest, toldSteps));
-    }
+    State violating = paths.violation();
+    Invariants invariants = follower.invariants;
+    var outcome =
+        Json.object(
+            "invariants", invariants.names(),
+            "undecided", undecided,
+            "violation", violating == null ? null : invariants.explain(violating, toldSteps),
+            "isViolated", paths.isViolated(),
+            "isSettled", isSettled(Reflect.get(tlc.checker(), "predErrState")));
     if (cursor != null) {
       var log = (List<?>) valueOf(cursor.log, latest.raw).toJson();
-      outcome.putAll(Json.object("log", log, "reached", reached));
-      if (!isViolated && reached <= log.size()) {
+      outcome.putAll(Json.object("log", log, "first", first, "reached", reached));
+      if (!isStopped && reached <= log.size()) {
         outcome.put("refusal", refusal());
       }
     }

@@ -7,8 +7,10 @@ import assay.Node.Form;
 import assay.Reflect.TlcException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -48,6 +50,8 @@ final class Walk {
     Object context;
     /** The values of the enclosing quantifiers' variables. Only kept for an explanation. */
     List<String> chosen = List.of();
+    /** The names of the event's picks that it has made. */
+    Set<String> picked = Set.of();
 
     Branch copy() {
       var copy = new Branch();
@@ -57,6 +61,7 @@ final class Walk {
       copy.action = action;
       copy.context = context;
       copy.chosen = chosen;
+      copy.picked = picked;
       return copy;
     }
   }
@@ -87,7 +92,9 @@ final class Walk {
     start.after = tlc.emptyState();
     start.hasCalled = guide.action.isEmpty();
     List<Branch> found = walk(actions.next, get(tlc.tool("getNextStateSpec"), "con"), start, true);
-    return found.stream().filter(branch -> branch.hasCalled).collect(Collectors.toList());
+    return found.stream()
+        .filter(branch -> branch.hasCalled && branch.picked.size() == picked.size())
+        .collect(Collectors.toList());
   }
 
   /**
@@ -139,6 +146,7 @@ final class Walk {
   }
 
   private List<Branch> evaluate(Node node, Object context, Branch branch) {
+    actions.draws.note(node);
     List<Object> states =
         !isTest
             ? tlc.extend(node, context, before.raw, branch.after)
@@ -227,7 +235,7 @@ final class Walk {
     Object[] own = isTuple ? variables[bound] : new Object[] {variables[bound][place]};
     boolean isLast = isTuple || place == variables[bound].length - 1;
     List<Branch> found = new ArrayList<>(exists ? List.of() : List.of(start));
-    for (Value element : choices(node, bound, isTuple ? null : own[0], context, start)) {
+    for (Value element : choices(node, bound, own, isTuple, context, start)) {
       Object inner = context;
       List<String> chosen = new ArrayList<>(start.chosen);
       for (int i = 0; i < own.length; i++) {
@@ -242,6 +250,9 @@ final class Walk {
         Branch branch = earlier.copy();
         branch.chosen = chosen;
         branch.passed = start.passed;
+        for (int i = 0; exists && !picked.isEmpty() && i < own.length; i++) {
+          notePick(node, own[i], isTuple ? element.items().get(i) : element, branch);
+        }
         next.addAll(
             quantifier(
                 node, isLast ? bound + 1 : bound, isLast ? 0 : place + 1, inner, branch, mustCall));
@@ -251,29 +262,67 @@ final class Walk {
     return found;
   }
 
-  /** The values to try for a bound variable: all, unless the event records it. */
-  private List<Value> choices(Node node, int bound, Object variable, Object context, Branch at) {
+  /**
+   * Notes that a bound variable makes the event's pick. If it is an argument with another value,
+   * only an inner variable of the same name can still make it.
+   */
+  private void notePick(Node quantifier, Object variable, Value value, Branch branch) {
+    String name = Node.nameOf(variable);
+    if (!guide.picks.containsKey(name)) {
+      return;
+    }
+    List<Object> recorded = new ArrayList<>(arguments(quantifier, variable, branch));
+    if (recorded.isEmpty() || Match.SOME_FIELDS.test(guide.picks.get(name), value)) {
+      branch.picked = new HashSet<>(branch.picked);
+      branch.picked.add(name);
+    } else if (reasons != null) {
+      recorded.add(guide.picks.get(name));
+      reasons.addFailure(
+          before, branch, quantifier, "contradiction", "name", name, "recorded", recorded);
+    }
+  }
+
+  /** The values to try for a bound variable, or a tuple of them: all that fit the event. */
+  private List<Value> choices(
+      Node node, int bound, Object[] own, boolean isTuple, Object context, Branch at) {
     Node set = node.bounds().get(bound);
     Value all = valueOf(set, context, at);
-    List<Object> recorded = node.form == Form.EXISTS ? recorded(node, variable, at) : List.of();
-    List<Value> found =
-        recorded.isEmpty() ? all.items() : new Elements(tlc).matching(recorded.get(0), all);
-    if (found.isEmpty() && reasons != null && node.form == Form.EXISTS) {
+    List<Value> found = null;
+    for (int i = 0; node.form == Form.EXISTS && i < own.length; i++) {
+      List<Object> recorded = recorded(node, own[i], at);
       if (recorded.isEmpty()) {
-        reasons.addFailure(before, at, set, "empty-set");
+        continue;
+      }
+      if (isTuple) {
+        int part = i;
+        found = new ArrayList<>(found == null ? all.items() : found);
+        found.removeIf(each -> !Match.SOME_FIELDS.test(recorded.get(0), each.items().get(part)));
       } else {
-        String name = Node.nameOf(variable);
+        found = new Elements(tlc).matching(recorded.get(0), all);
+      }
+      if (found.isEmpty() && reasons != null) {
+        String name = Node.nameOf(own[i]);
         reasons.addFailure(before, at, set, "not-in-set", "name", name, "recorded", recorded);
+        return found;
       }
     }
-    return found;
+    if (found == null && all.items().isEmpty() && reasons != null && node.form == Form.EXISTS) {
+      reasons.addFailure(before, at, set, "empty-set");
+    }
+    return found == null ? all.items() : found;
   }
 
   /** What the event says about a bound variable: one value or none. The value may be null. */
   private List<Object> recorded(Node quantifier, Object variable, Branch branch) {
-    if (variable == null) {
-      return List.of();
-    }
+    List<Object> argument = arguments(quantifier, variable, branch);
+    String name = Node.nameOf(variable);
+    return argument.isEmpty() && guide.picks.containsKey(name)
+        ? Collections.singletonList(guide.picks.get(name))
+        : argument;
+  }
+
+  /** The recorded argument that a bound variable becomes: one or none. It may be null. */
+  private List<Object> arguments(Node quantifier, Object variable, Branch branch) {
     if (!branch.hasCalled && actions.mayReach(quantifier, guide.action)) {
       for (int place : actions.placesOf(variable, quantifier, guide.action)) {
         if (guide.args.containsKey("" + place)) {
@@ -281,10 +330,7 @@ final class Walk {
         }
       }
     }
-    String name = Node.nameOf(variable);
-    return guide.picks.containsKey(name)
-        ? Collections.singletonList(guide.picks.get(name))
-        : List.of();
+    return List.of();
   }
 
   private Node chosenArm(Node node, Object context, Branch branch) {
@@ -303,11 +349,9 @@ final class Walk {
   /** The context inside an instance of a module. */
   private Object substituted(Node node, Object context) {
     Object inner = context;
-    if (node.raw.getClass().getSimpleName().contains("SubstIn")) {
-      for (Object each : Reflect.<Object[]>call(node.raw, "getSubsts")) {
-        Object value = tlc.tool("getVal", call(each, "getExpr"), context, false);
-        inner = call(inner, "cons", call(each, "getOp"), value);
-      }
+    for (Object each : node.substitutions()) {
+      Object value = tlc.tool("getVal", call(each, "getExpr"), context, false);
+      inner = call(inner, "cons", call(each, "getOp"), value);
     }
     return inner;
   }
@@ -331,6 +375,7 @@ final class Walk {
       branch.action = node;
       branch.context = context;
     }
+    node.args().forEach(actions.draws::note);
     Object inner = tlc.tool("getOpContext", found, call(node.raw, "getArgs"), context, false);
     return walk(tlc.node(call(found, "getBody")), inner, branch, mustCall);
   }
@@ -363,6 +408,7 @@ final class Walk {
   }
 
   private Value valueOf(Node node, Object context, Branch branch) {
+    actions.draws.note(node);
     return tlc.evaluate(node, context, before.raw, branch.after);
   }
 }

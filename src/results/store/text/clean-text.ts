@@ -1,6 +1,6 @@
+import { asUtf8, escapeInvalidBytes } from '../../../core/reading/encoding.js';
 import { Filler, SHORTEST_LINE } from '../../../core/reading/filler.js';
 import { Decoration } from './decoration.js';
-import { asUtf8, escapeInvalidBytes } from './encoding.js';
 import { wholeLines } from './whole-lines.js';
 
 /** How many bytes are read to detect a text's format and its decoration (see {@link Decoration}). */

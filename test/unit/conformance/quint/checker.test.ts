@@ -296,3 +296,63 @@ describe('an invariant that cannot be evaluated', () => {
     expect(summary).not.toContain('Init');
   });
 });
+
+describe('a refusal', () => {
+  const locks = () =>
+    specified(`var locks: Set[{ key: str, until: int }]\nvar terms: str -> int
+action init = all { locks' = Set({ key: "j", until: 0 }), terms' = Map("a" -> 0, "b" -> 0) }
+action renew = all { any { locks' = Set(), locks' = locks.union(Set({ key: "k", until: 1 })) }, terms' = terms }`);
+  const reason = (state: object) => told(check(locks(), [{ action: 'renew', state }]))[1];
+
+  it('has the element of a set that differs, in the nearest successor', () => {
+    expect(
+      reason({
+        locks: [
+          { key: 'j', until: 0 },
+          { key: 'k', until: 2 },
+        ],
+      }),
+    ).toBe(
+      'After the step, locks has { key: "k", until: 2 } in the trace, but { key: "k", until: 1 } in the specification.',
+    );
+  });
+
+  it('has the part of a map that differs', () => {
+    expect(reason({ terms: { a: 0, b: 4 } })).toContain('terms["b"] is 4 in the trace, but 0 in');
+  });
+
+  it('shows two long operands where they differ', () => {
+    const long = specified(
+      `var x: List[int]\naction init = x' = range(0, 300)\naction same = all { x == x.replaceAt(200, -1), x' = x }`,
+    );
+    expect(told(check(long, [{ action: 'same' }]))[1]).toMatch(
+      /x is ….*199, 200, 201.*…, and .* is ….*199, -1, 201.*…/,
+    );
+  });
+});
+
+describe('recorded choices', () => {
+  const who = () =>
+    specified(`var last: str\naction init = { nondet first = oneOf(Set("a", "b"))\nlast' = first }
+action vote(who) = last' = who\naction step = { nondet n = oneOf(Set("a", "b"))\nvote(n) }`);
+
+  it('in args and in picks must agree', () => {
+    const verdictOf = (n: string) => check(who(), [{ action: 'vote', args: ['a'], picks: { n } }]).verdict;
+    expect([verdictOf('a'), verdictOf('b')]).toEqual(['valid', 'invalid']);
+  });
+
+  it('of init must agree among the files', () => {
+    const files = ['a', 'b'].map((first) => [{ action: 'init', picks: { first } }, { action: 'step' }]);
+    expect(() => checkFiles(who(), files)).toThrow(
+      'log2, line 1: the pick first of init differs from that in log1, line 1',
+    );
+  });
+});
+
+it('a trace is unknown if init allows no state', () => {
+  const empty = specified(`var x: int\naction init = all { 1 > 2, x' = 0 }\naction keep = x' = x`);
+  expect(check(empty, [{ action: 'keep' }])).toMatchObject({
+    verdict: 'unknown',
+    summary: 'init allows no state, so nothing was checked.',
+  });
+});

@@ -4,9 +4,9 @@ import { checkQuintTrace } from '../../../../src/conformance/quint/check-quint-t
 import { checkEvents } from '../../../../src/conformance/quint/checker.js';
 import { QuintSpecification } from '../../../../src/conformance/quint/specification.js';
 import { simulate } from '../../spec/quint.js';
-import { COMMIT, written } from './support.js';
+import { COMMIT, inUtf16, written } from './support.js';
 
-const checked = (text: string) => checkQuintTrace(written({ log: text }), { spec: COMMIT, main: 'two' });
+const checked = (text: string | Buffer) => checkQuintTrace(written({ log: text }), { spec: COMMIT, main: 'two' });
 
 describe('a file of events', () => {
   const EVENTS = [
@@ -17,9 +17,26 @@ describe('a file of events', () => {
 
   it.each([
     ['a byte order mark, CRLF and blank lines', `\uFEFF${LINES.join('\r\n\r\n')}\r\n\r\n`],
+    ['UTF-16', inUtf16(LINES.join('\n'))],
     ['one array on many lines', JSON.stringify(EVENTS, null, 2)],
   ])('may have %s', async (_, text) => {
     expect(await checked(text)).toMatchObject({ verdict: 'valid', events: 2, nodes: ['1'], notes: [] });
+  });
+
+  it('may name its nodes by numbers of 64 bits', async () => {
+    const { nodes } = await checked('{"action":"vote","args":["a"],"node":10276657743932975437}');
+    expect(nodes).toEqual(['10276657743932975437']);
+  });
+
+  it('is checked against a specification in UTF-16, with its imports', async () => {
+    const [spec = '', , log = ''] = written({
+      'my.qnt': inUtf16(
+        `module my {\nimport lib.* from "./lib"\nvar x: int\naction init = x' = N\naction keep = x' = x\n}`,
+      ),
+      'lib.qnt': inUtf16('module lib { pure val N = 3 }'),
+      log: '{"action":"keep","state":{"x":3}}',
+    });
+    expect(await checkQuintTrace([log], { spec })).toMatchObject({ verdict: 'valid' });
   });
 
   it('has notes on what was not used', async () => {

@@ -10,12 +10,17 @@ import { temporaryFolder } from '../../../support/program.js';
 export const COMMIT = fileURLToPath(new URL('commit.qnt', import.meta.url));
 
 /** Writes files to a folder that is removed after the test. Returns their paths. */
-export function written(files: Readonly<Record<string, string>>): string[] {
+export function written(files: Readonly<Record<string, string | Buffer>>): string[] {
   const folder = temporaryFolder();
   return Object.entries(files).map(([name, text]) => {
     writeFileSync(join(folder, name), text);
     return join(folder, name);
   });
+}
+
+/** A text as Windows PowerShell writes it. */
+export function inUtf16(text: string): Buffer {
+  return Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le');
 }
 
 /** A specification of one module with these declarations. */

@@ -1,4 +1,4 @@
-import { checkModel, defineProtocol, simulateModel } from 'assay/spec';
+import { checkModel, defineProtocol, defineSpecification, simulateModel } from 'assay/spec';
 import { describe, expect, it } from 'vitest';
 import { type Definition, relay } from './relay.js';
 
@@ -63,4 +63,19 @@ describe('a mistake in a specification is an error, and no verdict', () => {
   ])('%s', (message, protocol) => {
     expect(() => checkModel(protocol)).toThrow(message);
   });
+});
+
+it.each([checkModel, simulateModel])('a search that never leaves the initial state is unknown', (search) => {
+  const stuck = defineProtocol({
+    name: 'stuck',
+    bounds: { nodes: 1 },
+    specification: () =>
+      defineSpecification({
+        initial: { nodes: [{ term: 0 }] },
+        actions: [{ name: 'Never', statement: '', choices: () => [], guards: [], effect() {} }],
+        handlers: [],
+        invariants: [{ name: 'Always', statement: '', violation: () => undefined }],
+      }),
+  });
+  expect(search(stuck)).toMatchObject({ verdict: 'unknown', report: expect.stringContaining('no step leaves') });
 });

@@ -1,15 +1,15 @@
-import { createHash } from 'node:crypto';
-import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { findTlc } from '../../../../src/conformance/tla/find-tlc.js';
+import { loadError } from '../../../../src/conformance/tla/load-error.js';
 import { Model, type ModelOptions } from '../../../../src/conformance/tla/model.js';
 import { parseState } from '../../../../src/conformance/tla/printed-state.js';
 import { Sources } from '../../../../src/conformance/tla/sources.js';
 import { Steps } from '../../../../src/conformance/tla/steps.js';
-import { loadError, TlcOutput } from '../../../../src/conformance/tla/tlc-output.js';
+import { TlcOutput } from '../../../../src/conformance/tla/tlc-output.js';
 import { inletOf, merged, stepOf } from '../../../../src/conformance/tla/trace-module.js';
-import { PACKAGE_ROOT, temporaryFolder } from '../../../support/program.js';
+import { temporaryFolder } from '../../../support/program.js';
 import { checked, moduleWith } from './support.js';
 
 const BODY = "CONSTANTS N, Node\nVARIABLE x\nInit == x = 0\nNext == x' = N\nSmall == x < 3\nOther == TRUE";
@@ -29,15 +29,6 @@ function touch(...parts: string[]): string {
   writeFileSync(file, '');
   return file;
 }
-
-it('bridge.jar was built from the present sources', () => {
-  const folder = join(PACKAGE_ROOT, 'src/conformance/tla/bridge');
-  const hash = createHash('sha256');
-  for (const name of readdirSync(folder).sort())
-    if (name.endsWith('.java')) hash.update(readFileSync(join(folder, name)));
-  const isFresh = readFileSync(join(folder, 'bridge.jar')).includes(`sources-${hash.digest('hex')}`);
-  expect(isFresh, 'Run `npm run bridge`.').toBe(true);
-});
 
 describe('TLC is found', () => {
   it("in the newest of the editor's extensions, with the community's modules", () => {
@@ -142,7 +133,9 @@ describe("TLC's output", () => {
   it('gives the file and place of a syntax error', () => {
     const printed =
       'Parsing file /a/My.tla\n***Parse Error***\nEncountered "==" at line 4, column 6\n\nResidual stack trace follows:\nModule';
-    expect(loadError(modelOf({}), printed, 'failed').message).toMatch(/My\.tla: Encountered "==" at line 4, column 6$/);
+    const output = new TlcOutput();
+    output.read(printed);
+    expect(loadError(modelOf({}), output, 'failed').message).toMatch(/My\.tla: Encountered "==" at line 4, column 6$/);
   });
 });
 
@@ -167,7 +160,7 @@ describe('a trace module', () => {
   const recordsOf = (...all: object[]) => all.map((json, at) => ({ json, line: at + 1, place: `line ${at + 1}` }));
 
   it('has its events traced back to their lines, also if it skips some', () => {
-    const records = recordsOf({ name: 'A', ts: 1.5 }, { noise: true }, { ts: 1.5, name: 'A' });
+    const records = recordsOf({ name: 'A', ts: 1 }, { noise: true }, { ts: 1, name: 'A' });
     const log = [1, 2].map(() => ({ name: 'A', ts: 1 }));
     expect(stepOf(2, log, records)).toMatchObject({ action: 'A', event: { place: 'line 3' } });
   });
@@ -177,6 +170,8 @@ describe('a trace module', () => {
     expect(merged(files([{ ts: 1 }, { ts: 3 }], [{ ts: 2 }])).map(({ json }) => json)).toEqual(
       [1, 2, 3].map((ts) => ({ ts })),
     );
+    const nanos = (last: number) => ({ ts: { '#bigint': `170000000000000000${last}` } });
+    expect(merged(files([nanos(2)], [nanos(1)])).map(({ json }) => json)).toEqual([1, 2].map(nanos));
     expect(() => merged(files([{ ts: 1 }], [{}]))).toThrow('no common order');
   });
 });

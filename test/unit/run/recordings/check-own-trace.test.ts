@@ -34,6 +34,18 @@ describe("trace files and a user's specification", () => {
     expect(await check(files)).toMatchObject({ verdict: 'valid', events: 9, nodes: ['a', 'b', 'c'] });
   });
 
+  it('reads UTF-16', async () => {
+    expect(await check({ t: Buffer.from(`\uFEFF${lines(ROUND)}`, 'utf16le') })).toMatchObject({ verdict: 'valid' });
+  });
+
+  it('is unknown if JavaScript would round an integer, unless that is a clock', async () => {
+    const withField = (name: string) => check({ t: lines(ROUND).replace('{', `{"${name}":9007199254740993,`) });
+    expect((await withField('ballot')).checks).toMatchObject([
+      { verdict: 'unknown', summary: expect.stringContaining('t, line 1 has 9007199254740993') },
+    ]);
+    expect(await withField('ts')).toMatchObject({ verdict: 'valid' });
+  });
+
   it('gives the file and line of a refused event', async () => {
     const { checks } = await check({
       a: lines(of('a')),

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { AssayError } from '../../../core/kernel/errors.js';
+import { AssayError } from '../kernel/errors.js';
 
 const CARRIAGE_RETURN = 0x0d;
 const NEWLINE = 0x0a;

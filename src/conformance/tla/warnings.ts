@@ -1,0 +1,45 @@
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { Model } from './model.js';
+import { inWords, is, type Message, type TlcOutput } from './tlc-output.js';
+
+/** A stale translation. The parser's warnings have no codes. */
+const STALE = /(PlusCal algorithm|TLA\+ translation) .*since (its|the) last translation/;
+const TRANSLATE =
+  'Translate it again with pcal.trans of this release (others have other checksums), or remove the checksums after BEGIN TRANSLATION.';
+
+/**
+ * Passes on all that TLC has warned of. A warning that TLC may have missed a violation goes into the summary, and makes
+ * a valid result unknown. All others become notes.
+ */
+export function withWarnings(
+  result: CheckResult,
+  outputs: readonly TlcOutput[],
+  model: Model,
+  notes: string[],
+): CheckResult {
+  const doubts = new Set<string>();
+  for (const warning of outputs.flatMap((output) => output.warnings)) {
+    const text = warningInWords(warning, model);
+    const doubt = result.verdict === 'valid' ? doubtOf(warning, text) : undefined;
+    if (doubt !== undefined) doubts.add(doubt);
+    else if (!notes.includes(text)) notes.push(text);
+  }
+  return doubted(result, [...doubts]);
+}
+
+export function warningInWords({ text }: Message, model: Model): string {
+  // Release 1.7.4 has "filename" in place of "have changed".
+  return `TLC warns: ${inWords(text, model).replace(' filename since', ' have changed since').replace(/\.$/, '')}`;
+}
+
+/** A valid result becomes unknown if there are doubts, which are sentences. */
+export function doubted(result: CheckResult, doubts: readonly string[]): CheckResult {
+  if (doubts.length === 0) return result;
+  const summary = [...doubts, `Apart from that: ${result.summary}`].join(' ');
+  return { ...result, verdict: 'unknown', reason: 'undecided', summary };
+}
+
+function doubtOf(warning: Message, text: string): string | undefined {
+  if (STALE.test(text)) return `${text}. ${TRANSLATE}`;
+  return is(warning, 'livenessWithSymmetry') ? `${text}.` : undefined;
+}

@@ -1,0 +1,3 @@
+---- MODULE One ----
+Twice == 1
+====
