@@ -151,13 +151,22 @@ export function reportedSignal(lines: readonly string[], from: number): Panic | 
 /** The lines that tell most of a panic: its first ones, and its innermost frames. Without a panic, the last lines. */
 export function excerpt(lines: readonly string[], panic: Panic | undefined): string[] {
   if (!panic) return lines.slice(-LINES_SHOWN);
-  const report = lines.slice(panic.line, panic.line + REPORT_LINES);
+  const report = withoutOtherThreads(lines.slice(panic.line, panic.line + REPORT_LINES));
   if (panic.kind === 'exception') return ofException(report);
   const next = panic.kind === 'thread' ? report.findIndex((line, at) => at > 0 && mayBePanic(line)) : -1;
   if (next > 0) report.length = next;
   const first = report.slice(0, LINES_SHOWN);
   if (ownFrameIn(first) !== undefined && signalIn(panic.reason) === undefined) return first;
   return [...first, ...report.slice(LINES_SHOWN).filter(isFrame).slice(0, LINES_SHOWN)];
+}
+
+/** Newer releases of Redis and Valkey print the stacks of all threads in any order, and mark the failed one with a star. */
+function withoutOtherThreads(report: string[]): string[] {
+  const first = report.findIndex((line) => /^\d+ \S+( \*)?$/.test(line));
+  const failed = report.findIndex((line) => /^\d+ \S+ \*$/.test(line));
+  if (failed < 0) return report;
+  const end = report.findIndex((line, at) => at > failed && !isFrame(line));
+  return [...report.slice(0, first), ...report.slice(failed, end < 0 ? undefined : end)];
 }
 
 /** Python prints its innermost frame last, and Java the exception that the others wrap. */

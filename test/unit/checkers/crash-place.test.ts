@@ -72,6 +72,7 @@ it.each([
   ['redis-segfault', 139, 'debugCommand: SIGSEGV'],
   ['redis-assert', 134, 'debugCommand: 1 == 2'],
   ['redis-panic', 134, 'debugCommand: DEBUG PANIC called at Unix'],
+  ['valkey-threads', 134, 'processCommand: Replica was unable to write'],
   ['tarantool-libc', 134, 'lj_vm_ffi_call: SIGSEGV'],
 ])('the report %s with the exit code %i is at %s', (name, code, place) => {
   expect(placeOfCrash(crashOf(`ready\n${reportIn(name)}`, code))).toBe(place);
