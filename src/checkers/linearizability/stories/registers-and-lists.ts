@@ -78,7 +78,9 @@ function sentence(operation: Recorded): string {
       return `${client} appended ${showValue(input.value)} to ${key}${ENDINGS[end]}`;
     case 'cas': {
       const change = `${key} from ${showValue(input.expected)} to ${showValue(input.value)}`;
-      if (end === 'fail') return `${client} failed to change ${change}, because ${key} held another value`;
+      // One without an output was refused for another reason.
+      if (end === 'fail' && output !== undefined)
+        return `${client} failed to change ${change}, because ${key} held another value`;
       return `${client} ${end === 'ok' ? 'changed' : 'tried to change'} ${change}${ENDINGS[end]}`;
     }
   }

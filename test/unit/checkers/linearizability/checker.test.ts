@@ -94,6 +94,13 @@ describe('registers', () => {
     expect((await register(...read(0, 10, 2, 7), ...write(20, 30, 1, 7))).anomalies[0]?.kind).toBe('future-read');
   });
 
+  it('a story does not say that a refused compare-and-set found another value', async () => {
+    const cas = { key, value: [1, 7] };
+    const refused = [invoke(12, 1, 'cas', cas), fail(15, 1, 'cas', { ...cas, error: 'busy' })];
+    const { anomalies } = await register(...write(0, 10, 1, 1), ...refused, ...read(20, 30, 2, 7));
+    expect(anomalies[0]?.story.join(' ')).toContain('tried to change k2 from 1 to 7, which failed');
+  });
+
   it('a write with an unknown outcome may take effect later or never', async () => {
     const crashed = [invoke(0, 1, 'write', { key, value: 1 }), info(10, 1, 'write', { key, value: 1 })];
     expect((await register(...crashed, ...read(20, 30, 2, null), ...read(40, 50, 2, 1))).verdict).toBe('valid');
