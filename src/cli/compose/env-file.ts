@@ -2,7 +2,14 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { interpolate, type Variables } from './interpolation.js';
 import { readComposeText } from './text-file.js';
 
-const KEY = /[ \t]*(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t]*(?:([=:])[ \t]*|(?=\n|$))/uy;
+/** What Compose takes for a space around a name. Text from web pages often has the no-break space, U+00A0. */
+const SPACE = '[ \\t\\v\\f\\u0085\\u00a0]';
+const NAME = '[\\p{L}\\p{N}_.[\\]-]+';
+const KEY = new RegExp(
+  `(?:export[ \\t]${SPACE}*)?(${NAME}(?:\\u00a0+${NAME})*)${SPACE}*(?:([=:])${SPACE}*|(?=\\n|$))`,
+  'uy',
+);
+const SPACES_AND_COMMENTS = /(?:[\s\u0085]|#[^\n]*)*/y;
 const QUOTED = /(["'])((?:\\.|(?!\1)[^\\])*)\1/sy;
 const ESCAPES: Readonly<Record<string, string>> = {
   a: '\x07',
@@ -29,13 +36,14 @@ export function readEnvFile(path: string, outer: Variables, isRaw = false): Reco
   const variables = { ...outer, get: (name: string) => outer.get(name) ?? values.get(name) };
   const endOfLine = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);
   const match = (pattern: RegExp, from: number) => Object.assign(pattern, { lastIndex: from }).exec(text) ?? [];
-  for (let at = 0; at < text.length; at = endOfLine(at) + 1) {
-    if (/^\s*(#|$)/.test(text.slice(at, endOfLine(at)))) continue;
+  const nextFrom = (from: number) => from + (match(SPACES_AND_COMMENTS, from)[0]?.length ?? 0);
+  for (let at = nextFrom(0); at < text.length; at = nextFrom(at)) {
     const place = `${path}, line ${text.slice(0, at).split('\n').length}`;
     const [key, name, separator] = match(KEY, at);
     if (key === undefined || name === undefined) {
       throw new AssayError('bad-file', `${place} sets no variable`, 'Write NAME=value, or begin a comment with #.');
     }
+    if (name.includes('\u00a0')) outer.onDoubt(`the variable in ${place}: its name has a no-break space (U+00A0)`);
     at += key.length;
     const rest = text.slice(at, endOfLine(at));
     if (separator === undefined) {
@@ -50,10 +58,13 @@ export function readEnvFile(path: string, outer: Variables, isRaw = false): Reco
         sign.length > 1 ? String.fromCharCode(Number.parseInt(sign, 8)) : (ESCAPES[sign] ?? both),
       );
       values.set(name, quote === "'" ? inner.replaceAll("\\'", "'") : interpolate(unescaped, variables, place));
+      // Another variable may follow on the same line.
       at += whole.length;
+      continue;
     } else {
       values.set(name, interpolate(rest.replace(/ #.*/, '').trimEnd(), variables, place));
     }
+    at = endOfLine(at);
   }
   return Object.fromEntries(values);
 }

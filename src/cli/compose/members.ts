@@ -45,6 +45,8 @@ const CONSEQUENCES: Readonly<Record<string, string>> = {
   network_mode: 'each node has an address of its own',
 };
 
+const SWARM_TEMPLATE = /\{\{\s*\.(Task|Service|Node)\./;
+
 /** The containers of a service: one, unless it has replicas. */
 export function membersOf(name: string, project: Project): Member[] {
   const service = project.services.get(name) ?? {};
@@ -76,10 +78,13 @@ export function membersOf(name: string, project: Project): Member[] {
     ],
   };
   const replicas = service.deploy?.replicas ?? service.scale ?? 1;
-  const names = hostNamesOf(name, project);
   return Array.from({ length: replicas }, (_, index) => {
     const generated = `${project.name}-${name}-${index + 1}`;
-    const own = replicas > 1 ? [generated, ...names] : names;
+    // The first name becomes the node's own. Swarm fills in a replica's number.
+    const hostname = service.hostname?.replace(/\{\{\s*\.Task\.Slot\s*\}\}/g, String(index + 1));
+    const given = hostname && !SWARM_TEMPLATE.test(hostname) ? hostname : undefined;
+    const names = hostNamesOf(name, given, project);
+    const own = replicas > 1 ? [given ?? generated, generated, ...names] : names;
     const qualified = networksOf(service, project).flatMap((network) =>
       [...names, generated].map((each) => `${each}.${network}`),
     );
@@ -111,8 +116,8 @@ function patienceOf({ healthcheck = {} }: Service): number | undefined {
   return Math.ceil((start_period ?? 0) + (retries ?? 3) * (interval ?? 30_000));
 }
 
-function hostNamesOf(name: string, { services }: Project): string[] {
-  const { hostname, domainname, container_name, networks = {} } = services.get(name) ?? {};
+function hostNamesOf(name: string, hostname: string | undefined, { services }: Project): string[] {
+  const { domainname, container_name, networks = {} } = services.get(name) ?? {};
   const links = [...services.values()].flatMap(({ links = [] }) => links.map((link) => link.split(':')));
   const names = [
     ...[hostname, name, container_name, hostname && domainname && `${hostname}.${domainname}`],
@@ -159,11 +164,15 @@ function leftOutOf(service: Service): string[] {
     ...others(build ?? {}, ['context', 'dockerfile', 'target', 'args', 'labels', 'tags'], 'build.'),
   ];
   const hasAddress = Object.values(networks).some((network) => network?.ipv4_address ?? network?.ipv6_address);
+  const templated = [service.hostname?.replace(/\.Task\.Slot/g, ''), ...Object.values(service.environment ?? {})];
   const dropped = entrypoint?.dropped ?? command?.dropped;
   return [
     ...attributes.map((key) => (key in CONSEQUENCES ? `${key}: ${CONSEQUENCES[key]}` : key)),
     ...(isRemote(build?.context ?? '') ? [`the build from ${build?.context}: clone it, and name the folder`] : []),
     ...(healthcheck && !healthcheck.test && !healthcheck.disable ? ["the image's own health check"] : []),
+    ...(templated.some((text) => SWARM_TEMPLATE.test(text ?? ''))
+      ? ["Swarm's templates, except {{.Task.Slot}} in hostname: write each node's value into `perNode`"]
+      : []),
     ...(hasAddress ? ['fixed addresses: use host names instead'] : []),
     ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one'] : []),
     ...(dropped === undefined

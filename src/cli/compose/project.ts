@@ -6,7 +6,7 @@ import { readEnvFile } from './env-file.js';
 import type { Variables } from './interpolation.js';
 import { isFile, projectFiles, withEnvFiles } from './project-files.js';
 import { merged, pathSchema, type Service, serviceSchema } from './service.js';
-import { readYaml } from './yaml-file.js';
+import { readYaml, type YamlDocument } from './yaml-file.js';
 
 /** The merged contents of compose files. */
 export interface Project {
@@ -130,9 +130,10 @@ class Reader {
     const variables = { ...given, get: (name: string) => (name === PROJECT_NAME ? projectName : given.get(name)) };
     if (above.length === 0) this.profiles = (given.get('COMPOSE_PROFILES') ?? '').split(',').map((each) => each.trim());
     const services = new Map<string, Service>();
-    for (const path of files) {
-      if (above.includes(path)) throw new AssayError('bad-file', `${path} includes itself`, 'Correct its `include`.');
-      const file = readFile(path, folder, variables);
+    const again = files.find((path) => above.includes(path));
+    if (again) throw new AssayError('bad-file', `${again} includes itself`, 'Correct its `include`.');
+    for (const file of files.flatMap((path) => readFile(path, folder, variables))) {
+      const { path } = file;
       if (above.length === 0) this.name = chosenName ?? file.name ?? this.name;
       for (const kind of ['configs', 'secrets'] as const) {
         for (const [name, text] of Object.entries(file[kind] ?? {}))
@@ -143,6 +144,9 @@ class Reader {
       for (const { path: paths, env_file, project_directory } of file.include) {
         const inner = project_directory ?? dirname(paths[0] ?? path);
         this.readGroup(paths, { folder: inner, envFiles: env_file, outer: variables, above: [...above, path] });
+      }
+      for (const all of [services, this.services]) {
+        for (const name of all.keys()) if (file.drops(name)) all.delete(name);
       }
       for (const name of Object.keys(file.services ?? {})) {
         const earlier = services.get(name) ?? this.services.get(name) ?? {};
@@ -184,10 +188,14 @@ class Reader {
   }
 }
 
-type ComposeFile = ReturnType<typeof readFile>;
+type ComposeFile = ReturnType<typeof asFile>;
 
-function readFile(path: string, folder: string, variables: Variables) {
-  const { content, cleared, parse } = readYaml(path, variables);
+/** One entry for each document of the file. */
+function readFile(path: string, folder: string, variables: Variables): ComposeFile[] {
+  return readYaml(path, variables).map((document) => asFile(document, path, folder));
+}
+
+function asFile({ content, cleared, parse }: YamlDocument, path: string, folder: string) {
   const top = parse(fileSchema(folder), content);
   return {
     ...top,
@@ -196,6 +204,13 @@ function readFile(path: string, folder: string, variables: Variables) {
       const given = Object.entries(top.services?.[name] ?? {}).filter(([, value]) => value !== null);
       return parse(serviceSchema(folder), Object.fromEntries(given), ['services', name]);
     },
+    /** Whether a tag removes the service that earlier files have defined. */
+    drops(name: string): boolean {
+      const isTagged = cleared.some(
+        ([part, service = name, below]) => part === 'services' && service === name && !below,
+      );
+      return isTagged && !Object.hasOwn(top.services ?? {}, name);
+    },
     /**
      * Copies an earlier definition of the service, leaving out the keys that this file tags `!reset` or `!override`.
      */
@@ -203,7 +218,7 @@ function readFile(path: string, folder: string, variables: Variables) {
       const left = structuredClone(earlier);
       // A null command means that of the image.
       for (const key of ['command', 'entrypoint'] as const) if (top.services?.[name]?.[key] === null) delete left[key];
-      for (const [, , ...keys] of cleared.filter(([part, service]) => part === 'services' && service === name)) {
+      for (const [, , ...keys] of cleared.filter(([part, service = name]) => part === 'services' && service === name)) {
         const last = keys.pop();
         if (last === undefined) return {};
         delete keys.reduce((value, key) => Object(value[key]), Object(left))[last];
@@ -218,11 +233,16 @@ function extended(file: ComposeFile, name: string, variables: Variables, chain: 
   if (base === undefined) return service;
   const link = `${file.path}: the service ${name}`;
   if (chain.includes(link)) throw new AssayError('bad-file', `${link} extends itself`, 'Correct its `extends`.');
-  const other = base.file === undefined ? file : readFile(base.file, dirname(base.file), variables);
-  const names = Object.keys(other.services ?? {});
+  const others = base.file === undefined ? [file] : readFile(base.file, dirname(base.file), variables);
+  const names = others.flatMap((other) => Object.keys(other.services ?? {}));
   if (!names.includes(base.service)) {
-    const what = `${link} extends ${base.service}, which ${other.path} does not have`;
+    const what = `${link} extends ${base.service}, which ${base.file ?? file.path} does not have`;
     throw new AssayError('bad-file', what, didYouMean(base.service, names));
   }
-  return merged(file.without(name, extended(other, base.service, variables, [...chain, link])), service);
+  const inherited = others.reduce<Service>(
+    (earlier, other) =>
+      merged(other.without(base.service, earlier), extended(other, base.service, variables, [...chain, link])),
+    {},
+  );
+  return merged(file.without(name, inherited), service);
 }

@@ -1,11 +1,22 @@
-import { isNode, isPair, isScalar, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseAllDocuments,
+  visit,
+  type YAMLError,
+} from 'yaml';
 import type { z } from 'zod';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { interpolate, type Variables } from './interpolation.js';
 import { readComposeText } from './text-file.js';
 
-/** One compose file, with its anchors resolved and its variables replaced. */
-export interface YamlFile {
+/** One document of a compose file, with its anchors resolved and its variables replaced. */
+export interface YamlDocument {
   readonly content: unknown;
   /** The keys tagged `!reset` or `!override`, whose values from earlier definitions are discarded. */
   readonly cleared: readonly (readonly string[])[];
@@ -19,11 +30,15 @@ export interface YamlFile {
  */
 const MOST_ALIASES = 10_000;
 
-/** @throws AssayError `bad-file` */
-export function readYaml(path: string, variables: Variables): YamlFile {
+/**
+ * The documents of a file, without the empty ones. Compose reads them as if each were a file.
+ *
+ * @throws AssayError `bad-file`
+ */
+export function readYaml(path: string, variables: Variables): YamlDocument[] {
   const lineCounter = new LineCounter();
   const text = readComposeText(path, variables.onDoubt);
-  const document = parseDocument(text, {
+  const documents = parseAllDocuments(text, {
     merge: true,
     intAsBigInt: true,
     prettyErrors: false,
@@ -31,15 +46,21 @@ export function readYaml(path: string, variables: Variables): YamlFile {
     lineCounter,
   });
   const placeOf = (offset = 0) => `${path}, line ${lineCounter.linePos(offset).line}`;
-  const [error] = document.errors;
+  const [error] = documents.flatMap(({ errors }) => errors);
   if (error) throw new AssayError('bad-file', `${placeOf(error.pos[0])}: ${error.message}`, wayOutOf(error, text));
-  const cleared: string[][] = [];
+  return documents
+    .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
+    .map((document) => readDocument(document, variables, path, placeOf));
+}
+
+function readDocument(
+  document: Document,
+  variables: Variables,
+  path: string,
+  placeOf: (offset?: number) => string,
+): YamlDocument {
+  const cleared = takeTags(document);
   visit(document, {
-    Pair(_, { key, value }, above) {
-      if (!isNode(value) || (value.tag !== '!reset' && value.tag !== '!override')) return undefined;
-      cleared.push([...above.flatMap((pair) => (isPair(pair) ? [String(pair.key)] : [])), String(key)]);
-      return value.tag === '!reset' ? visit.REMOVE : undefined;
-    },
     Scalar(role, scalar) {
       // Read a number with a leading zero as octal, because Compose follows YAML 1.1 in this.
       if (typeof scalar.value === 'bigint' && /^0[0-7]+$/.test(scalar.source ?? ''))
@@ -73,8 +94,35 @@ export function readYaml(path: string, variables: Variables): YamlFile {
   };
 }
 
+/** Finds the keys that are tagged `!reset` or `!override`, also through aliases, and removes what is tagged `!reset`. */
+function takeTags(document: Document): (readonly string[])[] {
+  const found = new Map<unknown, (readonly string[])[]>();
+  const resets = new Set<unknown>();
+  function keysIn(given: unknown): (readonly string[])[] {
+    const node = isAlias(given) ? given.resolve(document) : given;
+    if (!isNode(node)) return [];
+    if (node.tag === '!reset') resets.add(given);
+    if (node.tag === '!reset' || node.tag === '!override') return [[]];
+    if (found.has(node)) return found.get(node) ?? [];
+    // Marks the node, so that an alias inside its own anchor ends here.
+    found.set(node, []);
+    // Compose clears nothing for a tag in a list, not even in the list of `<<: [*a, *b]`.
+    if (isSeq(node)) node.items.forEach(keysIn);
+    const keys = (isMap(node) ? node.items : []).flatMap(({ key, value }) =>
+      keysIn(value).map((below) => (isScalar(key) && key.source === '<<' ? below : [String(key), ...below])),
+    );
+    found.set(node, keys.slice(0, MOST_ALIASES));
+    return keys;
+  }
+  const cleared = keysIn(document.contents);
+  visit(document, {
+    Pair: (_, { value }) => (resets.has(value) ? visit.REMOVE : undefined),
+    Node: (_, node) => (resets.has(node) ? visit.REMOVE : undefined),
+  });
+  return cleared;
+}
+
 function wayOutOf({ code, pos }: YAMLError, text: string): string {
-  if (code === 'MULTIPLE_DOCS') return 'Put each document into a file of its own: --compose a.yml,b.yml';
   if (text.includes('\u00a0'))
     return 'The file has a no-break space (U+00A0), as text copied from web pages often does. Replace it with a plain space.';
   if (/^```/m.test(text)) return 'Remove the lines of Markdown that begin with ```.';

@@ -156,6 +156,48 @@ describe('a service', () => {
   });
 });
 
+describe('a later definition', () => {
+  const BASE = 'services: { a: { image: i, expose: [1], environment: { A: 1, B: 1 } }, b: { image: i } }';
+  const over = (text: string) => cluster(BASE, { 'compose.override.yml': text }).members;
+
+  it('may be a further document of the file', () => {
+    const { members } = cluster(
+      `---\n${BASE}\n---\nservices: { a: { expose: [2], environment: !override [C=1] } }\n---\n`,
+    );
+    expect([members[0]?.exposed, members[0]?.env]).toEqual([[1, 2], { C: '1' }]);
+    expect(() => cluster(`${BASE}\n---\nservices:\n  a:\n    expose: [x]`)).toThrow('compose.yml, line 5');
+  });
+
+  it('is found by `extends` in any document', () => {
+    const files = { 'base.yml': `${BASE}\n---\nservices: { a: { expose: [2] } }\n---\nservices: {}` };
+    expect(only('extends: { file: base.yml, service: a }', files).exposed).toEqual([1, 2]);
+  });
+
+  it.each([
+    ['x-a: &a { expose: !override [2] }\nservices: { a: { <<: *a } }', [2]],
+    ['x-a: &a { expose: !reset [] }\nservices: { a: { <<: *a } }', []],
+    ['x-a: &a { expose: !override [2] }\nx-b: &b { <<: *a }\nservices: { a: *b }', [2]],
+    ['x-a: &a !override [2]\nservices: { a: { expose: *a } }', [2]],
+    ['x-a: &a !reset []\nservices: { a: { expose: *a } }', []],
+    ['x-a: &a { expose: !override [2] }\nservices: { a: { <<: [*a] } }', [1, 2]],
+  ])('takes tags through aliases as Compose does: %s', (text, exposed) => {
+    expect(over(text)[0]?.exposed).toEqual(exposed);
+  });
+
+  it.each(['services: { a: !reset null }', 'services: !override { b: { image: i } }'])(
+    'may remove a service: %s',
+    (text) => {
+      expect(over(text)).toMatchObject([{ service: 'b' }]);
+    },
+  );
+});
+
+it('a no-break space in .env counts as a space around a name', () => {
+  const files = { '.env': '\u00a0A\u00a0=\u00a0"1"\u00a0B=2\u00a0\n\u00a0# c\nC=3\u00a04' };
+  expect(only('environment: [A, B, C]', files).env).toEqual({ A: '1', B: '2', C: '3\u00a04' });
+  expect(only('', { '.env': 'export\u00a0A=1' }).leftOut).toEqual([expect.stringContaining('no-break space')]);
+});
+
 describe('the nodes', () => {
   const image = 'i';
 
@@ -179,6 +221,17 @@ describe('the nodes', () => {
 
   it('may be replicas', () => {
     expect(chosen({ a: { image, deploy: { replicas: 3 } } })).toEqual(['a', 'a', 'a']);
+  });
+
+  it.each([
+    ['db', ['db', 'db']],
+    ['db-{{.Task.Slot}}', ['db-1', 'db-2']],
+    ['{{.Node.Hostname}}', ['p-a-1', 'p-a-2']],
+  ])('that are replicas with the hostname %s call themselves %s', (hostname, own) => {
+    const { members, leftOut } = cluster(JSON.stringify({ name: 'p', services: { a: { image, hostname, scale: 2 } } }));
+    expect(members.map(({ hostNames }) => hostNames[0])).toEqual(own);
+    expect(members[1]?.hostNames).toEqual(expect.arrayContaining(['a', 'p-a-2']));
+    expect(leftOut.join().includes('Swarm')).toBe(hostname.includes('.Node.'));
   });
 
   it('never have the id of another node as their host name', () => {
@@ -215,7 +268,8 @@ describe('a file', () => {
     ['services: { a: *none }', 'none'],
     ['services: { a: { command: x } }', 'the service a has no image'],
     ['kind: Pod', 'has no services'],
-    ['', 'must be a mapping with `services`'],
+    ['', 'has no services'],
+    ['text', 'must be a mapping with `services`'],
   ])('%j is refused', (text, message) => {
     expect(() => cluster(text)).toThrow(
       expect.objectContaining({ code: 'bad-file', message: expect.stringContaining(message) }),

@@ -144,7 +144,8 @@ export function fixedFiles({ name, address, addresses, bootId }: MachineFacts): 
       address: each.hardware.toString('hex').replace(/..(?!$)/g, '$&:'),
     }),
   );
-  const hosts = [...addresses].map(([host, each]) => `${each} ${host}`);
+  // Replicas may share a host name. To each of them it means itself.
+  const hosts = [...addresses].map(([host, each]) => `${host === name ? address : each} ${host}`);
   return Object.assign(
     {
       ...commonFiles(),
