@@ -41,9 +41,10 @@ export async function runCommandLine(args: readonly string[]): Promise<ExitCode>
     noteRepeatedFlags(program, session);
     await program.parseAsync(parsed, { from: 'user' });
   } catch (error) {
-    if (error instanceof NeedsContainer)
-      await (await import('./container/in-container.js')).runInContainer(args, error, session);
-    else if (!(error instanceof CommanderError)) session.fail(error);
+    if (error instanceof NeedsContainer) {
+      const { runInContainer } = await import('./container/in-container.js');
+      await runInContainer(args, commandOf(program, words)?.opts() ?? {}, error, session);
+    } else if (!(error instanceof CommanderError)) session.fail(error);
     else if (error.exitCode !== 0) session.fail(asAssayError(error, commandOf(program, words)));
   }
   // Let a failed write of the last output be reported.

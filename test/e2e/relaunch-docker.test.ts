@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { execa } from 'execa';
@@ -48,6 +49,14 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
     await assay(folder, args);
     expect(inside).toMatch(/^[0-9a-f]{64}$/);
     expect(hash()).toBe(inside);
+  });
+
+  it("results arrive in a new folder among the container's own", async () => {
+    const results = `/dev/shm/assay-test-${randomUUID()}`;
+    onTestFinished(() => rmSync(results, { recursive: true, force: true }));
+    const args = [...ECHO, ...NODE, '--time-limit', '1s', '--results', results];
+    expect((await assayWithoutNamespaces(temporaryFolder(), args)).exitCode).toBe(0);
+    expect(readdirSync(join(results, 'latest'))).toContain('run.json');
   });
 
   it('a named image is unpacked first, and its user can change its own files', async () => {

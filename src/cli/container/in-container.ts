@@ -1,3 +1,5 @@
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Relaunch } from '../../backends/docker/relaunch/relaunch.js';
 import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
@@ -7,8 +9,19 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { EXIT } from '../exit-codes.js';
 import type { Session } from '../session.js';
 
+/** The flags that say where a command stores results. */
+interface Places {
+  readonly results?: string;
+  readonly resume?: string;
+}
+
 /** Executes the command line again inside a container. Never throws. */
-export async function runInContainer(args: readonly string[], lack: NeedsContainer, session: Session): Promise<void> {
+export async function runInContainer(
+  args: readonly string[],
+  places: Places,
+  lack: NeedsContainer,
+  session: Session,
+): Promise<void> {
   try {
     const relaunch = await findContainer(lack, (text) => session.note(text));
     session.note(`Starting again in a container, ${relaunch.rights.description}: ${lack.message}.`);
@@ -18,7 +31,7 @@ export async function runInContainer(args: readonly string[], lack: NeedsContain
         (await relaunch.run([...nodeArguments('./main'), folder], process)) === 0;
       await handOver(lack.wanted, receive, (text) => session.note(text));
     }
-    const code = await relaunch.run([...nodeArguments('../main'), ...args], process);
+    const code = await relaunch.run([...nodeArguments('../main'), ...args], process, writtenBy(places));
     const known = Object.values(EXIT).find((each) => each === code);
     if (known === undefined) {
       throw new AssayError('harness', `the container exited with code ${code}`, 'Give the engine more memory.');
@@ -27,6 +40,13 @@ export async function runInContainer(args: readonly string[], lack: NeedsContain
   } catch (error) {
     session.fail(error);
   }
+}
+
+/** A resumed campaign stores its runs beside itself, which may be outside `--results`. */
+function writtenBy({ results, resume }: Places): string[] {
+  const named = resume !== undefined && existsSync(resume) ? resolve(resume) : undefined;
+  const campaign = named && (statSync(named).isDirectory() ? realpathSync(named) : dirname(named));
+  return [...(results === undefined ? [] : [resolve(results)]), ...(campaign ? [dirname(campaign)] : [])];
 }
 
 /** @throws AssayError that says what this machine lacks, and why no container helps */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { realpathSync, statSync } from 'node:fs';
+import { mkdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { PassThrough, type Writable } from 'node:stream';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
@@ -77,10 +77,11 @@ export class Relaunch {
   /**
    * Runs the command, forwards this process's signals to it, and returns its exit code.
    *
+   * @param written absolute paths of the folders that get its results. They are created, because only then can they be mounted.
    * @throws AssayError `unsupported` if the engine does not share a folder that the command needs
    */
-  async run(args: readonly string[], outputs: Outputs): Promise<number> {
-    const view = viewOf(invocationOf(args, this.platform));
+  async run(args: readonly string[], outputs: Outputs, written: readonly string[] = []): Promise<number> {
+    const view = viewOf(invocationOf(args, written.filter(create), this.platform));
     const code = { outside: packageFolder(), inside: insideOf(this.platform, packageFolder()) };
     const markers = new Markers(view.writable, code);
     try {
@@ -148,20 +149,41 @@ export class Relaunch {
   }
 }
 
-function invocationOf(args: readonly string[], platform: NodeJS.Platform): Invocation {
-  const isFolder = (path: string) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+/** False if the folder cannot be created. The command then says so itself. */
+function create(folder: string): boolean {
+  try {
+    mkdirSync(folder, { recursive: true });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function statOf(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+function invocationOf(args: readonly string[], written: readonly string[], platform: NodeJS.Platform): Invocation {
   // If Assay is an installed package, mount the whole `node_modules` around it, because that holds its dependencies.
   const code = /^.*?[\\/]node_modules(?=[\\/])/.exec(packageFolder())?.[0] ?? packageFolder();
-  const roots = platform === 'linux' ? rootEntries().filter((entry) => entry.isDirectory()) : [];
+  const entries = platform === 'linux' ? rootEntries() : [];
+  // A hidden file, such as /.dockerenv, is the engine's own.
+  const roots = entries.filter((entry) => entry.isDirectory() || (entry.isFile() && !entry.name.startsWith('.')));
   return {
     platform,
     node: process.execPath,
     args,
     env: process.env,
     folder: process.cwd(),
-    readable: [...new Set([...roots.map(({ name }) => `/${name}`), code])],
+    readable: [...new Set([...roots.map(({ name }) => `/${name}`), ...(platform === 'linux' ? ['/tmp'] : []), code])],
     temporary: tmpdir(),
-    isFolder,
+    written,
+    isFolder: (path) => statOf(path)?.isDirectory() === true,
+    isFile: (path) => statOf(path)?.isFile() === true,
     realPath: realpathSync,
   };
 }

@@ -9,10 +9,13 @@ export interface Invocation {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly folder: string;
-  /** The folders that the command reads: on Linux those in `/`, elsewhere the folder with Assay's code. */
+  /** What the command reads: on Linux the folders and files in `/`, elsewhere the folder with Assay's code. */
   readonly readable: readonly string[];
+  /** The folders into which it stores results, wherever they are. They exist. */
+  readonly written: readonly string[];
   readonly temporary: string;
   isFolder(path: string): boolean;
+  isFile(path: string): boolean;
   /** Resolves symbolic links. */
   realPath(folder: string): string;
 }
@@ -29,7 +32,7 @@ export interface View {
   readonly env: readonly string[];
   readonly folder: string;
   readonly mounts: Docker.MountSettings[];
-  /** The working folder, and the folders that the command names. */
+  /** The working folder, and the folders that the command writes or names. */
   readonly writable: readonly SharedFolder[];
 }
 
@@ -45,23 +48,33 @@ const PORTABLE = /^(ASSAY_.*|NO_COLOR|FORCE_COLOR|CI)$/;
 /** Folders that are not mounted even if an argument names them: they belong to the container or hold its programs. */
 const NEVER_NAMED = /^\/($|(bin|dev|etc|lib\w*|proc|run|sbin|sys|usr)(\/|$))/;
 
+/** The container has these folders of its own, so it gets only the files that an argument names there. */
+const FILES_ONLY = /^\/(run|dev\/shm)\//;
+
 /** A volume that caches the compiled supervisor between commands. */
 const CACHE: Docker.MountSettings = { Type: 'volume', Source: 'assay-cache', Target: '/var/tmp' };
 
 /**
  * Translates an invocation for a container. Paths stay the same, except that `C:\work` becomes `/c/work`. Only the
- * working folder and the folders that the command names are writable.
+ * working folder and the folders that the command writes or names are writable.
  */
 export function viewOf(invocation: Invocation): View {
-  const { platform, node, args, env, folder, readable, temporary } = invocation;
+  const { platform, node, args, env, folder, written, temporary } = invocation;
   const isLinux = platform === 'linux';
   const inside = (word: string) => insideOf(platform, word);
   const variables = Object.entries(env).filter(
     (pair): pair is [string, string] => pair[1] !== undefined && (isLinux || PORTABLE.test(pair[0])),
   );
   const words = [...args.slice(1), ...variables.filter(([name]) => PORTABLE.test(name)).map(([, value]) => value)];
-  const named = words.flatMap((word) => folderNamedBy(word, invocation) ?? []);
-  const writable = outermost([folder, ...named, ...(isLinux ? [temporary] : [])], inside);
+  const paths = words.flatMap((word) => pathsIn(word, invocation));
+  const named = paths.flatMap((path) => folderOf(path, invocation) ?? []);
+  // A link may lead out of the writable folders. The root cannot be mounted.
+  const own = [folder, ...written, ...written.map((path) => invocation.realPath(path)), ...named].filter(
+    (path) => path !== '/',
+  );
+  const writable = outermost([...own, ...(isLinux ? [temporary] : [])], inside);
+  const files = paths.filter((path) => isLinux && FILES_ONLY.test(path) && invocation.isFile(path));
+  const readable = [...new Set([...invocation.readable, ...files])];
   const hidden = (path: string) => writable.some((above) => contains(inside(above), inside(path)));
   const mount = (path: string, ReadOnly: boolean): Docker.MountSettings => {
     // On macOS, /tmp is a link into /private. A virtual machine may share only the latter, and has a /tmp of its own.
@@ -80,7 +93,10 @@ export function viewOf(invocation: Invocation): View {
       ...writable.map((path) => mount(path, false)),
       ...(isLinux ? [] : [CACHE]),
     ],
-    writable: [...new Set([folder, ...named])].map((path) => ({ outside: path, inside: inside(path) })),
+    writable: [...new Map(own.map((path) => [invocation.realPath(path), path])).values()].map((path) => ({
+      outside: path,
+      inside: inside(path),
+    })),
   };
 }
 
@@ -89,15 +105,18 @@ export function insideOf(platform: NodeJS.Platform, word: string): string {
   return platform === 'win32' ? fromWindows(word) : word;
 }
 
-/**
- * If the argument is a path that may point outside the working folder, returns the nearest existing folder on that
- * path.
- */
-function folderNamedBy(word: string, { platform, folder, isFolder }: Invocation): string | undefined {
+/** The paths in an argument that may point outside the working folder. It may be a list: `upgrade:bin=/a/new,kill`. */
+function pathsIn(word: string, { platform, folder }: Invocation): string[] {
   const paths = platform === 'win32' ? win32 : posix;
-  const value = word.replace(/^--[\w-]+=/, '');
-  if (!paths.isAbsolute(value) && !value.startsWith('..')) return undefined;
-  let path = paths.resolve(folder, value);
+  return [word.replace(/^--[\w-]+=/, ''), ...word.split(/[,=]/)]
+    .filter((value) => paths.isAbsolute(value) || /(^|[\\/])\.\.($|[\\/])/.test(value))
+    .map((value) => paths.resolve(folder, value));
+}
+
+/** The nearest existing folder on the path, if it may be mounted. */
+function folderOf(named: string, { platform, isFolder }: Invocation): string | undefined {
+  const paths = platform === 'win32' ? win32 : posix;
+  let path = named;
   while (!isFolder(path) && path !== paths.dirname(path)) path = paths.dirname(path);
   return NEVER_NAMED.test(path) || path === paths.dirname(path) ? undefined : path;
 }

@@ -3,11 +3,20 @@ import { type Invocation, viewOf } from '../../../../../src/backends/docker/rela
 
 function shown(
   folders: readonly string[],
-  invocation: Omit<Invocation, 'isFolder' | 'realPath' | 'node' | 'temporary'>,
+  invocation: Omit<Invocation, 'isFolder' | 'isFile' | 'realPath' | 'node' | 'temporary' | 'written'> &
+    Partial<Invocation>,
 ) {
   const isFolder = (path: string) => folders.includes(path);
   const realPath = (path: string) => (invocation.platform === 'darwin' ? path.replace(/^\/tmp/, '/private/tmp') : path);
-  const view = viewOf({ ...invocation, node: '/opt/node', temporary: '/tmp', isFolder, realPath });
+  const view = viewOf({
+    node: '/opt/node',
+    temporary: '/tmp',
+    written: [],
+    isFolder,
+    isFile: () => false,
+    realPath,
+    ...invocation,
+  });
   const mounts = view.mounts.map(({ Source, Target, ReadOnly }) => `${Source} ${Target}${ReadOnly ? ' ro' : ''}`);
   return { ...view, command: view.command.join(' '), mounts };
 }
@@ -29,6 +38,35 @@ it('on Linux, only the working folder, the named folders and /tmp are writable',
     '/data /data',
     '/home/me/other /home/me/other',
     '/tmp /tmp',
+  ]);
+});
+
+const LINUX = { platform: 'linux', env: {}, folder: '/work', readable: ['/usr'] } as const;
+
+it.each(['/results', '/usr/local/results', '/run/results', '/dev/shm/results'])('results can go to %s', (results) => {
+  const { mounts, writable } = shown([results], { ...LINUX, args: ['main.js'], written: [results] });
+  expect(mounts).toContain(`${results} ${results}`);
+  expect(writable).toContainEqual({ outside: results, inside: results });
+});
+
+it('results can go through a link that leaves the working folder', () => {
+  const realPath = (path: string) => path.replace('/work/results', '/big/results');
+  const { mounts } = shown([], { ...LINUX, args: ['main.js'], written: ['/work/results'], realPath });
+  expect(mounts).toContain('/big/results /big/results');
+});
+
+it('a command that runs in / does not mount the root', () => {
+  const { mounts } = shown(['/results'], { ...LINUX, folder: '/', args: ['main.js'], written: ['/results'] });
+  expect(mounts).toEqual(['/usr /usr ro', '/results /results', '/tmp /tmp']);
+});
+
+it('paths are found in lists and behind a detour, and of /run only the named file is mounted', () => {
+  const args = ['main.js', 'upgrade:bin=/new/server,kill', './../other/x', '/run/user/1/server', '/run/a.sock'];
+  const isFile = (path: string) => path === '/run/user/1/server';
+  const { mounts } = shown(['/new', '/other', '/run', '/run/user/1'], { ...LINUX, readable: [], args, isFile });
+  expect(mounts).toEqual([
+    '/run/user/1/server /run/user/1/server ro',
+    ...['/work /work', '/new /new', '/other /other', '/tmp /tmp'],
   ]);
 });
 
