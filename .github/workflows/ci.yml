@@ -28,19 +28,14 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      # The Arm runner has neither Go nor Chrome, and Ubuntu's Chromium is a snap, which cannot read the tests' files in /tmp.
-      - if: runner.arch == 'ARM64'
-        uses: actions/setup-go@v6
-        with:
-          go-version: stable
-          cache: false
+      # The Arm runner has no Chrome, and Ubuntu's Chromium is a snap, which cannot read the tests' files in /tmp.
       - if: runner.arch == 'ARM64'
         name: Chromium
         run: |
           npm ci --ignore-scripts
           npx --no playwright-core install --with-deps --no-shell chromium
           echo "CHROMIUM_PATH=$(node -p 'require("playwright-core").chromium.executablePath()')" >>"$GITHUB_ENV"
-      - run: pipx install ruff
+      - uses: ./.github/actions/tools
       - uses: ./.github/actions/tlc
       - run: .ci/run
       - if: always()

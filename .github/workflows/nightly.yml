@@ -190,13 +190,14 @@ jobs:
       - name: A server for the tests of an engine behind SSH
         if: matrix.project == 'docker'
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends openssh-server
-      - name: Linux programs in the simulator, the Raft libraries, and compilers for WASI
+      - name: Linux programs in the simulator, libraft, and compilers for WASI
         run: |
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
           sudo apt-get update -q && sudo RUNLEVEL=1 apt-get install -q -y --no-install-recommends etcd-server \
-            golang-github-hashicorp-raft-dev golang-etcd-server-dev libraft-dev libuv1-dev \
+            libraft-dev libuv1-dev \
             clang lld wasi-libc libclang-rt-dev-wasm32
           rustup target add wasm32-wasip1
+      - uses: ./.github/actions/tools
       - uses: ./.github/actions/tlc
       - run: npm run test:nightly -- --project ${{ matrix.project }}
         env:

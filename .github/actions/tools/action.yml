@@ -1,0 +1,18 @@
+name: Pinned tools
+description: Installs Go, the tools that judge formats and Debian 12's Raft libraries, in place of the runner's own versions.
+runs:
+  using: composite
+  steps:
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        micromamba-binary-path: ${{ runner.temp }}/micromamba-bin/micromamba
+        init-shell: none
+    - shell: bash
+      run: |
+        PATH=$RUNNER_TEMP/micromamba-bin:$PATH .ci/tools "$RUNNER_TEMP/tools"
+        echo "$RUNNER_TEMP/tools/bin" >>"$GITHUB_PATH"
+        printf '%s\n' GOPROXY=off GOTOOLCHAIN=local >>"$GITHUB_ENV"
+    - shell: bash
+      run: |
+        .ci/go-libraries "$RUNNER_TEMP/go-libraries"
+        sudo dpkg --install "$RUNNER_TEMP"/go-libraries/*.deb
