@@ -17,7 +17,7 @@ import type { Rules } from './strategy.js';
 export interface Campaign {
   readonly record: CampaignRecord;
   readonly folder: string;
-  /** The failure of the harness that ended a campaign which had found a violation. */
+  /** The failure of the harness that ended a campaign which had found a violation, or the wrong input that ended its runs. */
   readonly error?: unknown;
 }
 

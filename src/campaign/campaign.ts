@@ -24,6 +24,7 @@ import { isInterrupted, leastMsOf, type RunSummary, type Violation } from './run
 import { addTime } from './stopwatch.js';
 import type { Strategy, Turn } from './strategy.js';
 import { type TimeBudget, withBudget } from './time-budget.js';
+import { WrongInput } from './wrong-input.js';
 
 /** @throws AssayError `bad-argument` unless `jobs` is a positive integer */
 export function requireJobs({ jobs = 1 }: CampaignEnvironment): void {
@@ -92,6 +93,7 @@ class Loop {
   private readonly begun: Begun[] = [];
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
+  private readonly wrongInput = new WrongInput();
   /** Aborted when the simulated runs of a search must stop. */
   private readonly graceOver = new AbortController();
   /** Aborted when the campaign abandons the runs in progress. */
@@ -141,13 +143,16 @@ class Loop {
     stopWatch();
     if (this.pool !== environment.pool) await this.pool.close();
     await this.ledger.settled();
-    record.finished = !environment.signal.aborted && this.errors.length === 0;
+    record.finished = !environment.signal.aborted && this.errors.length === 0 && !this.wrongInput.isHopeless();
     record.wallMs = this.elapsedMs();
     const campaign = await finishCampaign(folder, record, strategy.rules, environment).catch((error: unknown) => {
       this.errors.push(error);
       return { record: judgeCampaign(record, strategy.rules, environment.store), folder: folder.path };
     });
-    if (this.errors.length === 0) return campaign;
+    if (this.errors.length === 0) {
+      const error = this.wrongInput.error(record.search !== undefined);
+      return error ? { ...campaign, error } : campaign;
+    }
     if (decisiveVerdict(campaign.record) !== 'invalid') throw this.errors[0];
     return { ...campaign, error: this.errors[0] };
   }
@@ -198,6 +203,7 @@ class Loop {
       // Only a search ends when its time is up. A certification continues, so that it can list each run that it skips.
       (this.record.search !== undefined && !this.budget.hasTime()) ||
       this.errors.length > 0 ||
+      this.wrongInput.isHopeless() ||
       this.runsLeft <= 0 ||
       (failFast && this.hasViolation)
     );
@@ -337,6 +343,7 @@ class Loop {
           else this.budget.took(run.options, leastMsOf(run), traitsOf(run.backend, environment.catalogue));
           this.hasViolation ||= run.verdict === 'invalid' && !run.isKnown;
           countKnown(record, run);
+          this.wrongInput.count(run);
           ledger.count(run);
           const { code, message = '', wayOut } = run.record?.error ?? {};
           if (code === 'no-space') this.errors.push(new AssayError(code, message, wayOut));

@@ -136,6 +136,7 @@ function summaryOf(
       ...(record.options.restartsCrashed && { restartsCrashed: true }),
     },
     ...(isLate && !run.stoppedBy && { stoppedBy: 'budget' as const }),
+    ...(record.error && { error: record.error }),
     ...(request.number && { number: request.number }),
     ...(!judgesService && { judgesService }),
     failures,

@@ -30,6 +30,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly known?: readonly number[];
   /** Present only if the run has a folder, or if the request has no `observes`. */
   readonly record?: RunRecord;
+  /** What ended the run early, or kept it from starting. */
+  readonly error?: RunRecord['error'];
   readonly situations?: readonly string[];
   readonly neverTaken?: readonly string[] | undefined;
   readonly functions?: FunctionCoverage;

@@ -1,5 +1,5 @@
 import type { DoubtReason, Verdict } from '../core/contracts/checker.js';
-import { AssayError, type ErrorCode } from '../core/kernel/errors.js';
+import { AssayError, isWrongInput } from '../core/kernel/errors.js';
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { decisiveVerdict } from '../results/verdict/known.js';
 
@@ -28,31 +28,14 @@ export function exitCodesHelp(): string {
   return ['Exit codes:', ...names.map((name) => `  ${String(EXIT[name]).padEnd(4)} ${MEANINGS[name]}`)].join('\n');
 }
 
-/** Whether the user can correct the error on the command line or in a file. */
-const IS_USER_ERROR: Readonly<Record<ErrorCode, boolean>> = {
-  'bad-argument': true,
-  'bad-option': true,
-  'bad-file': true,
-  'unknown-name': true,
-  unsupported: true,
-  spun: true,
-  'not-found': true,
-  plugin: true,
-  'no-engine': false,
-  'engine-lost': false,
-  'image-build': false,
-  'port-taken': false,
-  'no-space': false,
-  'not-ready': false,
-  harness: false,
-};
-
+/** The exit code of an error that leaves no run to judge. Before a run, a plugin or a spinning guest is wrong input too. */
 export function exitCodeOfError(error: unknown): ExitCode {
-  return error instanceof AssayError && IS_USER_ERROR[error.code] ? EXIT.badArguments : EXIT.harnessFailure;
+  const isUsers = error instanceof AssayError && (isWrongInput(error) || ['plugin', 'spun'].includes(error.code));
+  return isUsers ? EXIT.badArguments : EXIT.harnessFailure;
 }
 
 /**
- * The exit code of a run. A violation takes precedence over a harness failure, and a harness failure over the other
+ * The exit code of a run. A violation takes precedence over wrong input or a harness failure, and those over the other
  * verdicts. A spinning guest is not a harness failure.
  */
 export function exitCodeOfRun(run: {
@@ -61,6 +44,7 @@ export function exitCodeOfRun(run: {
   readonly checks?: readonly { readonly reason?: DoubtReason | undefined }[];
 }): ExitCode {
   if (run.verdict === 'invalid') return EXIT.invalid;
+  if (isWrongInput(run.error)) return EXIT.badArguments;
   const hasFailed =
     (run.error !== undefined && run.error.code !== 'spun') || run.checks?.some(({ reason }) => reason === 'harness');
   return hasFailed ? EXIT.harnessFailure : EXIT[run.verdict];

@@ -14,7 +14,7 @@ import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js
 import { runsIn } from '../results/verdict/tally.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { mostWaitingRuns } from '../run/machine/headroom.js';
-import { EXIT, exitCodeOfCampaign } from './exit-codes.js';
+import { EXIT, exitCodeOfCampaign, exitCodeOfError } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';
 import { CampaignSummary } from './output/campaign-summary.js';
@@ -56,7 +56,8 @@ export async function performCampaign(
     printCampaign(campaign, session, { system: catalogue.systems.get(campaign.record.system), verbose }),
   );
   const conclude = (campaign: Campaign): void => {
-    session.exitCode = exitCodeOfCampaign(campaign.record);
+    const code = exitCodeOfCampaign(campaign.record);
+    session.exitCode = campaign.error === undefined || code === EXIT.invalid ? code : exitCodeOfError(campaign.error);
     summary.print(campaign);
     session.printJson(documentOf(campaign.record));
   };

@@ -6,6 +6,7 @@ import { episodesIn } from '../../results/store/run-record.js';
 import { pluginFilesOf, traitsOf } from '../../run/catalogue/catalogue.js';
 import { asPluginError, withPluginStack } from '../../run/catalogue/plugin-stack.js';
 import { Headroom, OF_SERVERS } from '../../run/machine/headroom.js';
+import { recordedError } from '../../run/record/recorded-error.js';
 import { replayCommand } from '../../run/record/replay-command.js';
 import { performRequest, type RequestEnvironment } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
@@ -121,7 +122,7 @@ export class RunPool implements Pool {
         return notPerformed(request, `the run did not end within ${SUSPECT_RUN_MS / 1000} s`, false);
       if (wasEnded) return givenUp(request);
       if (!request.observes) throw error;
-      return notPerformed(request, messageOf(error), signal.aborted);
+      return { ...notPerformed(request, messageOf(error), signal.aborted), error: recordedError(error) };
     }
   }
 
@@ -193,10 +194,12 @@ export class RunPool implements Pool {
       return await threads.run({ ...job, port }, { transferList: [port], signal: kill.signal });
     } catch (error) {
       const ofPlugin = asPluginError(error);
+      // A search has threads even for one job.
+      const withoutThreads = job.request.observes ? '' : '; --jobs 1 needs no threads';
       throw new AssayError(
         'harness',
         kill.signal.reason ?? `the thread of a run died: ${ofPlugin ? withPluginStack(ofPlugin) : messageOf(error)}`,
-        `The other runs are kept, and --resume continues with them; --jobs 1 needs no threads. The run was: ${replayCommand(job.request.options)}`,
+        `The other runs are kept, and --resume continues with them${withoutThreads}. The run was: ${replayCommand(job.request.options)}`,
       );
     } finally {
       started?.();

@@ -36,6 +36,20 @@ export class AssayError extends Error {
   }
 }
 
+const WRONG_INPUT: readonly string[] = [
+  'bad-argument',
+  'bad-option',
+  'bad-file',
+  'unknown-name',
+  'unsupported',
+  'not-found',
+] satisfies ErrorCode[];
+
+/** Whether the user can correct the error on the command line or in a file, however late it is noticed. */
+export function isWrongInput(error: { readonly code: string } | undefined): boolean {
+  return error !== undefined && WRONG_INPUT.includes(error.code);
+}
+
 /** A defect in Assay itself. The message has the values that contradict each other. */
 export class BrokenInvariant extends Error {
   override readonly name = 'BrokenInvariant';

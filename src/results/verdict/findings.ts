@@ -2,6 +2,7 @@ import { CRASHES } from '../../checkers/crashes.js';
 import { JUDGED_BY, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
+import { isWrongInput } from '../../core/kernel/errors.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
@@ -164,9 +165,9 @@ export function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => 
 }
 
 /** One sentence, from the first line of the error's message. */
-export function describeError({ message }: NonNullable<RunRecord['error']>): string {
+export function describeError({ code, message }: NonNullable<RunRecord['error']>): string {
   const [firstLine = ''] = message.split('\n', 1);
-  return `The harness stopped: ${firstLine.replace(/[.\s]+$/, '')}.`;
+  return `${isWrongInput({ code }) ? 'It cannot run as given' : 'The harness stopped'}: ${firstLine.replace(/[.\s]+$/, '')}.`;
 }
 
 function capital(text: string): string {

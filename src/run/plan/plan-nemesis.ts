@@ -111,7 +111,7 @@ export function planNemesis(
     ...pace,
     ...order,
     ...step,
-    ...(!isImpossible && atOf(nemesis, options as RoundOptions, abilities)),
+    ...(!isImpossible && atOf(nemesis, options as RoundOptions, abilities, place.traits.virtualTime)),
     ...(episode && { episode }),
     kinds,
     leftOut,
@@ -181,7 +181,12 @@ function orderOf(nemesis: Nemesis, { order }: RoundOptions, cue: Cue | undefined
   throw new AssayError('bad-option', `option "order" of nemesis ${nemesis.name} needs its cue`, 'Add cue=rare.');
 }
 
-function atOf(nemesis: Nemesis, options: RoundOptions, abilities: Abilities): Pick<PlannedNemesis, 'at'> {
+function atOf(
+  nemesis: Nemesis,
+  options: RoundOptions,
+  abilities: Abilities,
+  virtualTime: boolean,
+): Pick<PlannedNemesis, 'at'> {
   const given = <Name extends 'at' | 'entry' | 'cue' | 'after'>(name: Name) =>
     hasOwn(nemesis, name) || options[name] === 'none' ? undefined : options[name];
   const [name, entry, owner] = [given('at'), given('entry'), `nemesis ${nemesis.name}`];
@@ -195,7 +200,7 @@ function atOf(nemesis: Nemesis, options: RoundOptions, abilities: Abilities): Pi
   throw new AssayError(
     'unsupported',
     `${owner} cannot wait for at=${name}: ${NO_FUNCTIONS}`,
-    'Try --backend sim, or cue=ack.',
+    virtualTime ? 'Try cue=ack.' : 'Try cue=ack. For a Linux program, try --backend sim.',
   );
 }
 

@@ -1,6 +1,6 @@
 import type { Backend } from '../../backends/cluster.js';
 import { hasGroups, namesConsistency } from '../../core/contracts/adapter/groups.js';
-import { areGuests } from '../../core/contracts/node-traits.js';
+import { areGuests, nodeTraitsOf, replayableBackendOf } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { Workload } from '../../core/contracts/workload.js';
@@ -64,7 +64,15 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const planned = planWith(tried);
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
   const unavailable = await backend.unavailable();
-  if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
+  if (unavailable) {
+    // Advise only a backend that needs nothing from this one: the simulator gets an image from the engine too.
+    const other = nodeTraitsOf(system).image ? undefined : replayableBackendOf(system, systemOptions);
+    const orElse =
+      other === undefined || other === backend.name
+        ? ''
+        : ` Or leave out ${backend.name}: ${system.name} also runs in ${other}.`;
+    throw new AssayError('no-engine', unavailable.reason, `${unavailable.wayOut}${orElse}`);
+  }
   await backend.requireStartable?.(system, systemOptions);
   const path = fileOf(system);
   const file = path === undefined ? undefined : { path, isBuiltIn: isBuiltInFile(path) };

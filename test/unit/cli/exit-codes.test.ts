@@ -14,6 +14,11 @@ describe('exit codes', () => {
     expect(exitCodeOfRun({ verdict: 'unknown', error: { code: 'engine-lost' } })).toBe(255);
   });
 
+  it('blame wrong input even if only the run has noticed it', () => {
+    expect(exitCodeOfRun({ verdict: 'unknown', error: { code: 'bad-option' } })).toBe(254);
+    expect(exitCodeOfRun({ verdict: 'invalid', error: { code: 'bad-option' } })).toBe(1);
+  });
+
   it('distinguish errors that the user can correct from failures of the harness', () => {
     expect(exitCodeOfError(new AssayError('unknown-name', 'there is no system "rfat"'))).toBe(254);
     expect(exitCodeOfError(new AssayError('no-engine', 'no engine answers'))).toBe(255);

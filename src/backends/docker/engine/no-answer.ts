@@ -21,9 +21,9 @@ export function adviceForNoAnswer({ address, chosenBy }: EngineChoice, complaint
   }
   if (chosenBy !== 'the default') {
     const look = address.startsWith('ssh:') ? '`ssh` must connect there without a prompt' : 'an engine must run there';
-    return `Check the address, which comes from ${chosenBy}: ${look}. Or ${elsewhere}, or use --backend sim.`;
+    return `Check the address, which comes from ${chosenBy}: ${look}. Or ${elsewhere}.`;
   }
   const script = dockerScript('engine');
   const starter = script === undefined ? '' : ` (on Debian \`sudo ${script} up\` installs and starts it)`;
-  return `Start Docker${starter}, or ${elsewhere}. Or use --backend sim.`;
+  return `Start Docker${starter}, or ${elsewhere}.`;
 }

@@ -12,9 +12,9 @@ export function requireFaultNames(without: readonly string[], { nemeses }: Catal
   if (wrong === undefined) return;
   const wayOut =
     wrong === 'names'
-      ? 'A hunt draws that only with --posix-disk. Did you mean "recent-names"?'
+      ? 'That damage belongs to --posix-disk, and cannot be left out alone. Did you mean "recent-names"?'
       : wrong === 'appends'
-        ? 'A hunt draws that only with --posix-disk.'
+        ? 'That damage belongs to --posix-disk, and cannot be left out alone.'
         : undefined;
   throw new AssayError(
     'bad-argument',

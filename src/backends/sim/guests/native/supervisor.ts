@@ -10,7 +10,8 @@ import { ERROR } from './errno.js';
 import type { Report } from './wire/messages.js';
 import { Wire } from './wire/wire.js';
 
-const OTHER_WAYS = 'Or compile the program for WASI, or try --backend process.';
+const OTHER_WAYS =
+  'Or compile the program for WASI, or try another backend: docker for a server, process for a Maelstrom node.';
 
 const ALLOW_NAMESPACES =
   'Allow user namespaces. On Ubuntu 24.04 and GitHub’s runners: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0. ' +
