@@ -67,7 +67,7 @@ function listing(what: string, entries: Iterable<readonly [name: string, descrip
 }
 
 function commands(): string {
-  const rows = COMMANDS.map(({ name, description }) => `| \`${name}\` | ${description} |`);
+  const rows = COMMANDS.map(({ name, summary }) => `| \`${name}\` | ${summary} |`);
   return ['| command | purpose |', '| --- | --- |', ...rows].join('\n');
 }
 

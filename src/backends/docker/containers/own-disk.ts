@@ -34,6 +34,7 @@ export const OWN_DISK_SETTINGS = {
     CapAdd: ['SYS_ADMIN', 'MKNOD', 'CHOWN', 'FOWNER', 'DAC_OVERRIDE', 'SETUID', 'SETGID', 'SETPCAP', 'KILL'],
     Devices: [{ PathOnHost: '/dev/loop-control', PathInContainer: '/dev/loop-control', CgroupPermissions: 'rwm' }],
     // All loop devices: the kernel chooses one.
+    // Podman ignores this, so it gets no faults that need a loop device.
     DeviceCgroupRules: ['b 7:* rwm'],
     // AppArmor's usual profile forbids all mounts.
     SecurityOpt: ['no-new-privileges', 'apparmor=unconfined'],
