@@ -96,7 +96,7 @@ export class IsolatedChecker implements Checker {
   private failed(where: string, error: unknown): unknown {
     // Report an unreadable operation as an error, not a violation: the system may be correct, and its adapter may have
     // decoded the answer wrongly.
-    if (error instanceof UnreadableOperation) return new AssayError(error.code, error.message, FIND_OPERATION);
+    if (error instanceof UnreadableOperation) return new AssayError('plugin', error.message, FIND_OPERATION);
     if (error instanceof AssayError || error instanceof BrokenInvariant) return error;
     const message = `the checker ${this.name} threw ${where}: ${messageOf(error)}`;
     return new AssayError('plugin', message, undefined, { cause: error });
