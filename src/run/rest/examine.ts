@@ -163,13 +163,17 @@ class Examination {
     if (system.changeStages?.includes('joint'))
       away.unshift(...away.map((each) => ({ ...each, staysJoint: true }) as const));
     const back = (['add', 'promote'] as const).map((change) => ({ change, node: member }));
+    // A removed server may exit at any later time, because it may learn of its removal late.
+    const letLeave = () => (away.length > 0 ? observed.cluster.letLeave?.(member) : undefined);
+    let restore = letLeave();
     // Request every change even if one fails, so that the next try finds the node in the cluster.
-    const restore = away.length > 0 ? observed.cluster.letLeave?.(member) : undefined;
     for (const change of [...away, ...back]) {
-      if (change.change === 'promote') await restore?.();
       const reply = await this.askToChange(leader, change);
       if (reply)
         observed.record({ kind: 'change', change, reply: { confirmed: reply.confirmed, detail: reply.detail } });
+      if (change.change === 'remove') continue;
+      await restore?.();
+      restore = letLeave();
     }
   }
 

@@ -7,7 +7,10 @@ import { pathOf } from '../../support/short-adapters.js';
 
 const program = fileURLToPath(new URL('../../guests/javascript/leaving-server.cjs', import.meta.url));
 
-it('a server that exits when the last phase removes it has not crashed, and is started again', async () => {
+it.each([
+  ['at once', 'remove', '/leave'],
+  ['only when it is back', 'promote', '/leave-late'],
+])('a server that the last phase removes, and that exits %s, has not crashed', async (_when, last, path) => {
   const asked: string[] = [];
   const system = defineSystem({
     name: 'leaving',
@@ -27,7 +30,7 @@ it('a server that exits when the last phase removes it has not crashed, and is s
     promises: { electionMs: 1000 },
     async changeMembership(requests, _, { change, node }) {
       asked.push(change);
-      const { kind } = await requests.request(node, { path: change === 'remove' ? '/leave' : '/health' });
+      const { kind } = await requests.request(node, { path: change === last ? path : '/health' });
       return { confirmed: change !== 'promote' || kind === 'answered', detail: `asked to ${change}` };
     },
   });
