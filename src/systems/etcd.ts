@@ -92,6 +92,8 @@ export default defineSystem({
     peerPorts: [PEER_PORT],
     dataFolder: '/assay/data',
     checksummedFiles: WAL_FILES,
+    // etcd, its Raft, and bbolt, which would not count by itself.
+    packages: ['go.etcd.io', 'main'],
     command({ id, nodes, options }) {
       const { heartbeat, election, release } = optionsSchema.parse(options);
       return {

@@ -3,10 +3,12 @@ import { join, resolve } from 'node:path';
 import { runOptions } from 'assay';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { runtimeOf } from '../../../src/backends/sim/guests/native/places/own-files.js';
 import { FunctionsObserver } from '../../../src/campaign/observers/functions.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import type { System } from '../../../src/core/contracts/system.js';
 import type { FaultEvent, RunEvent } from '../../../src/core/history/events.js';
 import type { Functions } from '../../../src/core/ports/functions.js';
 import { campaignRecordSchema } from '../../../src/results/store/campaign-record.js';
@@ -33,7 +35,7 @@ function runOf(bin: string, nemeses: Record<string, Record<string, string>>, rac
   });
 }
 
-async function observed(options: RunOptions) {
+async function observed(options: RunOptions, own = catalogue) {
   const [recorder, faults] = [new ScheduleRecorder(), [] as FaultEvent[]];
   let view: Functions | undefined;
   const onEvent = (event: RunEvent) => {
@@ -43,7 +45,7 @@ async function observed(options: RunOptions) {
   const onFunctions = (seen: Functions) => {
     view = seen;
   };
-  const record = await performTrial(options, { ...environment, onEvent, onFunctions });
+  const record = await performTrial(options, { ...environment, catalogue: own, onEvent, onFunctions });
   return { record, recorder, view, story: faultEvents(faults).map(({ text }) => text) };
 }
 
@@ -127,6 +129,21 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     const { view, story } = await observed(runOf(file, holds));
     expect(story[0]).toMatch(/as it enters `put`/);
     expect([view?.names('run'), view?.all().length]).toEqual([['main'], 1]);
+  });
+
+  it('a fault can wait for a function outside of `packages`', async () => {
+    const races = catalogue.systems.get('races') as System;
+    const systems = new Map([['races', { ...races, node: { ...races.node, packages: ['libother'] } }]]);
+    const { story } = await observed(runOf(bin, holds), { ...catalogue, systems });
+    expect(story[0]).toMatch(/as it enters `put`/);
+  });
+
+  it('a program in C is seen although its file is named like a runtime', async () => {
+    const file = join(folder, 'node');
+    cpSync(bin, file);
+    const { view } = await observed(runOf(file, {}));
+    expect(view?.names('run')).toContain('put');
+    expect([runtimeOf(file, file), runtimeOf('node', process.execPath)]).toEqual([undefined, 'JavaScript']);
   });
 
   it('a name without parameters counts the entries of all its overloads, and the schedule names one', async () => {

@@ -4,6 +4,7 @@ import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { findInPath } from '../../../src/backends/process/command.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
+import type { Functions } from '../../../src/core/ports/functions.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { comparing } from '../../../src/run/judge/determinism.js';
@@ -54,12 +55,18 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
   );
 
   it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`'))(
-    "etcd's logs are judged after three of four members have elected a leader, and the fourth has returned empty",
+    "etcd's logs are judged after three of four members have elected a leader, and the fourth has returned empty; bbolt's functions count",
     async () => {
       const nemeses = [{ name: 'membership', options: { change: 'leader', rounds: '1', interval: '1s' } }];
       const options = { ...etcdRun(1, 6, []), system: 'etcd-members', nodes: 4, rate: 5, nemeses };
-      const { verdict, checks, memberChanges } = await performTrial(options, environment);
+      let ran = '';
+      const onFunctions = (view: Functions) => {
+        ran = view.names('run').join();
+      };
+      const { verdict, checks, memberChanges } = await performTrial(options, { ...environment, onFunctions });
       expect(verdict).toBe('valid');
+      for (const name of ['becomeLeader', 'bbolt.(*Tx).Commit']) expect(ran).toContain(name);
+      expect(ran).not.toContain('google.golang.org');
       expect(memberChanges).toMatchObject({ fewestVoters: 3, wipes: [expect.anything()] });
       expect(checks.find(({ checker }) => checker === 'server-logs')?.facts).toMatchObject({
         'step BecomeLeader': 2,

@@ -14,5 +14,6 @@ export default defineSystem({
       return { ...launch, command: ['etcd', ...launch.command.slice(1)] };
     },
     clientPort: 2379,
+    packages: Object(etcd.node).packages,
   },
 });

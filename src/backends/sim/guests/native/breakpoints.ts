@@ -68,7 +68,11 @@ export class Breakpoints {
   private placesOf({ path, size, modifiedSeconds }: Report<'code'>): Places {
     const { launch, sight } = this;
     const { packages } = sight.run;
-    const runtime = runtimeOf(path);
+    const onMachine = (each: string): string => pathOnMachine(launch, each);
+    // A file on the node's own disk may have the path of another one on this machine.
+    const status = statSync(onMachine(path), { throwIfNoEntry: false });
+    const isOnMachine = status?.size === size && Math.floor(status.mtimeMs / 1000) === modifiedSeconds;
+    const runtime = runtimeOf(path, isOnMachine ? onMachine(path) : undefined);
     if (runtime) {
       this.hasRuntime = true;
       sight.run.limits.add(`Assay cannot see the functions of a program in ${runtime}.`);
@@ -77,17 +81,15 @@ export class Breakpoints {
     const role = isOfRuntime ? undefined : roleOf(path, size, basename(path) === basename(launch.file));
     const isNamed = packages?.some((each) => isNamedBy(each, basename(path)));
     if (!role && !isNamed) return NO_PLACES;
-    const onMachine = (each: string): string => pathOnMachine(launch, each);
-    // A file on the node's own disk may have the path of another one on this machine.
-    const status = statSync(onMachine(path), { throwIfNoEntry: false });
-    if (status?.size !== size || Math.floor(status.mtimeMs / 1000) !== modifiedSeconds) {
+    if (!isOnMachine) {
       const limit = `Assay cannot see the functions of ${path}, which lies on the node's own disk.`;
       return { ...NO_PLACES, limits: role === 'library' && !isNamed ? [] : [limit] };
     }
-    const usual = placesOf(path, onMachine, { role: isNamed ? 'own' : role, packages });
+    const choice = { role: isNamed ? 'own' : role, packages } as const;
+    const usual = placesOf(path, onMachine, choice);
     sight.run.know(usual.functions);
     const awaited = sight.run.missing;
-    return packages || awaited.length === 0 ? usual : placesOf(path, onMachine, { role, awaited });
+    return awaited.length === 0 ? usual : placesOf(path, onMachine, { ...choice, awaited });
   }
 }
 

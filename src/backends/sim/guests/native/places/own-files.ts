@@ -1,14 +1,18 @@
 // Which of the files that a node's processes map are worth a look.
 import { posix } from 'node:path';
+import { Elf } from './elf.js';
 
-/** By the names of their programs and libraries. Their users' code is not in the file. */
-const RUNTIMES: readonly (readonly [RegExp, string])[] = [
-  [/^(lib)?(python|pypy)[\d.]*(\.so.*)?$/, 'Python'],
-  [/^(java|libjvm\.so)$/, 'Java'],
-  [/^(node|nodejs|deno|bun|libnode\.so.*)$/, 'JavaScript'],
-  [/^(beam\.smp|erlexec)$/, 'Erlang'],
-  [/^ruby[\d.]*$/, 'Ruby'],
-  [/^(dotnet|libcoreclr\.so)$/, '.NET'],
+/**
+ * Their users' code is not in the file. A file is a runtime's if it has such a name, and one of these texts: a symbol, a
+ * library or a variable. Neither is enough, because a server may be called `node`, or embed Python.
+ */
+const RUNTIMES: readonly (readonly [language: string, name: RegExp, texts: readonly string[]])[] = [
+  ['Python', /^(lib)?(python|pypy)[\d.]*(\.so.*)?$/, ['Py_Main', 'Py_BytesMain', 'PYTHONHOME', 'pypy']],
+  ['Java', /^(java|libjvm\.so)$/, ['JLI_Launch', 'JNI_CreateJavaVM']],
+  ['JavaScript', /^(node|nodejs|deno|bun|libnode\.so.*)$/, ['napi_create_function', 'libnode.so', 'NODE_OPTIONS']],
+  ['Erlang', /^(beam\.smp|erlexec)$/, ['enif_alloc', 'ERL_FLAGS']],
+  ['Ruby', /^ruby[\d.]*$/, ['ruby_init', 'RUBYOPT']],
+  ['.NET', /^(dotnet|libcoreclr\.so)$/, ['hostfxr', 'coreclr_initialize']],
 ];
 
 /** What scripts start on their way to a server. The other tools of a system are small. */
@@ -20,8 +24,20 @@ const STANDARD_LIBRARY = /^(ld-|lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+|c\+\+(abi)?
 /** `library`: the system has installed it for any program. */
 export type FileRole = 'own' | 'library';
 
-export function runtimeOf(path: string): string | undefined {
-  return RUNTIMES.find(([pattern]) => pattern.test(posix.basename(path)))?.[1];
+/**
+ * The language whose runtime the file is part of.
+ *
+ * @param onMachine where to read the file. If it cannot be read, its name decides.
+ */
+export function runtimeOf(path: string, onMachine: string | undefined): string | undefined {
+  const [language, , texts = []] = RUNTIMES.find(([, name]) => name.test(posix.basename(path))) ?? [];
+  const elf = language && onMachine ? Elf.open(onMachine) : undefined;
+  if (!elf || elf.sections.length === 0) return language;
+  const hasText = (section: string): boolean => {
+    const bytes = elf.bytesOf(section);
+    return texts.some((text) => bytes.includes(text));
+  };
+  return ['.dynstr', '.rodata'].some(hasText) ? language : undefined;
 }
 
 /**

@@ -87,7 +87,7 @@ function readPlaces(path: string, onMachine: (path: string) => string, choice: C
     const code = go ?? nativeCode(elf, debugFileOf(elf, path, onMachine) ?? elf, binary);
     const all = candidatesIn(code);
     const { chosen, limits } = packages
-      ? { chosen: all.filter((each) => isInPackages(each, packages, code, binary)), limits: [] }
+      ? { chosen: (counts ? all : []).filter((each) => isInPackages(each, packages, code, binary)), limits: [] }
       : usualChoice(counts ? all : [], binary);
     const counted = new Set(chosen.map(({ name }) => name));
     const others = all
