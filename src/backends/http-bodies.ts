@@ -1,5 +1,4 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { requireKnownFields } from '../core/kernel/known-fields.js';
 import type { Request } from '../core/ports/requests.js';
 
 /** A request in the form in which it is sent on the wire. */
@@ -10,14 +9,8 @@ export interface EncodedRequest {
   readonly payload: Buffer | undefined;
 }
 
-const FIELDS = Object.keys({
-  ...{ method: 0, path: 0, port: 0, headers: 0, timeoutMs: 0, collectMs: 0 },
-  ...{ body: 0, rawBody: 0, moreBodies: 0 },
-} satisfies Record<keyof Request, 0>);
-
-/** @throws Error if HTTP cannot carry the request, or if it has a field that nothing would read */
+/** @throws Error if HTTP cannot carry the request */
 export function encodeRequest(request: Request): EncodedRequest {
-  requireKnownFields('a request', request, FIELDS);
   if (!/^[\w-]+$/.test(request.method)) throw new Error(`${JSON.stringify(request.method)} is no method of HTTP`);
   const method = request.method.toUpperCase();
   const [type, payload] = encodeBody(request) ?? [];
@@ -36,7 +29,6 @@ function encodeBody({ body, rawBody, moreBodies = [] }: Request): [type: string,
     if (rawBody !== undefined) throw new Error('a request has either `body` or `rawBody`, not both');
     return ['application/json', Buffer.from([body, ...moreBodies].map((each) => JSON.stringify(each)).join('\n'))];
   }
-  if (moreBodies.length > 0) throw new Error('a request with `moreBodies` needs a `body`');
   if (rawBody === undefined) return undefined;
   if (typeof rawBody === 'string') return ['text/plain; charset=utf-8', Buffer.from(rawBody)];
   if (rawBody instanceof URLSearchParams) return ['application/x-www-form-urlencoded', Buffer.from(String(rawBody))];

@@ -1,5 +1,6 @@
 import { Owner } from '../backends/stray-errors.js';
 import { installVirtualTimers } from '../backends/virtual-timers.js';
+import { misplacedFields } from '../core/contracts/adapter/complete-system.js';
 import { ADAPTER_FUNCTIONS, sharingPrepared } from '../core/contracts/adapter/share-prepared.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import { count } from '../core/kernel/count.js';
@@ -8,6 +9,7 @@ import { asError, isPromise } from '../core/kernel/thrown.js';
 import type { Clock } from '../core/ports/clock.js';
 import { isUsers } from './catalogue/plugin-files.js';
 import { pluginStack } from './catalogue/plugin-stack.js';
+import { warningOfIgnoredFields } from './ignored-fields.js';
 import type { RunPlan } from './plan/plan-run.js';
 
 /**
@@ -36,6 +38,9 @@ const AWAITED = [
 /** The functions of an adapter and its clients that wait in the run's time. */
 const TIMED: ReadonlySet<string> = new Set([...ADAPTER_FUNCTIONS, 'invoke', 'close']);
 
+/** Replaces the first argument of each function with which an adapter talks to its cluster. */
+type Adapt = (argument: unknown) => unknown;
+
 interface Throws {
   readonly first: unknown;
   latest: unknown;
@@ -44,11 +49,15 @@ interface Throws {
 
 /**
  * Observes every exception of the user's plugins in one run, to report which plugin threw it. It does not change an
- * exception's effect: some end the run, and others only make an operation's outcome unknown.
+ * exception's effect: some end the run, and others only make an operation's outcome unknown. It also collects
+ * what an adapter gives in vain.
  */
 export class PluginWatch {
   /** The exceptions, keyed by a description such as "system mine threw in status". */
   private readonly thrown = new Map<string, Throws>();
+
+  /** Sentences about the fields and options of the adapter that have no effect. */
+  readonly ignored = new Set<string>();
 
   private clock: Clock | undefined;
 
@@ -75,11 +84,13 @@ export class PluginWatch {
 
   /** The plan for one cluster, with the user's plugins wrapped in watching proxies. */
   watching(plan: RunPlan): RunPlan {
-    const watch = <T extends { readonly name: string }>(kind: string, plugin: T): T =>
-      isUsers(plugin) ? this.watch(plugin, `${kind} ${plugin.name}`, '') : plugin;
+    const warn = (sentence: string): void => void this.ignored.add(sentence);
+    misplacedFields(plan.system).forEach(warn);
+    const watch = <T extends { readonly name: string }>(kind: string, plugin: T, adapt?: Adapt): T =>
+      isUsers(plugin) ? this.watch(plugin, `${kind} ${plugin.name}`, '', adapt) : plugin;
     return {
       ...plan,
-      system: sharingPrepared(watch('system', plan.system)),
+      system: sharingPrepared(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn))),
       workload: watch('workload', plan.workload),
       nemeses: plan.nemeses.map((planned) => ({ ...planned, nemesis: watch('nemesis', planned.nemesis) })),
     };
@@ -103,20 +114,20 @@ export class PluginWatch {
     return error;
   }
 
-  /** A warning about any exceptions that the run survived. */
+  /** A warning about any exceptions that the run survived, and about what it ignored. */
   conclude(): CheckResult | undefined {
     const all = [...this.thrown].filter(([, { first }]) => !(first instanceof AssayError));
-    if (all.length === 0) return undefined;
+    if (all.length + this.ignored.size === 0) return undefined;
     const sentences = all.map(([what, { first, times }]) => {
       const [place] = pluginStack(first);
       return `The ${what}, ${count(times, 'time')}: ${asError(first).message}${place ? `, ${place.trim()}` : ''}.`;
     });
     const facts = Object.fromEntries(all.map(([what, { first }]) => [what, pluginStack(first).join('\n')]));
-    const summary = sentences.join(' ');
+    const summary = [...sentences, ...this.ignored].join(' ');
     return { checker: 'plugin-errors', verdict: 'valid', caveat: 'warning', summary, anomalies: [], facts };
   }
 
-  private watch<T extends object>(object: T, plugin: string, part: string): T {
+  private watch<T extends object>(object: T, plugin: string, part: string, adapt?: Adapt): T {
     // Proxy a child of a frozen object: a proxy may not return other values than its frozen target has.
     const target: T = Object.isFrozen(object) ? Object.create(object) : object;
     return new Proxy(target, {
@@ -133,6 +144,7 @@ export class PluginWatch {
         const onError = (error: unknown) => name !== 'afterStart' && this.note(`${plugin} threw in ${place}`, error);
         return (...args: unknown[]) => {
           if (TIMED.has(name)) owner.clock = this.clock;
+          if (adapt && ADAPTER_FUNCTIONS.some((each) => each === name)) args[0] = adapt(args[0]);
           try {
             const result = owner.run(() => Reflect.apply(member, object, args));
             if (isPromise(result)) result.then(undefined, AWAITED.includes(name) ? onError : onStray);

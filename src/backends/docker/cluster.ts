@@ -133,8 +133,9 @@ export class DockerCluster implements Cluster {
     });
     // Without a handler, Node would end the process if `lost` rejects before anything awaits it.
     this.lost.catch(() => undefined);
-    const { image } = nodeTraitsOf(options.system);
-    const ports = { portsOf: (node: NodeId) => image && forNode(image, node) };
+    const { image, guest } = nodeTraitsOf(options.system);
+    const server = image ?? guest;
+    const ports = { portsOf: (node: NodeId) => server && forNode(server, node) };
     this.requests = httpRequests(
       (node, port) => (this.serving.has(node) ? this.address(node, port) : undefined),
       ports,

@@ -2,7 +2,6 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import {
-  portNameOf,
   type Reply,
   type Request,
   type RequestOptions,
@@ -41,7 +40,6 @@ export class SimRequests implements Requests {
 
   private send(id: NodeId, given: RequestOptions, lateUs: Micros): Promise<Reply> {
     const request = withDefaults(given);
-    portNameOf(request.port);
     const node = this.nodes.get(id);
     if (!node) return Promise.resolve({ kind: 'refused', error: `there is no node ${id}` });
     return new Promise((resolve) => {

@@ -169,7 +169,6 @@ export default defineSystem({
   // Each field becomes an option of the command line. Nodes find them in \`context.options\`.
   options: z.object({}),
   offers: ['read', 'write'],
-  defaultNodes: 3,
   node: { kind: 'hosted', create: (context) => new Node(context) },
   client: (context) =>
     httpClient(context, {

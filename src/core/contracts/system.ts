@@ -57,6 +57,8 @@ export interface ClientContext<Options, Prepared = unknown> {
   readonly identities?: Identities;
   /** What the adapter's `setUp` returned, such as a token. */
   readonly prepared?: Prepared;
+  /** Adds a sentence to the run's warning `plugin-errors`, once. */
+  readonly warn?: (sentence: string) => void;
 }
 
 /** One client session. The runner invokes one operation at a time. */

@@ -45,18 +45,20 @@ export function withDefaults(request: RequestOptions): Request {
  * The name of the port that a request asks for; undefined for the client port. Only declared ports count, because
  * Docker publishes no others.
  *
- * @param node absent for a node that is no server
+ * @param node absent for a node that is no server, which has one way in
  * @throws Error if the node has no such port
  */
 export function portNameOf(
   port: Request['port'],
   node?: { readonly clientPort: number; readonly ports?: Readonly<Record<string, number>> | undefined },
 ): string | undefined {
-  if (port === undefined || port === node?.clientPort) return undefined;
-  const [name] = Object.entries(node?.ports ?? {}).find((each) => each.includes(port)) ?? [];
+  const isMeant = (each: string | number): boolean => String(each) === String(port);
+  if (!port || !node || isMeant(node.clientPort)) return undefined;
+  const [name] = Object.entries(node.ports ?? {}).find((each) => each.some(isMeant)) ?? [];
   if (name !== undefined) return name;
-  const wayOut = node ? "Add it to `ports` of the adapter's node." : 'Nodes that are no servers have no ports.';
-  throw new Error(`a request has the unknown \`port\` ${JSON.stringify(port)}. ${wayOut}`);
+  throw new Error(
+    `a request has the unknown \`port\` ${JSON.stringify(port)}. Add it to \`ports\` of the adapter's node.`,
+  );
 }
 
 /**

@@ -142,6 +142,10 @@ async function examineCluster(
   } finally {
     await cluster?.[Symbol.asyncDispose]();
   }
+  if (plugins.ignored.size > 0) {
+    const detail = [...plugins.ignored].join('\n');
+    report({ name: 'ignored', ...warning(detail, 'Correct or remove it. Until then, each run warns of it.') });
+  }
   // Some crashes show only in the logs, which a backend reads when it stops.
   if (troubles[0]) failure ??= { name: 'stop', ...failed(troubles[0], undefined) };
   return { tried, failure };

@@ -1,5 +1,5 @@
 import type { Backend } from '../../backends/cluster.js';
-import { hasGroups, namesConsistency } from '../../core/contracts/adapter/groups.js';
+import { hasGroups } from '../../core/contracts/adapter/groups.js';
 import { areGuests, nodeTraitsOf, replayableBackendOf } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
@@ -124,16 +124,14 @@ export function hasSteadyClocks(plan: RunPlan): boolean {
 }
 
 /**
- * Rejects a system that was put into a catalogue without `defineSystem`, because its groups, its specification or
- * its `consistency` would be ignored.
+ * Rejects a system that was put into a catalogue without `defineSystem`, because its groups or its specification would
+ * be ignored.
  */
 function requireFlat(system: System): void {
-  const written = system as { readonly specification?: unknown; readonly consistency?: unknown };
-  const what =
-    (written.specification !== undefined && 'names a specification') ||
-    (namesConsistency(written) && 'has `consistency`') ||
-    (hasGroups(system) && 'has groups of fields');
-  if (what) throw new AssayError('plugin', `the system ${system.name} ${what}`, 'Pass it through `defineSystem`.');
+  const names = (system as { readonly specification?: unknown }).specification !== undefined;
+  if (!hasGroups(system) && !names) return;
+  const what = names ? 'names a specification' : 'has groups of fields';
+  throw new AssayError('plugin', `the system ${system.name} ${what}`, 'Pass it through `defineSystem`.');
 }
 
 function requireSize({ name, leastNodes = 1, mostNodes = Infinity, defaultNodes }: System, nodes: number): void {

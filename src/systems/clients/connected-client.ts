@@ -5,7 +5,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import { attempt, errorText, isSurelyNot, type SurelyNot } from './attempt.js';
 import { type Deadlines, failoverClient, isRead, type NodeReply } from './failover.js';
-import { requireOptions } from './options.js';
+import { warnOfUnknownOptions } from './options.js';
 import { NoAnswer, within } from './time-limit.js';
 
 /** How to talk to a server through its own npm library, or over plain TCP. */
@@ -61,7 +61,7 @@ export function connectedClient<Connection>(
   context: ClientContext<unknown>,
   options: ConnectedClientOptions<Connection>,
 ): Client {
-  requireOptions('connectedClient', options, ['connect', 'invoke', 'close', 'surelyNot']);
+  warnOfUnknownOptions(context, 'connectedClient', options, ['connect', 'invoke', 'close', 'surelyNot']);
   const connections = new Connections(context.clock, options);
   return {
     ...failoverClient(context, (node, operation, deadlines) => connections.ask(node, operation, deadlines)),

@@ -4,7 +4,7 @@ import { messageOf } from '../../core/kernel/errors.js';
 import { msFromUs } from '../../core/kernel/units.js';
 import { type RequestOptions, withDefaults } from '../../core/ports/requests.js';
 import { failoverClient, isRead } from './failover.js';
-import { requireOptions } from './options.js';
+import { warnOfUnknownOptions } from './options.js';
 
 /** How to talk to a server over HTTP. */
 export interface HttpClientOptions {
@@ -38,7 +38,7 @@ export type HttpRequest = RequestOptions;
  *   }),
  */
 export function httpClient(context: ClientContext<unknown>, options: HttpClientOptions): Client {
-  requireOptions('httpClient', options, ['request', 'outcome']);
+  warnOfUnknownOptions(context, 'httpClient', options, ['request', 'outcome']);
   const { requests, clock } = context;
   return failoverClient(context, async (node, operation, { repeatableUs, operationUs }) => {
     const request = options.request(operation);

@@ -1,15 +1,14 @@
-import { requireKnownFields } from '../../core/kernel/known-fields.js';
+import type { ClientContext } from '../../core/contracts/system.js';
+import { unknownFields } from '../../core/kernel/unknown-fields.js';
 
-/**
- * Refuses an option that a ready-made client would ignore. An object whose methods use `this` may have fields of its own.
- *
- * @throws Error naming the option
- */
-export function requireOptions<Options extends object>(
+/** Warns of each option that a ready-made client ignores. An object whose methods use `this` may have fields of its own. */
+export function warnOfUnknownOptions<Options extends object>(
+  context: Pick<ClientContext<unknown>, 'warn'>,
   client: string,
   options: Options,
   known: readonly (keyof Options & string)[],
 ): void {
-  const hasState = known.some((name) => /\bthis\b/.test(String(options[name])));
-  if (!hasState) requireKnownFields(`the argument of ${client}`, options, known);
+  const sentences = unknownFields(`the options of ${client}`, options, known);
+  if (sentences.length === 0 || known.some((name) => /\bthis\b/.test(String(options[name])))) return;
+  for (const sentence of sentences) context.warn?.(sentence);
 }

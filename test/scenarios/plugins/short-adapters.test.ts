@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
+import type { System } from '../../../src/core/contracts/system.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import { run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
@@ -17,6 +18,7 @@ import {
   type SetUpContext,
   z,
 } from '../../../src/systems/plugin/index.js';
+import careless from '../../guests/javascript/systems/careless.js';
 import { lacksSupervisor } from '../../support/native.js';
 import { temporaryFolder } from '../../support/program.js';
 import { catalogueOf, pathOf, REGISTERS, SEALED, SINGLE, whenReady } from '../../support/short-adapters.js';
@@ -26,6 +28,8 @@ type Adapter = { readonly name: string; readonly [field: string]: unknown };
 const noSupervisor = await lacksSupervisor();
 
 const KILLS = [{ name: 'kill', options: { interval: '1s', duration: '200ms' } }];
+
+const CARELESS = { ...SINGLE, clientPort: 80, client: careless.client };
 
 async function runOf(adapter: Adapter, options: Partial<RunOptions> = {}) {
   const catalogue = await catalogueOf(adapter);
@@ -79,6 +83,44 @@ it('a server that stops answering gets no more time for its backlog than its his
   expect(counts.info).toBeGreaterThan(300);
   expect(narrative.join(' ')).toContain('stuck, not slow');
   expect(checks.find(({ checker }) => checker === 'at-rest')?.facts.restedMs).toBeLessThan(400_000);
+});
+
+describe('a run is valid, and warns of what it ignores', () => {
+  const warningOf = async (record: ReturnType<typeof run>) => {
+    const { checks } = await record;
+    expect(checks.filter((check) => check.verdict !== 'valid')).toEqual([]);
+    return checks.find(({ checker, caveat }) => checker === 'plugin-errors' && caveat === 'warning')?.summary;
+  };
+  const short = { timeLimitMs: 1000, rate: 50, nemeses: [], seed: 1 };
+
+  it('in the requests of a client, in its options, and beside `node`', async () => {
+    expect(await warningOf(runOf(CARELESS, { ...short, nodes: 1 }))).toMatch(
+      /`clientPort` outside `node`.*`retries` of the options of httpClient.*`timeout` of a request\. Did you mean "timeoutMs".*`moreBodies`/,
+    );
+  });
+
+  it.skipIf(noSupervisor)("in the clients' own process", async () => {
+    const catalogue = await loadCatalogue('test/guests/javascript');
+    expect(await warningOf(run({ ...short, system: 'careless', nodes: 1 }, { catalogue }))).toMatch(
+      /`retries` of the options of httpClient.*`timeout` of a request/,
+    );
+  });
+
+  it.each([
+    ['raft', {}],
+    ['maelstrom', { bin: 'test/guests/javascript/durable-raft.cjs' }],
+  ])('in the `port` for a node of %s, which is no server', async (name, systemOptions) => {
+    const own = await loadCatalogue(undefined);
+    const system = own.systems.get(name) as System;
+    const client: System['client'] = ({ requests, ...context }) =>
+      system.client({
+        ...context,
+        requests: { request: (node, each) => requests.request(node, { ...each, port: 1 }) },
+      });
+    const catalogue = { ...own, systems: new Map([['mine', { ...system, name: 'mine', client }]]) };
+    const record = run({ ...short, system: 'mine', systemOptions, backend: 'sim', nodes: 3 }, { catalogue });
+    expect(await warningOf(record)).toContain('ignores the `port`');
+  });
 });
 
 describe('a server that needs an operator', () => {
@@ -187,6 +229,12 @@ describe('the doctor', () => {
   it.skipIf(noSupervisor)('passes an adapter with `ports`, whose requests reach the port that they name', async () => {
     const steps = await examine({ name: 'two-ports' }, { catalogue: await loadCatalogue('test/guests/javascript') });
     expect(steps.filter(({ result }) => result !== 'ok' && result !== 'skipped')).toEqual([]);
+  });
+
+  it('warns of what the requests and clients give in vain, and goes on', async () => {
+    expect(await complaints({ ...SINGLE, client: careless.client })).toMatchObject([
+      { name: 'ignored', result: 'warning', detail: expect.stringMatching(/`retries`.*`timeout`/s) },
+    ]);
   });
 
   it('keeps the logs only if a step fails', async () => {

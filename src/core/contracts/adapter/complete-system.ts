@@ -8,8 +8,8 @@ import { asRead, type Conversion, defaultOptionsOf, withDefault } from './by-opt
 import { checkFields, isObject, Place, type Written, withInherited } from './check-fields.js';
 import { completeNode } from './complete-node.js';
 import type { WrittenWeaknesses } from './definition.js';
-import { DERIVED, GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from './fields.js';
-import { withoutGroups } from './groups.js';
+import { CONSISTENCIES, DERIVED, GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from './fields.js';
+import { resemblesConsistency, withoutGroups } from './groups.js';
 
 const REQUIRED = ['name', 'node', 'offers', 'client'];
 
@@ -60,7 +60,6 @@ export function completeSystem(definition: object): System {
   else delete system.lacksStatus;
   const complete = unlessSame(written, system) as unknown as System;
   requireConsistent(complete, place);
-  requireInNode(complete, place);
   return complete;
 }
 
@@ -70,6 +69,19 @@ export function unreadFields(system: System): string[] {
     Object.keys(object).filter((name) => !Object.hasOwn(fields, name) && !DERIVED.some((each) => each === name));
   const ofNode = unread(system.node, NODE_FIELDS[system.node.kind]).map((name) => `node.${name}`);
   return [...unread(system, SYSTEM_FIELDS), ...ofNode];
+}
+
+/**
+ * A sentence for each unread field that was probably meant for Assay. It is no error, because an adapter may have a
+ * field of its own with such a name.
+ */
+export function misplacedFields(system: System): string[] {
+  return unreadFields(system).flatMap((name) => {
+    if (Object.hasOwn(NODE_FIELDS[system.node.kind], name))
+      return `Assay ignores \`${name}\` outside \`node\`. Write \`node: { ...system.node, ${name} }\`.`;
+    if (name !== 'consistency' || !resemblesConsistency(Reflect.get(system, name))) return [];
+    return `Assay ignores \`consistency\`. Give it once, to \`defineSystem\`, as one of ${CONSISTENCIES.join(', ')}.`;
+  });
 }
 
 function requireConsistent(system: System, place: Place): void {
@@ -83,18 +95,6 @@ function requireConsistent(system: System, place: Place): void {
     throw place.error(`has \`${asker}\`, but no \`status\``, 'Add it: Assay must find the leader to ask it.');
   }
   requireVariedOptions(system, place);
-}
-
-/** For each node, the fields that the first system with this node had at its top level. */
-const besideNode = new WeakMap<object, readonly string[]>();
-
-/** Refuses `{ ...system, image }`. An adapter may have a field of its own with such a name, but not add one by spreading. */
-function requireInNode(system: System, place: Place): void {
-  const names = Object.keys(system);
-  const known = besideNode.get(system.node) ?? names;
-  const stray = names.find((name) => !known.includes(name) && Object.hasOwn(NODE_FIELDS[system.node.kind], name));
-  if (stray) throw place.error(`has \`${stray}\` outside \`node\``, `Write \`node: { ...system.node, ${stray} }\`.`);
-  besideNode.set(system.node, known);
 }
 
 /** The lists that have passed. An adapter that builds on another one inherits its list, and may replace its options. */

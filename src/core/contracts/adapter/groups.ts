@@ -1,5 +1,5 @@
 import { distance } from 'fastest-levenshtein';
-import { checkField, isObject, type Place, type Written } from './check-fields.js';
+import { isObject, type Place, type Written } from './check-fields.js';
 import { CONSISTENCIES, CONSISTENCY, GROUPS } from './fields.js';
 
 const GROUP_OF: ReadonlyMap<string, string> = new Map(
@@ -12,8 +12,8 @@ export function hasGroups(system: object): boolean {
   return Object.entries(system).some(([name, value]) => isGroup(name, value));
 }
 
-/** Whether a field `consistency` is meant as the promise. An adapter may have a field of its own with that name. */
-export function namesConsistency({ consistency }: { readonly consistency?: unknown }): boolean {
+/** Whether a value is a promise of consistency, perhaps misspelt. */
+export function resemblesConsistency(consistency: unknown): boolean {
   if (typeof consistency !== 'string') return typeof consistency === 'function';
   return CONSISTENCIES.some((each) => distance(consistency.toLowerCase(), each) <= 2);
 }
@@ -42,12 +42,11 @@ export function withoutGroups(written: Written, place: Place): Record<string, un
       flat[name] = value;
     }
   }
-  if (namesConsistency(flat)) {
-    const { consistency } = flat;
-    checkField(consistency, 'consistency', CONSISTENCY, place);
-    const isInherited = flat.promises === flat.inheritedPromise && !isObject(written.promises);
-    if (flat.promises !== undefined && flat.promises !== consistency && !isInherited)
-      throw place.error('has `consistency` both in `promises` and outside it', 'Give it once.');
+  const { consistency } = flat;
+  const isPromise = typeof consistency === 'function' || CONSISTENCY.schema.safeParse(consistency).success;
+  const isInherited = flat.promises === flat.inheritedPromise && !isObject(written.promises);
+  // Any other `consistency` stays unread, and `misplacedFields` warns of it.
+  if (isPromise && (isInherited || flat.promises === undefined || flat.promises === consistency)) {
     flat.promises = consistency;
     delete flat.consistency;
   }

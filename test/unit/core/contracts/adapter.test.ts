@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { withOptions } from '../../../../src/core/contracts/adapter/by-options.js';
+import { misplacedFields } from '../../../../src/core/contracts/adapter/complete-system.js';
 import { type ContainerNode, imageOf, promiseOf, type System } from '../../../../src/core/contracts/system.js';
 import { variedAmong, variesOptions } from '../../../../src/core/contracts/system-groups.js';
 import { run } from '../../../../src/library.js';
@@ -111,11 +112,13 @@ describe('an adapter that spreads a system', () => {
   });
 
   it.each([
-    [{ consistency: 'eventul' }, "has 'eventul' as `consistency`"],
-    [{ consistency: 'eventual', promises: { consistency: 'sequential' } }, 'has `consistency` both in'],
-    [{ image: 'zookeeper:3' }, 'has `image` outside `node`'],
-  ])('is refused with %j', (fields, problem) => {
-    expect(() => defineSystem({ ...zookeeper, ...fields } as never)).toThrow(problem);
+    [{ consistency: 'eventul' }, 'ignores `consistency`'],
+    [{ consistency: 'eventual', promises: { consistency: 'sequential' } }, 'ignores `consistency`'],
+    [{ image: 'zookeeper:3' }, 'ignores `image` outside `node`'],
+  ])('loads with %j, keeps its promise, and gets a warning', (fields, warning) => {
+    const system = defineSystem({ ...defineSystem({ ...shortest, consistency: 'sequential' }), ...fields } as never);
+    expect(promiseOf(system, {})).toBe('sequential');
+    expect(misplacedFields(system)).toEqual([expect.stringContaining(warning)]);
   });
 });
 

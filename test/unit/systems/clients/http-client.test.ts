@@ -85,7 +85,7 @@ async function received(request: Omit<HttpRequest, 'path'>) {
       response.end(`${incoming.method} ${type} ${token} ${Buffer.concat(await incoming.toArray()).toString('hex')}`);
     }),
   );
-  const requests = new HttpRequests(() => ({ host: '127.0.0.1', port }));
+  const requests = new HttpRequests(() => ({ host: '127.0.0.1', port }), { portsOf: () => ({ clientPort: 80 }) });
   cleanups.push(() => requests.close());
   const context = { options: {}, nodes: ['n1'], requests, address: noAddress, clock: new RealClock() };
   const client = httpClient(
@@ -107,17 +107,9 @@ describe('an HTTP client', () => {
     expect(await received(request)).toMatchObject({ type: 'ok', value });
   });
 
-  it.each([
-    [{ timeout: 5 }, 'unknown field `timeout`. Did you mean "timeoutMs"?'],
-    [{ port: 'admin' }, 'unknown `port` "admin"'],
-    [{ moreBodies: [1] }, 'needs a `body`'],
-  ])('refuses the request %j, which it could not honour', async (request, problem) => {
-    await expect(received(request as HttpRequest)).rejects.toThrow(problem);
-  });
-
-  it('refuses an option that it does not have', () => {
-    const options = { request: () => ({ path: '/' }), outcome: () => outcomes.ok(), surelyNot: ['busy'] };
-    expect(() => httpClient({} as never, options)).toThrow('httpClient has the unknown field `surelyNot`');
+  it('refuses a `port` that the node does not declare, and takes its client port in any form', async () => {
+    await expect(received({ port: 'admin' })).rejects.toThrow('unknown `port` "admin"');
+    for (const port of [80, '80', null as never]) expect(await received({ port })).toMatchObject({ type: 'ok' });
   });
 
   it("shortens its wait to a request's `timeoutMs`", async () => {

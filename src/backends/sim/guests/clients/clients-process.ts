@@ -53,6 +53,7 @@ export class ClientsProcess {
   private loaded: Promise<void> | undefined;
   private hasAnswered = false;
   private execute: SetUpContext<unknown>['execute'] | undefined;
+  private warn: ClientContext<unknown>['warn'];
   private lastClient = 0;
 
   constructor(
@@ -62,6 +63,7 @@ export class ClientsProcess {
     const functions: OfSimulator = {
       request: (via, node, request) => (this.vias[via] as Requests).request(node, request),
       execute: (node, command) => (this.execute as OfSimulator['execute'])(node, command),
+      warn: (sentence) => this.warn?.(sentence),
       stray: (text) =>
         this.fail(new AssayError('plugin', `system ${context.options.system.name} left an error unhandled: ${text}`)),
     };
@@ -101,7 +103,8 @@ export class ClientsProcess {
     }
   }
 
-  client({ id, nodes, timeoutMs, home, place, random, requests }: ClientContext<unknown>): Client {
+  client({ id, nodes, timeoutMs, home, place, random, requests, warn }: ClientContext<unknown>): Client {
+    this.warn = warn;
     const number = ++this.lastClient;
     const via = this.via(requests);
     const own = { ...(home !== undefined && { home }), ...(place !== undefined && { place }) };

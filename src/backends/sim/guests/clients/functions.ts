@@ -41,6 +41,8 @@ export type OfClients = {
 export type OfSimulator = {
   request(via: number, node: NodeId, request: RequestOptions): Promise<Reply>;
   execute(node: NodeId, command: readonly string[]): Promise<Executed>;
+  /** See `ClientContext.warn`. */
+  warn(sentence: string): void;
   /** Reports an error that the adapter left unhandled. */
   stray(text: string): void;
 };

@@ -51,6 +51,13 @@ const requestsOf = (via: number): Requests => ({
   request: (node, request) => calls.call('request', via, node, portable(request)),
 });
 
+const warnings = new Set<string>();
+
+function warn(sentence: string): void {
+  if (!warnings.has(sentence)) void calls.call('warn', sentence);
+  warnings.add(sentence);
+}
+
 /** Encodes a form body as text, because `URLSearchParams` cannot be sent to another process. */
 function portable(request: RequestOptions): RequestOptions {
   if (!(request.rawBody instanceof URLSearchParams)) return request;
@@ -74,7 +81,7 @@ const functions: OfClients = {
     if (settings) {
       const { seed, ...rest } = settings;
       const context = { ...rest, options, requests: requestsOf(via), address, clock, random: new Random(seed) };
-      clients.set(number, system.client(context));
+      clients.set(number, system.client({ ...context, warn }));
     }
     return (clients.get(number) as Client).invoke(operation);
   },
