@@ -105,6 +105,18 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     }
   });
 
+  it('reaches a named port, also if its node has a program for the simulator', async () => {
+    const server = `${SERVER}require('node:http').createServer((_, response) => response.end('admin')).listen(9000);`;
+    const plain = counter({ files: { '/app/server.js': server } }, { leaderless: true });
+    const node = { ...(plain.node as ContainerNode), program: 'server.js', ports: { admin: 9000 } };
+    const { cluster } = await start({ ...plain, node });
+    try {
+      expect(await cluster.requests.request('n1', { path: '/', port: 'admin' })).toMatchObject({ body: 'admin' });
+    } finally {
+      await cluster[Symbol.asyncDispose]();
+    }
+  });
+
   it('sets up its cluster, writes files once, and starts helpers with every start of the server', async () => {
     const seen: unknown[] = [];
     const system = counter(
