@@ -67,7 +67,7 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(choiceFlag('profile', 'how many runs, and what they must reach', PROFILES).default('quick'))
     .option(
       '--backend <names>',
-      'sim, docker, process, or several: sim,docker (default: every backend that is usable here)',
+      'sim, docker, process, or several: sim,docker (default: the usable ones; an image or a program mostly gets sim only on request)',
     )
     .option(
       '--plugins <names>',
@@ -202,7 +202,7 @@ function namedBackends(text: string, catalogue: Catalogue): string[] {
   return [...new Set(names)];
 }
 
-/** Every backend that can run the system on this machine. One that is missing here is reported and left out. */
+/** The backends that usually run such a system on this machine. One that is missing here is reported and left out. */
 async function usableBackends(
   system: System,
   given: Readonly<Record<string, string>>,
