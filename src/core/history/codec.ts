@@ -46,7 +46,7 @@ const probeSchema = z.object({
   confirmed: z.boolean(),
   accepted: z.boolean().optional(),
   detail: z.string(),
-  hits: z.array(z.object({ timeUs, text: z.string(), excuse: z.enum(EXCUSES).optional() })).optional(),
+  hits: z.array(z.object({ timeUs, text: z.string() })).optional(),
 });
 
 function completionSchema<Kind extends CompletionEvent['kind']>(kind: Kind) {
@@ -93,7 +93,7 @@ const SCHEMAS = {
     sampledStack: z.array(z.string()).readonly().optional(),
   }),
   phase: z.object({ kind: z.literal('phase'), timeUs, phase: z.enum(PHASES) }),
-  note: z.object({ kind: z.literal('note'), timeUs, text: z.string() }),
+  note: z.object({ kind: z.literal('note'), timeUs, text: z.string(), excuse: z.enum(EXCUSES).optional() }),
   trace: z.looseObject({ kind: z.literal('trace'), timeUs, node: z.string(), name: z.string() }),
 } as const satisfies Record<RunEvent['kind'], z.ZodType>;
 

@@ -94,3 +94,8 @@ it.each([
   const line = `{"kind":"ok","timeUs":1,"process":0,"f":"read",${fields}}`;
   expect(() => decodeEvent(line, { file: 'history', line: 1 })).toThrow(/is not an event/);
 });
+
+it('a stored note keeps its excuse', () => {
+  const note = { kind: 'note', timeUs: 1, text: 'n1 stopped on a bad disk', excuse: 'bad-disk' };
+  expect(decodeEvent(JSON.stringify(note), { file: 'history', line: 1 })).toEqual(note);
+});
