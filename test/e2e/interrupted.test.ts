@@ -43,8 +43,10 @@ async function interrupted(folder: string, args: readonly string[]) {
   return result;
 }
 
+/** In a container, nobody may reap an orphan that has ended. */
 function isAlive(pid: string): boolean {
   try {
+    if (process.platform === 'linux') return !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ');
     return process.kill(Number(pid), 0);
   } catch {
     return false;
