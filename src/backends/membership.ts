@@ -19,8 +19,8 @@ export interface MemberServer {
   /**
    * Writes the files, starts the server if it is down, and waits until it answers.
    *
-   * @param isEmpty whether its files were deleted. An orderly exit is then no crash until it has answered: an empty server may
-   * refuse to join, as etcd does if the peer that it asks has not yet heard of it.
+   * @param isEmpty whether its files were deleted. An orderly exit is then no crash until it has answered: an empty
+   * server may refuse to join, as etcd does if the peer that it asks has not yet heard of it.
    */
   returns(files: Readonly<Record<string, string>>, isEmpty: boolean): Promise<ProbeResult>;
   /**

@@ -1,3 +1,4 @@
+import { signalOf } from '../../core/history/crash-words.js';
 import type { Excuse } from '../../core/history/events.js';
 import { kindOfLine } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -48,12 +49,15 @@ export class CrashReports {
   ofEnd(log: readonly Line[], timeUs: Micros, end: End, situation: Situation): Finding {
     const read = new ReadLog(log);
     const isRecent = ({ line }: Panic) => read.timeOf(line) >= timeUs - SHUTDOWN_US;
+    // A real process may dump its core for seconds after its last line.
+    const mayDumpCore = end.kind === 'exited' && signalOf({ exitCode: end.code, log: [] }) !== undefined;
+    const lastWordsUs = mayDumpCore ? read.timeOf(read.texts.length - 1) : timeUs;
     const last = read.panics.at(-1);
     let panic: Panic | undefined;
     if (end.kind === 'crashed' || end.code !== 0) {
       const isCause = last && (isRecent(last) || last.kind === 'process');
       const isSurvivable = !isCause || last.kind === 'thread' || last.kind === 'exception';
-      const from = Math.max(read.firstSince(timeUs - SHUTDOWN_US), isCause ? last.line + 1 : 0);
+      const from = Math.max(read.firstSince(lastWordsUs - SHUTDOWN_US), isCause ? last.line + 1 : 0);
       panic = (isSurvivable ? reportedSignal(read.texts, from) : undefined) ?? (isCause ? last : undefined);
     } else if (last?.kind === 'fatal-line' && isRecent(last)) panic = last;
     // A logger, the runtime and a handler of signals may each report the same failure.

@@ -21,8 +21,8 @@ export interface Panic {
 interface Pattern {
   readonly begins: RegExp;
   /**
-   * A pattern that one of the next {@link FOLLOWS_WITHIN} lines must match, before the next panic. Set it if `begins` alone could match an
-   * ordinary message.
+   * A pattern that one of the next {@link FOLLOWS_WITHIN} lines must match, before the next panic. Set it if `begins`
+   * alone could match an ordinary message.
    */
   readonly follows?: RegExp;
   /** Matches the line with the reason, if the first line lacks it or has only a part. */
@@ -41,6 +41,9 @@ const REPORT_LINES = 200;
 const GOROUTINE = /^(goroutine \d+ (gp=\S+ )?.*\[.+\]:|runtime stack:)$/;
 const PYTHON_THREAD = /^Exception (in thread [^"].*:$|occurred during processing of request from )/;
 const TRACEBACK = /^Traceback \(most recent call last\):$/;
+const PYTHON_FRAME = /^ {2}File "/;
+/** The last line of a traceback, if its exception has one of the usual names. */
+const USUAL_EXCEPTION = /^[\w.]+(Error|Exception|Disconnected|\.timeout)(: |$)/;
 const CHAINED = /^(During handling of the above exception|The above exception was the direct cause)/;
 
 /**
@@ -186,13 +189,17 @@ function ofException(lines: readonly string[]): string[] {
   return [heading, ...trace.slice(0, LINES_SHOWN), ...ofCause];
 }
 
-/** The index of the line with the exception, after the last of the chained tracebacks that begin these lines. */
+/**
+ * The index of the line with the exception, after the last of the chained tracebacks that begin these lines. Python
+ * writes a traceback in pieces, so lines of other threads may stand anywhere in it.
+ */
 function endOfTraceback(lines: readonly string[]): number {
-  const isEnd = (line: string, at: number) =>
-    /^[\w.]+(: |$)/.test(line) &&
-    lines[at - 1]?.startsWith(' ') &&
-    !CHAINED.test(lines[at + 1] || (lines[at + 2] ?? ''));
-  return lines.findIndex(isEnd);
+  const isInside = (line: string) => PYTHON_FRAME.test(line) || USUAL_EXCEPTION.test(line);
+  const goesOnAfter = (at: number) =>
+    isInside(lines.slice(at + 1, at + 1 + WHY_WITHIN).find((next) => isInside(next) || TRACEBACK.test(next)) ?? '');
+  const isException = (line: string, at: number) =>
+    USUAL_EXCEPTION.test(line) || (/^[\w.]+(: |$)/.test(line) && lines[at - 1]?.startsWith(' ') && !goesOnAfter(at));
+  return lines.findIndex((line, at) => isException(line, at) && !CHAINED.test(lines[at + 1] || (lines[at + 2] ?? '')));
 }
 
 interface Found extends Panic {
@@ -208,7 +215,8 @@ function panicAt(lines: readonly string[], line: number): Found | undefined {
     const { follows, kind = 'process' } = pattern;
     const isTold = (next: string) => follows?.test(next) || mayBePanic(next);
     const isWhole = !follows || follows.test(lines.slice(line + 1, line + 1 + FOLLOWS_WITHIN).find(isTold) ?? '');
-    return isWhole ? { line, reason: reasonOf(lines, line, pattern), kind } : undefined;
+    const reason = isWhole ? reasonOf(lines, line, pattern) : undefined;
+    return reason === undefined ? undefined : { line, reason, kind };
   }
   if (NODE_VERSION.test(text)) {
     const error = uncaughtAbove(lines, line);
@@ -220,11 +228,12 @@ function panicAt(lines: readonly string[], line: number): Found | undefined {
   return { line, reason: message.reason, kind, byLogger: true };
 }
 
-function reasonOf(lines: readonly string[], line: number, { why, isHeading }: Pattern): string {
+/** Undefined if the log ends inside a thread's traceback: a kill has cut it off, and it may tell of a lost connection. */
+function reasonOf(lines: readonly string[], line: number, { why, isHeading }: Pattern): string | undefined {
   const first = lines[line] ?? '';
   if (PYTHON_THREAD.test(first)) {
     const rest = lines.slice(line + 1, line + REPORT_LINES);
-    return rest[endOfTraceback(rest)] ?? first;
+    return rest[endOfTraceback(rest)] ?? (line + REPORT_LINES < lines.length ? first : undefined);
   }
   const second = why && lines.slice(line + 1, line + 1 + WHY_WITHIN).find((next) => why.test(next));
   if (second === undefined) return first;

@@ -30,8 +30,12 @@ const ONLY_STOPS =
   /\b(giving up|(cannot|can't|unable to) (continue|go on)|unrecoverable|shutting down|exiting|aborting)\b/i;
 const ASSERTS = /\b(assert(ion)?|invariant|check failed|unreachable code)\b|AssertionError/i;
 
-const LOST_CONNECTION =
-  /broken pipe|connection (reset|refused|aborted)|\b(BrokenPipe|Connection(Reset|Refused|Aborted)|RemoteDisconnected|Socket(Timeout)?Exception|ConnectException)|^(TimeoutError|socket\.timeout): timed out/i;
+/** An unexpected end of input is not among them, because a damaged file has one too. */
+const LOST_CONNECTION: readonly RegExp[] = [
+  /broken pipe|connection (reset|refused|aborted|timed out)|no route to host|(network|host) is unreachable|(endpoint|socket) is not connected/i,
+  /\b(BrokenPipe|Connection(Reset|Refused|Aborted|Closed)|RemoteDisconnected|Socket(Timeout)?Exception|(Http)?Connect(Timeout)?Exception)/i,
+  /^(TimeoutError|socket\.timeout): timed out|<urlopen error timed out>|\bhttp\.client\.IncompleteRead\b|\bRead timed out\b/,
+];
 
 export function tellsOfBadMemory(words: string): boolean {
   return BAD_MEMORY.test(words);
@@ -56,7 +60,7 @@ export function fitsFailedCall(words: string): boolean {
 }
 
 export function tellsOfLostConnection(words: string): boolean {
-  return LOST_CONNECTION.test(words);
+  return LOST_CONNECTION.some((said) => said.test(words));
 }
 
 function tellsOfFailedCall(words: string): boolean {

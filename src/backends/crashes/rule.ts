@@ -1,4 +1,4 @@
-// The one rule for crashes. The manual states it under `crashes`, and test/contract/crashes.ts has its cases.
+// The one rule for crashes. The manual states it under `crashes`, and test/contract/crash-cases.ts has its cases.
 import { signalOf } from '../../core/history/crash-words.js';
 import type { CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -103,14 +103,15 @@ function tell({ end, panic, log }: Incident): Told {
 }
 
 function mannerOf(told: Told, { end, panic, before }: Incident): Manner {
+  // No failure ends with this code. A traceback before it tells of an exception that the program has handled.
+  if (end?.kind === 'exited' && end.code === 0 && !panic) return 'orderly';
   const { reason } = told;
   const signal = signalOf(told);
   if (/SEGV|BUS|FPE/.test(signal ?? '') || tellsOfBadMemory(reason ?? '')) return 'bad-memory';
   const isOnlySignal = signal !== undefined && (reason === undefined || signalOf({ reason, log: [] }) === signal);
   const isWordless = reason === undefined || isOnlySignal || ABORTS.test(reason) || ENDS_ITSELF.test(reason);
   // A program's own macro for assertions prints a line, and then exits or aborts.
-  if (isWordless && isAssertion(before.lines.at(-1) ?? '') && !(end?.kind === 'exited' && end.code === 0))
-    return 'panic';
+  if (isWordless && isAssertion(before.lines.at(-1) ?? '')) return 'panic';
   if (isOnlySignal || ABORTS.test(reason ?? '')) return 'abort';
   if (isWordless) return 'orderly';
   const isOnlyFatal = panic?.kind === 'fatal-line' && signal === undefined && end?.kind !== 'crashed';

@@ -114,8 +114,8 @@ export abstract class SimNode {
   }
 
   /**
-   * Called when the node is being removed from its cluster, or returns empty. A hosted protocol keeps running; a guest is then allowed to
-   * exit.
+   * Called when the node is being removed from its cluster, or returns empty. A hosted protocol keeps running; a guest
+   * is then allowed to exit.
    */
   leave(_how: 'removed' | 'empty'): void {}
 

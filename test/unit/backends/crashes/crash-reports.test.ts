@@ -143,6 +143,49 @@ it('a SIGBUS on a full disk is excused, because Linux sends it for a mapped file
   expect(judgeEnd(135, [], { disk: 'full' }).excuse).toBe('bad-disk');
 });
 
+it('a SIGSEGV that a handler reports is a crash on a full disk, however long the dump of its core takes', () => {
+  const log = said(0, ['Segmentation fault', '  addr: (nil)']);
+  const { crash, excuse } = newReports().ofEnd(log, 10e6, exit(134), { ...ORDINARY, disk: 'full' });
+  expect([crash.reason, excuse]).toEqual(['Segmentation fault', undefined]);
+});
+
 it('a line about a handler of signals is no crash of a removed member', () => {
   expect(judgeEnd(1, ['installed a handler for SIGSEGV', 'removed'], { member: 'removed' }).excuse).toBe('no-member');
+});
+
+it('a removed member may log an exception that it has handled, and then exit with 0', () => {
+  const log = ['Traceback (most recent call last):', '  File "a.py", line 1, in run', 'Removed: by n2'];
+  expect([0, 1].map((code) => judgeEnd(code, log, { member: 'removed' }).excuse)).toEqual(['no-member', undefined]);
+});
+
+describe('a thread that dies while its process lives on', () => {
+  const HEADING = ['Exception in thread Thread-1 (send):', 'Traceback (most recent call last):'];
+  const FRAME = ['  File "/srv/node.py", line 3, in send', '    peer.sendall(message)'];
+  const LOST = 'BrokenPipeError: [Errno 32] Broken pipe';
+  const judged = (log: readonly string[]) =>
+    newReports()
+      .ofLog(said(0, log), () => ORDINARY)
+      .map(({ excuse, crash }) => excuse ?? crash.reason);
+
+  it.each([
+    [[...HEADING, ...FRAME, '10.0.0.9 - - "GET / HTTP/1.0" 200 -', LOST], ['lost-connection']],
+    [[...HEADING, ...FRAME, 'Received: 1', 'Sent: 2', ...FRAME, LOST], ['lost-connection']],
+    [[...HEADING, ...FRAME, 'Received: 1', LOST], ['lost-connection']],
+    [[...HEADING, ...FRAME, 'Received: 1', 'KeyError: 7'], ['KeyError: 7']],
+    [[...HEADING, ...FRAME, 'NoVote: 7', ...HEADING.slice(1), ...FRAME, LOST], ['NoVote: 7']],
+    [[...HEADING, ...FRAME], []],
+  ])("is judged by its own exception, and not by other threads' lines: %j", (log, expected) => {
+    expect(judged(log)).toEqual(expected);
+  });
+
+  it.each([
+    'OSError: [Errno 113] No route to host',
+    'OSError: [Errno 101] Network is unreachable',
+    'OSError: [Errno 107] Transport endpoint is not connected',
+    'TimeoutError: [Errno 110] Connection timed out',
+    'urllib.error.URLError: <urlopen error timed out>',
+    'http.client.IncompleteRead: IncompleteRead(0 bytes read, 9 more expected)',
+  ])('of %s is excused', (error) => {
+    expect(judged([...HEADING, ...FRAME, error])).toEqual(['lost-connection']);
+  });
 });
