@@ -3,8 +3,9 @@
 const BAD_MEMORY =
   /nil pointer dereference|out of bounds memory|memory access out of bounds|^(double free|free\(\): |malloc\(\): |munmap_chunk|corrupted size)|stack smashing|buffer overflow detected|Sanitizer: /;
 
+/** Java speaks of an unsafe memory access when it cannot write a mapped file. */
 const DISK_ERROR =
-  /input\/output error|\b(i\/o|io) ?error|no space left|disk (is )?full|quota exceeded|short write|iostream error|SyncFailed|\b(EIO|ENOSPC|EDQUOT)\b|\berrno[ :=]*(5|28)\b/i;
+  /input\/output error|\b(i\/o|io) ?error|no space left|disk (is )?full|quota exceeded|short write|iostream error|SyncFailed|unsafe memory access operation|\b(EIO|ENOSPC|EDQUOT)\b|\berrno[ :=]*(5|28)\b/i;
 
 const FAILS = /\b(fail|cannot|can't|could ?n[o']t|unable|error)/i;
 const USES_DISK =

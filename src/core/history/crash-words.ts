@@ -56,7 +56,9 @@ export function signalOf({
   log,
 }: Pick<CrashEvent, 'reason' | 'exitCode' | 'log'>): string | undefined {
   const killedBy = log.findLast((line) => line.startsWith('was killed by '));
-  return signalIn(reason) ?? signalIn(killedBy ?? SIGNALS[exitCode] ?? '');
+  // Go says only "fatal error: fault", and names the signal on the next line.
+  const ofGo = log[1]?.startsWith('[signal SIG') ? log[1] : undefined;
+  return signalIn(reason) ?? signalIn(ofGo ?? killedBy ?? SIGNALS[exitCode] ?? '');
 }
 
 /**

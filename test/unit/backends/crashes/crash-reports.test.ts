@@ -143,6 +143,15 @@ it('a SIGBUS on a full disk is excused, because Linux sends it for a mapped file
   expect(judgeEnd(135, [], { disk: 'full' }).excuse).toBe('bad-disk');
 });
 
+it('Go and Java tell of a failed mapped file in their own words, and a SIGSEGV of Go is never excused', () => {
+  const fault = (signal: string) => ['fatal error: fault', `[signal ${signal} code=0x2]`, ...GO_PANIC.slice(1)];
+  const java =
+    'Exception in thread "log" java.lang.InternalError: a fault occurred in an unsafe memory access operation';
+  expect(judgeEnd(2, fault('SIGBUS: bus error'), { disk: 'full' }).excuse).toBe('bad-disk');
+  expect(judgeEnd(1, [java], { disk: 'full' }).excuse).toBe('bad-disk');
+  expect(judgeEnd(2, fault('SIGSEGV: segmentation violation'), { disk: 'damaged' }).excuse).toBeUndefined();
+});
+
 it('a SIGSEGV that a handler reports is a crash on a full disk, however long the dump of its core takes', () => {
   const log = said(0, ['Segmentation fault', '  addr: (nil)']);
   const { crash, excuse } = newReports().ofEnd(log, 10e6, exit(134), { ...ORDINARY, disk: 'full' });
