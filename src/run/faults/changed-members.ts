@@ -1,5 +1,6 @@
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import type { System } from '../../core/contracts/system.js';
+import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Fault } from '../../core/ports/faults.js';
@@ -37,4 +38,20 @@ export class ChangedMembers {
   end(id: number): void {
     this.removals.delete(id);
   }
+}
+
+/** The changes that these faults of a history show. Older releases stored nothing else of them. */
+export function changesIn(
+  faults: readonly FaultEvent[],
+  nodes: number,
+  system: Pick<System, 'returnsEmpty'>,
+): MemberChanges | undefined {
+  const members = new ChangedMembers(nodes, system);
+  const timeOf = ({ phase, timeUs, beganUs = timeUs }: FaultEvent) => (phase === 'inject' ? beganUs : timeUs);
+  const unconfirmed = new Set(faults.flatMap(({ id, probe }) => (probe.confirmed ? [] : id)));
+  for (const event of faults.toSorted((one, other) => timeOf(one) - timeOf(other))) {
+    if (event.phase === 'inject') members.begin(event.id, event.fault, timeOf(event));
+    else if (!unconfirmed.has(event.id)) members.end(event.id);
+  }
+  return members.changes;
 }

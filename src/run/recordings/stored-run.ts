@@ -4,13 +4,16 @@ import type { Checker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
+import type { FaultEvent } from '../../core/history/events.js';
 import { type NodeId, runNodes } from '../../core/kernel/ids.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
+import { readEvents } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem, traitsOf } from '../catalogue/catalogue.js';
 import { catalogueForJudging } from '../catalogue/namesakes.js';
 import { parseOptions } from '../catalogue/parse-options.js';
+import { changesIn } from '../faults/changed-members.js';
 
 /** A stored run with the plugins that it had, to be judged again. */
 export interface StoredRun {
@@ -34,10 +37,12 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const nodes = runNodes(options);
   const traits = traitsOf(options.backend, catalogue);
+  const history = recordedFile(join(folder, HISTORY_FILE));
   // Claim virtual time only if the history exists. The checkers then judge the nodes' timers, and need the history to
   // know which faults disturbed them.
-  const virtualTime = record.virtualTime === true && existsSync(recordedFile(join(folder, HISTORY_FILE)));
-  const memberChanges = record.memberChanges ?? mostChanges(record, nodes);
+  const virtualTime = record.virtualTime === true && existsSync(history);
+  const memberChanges =
+    record.memberChanges ?? changesIn(await faultsIfRemoving(history, record), nodes.length, system);
   const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
   const traceCheckers = system.traceCheckers({
     ...context,
@@ -56,10 +61,11 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   };
 }
 
-/** All that the removals of a run may have done. Older releases stored only their number. */
-function mostChanges({ counts }: RunRecord, nodes: readonly NodeId[]): MemberChanges | undefined {
-  const removals = counts.faults['remove-member']?.injected;
-  if (removals === undefined) return undefined;
-  const wipes = Array.from({ length: removals }, () => nodes.map((node) => ({ node, timeUs: 0 }))).flat();
-  return { firstUs: 0, fewestVoters: 1, wipes };
+/** The faults in a run's history, if it has removals and is still there. */
+async function faultsIfRemoving(history: string, { counts }: RunRecord): Promise<FaultEvent[]> {
+  const faults: FaultEvent[] = [];
+  if (!('remove-member' in counts.faults) || !existsSync(history)) return faults;
+  for await (const event of readEvents(history, { onTornTail: () => {} }))
+    if (event.kind === 'fault') faults.push(event);
+  return faults;
 }

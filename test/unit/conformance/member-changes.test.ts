@@ -3,10 +3,11 @@ import { checkServerLogs } from '../../../src/conformance/server-logs.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/core/contracts/checker.js';
 import type { MemberChanges } from '../../../src/core/contracts/member-changes.js';
 import type { LogStep } from '../../../src/core/contracts/server-logs.js';
+import type { FaultEvent } from '../../../src/core/history/events.js';
 import type { PartialStep } from '../../../src/core/history/raft/schema.js';
 import type { TraceEvent } from '../../../src/core/history/trace.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
-import { ChangedMembers } from '../../../src/run/faults/changed-members.js';
+import { ChangedMembers, changesIn } from '../../../src/run/faults/changed-members.js';
 import etcd from '../../../src/systems/etcd.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
 import { allowingForChanges, type MemberKnowledge } from '../../../src/systems/plugin/unknown-changes.js';
@@ -90,7 +91,8 @@ describe.each([
   it('lets a wiped node vote again in a term', async () => {
     const steps = [...election('n1', 1, 'n2', 'n3'), ...election('n4', 1, 'n3').slice(0, -1)];
     expect(await broken(steps)).toEqual(['VoteOnce']);
-    expect(await broken(steps, changed(3, 'n3'))).toEqual([]);
+    const excused = await check([...STARTS, ...steps], changed(3, 'n3'));
+    expect(excused).toMatchObject({ verdict: 'valid', summary: expect.stringContaining('Excused: 1 second vote') });
   });
 });
 
@@ -127,6 +129,23 @@ describe('the changes of members in a run', () => {
     expect(members.changes).toEqual({ firstUs: 10, fewestVoters: 4, wipes: [{ node: 'n2', timeUs: 20 }] });
     members.begin(4, removal('n3'), 30);
     expect(members.changes?.fewestVoters).toBe(3);
+  });
+
+  it('are read from the history of an older run, in which a fault is recorded only after its probe', () => {
+    const event = (id: number, phase: FaultEvent['phase'], beganUs: number, timeUs: number): FaultEvent => ({
+      kind: 'fault',
+      id,
+      phase,
+      beganUs,
+      timeUs,
+      nemesis: 'membership',
+      fault: removal(`n${id}`, id === 2),
+      probe: { confirmed: true, detail: '' },
+    });
+    const first = [event(1, 'inject', 10, 20), event(1, 'heal', 30, 40)];
+    const wipes = [{ node: 'n2', timeUs: 35 }];
+    expect(changesIn([...first, event(2, 'inject', 35, 50)], 5, {})).toEqual({ firstUs: 10, fewestVoters: 3, wipes });
+    expect(changesIn([...first, event(2, 'inject', 45, 50)], 5, {})?.fewestVoters).toBe(4);
   });
 
   it('include a wipe for each removal if the servers can only return empty', () => {

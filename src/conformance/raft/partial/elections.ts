@@ -460,13 +460,11 @@ export function voteArrived(
   term: number,
 ): void {
   const { cluster, findings, observations } = context;
-  // After a wipe, the voter is another server with the same name.
-  if (observations.unrecorded.wasWiped(voter)) return;
   const key = `${voter} ${term}`;
   const earlier = cluster.votes.get(key);
   findings.checked(PARTIAL_RULES.voteOnce);
   if (earlier === undefined) cluster.votes.set(key, node.id);
-  else if (earlier !== node.id) {
+  else if (earlier !== node.id && !observations.unrecorded.explainsSecondVote(voter)) {
     contradict(context, node, event, {
       rule: PARTIAL_RULES.voteOnce,
       allowed: `no second vote of ${voter} in term ${term}, because it has voted for ${earlier}`,

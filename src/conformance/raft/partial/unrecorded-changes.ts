@@ -4,6 +4,7 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 
 const FEWEST_VOTERS = 'fewest voters';
+const SECOND_VOTES = 'second votes of wiped nodes';
 const FORGOTTEN = 'starts that may follow a wipe';
 
 /** The changes of members and the wipes that Assay made, as far as the trace does not record them. */
@@ -13,6 +14,7 @@ export class UnrecordedChanges {
   /** For each wiped node: how many of its wipes have not yet explained a loss. */
   private readonly wipes = new Map<NodeId, number>();
   private forgotten = 0;
+  private secondVotes = 0;
 
   constructor(changes?: MemberChanges, recorded = { voters: false, wipes: false }) {
     this.fewestVoters = recorded.voters ? undefined : changes?.fewestVoters;
@@ -20,8 +22,10 @@ export class UnrecordedChanges {
       this.wipes.set(node, (this.wipes.get(node) ?? 0) + 1);
   }
 
-  wasWiped(node: NodeId): boolean {
-    return this.wipes.has(node);
+  /** After a wipe, a voter is another server with the same name, and may vote again in a term. */
+  explainsSecondVote(voter: NodeId): boolean {
+    if (this.wipes.has(voter)) this.secondVotes++;
+    return this.wipes.has(voter);
   }
 
   /**
@@ -53,15 +57,19 @@ export class UnrecordedChanges {
       // A text, because the numbers of several Raft groups are added up.
       ...(this.fewestVoters !== undefined && { [FEWEST_VOTERS]: `${this.fewestVoters}` }),
       ...(this.forgotten > 0 && { [FORGOTTEN]: this.forgotten }),
+      ...(this.secondVotes > 0 && { [SECOND_VOTES]: this.secondVotes }),
     };
   }
 }
 
 /** Says what a check has allowed for, by its facts. */
 export function allowancesInWords(facts: CheckResult['facts']): string[] {
-  const [voters, starts] = [Number(facts[FEWEST_VOTERS] ?? 0), Number(facts[FORGOTTEN] ?? 0)];
+  const [voters = 0, starts = 0, votes = 0] = [FEWEST_VOTERS, FORGOTTEN, SECOND_VOTES].map((fact) =>
+    Number(facts[fact] ?? 0),
+  );
   return [
     voters > 0 && `Assay changed the members, so a majority of ${count(voters, 'voter')} counted as a quorum.`,
     starts > 0 && `Assay wiped disks, so ${count(starts, 'start')} could not be compared with the state before.`,
+    votes > 0 && `Excused: ${count(votes, 'second vote')} in one term, by a node that Assay wiped.`,
   ].filter((sentence) => sentence !== false);
 }
