@@ -28,9 +28,10 @@ export function exitCodesHelp(): string {
   return ['Exit codes:', ...names.map((name) => `  ${String(EXIT[name]).padEnd(4)} ${MEANINGS[name]}`)].join('\n');
 }
 
-/** The exit code of an error that leaves no run to judge. Before a run, a plugin or a spinning guest is wrong input too. */
+/** The exit code of an error that leaves no run to judge. Before a run, a plugin, a spinning guest or a backend's limit is wrong input too. */
 export function exitCodeOfError(error: unknown): ExitCode {
-  const isUsers = error instanceof AssayError && (isWrongInput(error) || ['plugin', 'spun'].includes(error.code));
+  const isUsers =
+    error instanceof AssayError && (isWrongInput(error) || ['plugin', 'spun', 'unsupported'].includes(error.code));
   return isUsers ? EXIT.badArguments : EXIT.harnessFailure;
 }
 

@@ -41,7 +41,6 @@ const WRONG_INPUT: readonly string[] = [
   'bad-option',
   'bad-file',
   'unknown-name',
-  'unsupported',
   'not-found',
 ] satisfies ErrorCode[];
 

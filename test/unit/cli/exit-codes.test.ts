@@ -17,6 +17,7 @@ describe('exit codes', () => {
   it('blame wrong input even if only the run has noticed it', () => {
     expect(exitCodeOfRun({ verdict: 'unknown', error: { code: 'bad-option' } })).toBe(254);
     expect(exitCodeOfRun({ verdict: 'invalid', error: { code: 'bad-option' } })).toBe(1);
+    expect(exitCodeOfRun({ verdict: 'unknown', error: { code: 'unsupported' } })).toBe(255);
   });
 
   it('distinguish errors that the user can correct from failures of the harness', () => {
