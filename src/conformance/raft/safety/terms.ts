@@ -30,8 +30,8 @@ export function enterTerm(cluster: Cluster, node: RaftNode, term: number, timeUs
  * But Raft removes entries only to replace them, so a log that is merely shorter has certainly lost durable entries.
  */
 export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & { readonly name: 'InitState' }): void {
-  const { timeUs, term, votedFor } = event;
-  const { joinedIndex = 0 } = event;
+  // A node that has read a damaged record may lack even the field of its vote.
+  const { timeUs, term, votedFor = null, joinedIndex = 0 } = event;
   // Detect a lost disk by a higher `joinedIndex`. A restart with the same disk repeats the previous value.
   if (joinedIndex > node.latestJoinedIndex) {
     node.latestJoinedIndex = joinedIndex;

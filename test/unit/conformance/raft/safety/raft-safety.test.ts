@@ -308,6 +308,11 @@ describe('the duties of one node', () => {
     await breaks('VoteSurvivesRestart', init('n2', { term: 1, votedFor: null, log }));
   });
 
+  it('VoteSurvivesRestart: a start without the field of the vote has no vote', async () => {
+    const state = { term: 1, log: [] };
+    await holds(init('n3', { ...state, votedFor: undefined as never }), init('n3', { ...state, votedFor: null }));
+  });
+
   it('LogSurvivesRestart: a restart finds the durable entries; others may be lost', async () => {
     const state = { term: 1, votedFor: 'n1' };
     await holds(append('n2', 1, 3, entry(1, 12)), init('n2', { ...state, log: [entry(1, 0), entry(1, 11)] }));
