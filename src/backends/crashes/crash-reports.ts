@@ -55,13 +55,13 @@ export class CrashReports {
     const last = read.panics.at(-1);
     let panic: Panic | undefined;
     if (end.kind === 'crashed' || end.code !== 0) {
-      const isCause = last && (isRecent(last) || last.kind === 'process');
+      const isCause = last && (isRecent(last) || last.kind === 'whole-process');
       const isSurvivable = !isCause || last.kind === 'thread' || last.kind === 'exception';
       const from = Math.max(read.firstSince(lastWordsUs - SHUTDOWN_US), isCause ? last.line + 1 : 0);
       panic = (isSurvivable ? reportedSignal(read.texts, from) : undefined) ?? (isCause ? last : undefined);
     } else if (last?.kind === 'fatal-line' && isRecent(last)) panic = last;
     // A logger, the runtime and a handler of signals may each report the same failure.
-    const isSame = (each: Panic) => isRecent(each) && (each.kind === 'process' || each.kind === 'fatal-line');
+    const isSame = (each: Panic) => isRecent(each) && (each.kind === 'whole-process' || each.kind === 'fatal-line');
     if (panic) for (const each of [panic, ...read.panics.filter(isSame)]) this.judged.add(read.keyOf(each));
     return { timeUs, ...judgeCrash({ ...read.incident(panic, timeUs), end }, situation) };
   }

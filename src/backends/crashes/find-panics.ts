@@ -2,12 +2,12 @@ import { signalIn } from '../../core/history/crash-words.js';
 import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
 
 /**
- * - `process`: it ends the process that prints it
+ * - `whole-process`: it ends the process that prints it
  * - `thread`: it ends a thread or a request, and the process may live on
  * - `exception`: the same for an uncaught exception of Java or Python. A wrong command line causes one too.
  * - `fatal-line`: a message of the level "fatal", after which most loggers exit
  */
-export type PanicKind = 'process' | 'thread' | 'exception' | 'fatal-line';
+export type PanicKind = 'whole-process' | 'thread' | 'exception' | 'fatal-line';
 
 /** A panic found in a server's log. */
 export interface Panic {
@@ -148,7 +148,7 @@ export function uncaughtInPython(lines: readonly string[]): string | undefined {
 export function reportedSignal(lines: readonly string[], from: number): Panic | undefined {
   const first = Math.max(from, lines.length - REPORT_LINES);
   const line = lines.findIndex((text, at) => at >= first && signalIn(text) !== undefined);
-  return line < 0 ? undefined : { line, reason: lines[line]?.trim() ?? '', kind: 'process' };
+  return line < 0 ? undefined : { line, reason: lines[line]?.trim() ?? '', kind: 'whole-process' };
 }
 
 /** The lines that tell most of a panic: its first ones, and its innermost frames. Without a panic, the last lines. */
@@ -212,7 +212,7 @@ function panicAt(lines: readonly string[], line: number): Found | undefined {
   if (!mayBePanic(text)) return undefined;
   const pattern = PATTERNS.find(({ begins }) => begins.test(text));
   if (pattern) {
-    const { follows, kind = 'process' } = pattern;
+    const { follows, kind = 'whole-process' } = pattern;
     const isTold = (next: string) => follows?.test(next) || mayBePanic(next);
     const isWhole = !follows || follows.test(lines.slice(line + 1, line + 1 + FOLLOWS_WITHIN).find(isTold) ?? '');
     const reason = isWhole ? reasonOf(lines, line, pattern) : undefined;
@@ -220,11 +220,11 @@ function panicAt(lines: readonly string[], line: number): Found | undefined {
   }
   if (NODE_VERSION.test(text)) {
     const error = uncaughtAbove(lines, line);
-    return error === undefined ? undefined : { line: error, reason: lines[error] ?? '', kind: 'process' };
+    return error === undefined ? undefined : { line: error, reason: lines[error] ?? '', kind: 'whole-process' };
   }
   const message = lastMessage(text);
   if (message === undefined) return undefined;
-  const kind = message.level.toLowerCase() === 'fatal' ? 'fatal-line' : 'process';
+  const kind = message.level.toLowerCase() === 'fatal' ? 'fatal-line' : 'whole-process';
   return { line, reason: message.reason, kind, byLogger: true };
 }
 

@@ -131,7 +131,7 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
   if (end) return undefined;
   if (isStopping && (manner === 'orderly' || panic?.kind === 'exception')) return 'shutdown';
   const isOfThread =
-    panic?.kind !== 'process' && !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
+    panic?.kind !== 'whole-process' && !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
   return isOfThread && manner === 'panic' && wordsOf(crash).some(tellsOfLostConnection) ? 'lost-connection' : undefined;
 }
 

@@ -154,7 +154,7 @@ const HARMLESS = [
 ];
 
 describe('findPanics', () => {
-  it.each(Object.entries(PANICS))('finds %s', (_, { log, reason, line = 0, kind = 'process' }) => {
+  it.each(Object.entries(PANICS))('finds %s', (_, { log, reason, line = 0, kind = 'whole-process' }) => {
     const before = ['ready to serve client requests', ''];
     const panics = findPanics([...before, ...linesOf(log)]);
     expect(panics).toEqual([{ line: line + before.length, reason, kind }]);
@@ -174,7 +174,7 @@ describe('findPanics', () => {
   it('takes a message of the level "panic" for a panic, even if nothing follows it', () => {
     const line = '{"level":"panic","node":"n1","message":"crashed: commitIndex 7 is beyond lastIndex 5"}';
     const reason = 'crashed: commitIndex 7 is beyond lastIndex 5';
-    expect(findPanics([line])).toEqual([{ line: 0, reason, kind: 'process' }]);
+    expect(findPanics([line])).toEqual([{ line: 0, reason, kind: 'whole-process' }]);
   });
 
   it('finds no panic in the output of correct servers', () => {
