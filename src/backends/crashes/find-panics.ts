@@ -43,7 +43,7 @@ const PYTHON_THREAD = /^Exception (in thread [^"].*:$|occurred during processing
 const TRACEBACK = /^Traceback \(most recent call last\):$/;
 const PYTHON_FRAME = /^ {2}File "/;
 /** The last line of a traceback, if its exception has one of the usual names. */
-const USUAL_EXCEPTION = /^[\w.]+(Error|Exception|Disconnected|\.timeout)(: |$)/;
+const USUAL_EXCEPTION = /^[\w.]*(Error|Exception|Disconnected|\.timeout)(: |$)/;
 const CHAINED = /^(During handling of the above exception|The above exception was the direct cause)/;
 
 /**
@@ -197,8 +197,9 @@ function endOfTraceback(lines: readonly string[]): number {
   const isInside = (line: string) => PYTHON_FRAME.test(line) || USUAL_EXCEPTION.test(line);
   const goesOnAfter = (at: number) =>
     isInside(lines.slice(at + 1, at + 1 + WHY_WITHIN).find((next) => isInside(next) || TRACEBACK.test(next)) ?? '');
+  const followsFrame = (at: number) => lines.slice(0, at).some((line) => PYTHON_FRAME.test(line));
   const isException = (line: string, at: number) =>
-    USUAL_EXCEPTION.test(line) || (/^[\w.]+(: |$)/.test(line) && lines[at - 1]?.startsWith(' ') && !goesOnAfter(at));
+    USUAL_EXCEPTION.test(line) || (/^[\w.]+(: |$)/.test(line) && followsFrame(at) && !goesOnAfter(at));
   return lines.findIndex((line, at) => isException(line, at) && !CHAINED.test(lines[at + 1] || (lines[at + 2] ?? '')));
 }
 

@@ -41,8 +41,7 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   // Claim virtual time only if the history exists. The checkers then judge the nodes' timers, and need the history to
   // know which faults disturbed them.
   const virtualTime = record.virtualTime === true && existsSync(history);
-  const memberChanges =
-    record.memberChanges ?? changesIn(await faultsIfRemoving(history, record), nodes.length, system);
+  const memberChanges = record.memberChanges ?? (await olderChanges(history, record, nodes, system));
   const context = { nodes, options: systemOptions, inOrder: traits.orderedTraces, steadyClocks, virtualTime };
   const traceCheckers = system.traceCheckers({
     ...context,
@@ -61,11 +60,21 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   };
 }
 
-/** The faults in a run's history, if it has removals and is still there. */
-async function faultsIfRemoving(history: string, { counts }: RunRecord): Promise<FaultEvent[]> {
+/** The changes of members in a run of an older release. If its history is gone, they are all that its removals can have done. */
+async function olderChanges(
+  history: string,
+  { counts }: RunRecord,
+  nodes: readonly NodeId[],
+  system: System,
+): Promise<MemberChanges | undefined> {
+  const removals = counts.faults['remove-member']?.injected;
+  if (removals === undefined) return undefined;
+  if (!existsSync(history)) {
+    const wipes = nodes.flatMap((node) => Array.from({ length: removals }, () => ({ node, timeUs: 0 })));
+    return { firstUs: 0, fewestVoters: 1, wipes };
+  }
   const faults: FaultEvent[] = [];
-  if (!('remove-member' in counts.faults) || !existsSync(history)) return faults;
   for await (const event of readEvents(history, { onTornTail: () => {} }))
     if (event.kind === 'fault') faults.push(event);
-  return faults;
+  return changesIn(faults, nodes.length, system);
 }

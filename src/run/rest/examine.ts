@@ -38,6 +38,8 @@ export function examine(judge: LoneRequests, context: ExamineContext): Promise<v
 
 class Examination {
   private tries = 0;
+  /** Ends the permission to exit that a removed node has, and restarts it if it has used that. */
+  private restore: (() => Promise<void>) | undefined;
 
   constructor(
     private readonly judge: LoneRequests,
@@ -59,6 +61,7 @@ class Examination {
     ];
     for (const [exam, applies, ask] of exams) {
       while (applies && !this.judge.passed.has(exam)) {
+        await this.restore?.();
         const rest = this.judge.isViolated ? undefined : await this.untilAgreed();
         if (!rest) return;
         this.tries++;
@@ -165,15 +168,15 @@ class Examination {
     const back = (['add', 'promote'] as const).map((change) => ({ change, node: member }));
     // A removed server may exit at any later time, because it may learn of its removal late.
     const letLeave = () => (away.length > 0 ? observed.cluster.letLeave?.(member) : undefined);
-    let restore = letLeave();
+    this.restore = letLeave();
     // Request every change even if one fails, so that the next try finds the node in the cluster.
     for (const change of [...away, ...back]) {
       const reply = await this.askToChange(leader, change);
       if (reply)
         observed.record({ kind: 'change', change, reply: { confirmed: reply.confirmed, detail: reply.detail } });
       if (change.change === 'remove') continue;
-      await restore?.();
-      restore = letLeave();
+      await this.restore?.();
+      this.restore = letLeave();
     }
   }
 

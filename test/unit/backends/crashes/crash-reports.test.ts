@@ -182,6 +182,8 @@ describe('a thread that dies while its process lives on', () => {
     [[...HEADING, ...FRAME, 'Received: 1', LOST], ['lost-connection']],
     [[...HEADING, ...FRAME, 'Received: 1', 'KeyError: 7'], ['KeyError: 7']],
     [[...HEADING, ...FRAME, 'NoVote: 7', ...HEADING.slice(1), ...FRAME, LOST], ['NoVote: 7']],
+    [[...HEADING, ...FRAME, 'Exception: two leaders', LOST], ['Exception: two leaders']],
+    [[...HEADING, ...FRAME, '10.0.0.9 - - "GET / HTTP/1.0" 200 -', 'NoVote: 7'], ['NoVote: 7']],
     [[...HEADING, ...FRAME], []],
   ])("is judged by its own exception, and not by other threads' lines: %j", (log, expected) => {
     expect(judged(log)).toEqual(expected);
