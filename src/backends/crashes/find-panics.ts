@@ -29,7 +29,7 @@ interface Pattern {
   readonly why?: RegExp;
   /** Whether the first line is only a heading and no part of the reason. */
   readonly isHeading?: boolean;
-  /** Default: `process`. */
+  /** Default: `whole-process`. */
   readonly kind?: PanicKind;
 }
 

@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { mkdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { PassThrough, type Writable } from 'node:stream';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { thisArchitecture } from '../../architecture.js';
 import { packageFolder } from '../../package-files.js';
+import { statOf } from '../../stat-of.js';
 import { harnessContainer } from '../containers/harness-container.js';
 import { labelsOf, thisProcess } from '../containers/labels.js';
 import { removeRun } from '../containers/leftovers.js';
@@ -156,14 +157,6 @@ function create(folder: string): boolean {
     return true;
   } catch {
     return false;
-  }
-}
-
-function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
   }
 }
 
