@@ -6,10 +6,11 @@ const MAY_IMPORT = {
   conformance: ['core', 'consensus'],
   systems: ['core', 'consensus', 'checkers', 'conformance'],
   backends: ['core', 'consensus'],
+  guests: ['core', 'consensus', 'backends'],
   results: ['core', 'checkers'],
-  run: ['core', 'checkers', 'conformance', 'systems', 'backends', 'results'],
+  run: ['core', 'checkers', 'conformance', 'systems', 'backends', 'guests', 'results'],
   campaign: ['core', 'checkers', 'backends', 'results', 'run'],
-  cli: ['core', 'consensus', 'checkers', 'conformance', 'systems', 'backends', 'results', 'run', 'campaign'],
+  cli: ['core', 'consensus', 'checkers', 'conformance', 'systems', 'backends', 'guests', 'results', 'run', 'campaign'],
 };
 
 /** Code that a seed replays, and the folders inside it that load modules, read files or start threads. */
@@ -63,6 +64,13 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/checkers/linearizability-checker/' },
       to: { pathNot: '^src/checkers/linearizability-checker/' },
+    },
+    {
+      name: 'weaker-models-stand-alone',
+      comment: 'assay/linearizability-checker exports the weaker models too, so they import only that folder.',
+      severity: 'error',
+      from: { path: '^src/checkers/(weaker-models/|standalone)' },
+      to: { pathNot: '^src/checkers/(weaker-models|linearizability-checker)/' },
     },
     {
       name: 'plugins-use-the-front-door',

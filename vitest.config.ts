@@ -13,7 +13,7 @@ const alias = [
   { find: /^assay\/plugin$/, replacement: source('./src/systems/plugin/index.ts') },
   { find: /^assay\/systems$/, replacement: source('./src/systems/index.ts') },
   { find: /^assay\/spec$/, replacement: source('./src/conformance/spec/index.ts') },
-  { find: /^assay\/linearizability-checker$/, replacement: source('./src/checkers/linearizability-checker/index.ts') },
+  { find: /^assay\/linearizability-checker$/, replacement: source('./src/checkers/standalone.ts') },
 ];
 
 /** Files that start containers. They run one at a time, because each compares the engine's containers before and after. */

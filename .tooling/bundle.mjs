@@ -71,12 +71,14 @@ cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
   recursive: true,
   filter: (path) => !/(\.ts|\.md|finds)$/.test(path),
 });
-for (const sources of ['src/backends/sim/guests/go/overlay', 'src/backends/sim/guests/native/supervisor']) {
+for (const sources of ['src/guests/go/overlay', 'src/guests/linux/supervisor']) {
   // Every file in the folder is compiled, so none may be left from an earlier build.
   rmSync(`dist/${sources}`, { recursive: true, force: true });
   cpSync(sources, `dist/${sources}`, { recursive: true });
 }
 cpSync('src/conformance/tla/bridge/bridge.jar', 'dist/src/conformance/tla/bridge/bridge.jar');
+// Users' scripts copy the example from this path, which the manual used to give.
+cpSync('src/guests/go/example', 'src/backends/sim/guests/go/example', { recursive: true });
 // Users' scripts and stored replay commands name `assay-raft-node` by this path.
 mkdirSync('dist/src/node/maelstrom', { recursive: true });
 writeFileSync('dist/src/node/maelstrom/main.js', "#!/usr/bin/env node\nimport '../../cli/raft-node/main.js';\n");

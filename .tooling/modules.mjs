@@ -19,7 +19,7 @@ const ENTRIES = [
   PROTOCOLS,
   // Programs of threads and child processes, and hooks of Node's loader.
   /\/(worker|run-worker|supervisor|reaper)\.ts$/,
-  /^src\/backends\/sim\/guests\/clients\/main\.ts$/,
+  /^src\/guests\/clients\/main\.ts$/,
   /^src\/core\/.*hooks\.ts$/,
   // For tests of the built program.
   /^src\/(cli\/program|backends\/docker\/backend|core\/kernel\/random|systems\/redis\/client)\.ts$/,
@@ -28,13 +28,13 @@ const ENTRIES = [
 /** What is loaded together: the modules that each common use starts from. Others are loaded in smaller pieces. */
 const USES = [
   [/^src\/core\/.*hooks\.ts$/],
-  [/^src\/backends\/sim\/guests\/script\/worker\/worker\.ts$/],
+  [/^src\/guests\/javascript\/worker\/worker\.ts$/],
   // The simulator's side of that worker. It must not load the worker's program with the modules that they share.
-  [/^src\/backends\/sim\/guests\/script\/load\.ts$/],
-  [/^src\/backends\/sim\/guests\/clients\/main\.ts$/],
+  [/^src\/guests\/javascript\/load\.ts$/],
+  [/^src\/guests\/clients\/main\.ts$/],
   [/^src\/cli\/program\.ts$/],
   [/^src\/cli\/commands\/check\.ts$/],
-  [/^src\/checkers\/linearizability-checker\/index\.ts$/],
+  [/^src\/checkers\/standalone\.ts$/],
   [/^src\/cli\/commands\/spec\.ts$/],
   // A module awaits their import while it loads. In one chunk with them, it would wait for itself.
   [PROTOCOLS],

@@ -4,11 +4,11 @@ import { basename, join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { $ } from 'execa';
 import { findInPath } from '../../src/backends/process/command.js';
-import { buildSupervisor } from '../../src/backends/sim/guests/native/build.js';
+import { buildSupervisor } from '../../src/guests/linux/build.js';
 import { compileC, NATIVE_GUESTS } from '../support/linux-guests.js';
 import { buildRaces } from '../support/native-systems.js';
 
-const NATIVE = 'src/backends/sim/guests/native';
+const NATIVE = 'src/guests/linux';
 const STAND_IN = resolve('test/arm/inside/vitest.ts');
 
 /** From now on, `cc` and `go` compile for arm64. */

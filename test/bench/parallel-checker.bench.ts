@@ -22,7 +22,7 @@ type Judge = () => CheckResult | Promise<CheckResult>;
  */
 export default async function parallelCheckerBench(): Promise<void> {
   const { casRegister, check }: typeof import('../../src/checkers/linearizability-checker/index.js') = await import(
-    new URL('linearizability-checker/index.js', BUILT).href
+    new URL('standalone.js', BUILT).href
   );
   const { checkInParallel }: typeof import('../../src/checkers/parallel-checker/index.js') = await import(
     new URL('parallel-checker/index.js', BUILT).href

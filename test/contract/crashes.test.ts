@@ -1,6 +1,6 @@
 import { beforeAll, describe } from 'vitest';
 import { processBackend } from '../../src/backends/process/backend.js';
-import { simBackend } from '../../src/backends/sim/backend.js';
+import { simBackend } from '../../src/guests/sim-backend.js';
 import { buildFolder, compileC, lacksSupervisor } from '../support/native.js';
 import { compileWasi, lacksWasi } from '../support/wasm.js';
 import { describeCrashes, PUPPET_SCRIPT, puppetOf } from './crashes.js';

@@ -1,6 +1,6 @@
 import { beforeAll, describe } from 'vitest';
-import { simBackend } from '../../src/backends/sim/backend.js';
 import type { Program } from '../../src/core/contracts/program.js';
+import { simBackend } from '../../src/guests/sim-backend.js';
 import { buildFolder, buildWith, lacksSupervisor, lacksTool, TOOLS } from '../support/native.js';
 import { sized } from '../support/nightly.js';
 import { describeClusterContract } from './cluster.js';

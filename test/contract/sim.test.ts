@@ -1,4 +1,4 @@
-import { simBackend } from '../../src/backends/sim/backend.js';
+import { simBackend } from '../../src/guests/sim-backend.js';
 import pbft from '../../src/systems/pbft.js';
 import raft from '../../src/systems/raft.js';
 import { describeClusterContract } from './cluster.js';

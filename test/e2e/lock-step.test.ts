@@ -6,7 +6,7 @@ import { nightly, sized } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
-const example = (file: string) => join(PACKAGE_ROOT, 'src/backends/sim/guests/lock-step/examples', file);
+const example = (file: string) => join(PACKAGE_ROOT, 'src/guests/lock-step/examples', file);
 const UNDER_POWER =
   '--durable --nodes 2 --nemesis power:target=all,interval=500ms,duration=200ms --time-limit 2s'.split(' ');
 

@@ -1,9 +1,9 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import { simBackend } from '../../src/backends/sim/backend.js';
 import type { System } from '../../src/core/contracts/system.js';
 import { Random } from '../../src/core/kernel/random.js';
+import { simBackend } from '../../src/guests/sim-backend.js';
 import etcd from '../../src/systems/etcd.js';
 import { listEverything, removeImagesOf } from '../support/docker.js';
 import { answerOf, startWith, systemOf, THEIRS, theirImage, under } from '../support/named-images.js';

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ensureImage } from '../../src/backends/docker/containers/images.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import { describeImage } from '../../src/backends/sim/guests/image/engine-image.js';
+import { describeImage } from '../../src/guests/image/engine-image.js';
 import { imageFor, outputIn, removeImagesOf } from '../support/docker.js';
 import { startWith, systemOf } from '../support/named-images.js';
 import { ELSEWHERE, HERE } from '../support/platform.js';

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import type { GuestProgram } from '../../src/backends/sim/guests/guest.js';
-import type { GuestNode } from '../../src/backends/sim/guests/hosting/guest-node.js';
+import type { GuestProgram } from '../../src/guests/guest.js';
+import type { GuestNode } from '../../src/guests/hosting/guest-node.js';
 
 import { ScriptedGuests } from './scripted-guests.js';
 

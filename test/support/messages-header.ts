@@ -1,10 +1,4 @@
-import {
-  type Definitions,
-  EFFECTS,
-  type FieldType,
-  ORDERS,
-  REPORTS,
-} from '../../src/backends/sim/guests/native/wire/messages.js';
+import { type Definitions, EFFECTS, type FieldType, ORDERS, REPORTS } from '../../src/guests/linux/wire/messages.js';
 
 /** A field's type in C, and its letter in a layout. */
 const IN_C: Readonly<Record<FieldType, readonly [type: string, letter: string]>> = {

@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll } from 'vitest';
 import { findInPath } from '../../src/backends/process/command.js';
-import { examineSupervisor } from '../../src/backends/sim/guests/native/doctor.js';
 import type { Program } from '../../src/core/contracts/program.js';
+import { examineSupervisor } from '../../src/guests/linux/doctor.js';
 import { compileC, NATIVE_GUESTS } from './linux-guests.js';
 import { lack } from './requirements.js';
 

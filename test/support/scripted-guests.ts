@@ -1,13 +1,13 @@
 import { LinkNetwork } from '../../src/backends/network/network.js';
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
-import type { GuestProgram, Machine } from '../../src/backends/sim/guests/guest.js';
-import { GuestNode } from '../../src/backends/sim/guests/hosting/guest-node.js';
-import { Sight } from '../../src/backends/sim/guests/sight.js';
 import { Tcp } from '../../src/backends/sim/streams/tcp.js';
 import { World } from '../../src/backends/sim/world.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
+import type { GuestProgram, Machine } from '../../src/guests/guest.js';
+import { GuestNode } from '../../src/guests/hosting/guest-node.js';
+import { Sight } from '../../src/guests/sight.js';
 import raft from '../../src/systems/raft.js';
 
 /** A guest process, written as a generator. Each `yield` ends a turn. */

@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { loadGuest } from '../../src/backends/sim/guests/load.js';
+import { loadGuest } from '../../src/guests/load.js';
 import { withGuests } from './linux-guests.js';
 
 /** How often a sequence that differs is run again on the real kernel, where a busy machine can delay a packet. */

@@ -1,6 +1,6 @@
 import type { Backend } from '../../src/backends/cluster.js';
-import { simBackend } from '../../src/backends/sim/backend.js';
 import { REAL_TIME_TRAITS } from '../../src/core/contracts/traits.js';
+import { simBackend } from '../../src/guests/sim-backend.js';
 
 /** The simulator, posing as a real-time backend. Probes fail in the runs that `isSpoilt` selects. */
 export function unreliable(isSpoilt: (run: number) => boolean, which: 'probe' | 'undo' = 'probe'): Backend {

@@ -1,16 +1,15 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import type { Abilities, System } from '../../core/contracts/system.js';
+import type { Abilities } from '../../core/contracts/system.js';
 import { SIMULATED_TRAITS } from '../../core/contracts/traits.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type NodeId, nodeIds } from '../../core/kernel/ids.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { Functions } from '../../core/ports/functions.js';
 import type { Identities } from '../../core/ports/keys.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
-import { readText } from '../../core/reading/read-text.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { LinkNetwork } from '../network/network.js';
 import { abilitiesFor } from './abilities.js';
@@ -31,75 +30,47 @@ const MEAN_DELAY_US: readonly [Micros, Micros] = [2000, 5000];
 /** Nodes start within this time, each at its own microsecond. */
 const BOOT_SPREAD_US = 5000;
 
+/** What the simulator asks about a system whose nodes are other people's programs. `src/guests` answers. */
+export interface GuestSupport
+  extends Required<Pick<Backend, 'abilities' | 'requireStartable' | 'programHash' | 'standIn'>> {
+  load(options: ClusterOptions): Promise<(surroundings: Surroundings) => Population>;
+}
+
 /**
  * Clusters in one process and in virtual time: a minute takes a fraction of a second, and a seed replays a run exactly.
  */
-export const simBackend: Backend = {
-  name: 'sim',
-  traits: SIMULATED_TRAITS,
+export function simulator(guests: GuestSupport): Backend {
+  const backend: Backend = {
+    name: 'sim',
+    traits: SIMULATED_TRAITS,
+    standIn: guests.standIn,
 
-  async abilities(system, wanted, systemOptions): Promise<Abilities> {
-    const { hosted, image } = nodeTraitsOf(system);
-    if (hosted) return abilitiesFor(system);
-    const { opensConnections } = await import('./guests/clients/opens-connections.js');
-    const options = systemOptions ?? system.options.safeParse({}).data;
-    const opens = await opensConnections(system, options);
-    if (image) {
-      const abilities = abilitiesFor(system, { hasThreads: true, opensConnections: opens, wanted });
-      if (!wanted?.includes('upgrade') || options === undefined) return abilities;
-      const reason = await (await import('./guests/image/roots.js')).whyNoOtherVersion(system, image, options);
-      return reason === undefined ? abilities : { ...abilities, upgrade: { able: false, reason } };
-    }
-    const { lacksTcp, mayHaveThreads } = await import('./guests/hosting/programs.js');
-    return abilitiesFor(system, {
-      hasThreads: mayHaveThreads(system, systemOptions),
-      lacksTcp: lacksTcp(system, systemOptions),
-      opensConnections: opens,
-    });
-  },
+    async abilities(system, wanted, systemOptions): Promise<Abilities> {
+      return nodeTraitsOf(system).hosted ? abilitiesFor(system) : await guests.abilities(system, wanted, systemOptions);
+    },
 
-  async unavailable() {
-    return undefined;
-  },
+    async unavailable() {
+      return undefined;
+    },
 
-  async requireStartable(system: System, systemOptions: unknown): Promise<void> {
-    const { hosted, program, image } = nodeTraitsOf(system);
-    if (hosted) return;
-    if (image) return (await import('./guests/image/roots.js')).requireRoot(system, image, systemOptions);
-    const { Programs } = await import('./guests/hosting/programs.js');
-    await Programs.load(system, [systemOptions]);
-    program?.protocol(systemOptions, readText);
-  },
+    async requireStartable(system, systemOptions): Promise<void> {
+      if (!nodeTraitsOf(system).hosted) await guests.requireStartable(system, systemOptions);
+    },
 
-  async programHash(options): Promise<string | undefined> {
-    const { system, systemOptions } = options;
-    const { hosted, image } = nodeTraitsOf(system);
-    if (hosted) return undefined;
-    if (image) {
-      const { factsOf, rootsOf } = await import('./guests/image/roots.js');
-      return factsOf(await rootsOf({ ...options, nodes: nodeIds(system.defaultNodes), upgrades: [] }, image))
-        .programHash;
-    }
-    const { Programs } = await import('./guests/hosting/programs.js');
-    return (await Programs.load(system, [systemOptions])).facts().programHash;
-  },
+    async programHash(options): Promise<string | undefined> {
+      return nodeTraitsOf(options.system).hosted ? undefined : await guests.programHash(options);
+    },
 
-  async standIn(system, systemOptions, file): Promise<System> {
-    const { image, guest } = nodeTraitsOf(system);
-    if (!image && !guest) return system;
-    return (await import('./guests/clients/stand-in.js')).standInFor(system, systemOptions, file);
-  },
-
-  async start(options: ClusterOptions): Promise<Cluster> {
-    const { hosted } = nodeTraitsOf(options.system);
-    if (hosted) return new SimCluster(options, (surroundings) => hostedNodes(surroundings, hosted));
-    const { loadGuests } = await import('./guests/hosting/populate.js');
-    return new SimCluster(options, await loadGuests(options));
-  },
-};
-// Keeps `{ ...simBackend, name }` from copying the traits. Such a copy may start any kind of cluster, so it must
-// declare its own.
-Object.defineProperty(simBackend, 'traits', { enumerable: false });
+    async start(options): Promise<Cluster> {
+      const { hosted } = nodeTraitsOf(options.system);
+      if (hosted) return new SimCluster(options, (surroundings) => hostedNodes(surroundings, hosted));
+      return new SimCluster(options, await guests.load(options));
+    },
+  };
+  // Keeps `{ ...simBackend, name }` from copying the traits. Such a copy may start any kind of cluster, so it must
+  // declare its own.
+  return Object.defineProperty(backend, 'traits', { enumerable: false });
+}
 
 class SimCluster implements Cluster {
   readonly nodes: readonly NodeId[];

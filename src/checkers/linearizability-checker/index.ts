@@ -48,5 +48,3 @@ export { type NondeterministicModel, nondeterministic } from './nondeterministic
 export type { StreamedPartition, StreamOptions } from './streaming/key-stream.js';
 export { LinearizabilityStream, type StreamResult } from './streaming/linearizability-stream.js';
 export type { StreamedOperation, StreamHandle } from './streaming/streamed-operation.js';
-export type { WeakerModelResult } from './weaker-models/result.js';
-export { describeWeakerModels, weakerModels } from './weaker-models/weaker-models.js';

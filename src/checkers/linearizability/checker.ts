@@ -14,12 +14,12 @@ import {
   type Model,
   type Operation,
   type Scalar,
-  type WeakerModelResult,
-  weakerModels,
 } from '../linearizability-checker/index.js';
 import { worthListing } from '../listed-anomalies.js';
 import { withReadName } from '../models/event-pairs.js';
 import { type Answer, type ObjectModel, type ObjectName, withObjectModel } from '../models/linearizable-objects.js';
+import type { WeakerModelResult } from '../weaker-models/result.js';
+import { weakerModels } from '../weaker-models/weaker-models.js';
 import type { ClientOperation, Ending } from './client-operation.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from './details.js';
 import { explainingInitialValue, type InitialValue } from './initial-value.js';

@@ -1,5 +1,5 @@
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
-import type { WeakerModelResult } from '../linearizability-checker/index.js';
+import type { WeakerModelResult } from '../weaker-models/result.js';
 import type { ClientOperation, Ending } from './client-operation.js';
 import type { LinearizabilityResult } from './result.js';
 

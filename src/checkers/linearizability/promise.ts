@@ -1,7 +1,7 @@
 import type { Anomaly, CheckResult, Verdict } from '../../core/contracts/checker.js';
 import type { Consistency } from '../../core/contracts/consistency.js';
 import { count } from '../../core/kernel/count.js';
-import type { WeakerModelResult } from '../linearizability-checker/index.js';
+import type { WeakerModelResult } from '../weaker-models/result.js';
 import { type DescribedOperation, describeObjectViolation } from './stories/any-object.js';
 
 type Weaker = Exclude<Consistency, 'linearizable'>;

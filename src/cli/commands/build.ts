@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { compileGo } from '../../backends/sim/guests/go/compile.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { compileGo } from '../../guests/go/compile.js';
 import { showingProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 

@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
 import { LABEL } from '../../backends/docker/containers/labels.js';
 import { cleanUpLeftovers, type Leftovers } from '../../backends/docker/containers/leftovers.js';
-import { listImages } from '../../backends/sim/guests/image/cache.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { listImages } from '../../guests/image/cache.js';
 import { deleteResult, resultsToDelete } from '../../results/store/clean-results.js';
 import { ResultsStore } from '../../results/store/results.js';
 import { badValue, integerFlag } from '../flags/typed-flags.js';

@@ -45,7 +45,7 @@ export function addDoctor(program: Command, session: Session): void {
       const here = [examineNode(), await examineSpace(flags.results)];
       const { examineProcesses } = await import('../../backends/process/doctor.js');
       const { needed, optional } = await examineProcesses();
-      const { examineSupervisor } = await import('../../backends/sim/guests/native/doctor.js');
+      const { examineSupervisor } = await import('../../guests/linux/doctor.js');
       const supervisor = await examineSupervisor(describeContainer);
       const docker = await examineDocker();
       const simulator = here.every(({ ok }) => ok);

@@ -26,7 +26,7 @@ export async function runInContainer(
     const relaunch = await findContainer(lack, (text) => session.note(text));
     session.note(`Starting again in a container, ${relaunch.rights.description}: ${lack.message}.`);
     if (lack.wanted) {
-      const { handOver } = await import('../../backends/sim/guests/image/hand-over.js');
+      const { handOver } = await import('../../guests/image/hand-over.js');
       const receive = async (folder: string) =>
         (await relaunch.run([...nodeArguments('./main'), folder], process)) === 0;
       await handOver(lack.wanted, receive, (text) => session.note(text));

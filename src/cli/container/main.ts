@@ -1,7 +1,7 @@
 // Prepares a container. Given a folder, it unpacks the image there. Otherwise it tests whether the supervisor works, and
 // prints the result.
-import { receiveImage } from '../../backends/sim/guests/image/hand-over.js';
-import { examineSupervisor } from '../../backends/sim/guests/native/doctor.js';
+import { receiveImage } from '../../guests/image/hand-over.js';
+import { examineSupervisor } from '../../guests/linux/doctor.js';
 
 const [folder] = process.argv.slice(2);
 if (folder !== undefined) process.exit((await receiveImage(folder)) ? 0 : 1);

@@ -25,7 +25,7 @@ export function resolveAssayImports(): void {
     'assay/plugin': url('../../systems/plugin/index.js'),
     'assay/systems': url('../../systems/index.js'),
     'assay/spec': url('../../conformance/spec/index.js'),
-    'assay/linearizability-checker': url('../../checkers/linearizability-checker/index.js'),
+    'assay/linearizability-checker': url('../../checkers/standalone.js'),
   };
   const { registerHooks } = module as SyncHooks;
   if (registerHooks) registerHooks({ resolve: syncResolve(modules) });

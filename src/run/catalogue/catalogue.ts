@@ -5,7 +5,6 @@ import { dockerBackend } from '../../backends/docker/backend.js';
 import { packageFolder } from '../../backends/package-files.js';
 import { processBackend } from '../../backends/process/backend.js';
 import { unableAtAll } from '../../backends/runs-elsewhere.js';
-import { simBackend } from '../../backends/sim/backend.js';
 import { dependsOnOptions } from '../../core/contracts/adapter/by-options.js';
 import type { Nemesis } from '../../core/contracts/nemesis.js';
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -14,6 +13,7 @@ import { type BackendTraits, traitsByName } from '../../core/contracts/traits.js
 import type { Workload } from '../../core/contracts/workload.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { simBackend } from '../../guests/sim-backend.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { parseOptions } from './parse-options.js';
 import {

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { loadGuest } from '../../../src/backends/sim/guests/load.js';
+import { loadGuest } from '../../../src/guests/load.js';
 import { buildFolder, compileC, outcomeOf } from '../../support/native.js';
 import { ScriptedGuests } from '../../support/scripted-guests.js';
 

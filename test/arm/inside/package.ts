@@ -1,7 +1,7 @@
 // Assay's package, used as on any machine.
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { counterLimit } from '../../../src/backends/sim/guests/native/host.js';
+import { counterLimit } from '../../../src/guests/linux/host.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 
 async function assay(words: string): Promise<RunRecord> {

@@ -1,6 +1,6 @@
 // The tests of the supervisor as they are, and those that only arm64 has.
-import '../../unit/backends/sim/guests/native/supervisor.test.js';
-import '../../unit/backends/sim/guests/native/languages.test.js';
-import '../../unit/backends/sim/guests/native/places.test.js';
-import '../../unit/backends/sim/guests/native/machine.test.js';
+import '../../unit/guests/linux/supervisor.test.js';
+import '../../unit/guests/linux/languages.test.js';
+import '../../unit/guests/linux/places.test.js';
+import '../../unit/guests/linux/machine.test.js';
 import './features.js';

@@ -1,3 +1,4 @@
+import { checkInParallel } from '../../../src/checkers/parallel-checker/index.js';
 import {
   appendList,
   casRegister,
@@ -12,8 +13,7 @@ import {
   set,
   stack,
   weakerModels,
-} from '../../../src/checkers/linearizability-checker/index.js';
-import { checkInParallel } from '../../../src/checkers/parallel-checker/index.js';
+} from '../../../src/checkers/standalone.js';
 import { checkTransactions, type TransactionModel } from '../../../src/checkers/transactions/index.js';
 import { keyValues, registers } from '../../support/history-families/cells.js';
 import { counters } from '../../support/history-families/counters.js';

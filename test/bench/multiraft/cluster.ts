@@ -1,4 +1,3 @@
-import { simBackend } from '../../../src/backends/sim/backend.js';
 import { createMultiRaft, DEFAULT_MULTI_RAFT_OPTIONS } from '../../../src/consensus/multiraft/index.js';
 import type { Bundle } from '../../../src/consensus/multiraft/messages.js';
 import type { Input, Protocol } from '../../../src/core/contracts/protocol.js';
@@ -7,6 +6,7 @@ import { nodeIds } from '../../../src/core/kernel/ids.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import { usFromMs } from '../../../src/core/kernel/units.js';
 import { sleep } from '../../../src/core/ports/clock.js';
+import { simBackend } from '../../../src/guests/sim-backend.js';
 import multiraft from '../../../src/systems/multiraft.js';
 import { BusyNode } from './busy-node.js';
 

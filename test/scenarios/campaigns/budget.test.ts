@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
-import { simBackend } from '../../../src/backends/sim/backend.js';
 import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
@@ -8,6 +7,7 @@ import { certify, resumeCampaign } from '../../../src/campaign/strategies/certif
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
+import { simBackend } from '../../../src/guests/sim-backend.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';

@@ -3,7 +3,7 @@ import type { PowerDamage } from '../../../src/core/ports/faults.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { writeProgram } from '../../unit/backends/sim/guests/script/run-script.js';
+import { writeProgram } from '../../unit/guests/javascript/run-script.js';
 
 const catalogue = await loadCatalogue('.');
 

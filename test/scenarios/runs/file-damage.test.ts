@@ -1,7 +1,7 @@
 import { loadCatalogue, runOptions } from 'assay';
 import { expect, it } from 'vitest';
-import { simBackend } from '../../../src/backends/sim/backend.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import { simBackend } from '../../../src/guests/sim-backend.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { performTrial } from '../../../src/run/trial.js';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
-import { simBackend } from '../../../src/backends/sim/backend.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import type { SearchOptions } from '../../../src/campaign/search.js';
@@ -9,6 +8,7 @@ import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { huntFileOf } from '../../../src/campaign/strategies/hunt/hunt-file.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
 import { messageOf } from '../../../src/core/kernel/errors.js';
+import { simBackend } from '../../../src/guests/sim-backend.js';
 import { failuresSection } from '../../../src/results/report/campaign/failures-section.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { hasSequences } from '../../../src/results/store/run-record.js';

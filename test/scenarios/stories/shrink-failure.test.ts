@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
-import { simBackend } from '../../../src/backends/sim/backend.js';
 import { type ShrinkSettings, shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
+import { simBackend } from '../../../src/guests/sim-backend.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';

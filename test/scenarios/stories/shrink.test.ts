@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { simBackend } from '../../../src/backends/sim/backend.js';
 import { attempt, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { shrinkOptions, shrinkSchedule } from '../../../src/campaign/shrink/shrink-run.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { FAULT_KINDS } from '../../../src/core/ports/faults.js';
+import { simBackend } from '../../../src/guests/sim-backend.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { type ScheduledFault, scheduleSchema } from '../../../src/results/store/schedule.js';

@@ -4,7 +4,7 @@ import type { NameStep } from '../../../core/ports/disk-loss.js';
 import type { FileStatus, Files, OpenFile, SyncScope } from '../../../core/ports/files.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import type { SimDisk } from '../disk.js';
-import type { ProcessTime } from '../guests/hosting/process-time.js';
+import type { ProcessTime } from '../process-time.js';
 import type { Attributes } from './attributes.js';
 import type { FailingCall } from './failing-call.js';
 import { File } from './file.js';

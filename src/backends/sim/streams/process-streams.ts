@@ -1,6 +1,6 @@
 import type { Listener, Stream, Streams } from '../../../core/ports/streams.js';
 import { SystemError } from '../../../core/ports/system-error.js';
-import type { ProcessTime } from '../guests/hosting/process-time.js';
+import type { ProcessTime } from '../process-time.js';
 import type { Admission, Socket } from './socket.js';
 import type { Host, Tcp } from './tcp.js';
 

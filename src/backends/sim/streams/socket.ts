@@ -2,7 +2,7 @@ import type { Micros } from '../../../core/kernel/units.js';
 import type { Address } from '../../../core/ports/requests.js';
 import type { Stream } from '../../../core/ports/streams.js';
 import { type Errno, SystemError } from '../../../core/ports/system-error.js';
-import type { ProcessTime } from '../guests/hosting/process-time.js';
+import type { ProcessTime } from '../process-time.js';
 import type { World } from '../world.js';
 import type { Break } from './resets.js';
 

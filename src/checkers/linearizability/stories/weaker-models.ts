@@ -1,4 +1,4 @@
-import type { WeakerModelResult } from '../../linearizability-checker/index.js';
+import type { WeakerModelResult } from '../../weaker-models/result.js';
 
 /** Which weaker consistency models a history satisfies although it is not linearizable. */
 export function describeWeakerModels(results: readonly WeakerModelResult[]): string[] {

@@ -1,10 +1,10 @@
 import type { Cluster } from '../../../../src/backends/cluster.js';
-import { simBackend } from '../../../../src/backends/sim/backend.js';
 import type { System } from '../../../../src/core/contracts/system.js';
 import type { CrashEvent } from '../../../../src/core/history/events.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { simBackend } from '../../../../src/guests/sim-backend.js';
 import { primaryBackup } from './primary-backup.js';
 
 export interface TestCluster {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { simBackend } from '../../../../src/backends/sim/backend.js';
 import type { System } from '../../../../src/core/contracts/system.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import { allLinks, FAULT_KINDS, type Fault } from '../../../../src/core/ports/faults.js';
 import type { Behaviour } from '../../../../src/core/ports/traitors.js';
+import { simBackend } from '../../../../src/guests/sim-backend.js';
 import pbft from '../../../../src/systems/pbft.js';
 import raft from '../../../../src/systems/raft.js';
 import { startCluster, type TestCluster } from './cluster.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Machine } from '../../../../src/backends/sim/guests/guest.js';
 import { simulatedHttp } from '../../../../src/backends/sim/streams/http-requests.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import type { Request } from '../../../../src/core/ports/requests.js';
 import type { Stream } from '../../../../src/core/ports/streams.js';
+import type { Machine } from '../../../../src/guests/guest.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
 
 /** Adds what arrives to `heard`, then "end" or the error. */

@@ -14,7 +14,7 @@ import {
   set,
   stack,
   weakerModels,
-} from '../../../../src/checkers/linearizability-checker/index.js';
+} from '../../../../src/checkers/standalone.js';
 import { checkTransactions } from '../../../../src/checkers/transactions/index.js';
 import { transactionsHistory } from '../../../bench/transactions.bench.js';
 import { keyValues, registers } from '../../../support/history-families/cells.js';

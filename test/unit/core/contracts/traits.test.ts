@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../../src/backends/cluster.js';
-import { simBackend } from '../../../../src/backends/sim/backend.js';
 import { defaultBackendOf, nodeTraitsOf, replayableBackendOf } from '../../../../src/core/contracts/node-traits.js';
 import {
   BACKEND_NAMES,
@@ -9,6 +8,7 @@ import {
   SIMULATED_TRAITS,
   traitsByName,
 } from '../../../../src/core/contracts/traits.js';
+import { simBackend } from '../../../../src/guests/sim-backend.js';
 import { run } from '../../../../src/library.js';
 import { loadCatalogue, traitsOf } from '../../../../src/run/catalogue/catalogue.js';
 import etcd from '../../../../src/systems/etcd.js';

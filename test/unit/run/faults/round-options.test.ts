@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import pause from '../../../../nemeses/pause.js';
-import { simBackend } from '../../../../src/backends/sim/backend.js';
 import type { Checker } from '../../../../src/core/contracts/checker.js';
 import type { FaultEvent } from '../../../../src/core/history/events.js';
+import { simBackend } from '../../../../src/guests/sim-backend.js';
 import { executeRun } from '../../../../src/run/execute-run.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import raft from '../../../../src/systems/raft.js';

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { simBackend } from '../../../../../src/backends/sim/backend.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { isVaried, planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
+import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import { run } from '../../../../../src/library.js';
 import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
 import { type Catalogue, find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';

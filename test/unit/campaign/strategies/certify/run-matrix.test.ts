@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { simBackend } from '../../../../../src/backends/sim/backend.js';
 import { matrixOf } from '../../../../../src/campaign/strategies/certify/run-matrix.js';
+import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import { loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import raft from '../../../../../src/systems/raft.js';
 import { temporaryFolder } from '../../../../support/program.js';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { simBackend } from '../../../../../src/backends/sim/backend.js';
 import { cellOf } from '../../../../../src/campaign/run-summary.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import { REAL_TIME_TRAITS } from '../../../../../src/core/contracts/traits.js';
+import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import type { Calibration } from '../../../../../src/results/store/calibration.js';
 import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';

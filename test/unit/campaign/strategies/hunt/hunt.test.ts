@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { simBackend } from '../../../../../src/backends/sim/backend.js';
 import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
 import { notPerformed } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
@@ -10,6 +9,7 @@ import { huntFileOf } from '../../../../../src/campaign/strategies/hunt/hunt-fil
 import { SIMULATED } from '../../../../../src/campaign/strategies/hunt/pace/scales.js';
 import type { Checker } from '../../../../../src/core/contracts/checker.js';
 import { kindOfMessage } from '../../../../../src/core/history/signs.js';
+import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import { ResultsStore } from '../../../../../src/results/store/results.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { runsIn } from '../../../../../src/results/verdict/tally.js';

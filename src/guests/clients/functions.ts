@@ -1,0 +1,48 @@
+import type { AdapterFile } from '../../backends/cluster.js';
+import type { Answer, ClientContext } from '../../core/contracts/system.js';
+import type { Executed, SlowApplyReply } from '../../core/contracts/system-groups.js';
+import type { NodeStatus, Operation } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { MembershipChange, MembershipReply } from '../../core/ports/membership.js';
+import type { ProbeResult } from '../../core/ports/probe.js';
+import type { Reply, RequestOptions } from '../../core/ports/requests.js';
+
+export interface NodePorts {
+  readonly host: string;
+  readonly clientPort: number;
+  readonly ports: Readonly<Record<string, number>>;
+}
+
+export type ClientSettings = Pick<ClientContext<unknown>, 'id' | 'nodes' | 'timeoutMs' | 'home' | 'place'> & {
+  readonly seed: number;
+};
+
+/**
+ * The functions that the simulator calls in the clients' process. `via` identifies the `Requests` object that the call
+ * may use.
+ */
+export type OfClients = {
+  load(file: AdapterFile, options: unknown, nodes: ReadonlyMap<NodeId, NodePorts>): Promise<void>;
+  /**
+   * Invokes an operation on the client with this `number`. `settings` comes only with the first operation, and creates
+   * the client.
+   */
+  invoke(via: number, number: number, settings: ClientSettings | undefined, operation: Operation): Promise<Answer>;
+  close(number: number): Promise<void>;
+  status(via: number, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus>;
+  setUp(via: number): Promise<void>;
+  afterStart(via: number, node: NodeId): Promise<void>;
+  transferLeadership(via: number, leader: NodeId, target: NodeId): Promise<ProbeResult>;
+  changeMembership(via: number, leader: NodeId, change: MembershipChange): Promise<MembershipReply>;
+  slowApply(via: number, node: NodeId, delayMs: number): Promise<SlowApplyReply>;
+};
+
+/** The simulator's functions, which the clients' process can call. */
+export type OfSimulator = {
+  request(via: number, node: NodeId, request: RequestOptions): Promise<Reply>;
+  execute(node: NodeId, command: readonly string[]): Promise<Executed>;
+  /** See `ClientContext.warn`. */
+  warn(sentence: string): void;
+  /** Reports an error that the adapter left unhandled. */
+  stray(text: string): void;
+};

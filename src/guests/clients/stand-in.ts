@@ -1,0 +1,55 @@
+import type { AdapterFile } from '../../backends/cluster.js';
+import { withFunctions } from '../../core/contracts/adapter/share-prepared.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { System } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { AddressOf } from '../../core/ports/requests.js';
+import { buildSupervisor } from '../linux/build.js';
+import { workingSupervisor } from '../linux/supervisor.js';
+import { type Adapter, ClientsProcess } from './clients-process.js';
+import { opensConnections } from './opens-connections.js';
+
+/**
+ * Returns the system itself if its code can run on the simulator's thread, otherwise a proxy. An image with `setUp`
+ * always gets a proxy, because `setUp` may use a client library.
+ *
+ * @throws AssayError `unsupported` if the system opens connections but was not loaded from a file
+ */
+export async function standInFor(system: System, options: unknown, file: AdapterFile | undefined): Promise<System> {
+  const opens = await opensConnections(system, options);
+  const { image } = nodeTraitsOf(system);
+  if (file && (opens || (image && system.setUp)))
+    return remote(system, { file, supervisor: await (image ? buildSupervisor() : workingSupervisor()) });
+  if (!opens) return system;
+  throw new AssayError(
+    'unsupported',
+    `the clients of ${system.name} open connections, so the simulator runs them in a process of their own, which loads the adapter from its file. This system has no adapter file`,
+    'Put it into a file in systems/, or try --backend docker.',
+  );
+}
+
+/** A proxy for the system. Its functions forward each call to the process that runs the cluster's clients. */
+function remote(system: System, adapter: Adapter): System {
+  const processOf = (address: AddressOf) => ClientsProcess.of(address, adapter);
+  return withFunctions(system, {
+    client: (context) => processOf(context.address).client(context),
+    status(requests, node, nodes, address) {
+      const clients = processOf(address);
+      return clients.call('status', clients.via(requests), node, nodes);
+    },
+    setUp: (context) => processOf(context.address).setUp(context),
+    afterStart: (context) => processOf(context.address).afterStart(context),
+    transferLeadership(requests, leader, target, address) {
+      const clients = processOf(address);
+      return clients.call('transferLeadership', clients.via(requests), leader, target);
+    },
+    changeMembership(requests, leader, change, address) {
+      const clients = processOf(address);
+      return clients.call('changeMembership', clients.via(requests), leader, change);
+    },
+    slowApply(requests, node, delayMs, address) {
+      const clients = processOf(address);
+      return clients.call('slowApply', clients.via(requests), node, delayMs);
+    },
+  });
+}

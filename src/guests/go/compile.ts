@@ -1,0 +1,104 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { thisArchitecture } from '../../backends/architecture.js';
+import type { Checkout } from '../../core/contracts/program.js';
+import { stage } from './checkout.js';
+import { failureOf, notMain } from './failures.js';
+import { findLibraries } from './libraries.js';
+import { deriveOverlay, LIST_FILES, writeOverlay } from './overlay.js';
+import { Toolchain } from './toolchain.js';
+
+/**
+ * These flags keep paths and version-control data out of the module, so that it depends only on the content of its
+ * sources.
+ */
+const FLAGS = ['-trimpath', '-buildvcs=false'];
+
+/** `GOARCH` is named, because Go's default is the architecture of its own toolchain, or what `go env -w` has set. */
+const FOR_LINUX = { GOOS: 'linux', GOARCH: thisArchitecture()?.go ?? '' };
+
+const filesIn = (list: string) => `{{range .${list}}}{{$.ImportPath}}\t{{$.Dir}}\t{{.}}\n{{end}}`;
+/** A template of `go list`: a line for each source file outside the standard library, for each `go.mod`, and for each package. */
+const SOURCES = `{{if not .Standard}}${['GoFiles', 'SFiles', 'EmbedFiles'].map(filesIn).join('')}{{with .Module}}{{if .GoMod}}{{.Path}} {{.GoVersion}}\n{{end}}{{end}}package {{.Name}}\n{{end}}`;
+
+export interface CompileOptions {
+  /** Further flags of `go build`. */
+  readonly flags?: readonly string[];
+  /** The path of the module. Default: one in the cache. */
+  readonly out?: string;
+  readonly checkout?: Checkout | undefined;
+  /** Whether to build a Linux program for this machine, instead of a module. Default: false. */
+  readonly native?: boolean | undefined;
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Compiles the main package in a folder for the simulator, unless the cache has a module of the same sources, libraries and
+ * toolchain. Several threads and processes may do so at once. A failure leaves the module's path as it was.
+ *
+ * @returns the path of the module
+ * @throws AssayError `unsupported` without a suitable Go version, `bad-file` if a library is missing or the program
+ * does not compile
+ */
+export async function compileGo(path: string, options: CompileOptions = {}): Promise<string> {
+  const { out, checkout, native, signal } = options;
+  const scratch = mkdtempSync(join(tmpdir(), 'assay-go-'));
+  try {
+    const staged = checkout && stage(resolve(path), checkout, scratch);
+    const folder = staged?.folder ?? resolve(path);
+    const flags = [...(options.flags ?? []), ...(staged?.flags ?? [])];
+    const toolchain = await Toolchain.find(folder, scratch);
+    const lookup = staged?.workspace
+      ? { env: { GOWORK: staged.workspace, GO111MODULE: 'on' }, args: ['.'], missing: [] }
+      : await findLibraries(folder, scratch);
+    const env = native ? { ...lookup.env, ...FOR_LINUX } : lookup.env;
+    const go = async (args: readonly string[]) => {
+      const { failed, stdout, stderr } = await toolchain.run(args, { cwd: folder, env, signal });
+      signal?.throwIfAborted();
+      if (failed)
+        throw failureOf(checkout ? `the node over ${resolve(checkout.folder)}` : folder, stderr, lookup, toolchain);
+      return stdout;
+    };
+    const program = [...FLAGS, ...flags, ...lookup.args];
+    const [files, sources] = await Promise.all([
+      go(['list', ...lookup.args.slice(0, -1), ...LIST_FILES]),
+      go(['list', '-deps', '-f', SOURCES, ...program]),
+    ]);
+    if (!sources.trimEnd().endsWith('package main')) throw notMain(folder);
+    const overlay = native ? new Map<string, string>() : deriveOverlay(toolchain, files.trim().split('\n'));
+    const module =
+      out ??
+      join(
+        cacheFolder(),
+        `${hashOf([toolchain.version, ...flags, ...overlay.values()], sources)}.${native ? `linux-${process.arch}` : 'wasm'}`,
+      );
+    if (out === undefined && existsSync(module)) return module;
+    const unfinished = `${module}.${randomUUID()}`;
+    mkdirSync(dirname(module), { recursive: true });
+    try {
+      await go(['build', `-overlay=${writeOverlay(overlay, toolchain.root, scratch)}`, '-o', unfinished, ...program]);
+      renameSync(unfinished, module);
+    } finally {
+      rmSync(unfinished, { force: true });
+    }
+    return module;
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+function cacheFolder(): string {
+  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'assay', 'go');
+}
+
+function hashOf(settings: readonly string[], sources: string): string {
+  const hash = createHash('sha256').update(`${settings.join('\0')} ${FLAGS} ${process.env.GOFLAGS ?? ''}`);
+  for (const line of sources.split('\n')) {
+    const [name, folder = '', file] = line.split('\t');
+    hash.update(`\0${name}\0${file}\0`);
+    if (file !== undefined) hash.update(readFileSync(join(folder, file)));
+  }
+  return hash.digest('hex').slice(0, 32);
+}

@@ -1,0 +1,55 @@
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Lookup } from './libraries.js';
+import { misfit } from './overlay.js';
+import type { Toolchain } from './toolchain.js';
+
+const LINES_SHOWN = 20;
+
+const BY_TAG = 'Put that code behind `//go:build !wasip1`, and a plain version behind `//go:build wasip1`.';
+
+/** Advice for errors of the Go compiler. The first entry that matches Go's output is shown. */
+const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
+  {
+    says: /go\.mod file not found|cannot find main module/,
+    wayOut: 'Make the program a module: `go mod init NAME` in its top folder.',
+  },
+  { says: /no required module provides|missing go\.sum entry/, wayOut: 'Run `go mod tidy` in its top folder.' },
+  {
+    says: /GOPROXY=off|dial tcp|reading https?:/,
+    wayOut: 'Go cannot load a module. Run `go mod download` where a proxy is reachable, or `replace` it in go.mod.',
+  },
+  { says: /flag provided but not defined|is not supported on wasip1/, wayOut: 'Leave that flag out.' },
+  {
+    says: /undefined: \S*(mmap|munmap|madvise|msync)|\/(b?bolt|badger|mmap-go)\b.*undefined/i,
+    wayOut: `WASI has no mmap, so bolt, bbolt and Badger do not compile. Give the simulator a store in plain files. ${BY_TAG}`,
+  },
+  {
+    says: /build constraints exclude all Go files|cgo|C source files not allowed/i,
+    wayOut: `That package is for other systems, or needs cgo, which WASI lacks. Use one in pure Go. ${BY_TAG}`,
+  },
+  {
+    says: /undefined: (syscall|unix)\./,
+    wayOut: `WASI lacks this part of Unix, just as it lacks file locks and socket options. ${BY_TAG}`,
+  },
+];
+
+/** The error for a failed `go` command, with advice. */
+export function failureOf(folder: string, stderr: string, { missing }: Lookup, toolchain: Toolchain): AssayError {
+  const said = stderr.trim().split('\n').slice(0, LINES_SHOWN).join('\n');
+  if (/^# (net|syscall)$/m.test(stderr)) return misfit(toolchain, `its library does not compile with them:\n${said}`);
+  const names = missing.map((each) => each.split(' ')[0]).join(' ');
+  const wayOut =
+    missing.length > 0
+      ? `It needs Debian's ${missing.join(' and ')} (\`apt-get install ${names}\`), or a module proxy (GOPROXY).`
+      : (HINTS.find(({ says }) => says.test(stderr))?.wayOut ??
+        `Fix the errors that Go reports. If only this build fails, some files are for other systems or for cgo. ${BY_TAG}`);
+  return new AssayError('bad-file', `Go cannot compile ${folder} for WASI:\n${said}`, wayOut);
+}
+
+export function notMain(folder: string): AssayError {
+  return new AssayError(
+    'bad-file',
+    `${folder} has a library, not a program`,
+    'Name the folder that contains `package main`, such as ./cmd/server.',
+  );
+}

@@ -1,0 +1,305 @@
+import { constants } from 'node:fs';
+import type { ClusterOptions } from '../../backends/cluster.js';
+import type { Situation } from '../../backends/crashes/rule.js';
+import { modeOf } from '../../backends/docker/containers/first-files.js';
+import { LineSplitter } from '../../backends/lines/line-splitter.js';
+import type { FlippedBit } from '../../backends/sim/files/file.js';
+import type { Outlet } from '../../backends/sim/files/process-files.js';
+import { SimNode, type Stall } from '../../backends/sim/node.js';
+import type { Host, Tcp } from '../../backends/sim/streams/tcp.js';
+import type { World } from '../../backends/sim/world.js';
+import { stepsSink, stepsVariable } from '../../backends/written-steps.js';
+import type { HostRequest, Respond } from '../../consensus/node/host.js';
+import type { OptionValues } from '../../core/contracts/upgrades.js';
+import { STEPS_FILE, type WrittenSteps } from '../../core/history/written-steps.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { PowerDamage } from '../../core/ports/faults.js';
+import { Boot } from '../boot.js';
+import type { GuestProgram, Limit, Spawned } from '../guest.js';
+import type { Sight } from '../sight.js';
+import { Caveats } from './caveats.js';
+import { GuestCrashes } from './guest-crashes.js';
+import { GuestLog } from './guest-log.js';
+import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
+import { limitMetBy } from './met-limit.js';
+
+/** Time in which a guest must be ready for clients. A server may first wait for its peers. */
+export const START_US: Micros = 30_000_000;
+
+const MOST_LINE_BYTES = 32 * 2 ** 20;
+
+/**
+ * A stall begins at a preemption point drawn from the next this many. Handling one request passes a few dozen of them.
+ */
+const STALL_POINTS = 100;
+
+/** With one processor, Go runs no other goroutine while a thread is held in the program's code. */
+const SECOND_PROCESSOR = { GOMAXPROCS: '2' } as const;
+
+/** What a node's next process is started with. */
+export interface Launch {
+  readonly program: GuestProgram;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Default: the node's id. */
+  readonly hostName?: string | undefined;
+  /** The files to put on an empty disk: contents by absolute path. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The permissions of some of `files`. */
+  readonly modes?: Readonly<Record<string, number>> | undefined;
+}
+
+/**
+ * How the rest of the cluster talks to a guest: through lines on stdin and stdout, or over the network as to a server.
+ */
+export interface Role {
+  launch(node: NodeId, options: OptionValues): Launch;
+  started?(node: NodeId): void;
+  ended?(node: NodeId): void;
+  /** Makes the node's next process first receive the messages that the node has missed. */
+  keepBacklog?(node: NodeId): void;
+  /** Receives each line of stdout. If this method is absent, stdout goes to the log. */
+  read?(node: NodeId, line: string): void;
+  /** Whether the running process is ready for clients. */
+  isReady(node: GuestNode): boolean;
+  /**
+   * Checks the last log lines of an ended process for signs that it hit a limit of the simulator, and describes that
+   * limit.
+   */
+  limitIn?(lastWords: readonly string[]): Limit | undefined;
+  readonly checksummedFiles?: string | undefined;
+}
+
+export interface GuestWorld {
+  readonly world: World;
+  readonly tcp: Tcp;
+  readonly options: ClusterOptions;
+  /** Present if the nodes have a file for their steps. */
+  readonly steps?: WrittenSteps | undefined;
+  readonly sight?: Sight | undefined;
+}
+
+/** A machine whose process is a user's program. */
+export class GuestNode extends SimNode {
+  readonly log = new GuestLog();
+  readonly host: Host;
+  /** The count and the hash of the system calls of each process that reports them. */
+  readonly calls = new Map<number, readonly [count: number, hash: number]>();
+  readonly caveats = new Caveats();
+  readonly crashes: GuestCrashes;
+  override readonly servesWithinUs = START_US;
+  private isDiskNew = true;
+  /** Undefined while the machine is off. */
+  private lastBoot: Boot | undefined;
+  private process: GuestProcess | undefined;
+  private program: GuestProgram | undefined;
+  private hasServed = false;
+  private member: Situation['member'];
+  private outlet: Outlet | undefined;
+  private outputs: Readonly<Record<'stdout' | 'stderr', LineSplitter>> | undefined;
+
+  constructor(
+    private readonly cluster: GuestWorld,
+    id: NodeId,
+    private readonly random: Random,
+    private readonly role: Role,
+  ) {
+    super(cluster.world, id, random, cluster.options.systemOptions as OptionValues);
+    this.host = cluster.tcp.host(id) as Host;
+    this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
+  }
+
+  get alive(): boolean {
+    return this.process !== undefined;
+  }
+
+  boot(): void {
+    if (this.process) return;
+    const { id, role, host } = this;
+    const { world, tcp, options } = this.cluster;
+    const { files, modes = {}, ...launch } = role.launch(id, this.options);
+    for (const [path, text] of Object.entries(this.isDiskNew ? files : {})) {
+      const file = this.disk.system.putFile(path, Buffer.from(text), this.wallUs());
+      if (path in modes || text.startsWith('#!')) file.mode = constants.S_IFREG | modeOf(path, text, modes);
+    }
+    this.isDiskNew = false;
+    for (const folder of [DATA_FOLDER, '/tmp']) this.disk.system.putFolder(folder, this.wallUs());
+    this.incarnation++;
+    this.program = launch.program;
+    this.crashes.started();
+    host.hasPower = true;
+    this.lastBoot ??= new Boot(world, this.random.fork(`boot ${this.incarnation}`), this.incarnation > 1);
+    this.caveats.ofProcess = [];
+    const toLog = (line: string) => this.addToLog(line);
+    const outputs = {
+      stdout: new LineSplitter(MOST_LINE_BYTES, role.read ? (line) => role.read?.(id, line) : toLog),
+      stderr: new LineSplitter(MOST_LINE_BYTES, toLog),
+    };
+    this.outputs = outputs;
+    this.outlet = this.stepsOutlet();
+    this.process = new GuestProcess({
+      ...launch,
+      env: { ...(options.holdsThreads && SECOND_PROCESSOR), ...launch.env, ...stepsVariable(options.system) },
+      outlet: this.outlet,
+      world,
+      tcp,
+      host,
+      boot: this.lastBoot,
+      caveats: this.caveats,
+      sight: this.cluster.sight,
+      node: this,
+      random: this.random.fork(`process ${this.incarnation}`),
+      onOutput: (to, bytes) => {
+        if (to === 'stderr') options.onStderr?.(id, bytes);
+        outputs[to].push(bytes, Number.POSITIVE_INFINITY);
+        if (role.read && outputs.stdout.tooLong.count > 0) {
+          throw new AssayError('unsupported', `${id} wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);
+        }
+      },
+      onDiskStep: (step, path) => options.onDiskStep?.(world.nowUs, id, step, path),
+      onCalls: (...calls) => this.calls.set(this.incarnation, calls),
+      onCall: options.onCall && ((timeUs, text) => options.onCall?.(timeUs, id, text)),
+      onEnd: (ending) => this.ended(ending),
+    });
+    role.started?.(id);
+  }
+
+  addToLog(line: string): void {
+    const { world, options } = this.cluster;
+    this.log.add(world.nowUs, line);
+    this.crashes.logged(line);
+    options.onLogLine?.(world.nowUs, this.id, line);
+  }
+
+  /** Starts a program beside the running process. */
+  spawn(spawned: Spawned): void {
+    this.process?.spawn(spawned);
+  }
+
+  /** Adds to the stdin of the process with this number, if that still runs. */
+  feed(incarnation: number, bytes: Uint8Array, isRequest = false): void {
+    if (incarnation === this.incarnation) this.process?.feed(bytes, isRequest);
+  }
+
+  override putRequestsFirst(): void {
+    super.putRequestsFirst();
+    this.process?.putRequestsFirst();
+  }
+
+  /** Answers the faults' probes only. Clients reach a guest through its own protocol. */
+  handleRequest({ path }: HostRequest, respond: Respond): void {
+    if (path === '/options') respond(200, this.options);
+    else if (this.role.isReady(this)) {
+      if (this.member === 'empty') this.member = undefined;
+      respond(200, {});
+    } else respond(503, { error: 'the node is not ready' });
+  }
+
+  /** Records that the node has answered a request. A later exit then counts as a crash, not as a failure to start. */
+  served(): void {
+    this.hasServed = true;
+    this.caveats.served();
+  }
+
+  situation(): Situation {
+    const { failingCall, faults, isDamaged } = this.disk;
+    const hit = failingCall?.incarnation === this.incarnation ? failingCall.hit : undefined;
+    return {
+      disk: isDamaged ? 'damaged' : faults.full > 0 ? 'full' : undefined,
+      sinceFailedCallUs: hit && this.cluster.world.nowUs - hit.timeUs,
+      member: this.member,
+      hasAnswered: this.hasServed,
+    };
+  }
+
+  limitIn(cause: string, lastWords?: readonly string[]): Limit | undefined {
+    return (lastWords && this.role.limitIn?.(lastWords)) ?? this.program?.limitIn?.(cause, this.caveats.ofProcess);
+  }
+
+  override losePower(damage: readonly PowerDamage[] = []): number {
+    this.host.hasPower = false;
+    this.host.outages++;
+    this.kill();
+    this.lastBoot = undefined;
+    if (damage.includes('backlog')) this.role.keepBacklog?.(this.id);
+    const { bytes, each } = this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`));
+    this.cluster.options.onDiskLoss?.(this.disk.nowUs, this.id, each);
+    return bytes;
+  }
+
+  override get heldThread(): number | undefined {
+    return this.process?.heldThread;
+  }
+
+  override stall(which: Stall): void {
+    const points = () => this.random.fork(`stall at ${this.cluster.world.nowUs}`).int(1, STALL_POINTS);
+    this.process?.stall(which === 'busy' ? points() : which === 'any' ? 0 : undefined);
+  }
+
+  override leave(how: NonNullable<Situation['member']>): void {
+    this.member = how;
+  }
+
+  override rejoin(): boolean {
+    this.member = undefined;
+    return !this.alive;
+  }
+
+  override emptyDisk(): void {
+    super.emptyDisk();
+    this.lastBoot = undefined;
+    this.isDiskNew = true;
+  }
+
+  flipBit(): FlippedBit | undefined {
+    const pattern = this.role.checksummedFiles ?? '';
+    return this.disk.damagedBy(this.disk.system.flipBit(pattern, this.random.fork(`bit ${this.incarnation}`)));
+  }
+
+  stop(): void {
+    this.kill();
+  }
+
+  protected endProcess(): void {
+    this.process?.kill();
+    this.process = undefined;
+    this.outputs?.stderr.finish();
+    this.crashes.examine();
+    this.caveats.ranUntil(this.cluster.world.nowUs);
+    this.closeOutlet();
+    this.role.ended?.(this.id);
+  }
+
+  /** Reports steps that were lost because the process wrote them to another file of the same name. */
+  closeOutlet(): void {
+    const { outlet, disk, cluster, id } = this;
+    this.outlet = undefined;
+    const file = outlet && disk.system.files().find(([path]) => path === STEPS_FILE)?.[1];
+    if (file && file.current.size > 0)
+      cluster.steps?.fail(id, cluster.world.nowUs, 'it replaced the file; open it for appending');
+  }
+
+  private stepsOutlet(): Outlet | undefined {
+    const { steps, world } = this.cluster;
+    if (steps === undefined) return undefined;
+    const sink = stepsSink(steps, this.id);
+    const file = this.disk.system.putFile(STEPS_FILE, new Uint8Array(), this.wallUs());
+    return { file, onWrite: (bytes) => sink(bytes, world.nowUs) };
+  }
+
+  private ended(ending: Ending): void {
+    if (ending.kind === 'unsupported' || ending.kind === 'spun') {
+      this.crashes.forget();
+      throw limitMetBy(this.id, ending);
+    }
+    const { failingCall } = this.disk;
+    const hasMetError = this.situation().sinceFailedCallUs !== undefined;
+    this.outputs?.stdout.finish();
+    this.outputs?.stderr.finish();
+    const { excuse } = this.crashes.ended(ending, () => this.kill());
+    if (failingCall && hasMetError && excuse === 'bad-disk') failingCall.hasStoppedNode = true;
+  }
+}

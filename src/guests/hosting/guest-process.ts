@@ -1,0 +1,256 @@
+import { type DiskStep, type Outlet, ProcessFiles } from '../../backends/sim/files/process-files.js';
+import type { SimNode } from '../../backends/sim/node.js';
+import { ProcessTime } from '../../backends/sim/process-time.js';
+import { ProcessStreams } from '../../backends/sim/streams/process-streams.js';
+import type { Host, Tcp } from '../../backends/sim/streams/tcp.js';
+import type { World } from '../../backends/sim/world.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Boot } from '../boot.js';
+import type { Guest, GuestProgram, Halt, Kernel, Machine, Spawned } from '../guest.js';
+import type { Sight } from '../sight.js';
+import type { Caveats } from './caveats.js';
+
+/** The working directory. It has the same path in containers. */
+export const DATA_FOLDER = '/assay/data';
+
+/** How long the machine has been up when a run begins. Some runtimes refuse a monotonic clock that shows 0. */
+export const UPTIME_US = 60_000_000;
+
+/**
+ * The virtual time that each operation takes. If a process never sleeps, the cost of its turns rises from `turn` to
+ * `restlessTurn`, so that virtual time passes.
+ */
+const COST_US = { reading: 1, output: 2, turn: 20, restlessTurn: 1000 } as const;
+
+/** The most that a process may do in one turn, or leave unread. Anything more counts as a flood. */
+const MOST = { effects: 500_000, bytes: 64 * 2 ** 20 } as const;
+
+/**
+ * How long the run continues after a process is found spinning, so that its last lines reach the log. The run does not
+ * wait for all of the loop's calls: they may add up to seconds, during which the node would look unavailable.
+ */
+const SPIN_US = 10_000;
+
+/** How a process ended when no fault had stopped it. */
+export type Ending = Exclude<Halt, { kind: 'waits' }>;
+
+export interface ProcessContext {
+  readonly world: World;
+  readonly node: SimNode;
+  readonly tcp: Tcp;
+  readonly host: Host;
+  readonly boot: Boot;
+  readonly caveats: Caveats;
+  readonly sight?: Sight | undefined;
+  readonly program: GuestProgram;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly hostName?: string | undefined;
+  readonly random: Random;
+  readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
+  readonly onDiskStep: (step: DiskStep, path: string) => void;
+  /** The file to which the process writes its protocol steps, if it has one. */
+  readonly outlet?: Outlet | undefined;
+  readonly onCalls: Kernel['countCalls'];
+  readonly onCall: ((timeUs: Micros, text: string) => void) | undefined;
+  readonly onEnd: (ending: Ending) => void;
+}
+
+/** One process of a guest, and the machine as it sees it. */
+export class GuestProcess implements Machine {
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly folder = DATA_FOLDER;
+  readonly random: Random;
+  readonly files: ProcessFiles;
+  readonly streams: ProcessStreams;
+  inputBytes = 0;
+  readonly kernel: Kernel;
+  private readonly time: ProcessTime;
+  /**
+   * A small random offset of the wall clock, so that nodes that start together read different times. Some seed their
+   * election timeouts with the time.
+   */
+  private readonly wallAheadUs: Micros;
+  private guest: Guest | undefined;
+  private hasEnded = false;
+  private readonly input: { readonly bytes: Uint8Array; readonly isRequest: boolean }[] = [];
+  private readonly unspawned: Spawned[] = [];
+  private outputBytes = 0;
+  private shownUs: Micros = 0;
+  private turnUs: Micros = COST_US.turn;
+  private alarm: { readonly untilUs: Micros; readonly timer: unknown } | undefined;
+
+  constructor(private readonly context: ProcessContext) {
+    const { world, node, tcp, host, boot, caveats, onDiskStep, onCalls, onCall } = context;
+    const time = new ProcessTime(world, node, () => this.turn());
+    this.name = context.hostName ?? node.id;
+    this.args = context.args;
+    this.env = {
+      PWD: DATA_FOLDER,
+      HOME: DATA_FOLDER,
+      ASSAY_DATA_DIR: DATA_FOLDER,
+      HOSTNAME: this.name,
+      ...context.env,
+    };
+    this.random = context.random;
+    this.wallAheadUs = context.random.fork('wall clock').int(0, 999);
+    this.time = time;
+    this.files = new ProcessFiles({
+      disk: node.disk,
+      time,
+      wallUs: () => this.wallUs(),
+      onStep: onDiskStep,
+      outlet: context.outlet,
+    });
+    this.streams = new ProcessStreams(tcp, host, time);
+    this.kernel = {
+      files: this.files,
+      memory: new ProcessFiles({ disk: boot.memory, time, wallUs: () => this.wallUs(), onStep: () => {} }),
+      streams: this.streams,
+      boot,
+      sight: context.sight?.of(node.id, time),
+      refused: (refusal) => caveats.refuse(refusal, world.nowUs),
+      doubtReplay: (why) => caveats.doubts.add(why),
+      passUntil: (timeUs) => this.passUntil(timeUs),
+      countCalls: onCalls,
+      showCall: onCall && ((text) => onCall(time.reachedUs, text)),
+    };
+    time.wake();
+  }
+
+  nowUs(): Micros {
+    this.time.spend(COST_US.reading);
+    // Never go backwards: the process runs ahead during a turn, so at the next turn a slow clock may be behind what it
+    // has already seen.
+    this.shownUs = Math.max(this.shownUs + COST_US.reading, this.localUs());
+    return this.shownUs;
+  }
+
+  wallUs(): Micros {
+    const { clock } = this.context.node;
+    return Math.round(1000 * clock.wallMs()) - clock.nowUs() + this.nowUs() - UPTIME_US + this.wallAheadUs;
+  }
+
+  get hasInput(): boolean {
+    return this.input.length > 0;
+  }
+
+  readInput(most: number): Uint8Array | undefined {
+    const first = this.input[0]?.bytes;
+    if (!first) return undefined;
+    // The rest of a line counts as a request, so that nothing overtakes it.
+    if (first.length > most) this.input[0] = { bytes: first.subarray(most), isRequest: true };
+    else this.input.shift();
+    this.inputBytes -= Math.min(most, first.length);
+    return first.subarray(0, most);
+  }
+
+  writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void {
+    this.output(bytes, (copy) => this.context.onOutput(to, copy));
+  }
+
+  /** See {@link Guest.spawn}. */
+  spawn({ args, onOutput, onEnd }: Spawned): void {
+    this.unspawned.push({
+      args,
+      onOutput: (bytes) => this.output(bytes, onOutput),
+      onEnd: (exitCode) => this.time.defer(() => onEnd(exitCode)),
+    });
+    this.time.wake();
+  }
+
+  /** Adds to its stdin. */
+  feed(bytes: Uint8Array, isRequest = false): void {
+    this.inputBytes += bytes.length;
+    if (this.inputBytes <= MOST.bytes) this.input.push({ bytes, isRequest });
+    this.time.wake();
+  }
+
+  /** Moves clients' requests to the front of its unread stdin. */
+  putRequestsFirst(): void {
+    this.input.sort((left, right) => Number(right.isRequest) - Number(left.isRequest));
+  }
+
+  get heldThread(): number | undefined {
+    return this.guest?.heldThread;
+  }
+
+  /** See {@link Guest.stall}. */
+  stall(points: number | undefined): void {
+    this.guest?.stall?.(points);
+    this.time.wake();
+  }
+
+  kill(): void {
+    this.time.end();
+    this.streams.abandon();
+    this.guest?.dispose();
+    this.guest = undefined;
+  }
+
+  private output(bytes: Uint8Array, take: (copy: Buffer) => void): void {
+    this.outputBytes += bytes.length;
+    if (this.floods()) return;
+    const copy = Buffer.from(bytes);
+    this.time.spend(COST_US.output);
+    this.time.defer(() => take(copy));
+  }
+
+  private localUs(): Micros {
+    return UPTIME_US + this.context.node.clock.nowUs() + this.time.aheadUs;
+  }
+
+  private passUntil(timeUs: Micros): void {
+    this.time.spend(Math.max(0, timeUs - Math.max(this.shownUs, this.localUs())));
+    this.shownUs = Math.max(this.shownUs, timeUs);
+  }
+
+  private floods(): boolean {
+    return this.outputBytes > MOST.bytes || this.time.deferred > MOST.effects;
+  }
+
+  private turn(): void {
+    if (this.hasEnded) return;
+    this.outputBytes = 0;
+    this.time.spend(this.turnUs);
+    this.guest ??= this.context.program.start(this);
+    for (const spawned of this.unspawned.splice(0)) this.guest.spawn?.(spawned);
+    const halt = this.withinLimits(this.guest.turn());
+    this.context.node.clock.onJump = halt.kind === 'waits' && halt.followsWall ? () => this.time.wake() : undefined;
+    if (halt.kind === 'waits') this.sleep(halt.untilUs);
+    else {
+      this.hasEnded = true;
+      const { world, onEnd } = this.context;
+      if (halt.kind === 'spun') world.at(world.nowUs + SPIN_US, { happen: () => onEnd(halt) });
+      else this.time.defer(() => onEnd(halt));
+    }
+  }
+
+  private withinLimits(halt: Halt): Halt {
+    if (halt.kind !== 'waits') return halt;
+    const most = `${MOST.bytes / 2 ** 20} MiB`;
+    if (this.floods()) {
+      const what = `wrote more than ${most}, or ${MOST.effects} times, without waiting once`;
+      return { kind: 'unsupported', what, wayOut: 'Look for a loop that sends or logs.' };
+    }
+    if (this.inputBytes <= MOST.bytes) return halt;
+    return { kind: 'unsupported', what: `left ${most} of its stdin unread`, wayOut: 'Read it, and send less.' };
+  }
+
+  private sleep(untilUs: Micros | undefined): void {
+    const { clock } = this.context.node;
+    const isRestless = untilUs !== undefined && untilUs <= this.shownUs + COST_US.turn;
+    this.turnUs = isRestless ? Math.min(COST_US.restlessTurn, this.turnUs + 1) : COST_US.turn;
+    if (untilUs === this.alarm?.untilUs) return;
+    clock.clearTimer(this.alarm?.timer);
+    const ring = () => {
+      this.alarm = undefined;
+      this.time.wake();
+    };
+    this.alarm =
+      untilUs === undefined ? undefined : { untilUs, timer: clock.setTimer(untilUs - UPTIME_US - clock.nowUs(), ring) };
+  }
+}

@@ -1,0 +1,15 @@
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Ending } from './guest-process.js';
+
+/** The error that ends the run when a guest meets a limit of the simulator. What happened until then is still judged. */
+export function limitMetBy(node: string, ending: Extract<Ending, { kind: 'unsupported' | 'spun' }>): AssayError {
+  const { stack = [] } = ending;
+  const where = stack.length > 0 ? `\nThe stack of ${node}:\n${stack.join('\n')}` : '';
+  if (ending.kind === 'unsupported')
+    return new AssayError('unsupported', `${node} ${ending.what}${where}`, ending.wayOut);
+  return new AssayError(
+    'spun',
+    `${node} spins without waiting for input or a timer, and the simulator cannot preempt it${where}`,
+    'If the loop waits for something, let it sleep or block. Or try --backend process, which also shows whether it ever ends.',
+  );
+}

@@ -1,0 +1,117 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { forNode, type GuestServer } from '../../core/contracts/system.js';
+import type { Executed } from '../../core/contracts/system-groups.js';
+import type { OptionValues } from '../../core/contracts/upgrades.js';
+import type { NodeStatus } from '../../core/history/events.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { usFromMs } from '../../core/kernel/units.js';
+import { isForLinux } from '../load.js';
+import { plainVariables } from './env-file.js';
+import { type GuestNode, type Launch, START_US } from './guest-node.js';
+import type { RoleContext } from './guest-role.js';
+import { type Programs, programOfServer } from './programs.js';
+import { Servers, textOf } from './servers.js';
+import { lastLines } from './start-up.js';
+
+/** Servers that are programs, without an image. */
+export class ServerGuests extends Servers {
+  private hasExecuted = false;
+
+  constructor(
+    context: RoleContext,
+    private readonly server: GuestServer,
+    private readonly programs: Programs,
+  ) {
+    super(context, server);
+  }
+
+  launch(id: NodeId, options: OptionValues): Launch {
+    const { server, context } = this;
+    const {
+      command,
+      env,
+      files = {},
+      modes,
+      beside = {},
+      envFile,
+    } = server.command({ id, nodes: context.options.nodes, options });
+    const { dataFolder, hostNames } = forNode(server, id);
+    const { disk, clock } = this.node(id);
+    if (dataFolder !== undefined) disk.system.putFolder(dataFolder, Math.round(1000 * clock.wallMs()));
+    const helpers = Object.entries(beside).map(([name, args]) => [name, this.besideServer(args, '`beside`')]);
+    this.helpers.set(id, Object.fromEntries(helpers));
+    const variables = envFile && plainVariables(textOf(disk.system, envFile) ?? files[envFile] ?? '');
+    if (envFile && !variables) {
+      throw new AssayError(
+        'unsupported',
+        `it takes a shell to read ${envFile}, the \`envFile\` of ${id}`,
+        'Write plain NAME=value lines, or use `env`.',
+      );
+    }
+    return {
+      program: this.programs.of(programOfServer(server, options)).program,
+      args: command,
+      env: { ...env, ...variables },
+      files,
+      modes,
+      hostName: hostNames?.[0],
+    };
+  }
+
+  protected override listens(id: NodeId): boolean {
+    const listens = super.listens(id);
+    if (listens) this.node(id).served();
+    return listens;
+  }
+
+  protected override inTime(status: Promise<NodeStatus>): Promise<NodeStatus> {
+    // Each of `requests` has its own timeout.
+    return this.clients.isInUse ? super.inTime(status) : status;
+  }
+
+  /** @throws AssayError `not-ready` if a node has failed to start */
+  async haveStarted(): Promise<boolean> {
+    const { world, nodes } = this.context;
+    const late = [...nodes.values()].filter(({ id }) => !this.listens(id));
+    const failed = late.find(({ alive, incarnation }) => (incarnation > 0 && !alive) || world.nowUs > this.limitUs);
+    if (failed) throw this.notReady(failed);
+    if (late.length > 0) return false;
+    await this.startUp(() => "Check the adapter's `status`.").operate();
+    if (this.hasExecuted) await this.flushDisks();
+    return true;
+  }
+
+  protected override execute(id: NodeId, args: readonly string[]): Promise<Executed> {
+    this.hasExecuted = true;
+    return super.execute(id, this.besideServer(args, '`execute`'));
+  }
+
+  private get limitUs(): number {
+    return Math.max(START_US, usFromMs(this.context.options.startTimeoutMs ?? 0));
+  }
+
+  /** A command that runs beside the server. As in `program`, a relative path starts at the current folder. */
+  private besideServer([file = '', ...args]: readonly string[], what: string): string[] {
+    const program = programOfServer(this.server, this.context.options.systemOptions);
+    if (!isForLinux(program)) {
+      const wayOut = "Use a Linux program, or give a script `native: true`. The adapter's `requests` work with all.";
+      throw new AssayError(
+        'unsupported',
+        `${what} starts a Linux process, but ${program.file} runs in a sandbox`,
+        wayOut,
+      );
+    }
+    return [file.includes('/') && existsSync(file) ? resolve(file) : file, ...args];
+  }
+
+  private notReady(node: GuestNode): AssayError {
+    const port = `port ${forNode(this.server, node.id).clientPort}`;
+    const what = node.alive
+      ? `did not listen on ${port} within ${this.limitUs / 1e6} s`
+      : `ended before it listened on ${port}`;
+    const wayOut = "Check the adapter's `command` and `clientPort`.";
+    return new AssayError('not-ready', `The cluster did not come up: ${node.id} ${what}\n${lastLines(node)}`, wayOut);
+  }
+}

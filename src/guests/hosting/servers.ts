@@ -1,0 +1,168 @@
+import { posix } from 'node:path';
+import { AfterStarts } from '../../backends/after-starts.js';
+import { hasName } from '../../backends/docker/containers/data-files.js';
+import { LineSplitter } from '../../backends/lines/line-splitter.js';
+import type { FileSystem } from '../../backends/sim/files/file-system.js';
+import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
+import { STATUS_TIMEOUT_MS } from '../../backends/status-within.js';
+import { within } from '../../backends/within.js';
+import type { DataFile } from '../../core/contracts/server-logs.js';
+import { type ContainerNode, forNode, type NodeCommand } from '../../core/contracts/system.js';
+import type { Executed } from '../../core/contracts/system-groups.js';
+import type { OptionValues } from '../../core/contracts/upgrades.js';
+import type { NodeStatus } from '../../core/history/events.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { usFromMs } from '../../core/kernel/units.js';
+import { sleep } from '../../core/ports/clock.js';
+import type { Requests } from '../../core/ports/requests.js';
+import { ClientsProcess } from '../clients/clients-process.js';
+import type { GuestNode, Launch } from './guest-node.js';
+import type { GuestRole, RoleContext } from './guest-role.js';
+import { StartUp } from './start-up.js';
+
+const MOST_LINE_BYTES = 2 ** 20;
+
+/** No process runs further ahead of the simulator than this. */
+const SETTLE_US = 2000;
+
+/**
+ * Guests that are servers, as programs or from images. They reach each other over streams. Clients reach them over HTTP,
+ * or from a process of their own.
+ */
+export abstract class Servers implements GuestRole {
+  readonly requests: Requests;
+  readonly checksummedFiles: string | undefined;
+  protected readonly clients: ClientsProcess;
+  /** The commands that start beside each node's next process. {@link launch} sets them. */
+  protected readonly helpers = new Map<NodeId, NonNullable<NodeCommand['beside']>>();
+  private readonly afterStarts: AfterStarts;
+
+  constructor(
+    protected readonly context: RoleContext,
+    private readonly settings: Pick<ContainerNode, 'clientPort' | 'ports' | 'checksummedFiles' | 'perNode'>,
+  ) {
+    const { system, nodes, onNote } = context.options;
+    this.checksummedFiles = settings.checksummedFiles;
+    this.requests = simulatedHttp({ ...context, portsOf: (id) => forNode(settings, id) });
+    for (const id of nodes) context.tcp.declare(id, forNode(settings, id));
+    this.clients = new ClientsProcess(context, (id) => forNode(settings, id));
+    this.afterStarts = new AfterStarts({ system, onNote, listens: (id) => this.accepts(id) });
+  }
+
+  abstract launch(id: NodeId, options: OptionValues): Launch;
+  abstract haveStarted(): Promise<boolean>;
+
+  started(id: NodeId): void {
+    const node = this.node(id);
+    for (const [name, args] of Object.entries(this.helpers.get(id) ?? {})) {
+      const lines = new LineSplitter(MOST_LINE_BYTES, (line) => node.addToLog(`${name}: ${line}`));
+      node.spawn({
+        args,
+        onOutput: (bytes) => lines.push(Buffer.from(bytes), Number.POSITIVE_INFINITY),
+        onEnd: (exitCode) => {
+          lines.finish();
+          this.context.options.onNote(`${id}: ${name} ended by itself with exit code ${exitCode}; the server went on`);
+        },
+      });
+    }
+    this.afterStarts.started(id);
+  }
+
+  isReady({ id }: GuestNode): boolean {
+    return this.listens(id) && this.afterStarts.isDone(id);
+  }
+
+  status(id: NodeId): Promise<NodeStatus> {
+    const { options, address } = this.context;
+    if (options.system.lacksStatus) return Promise.resolve({ up: this.accepts(id) });
+    return this.inTime(options.system.status(this.requests, id, options.nodes, address));
+  }
+
+  dataFiles(id: NodeId): DataFile[] {
+    const patterns = this.context.options.system.dataFiles ?? [];
+    const isWanted = (path: string) =>
+      patterns.some((each) => posix.dirname(each) === posix.dirname(path) && hasName(each, path));
+    const files = this.node(id)
+      .disk.system.files()
+      .filter(([path]) => isWanted(path));
+    return files.map(([path, { current }]) => {
+      const { written } = current;
+      return { path, bytes: written.slice(0, written.findLastIndex((byte) => byte !== 0) + 1) };
+    });
+  }
+
+  stop(): void {
+    this.afterStarts.stop();
+    this.clients.stop();
+  }
+
+  /** Applies a timeout, because a client library may wait forever for a paused server. */
+  protected inTime(status: Promise<NodeStatus>): Promise<NodeStatus> {
+    return within(this.context.clock, usFromMs(STATUS_TIMEOUT_MS), status, () => ({ up: false }));
+  }
+
+  /** @param wayOut what to try if the cluster does not come up, given the end of a node's log */
+  protected startUp(wayOut: (log: string) => string): StartUp {
+    const { options, clock, address } = this.context;
+    return new StartUp({
+      ...this.context,
+      wayOut,
+      afterStarts: this.afterStarts,
+      status: (id) => this.status(id),
+      listens: (id) => this.listens(id),
+      operator: {
+        ...{ options: options.systemOptions as never, nodes: options.nodes, requests: this.requests, address, clock },
+        execute: (id, command) => this.execute(id, command),
+      },
+    });
+  }
+
+  /**
+   * Flushes the servers' disks before any fault. Install scripts rarely fsync a server's configuration, but a real
+   * machine would have flushed it long before a power loss.
+   */
+  protected async flushDisks(): Promise<void> {
+    const { nodes, clock } = this.context;
+    for (const { disk } of nodes.values()) disk.system.syncAll(clock.nowUs());
+    await sleep(clock, SETTLE_US);
+  }
+
+  protected execute(id: NodeId, args: readonly string[]): Promise<Executed> {
+    const node = this.node(id);
+    const { world } = this.context;
+    if (!node.alive) throw new AssayError('plugin', `${id} has ended, so it cannot run ${args[0]}`);
+    return new Promise((resolve) => {
+      const pieces: Buffer[] = [];
+      world.await();
+      node.spawn({
+        args,
+        onOutput: (bytes) => pieces.push(Buffer.from(bytes)),
+        onEnd: (exitCode) => {
+          world.wake();
+          world.linger();
+          resolve({ exitCode, output: Buffer.concat(pieces).toString() });
+        },
+      });
+    });
+  }
+
+  protected listens(id: NodeId): boolean {
+    return this.node(id).host.listeners.has(forNode(this.settings, id).clientPort);
+  }
+
+  protected node(id: NodeId): GuestNode {
+    const node = this.context.nodes.get(id);
+    if (node) return node;
+    throw new AssayError('unknown-name', `There is no node ${id}`, `Nodes: ${this.context.options.nodes.join(', ')}`);
+  }
+
+  private accepts(id: NodeId): boolean {
+    return this.listens(id) && !this.node(id).isPaused;
+  }
+}
+
+export function textOf(disk: FileSystem, path: string): string | undefined {
+  const [, file] = disk.files().find(([each]) => each === path) ?? [];
+  return file && Buffer.from(file.current.written).toString();
+}

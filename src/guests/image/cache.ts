@@ -1,0 +1,120 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { cacheFolder } from '../../backends/cache-folder.js';
+
+/** What an image says about its program and its folders. */
+export interface ImageSettings {
+  /** Name and tag, for the report. */
+  readonly name: string;
+  /** The engine's id of the image, in hexadecimal digits. */
+  readonly digest: string;
+  readonly entrypoint: readonly string[];
+  readonly command: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly user: string;
+  readonly workingFolder: string;
+  readonly volumes: readonly string[];
+  /** The folders in which an ordinary user may write. */
+  readonly openFolders: readonly string[];
+  /** The files that such a user may change. */
+  readonly openFiles: readonly string[];
+}
+
+export interface CachedImage extends ImageSettings {
+  /** The folder with its files. */
+  readonly root: string;
+}
+
+const SETTINGS = 'settings.json';
+
+/** The name of a marker file in an image's folder. Each process that has used the image leaves one, with its PID. */
+const USER = /^used-by-(\d+)$/;
+
+/**
+ * The cache folder. It has one subfolder per image, named by its digest, and one file per image description, which
+ * holds the digest.
+ */
+function imagesFolder(): string {
+  return join(cacheFolder(), 'images');
+}
+
+/** The suffix changes with {@link ImageSettings}, so that an image is unpacked again. */
+function folderOf(digest: string): string {
+  return join(imagesFolder(), `${digest}-2`);
+}
+
+export function cachedImage(digest: string): CachedImage | undefined {
+  return imageIn(folderOf(digest));
+}
+
+function imageIn(folder: string): CachedImage | undefined {
+  if (!existsSync(join(folder, SETTINGS))) return undefined;
+  const settings = JSON.parse(readFileSync(join(folder, SETTINGS), 'utf8')) as ImageSettings;
+  return { ...settings, root: join(folder, 'root') };
+}
+
+/** Keeps `assay clean` from removing the image. False if the image has already been removed. */
+export function markUsed({ digest }: CachedImage): boolean {
+  const folder = folderOf(digest);
+  if (!existsSync(folder)) return false;
+  writeFileSync(join(folder, `used-by-${process.pid}`), '');
+  return true;
+}
+
+/** @param fill writes the image's files into a new folder */
+export async function cacheImage(digest: string, fill: (root: string) => Promise<ImageSettings>): Promise<CachedImage> {
+  // Fill a temporary folder and rename it, because other runs may be doing the same concurrently.
+  const draft = join(imagesFolder(), `${digest}.${randomUUID()}`);
+  mkdirSync(draft, { recursive: true });
+  writeFileSync(join(draft, `used-by-${process.pid}`), '');
+  try {
+    writeFileSync(join(draft, SETTINGS), JSON.stringify(await fill(join(draft, 'root'))));
+    renameSync(draft, folderOf(digest));
+  } catch (error) {
+    if (cachedImage(digest) === undefined) throw error;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+  return cachedImage(digest) as CachedImage;
+}
+
+/** Records which image the engine built from a description, for later runs without an engine. */
+export function remember(description: string, { digest }: CachedImage): void {
+  const draft = join(imagesFolder(), randomUUID());
+  writeFileSync(draft, digest);
+  renameSync(draft, join(imagesFolder(), `${description}.digest`));
+}
+
+export function rememberedImage(description: string): CachedImage | undefined {
+  const file = join(imagesFolder(), `${description}.digest`);
+  return existsSync(file) ? cachedImage(readFileSync(file, 'utf8')) : undefined;
+}
+
+/**
+ * The unpacked images, and partly unpacked ones that killed runs left behind. `user` is a live process that has used
+ * the image.
+ */
+export function listImages(): { readonly name: string; readonly user: number | undefined; remove(): void }[] {
+  // Images are unpacked only on Linux.
+  if (process.platform !== 'linux') return [];
+  const folder = imagesFolder();
+  const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [];
+  return entries
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => ({
+      name: imageIn(join(folder, name))?.name ?? name,
+      user: userOf(join(folder, name)),
+      remove() {
+        // Rename before deleting, so that no run finds a half-deleted image.
+        const aside = join(folder, randomUUID());
+        renameSync(join(folder, name), aside);
+        rmSync(aside, { recursive: true, force: true });
+      },
+    }));
+}
+
+function userOf(folder: string): number | undefined {
+  const ids = readdirSync(folder).flatMap((name) => USER.exec(name)?.[1] ?? []);
+  return ids.map(Number).find((id) => existsSync(`/proc/${id}`));
+}

@@ -1,0 +1,45 @@
+import { thisArchitecture } from '../../backends/architecture.js';
+import { wayToPlatform } from '../../backends/docker/containers/image-platform.js';
+import { serverImageOf } from '../../backends/docker/containers/images.js';
+import type { Engine } from '../../backends/docker/engine/engine.js';
+import type { ServerImage } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { ImageSettings } from './cache.js';
+
+/** What the engine says about an image. */
+export type Described = Omit<ImageSettings, 'openFolders' | 'openFiles'>;
+
+/**
+ * Builds or pulls the image, and reads its settings.
+ *
+ * @throws AssayError `unsupported` for an image of another platform
+ */
+export async function describeImage(
+  engine: Engine,
+  system: string,
+  image: ServerImage,
+  onProgress: (text: string) => void,
+): Promise<Described> {
+  const { tag } = await serverImageOf(engine, system, image, onProgress);
+  const { Id, Config, Os, Architecture } = await engine.ask('describe an image', (docker) =>
+    docker.getImage(tag).inspect(),
+  );
+  const wanted = `linux/${thisArchitecture()?.go}`;
+  if (`${Os}/${Architecture}` !== wanted) {
+    throw new AssayError(
+      'unsupported',
+      `the simulator cannot run the image ${tag}, which is for ${Os}/${Architecture}, on this ${process.arch} machine`,
+      `${wayToPlatform(image, tag, wanted)} Or try --backend docker.`,
+    );
+  }
+  return {
+    name: tag,
+    digest: Id.replace(/^.*:/, ''),
+    entrypoint: [Config.Entrypoint ?? []].flat(),
+    command: Config.Cmd ?? [],
+    env: Object.fromEntries((Config.Env ?? []).map((pair) => pair.split(/=(.*)/s, 2))),
+    user: Config.User ?? '',
+    workingFolder: Config.WorkingDir || '/',
+    volumes: Object.keys(Config.Volumes ?? {}).sort(),
+  };
+}

@@ -1,0 +1,126 @@
+import { exportImage } from '../../backends/docker/containers/image-export.js';
+import { Engine, findEngine } from '../../backends/docker/engine/engine.js';
+import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
+import type { ServerImage } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { Build } from '../linux/build.js';
+import { hostFacts } from '../linux/host.js';
+import { describeProcessor } from '../linux/load.js';
+import { NativeProcess } from '../linux/process.js';
+import { workingSupervisor } from '../linux/supervisor.js';
+import { type CachedImage, cachedImage, cacheImage, markUsed, remember, rememberedImage } from './cache.js';
+import { descriptionOf, stampOf } from './description.js';
+import { describeImage } from './engine-image.js';
+import { handedOver } from './hand-over.js';
+import { machineRoot } from './machine-root.js';
+import type { Root } from './root.js';
+import { unpack } from './unpack.js';
+import { usersOf } from './users.js';
+
+interface Wanted {
+  readonly system: string;
+  readonly image: ServerImage;
+  /** The first word of the server's command line. */
+  readonly program: string;
+  readonly onProgress: (text: string) => void;
+}
+
+interface Found {
+  readonly root: Root;
+  readonly image?: CachedImage;
+}
+
+/** A cache, so that a campaign looks up each root only once per thread. */
+const found = new Map<string, Promise<Found>>();
+
+/**
+ * Finds the root file system for a node. It prefers the image that the engine has or builds. Without an engine it falls
+ * back to the image last unpacked for this description, and then to this machine's own files.
+ *
+ * @throws AssayError `no-engine` if none of them is there, `unsupported` if the supervisor cannot run it, and what building an image throws
+ */
+export async function findRoot(wanted: Wanted): Promise<Root> {
+  const key = keyOf(wanted);
+  const known = await found.get(key);
+  if (known && (known.image === undefined || markUsed(known.image))) return known.root;
+  const search = lookFor(wanted);
+  found.set(key, search);
+  search.catch(() => found.delete(key));
+  const { root, image } = await search;
+  if (image) markUsed(image);
+  return root;
+}
+
+/**
+ * Checks early that a root can be found, without building the image.
+ *
+ * @throws AssayError as {@link findRoot} does
+ */
+export async function requireFindable(wanted: Wanted): Promise<void> {
+  if (found.has(keyOf(wanted))) return;
+  await workingSupervisor();
+  if (!((await findEngine()) instanceof Engine)) await findRoot(wanted);
+}
+
+function keyOf({ image, program }: Wanted): string {
+  return `${stampOf(image)} ${program}`;
+}
+
+async function lookFor(wanted: Wanted): Promise<Found> {
+  const { system, image, program } = wanted;
+  const build = await workingSupervisor();
+  const description = descriptionOf(system, image);
+  const engine = await findEngine();
+  if (engine instanceof Engine) {
+    const unpacked = await fromEngine(engine, wanted);
+    remember(description, unpacked);
+    return { root: rootOf(build, unpacked), image: unpacked };
+  }
+  const earlier = handedOver(image) ?? rememberedImage(description);
+  if (earlier) return { root: rootOf(build, earlier), image: earlier };
+  const root = await machineRoot(build, image, program, description);
+  if (typeof root !== 'string') return { root };
+  if (process.env[IN_CONTAINER]) {
+    const what = `Assay runs in a container, to which it gave only the images that ${system} has with the given options`;
+    throw new AssayError(
+      'unsupported',
+      `${what}, and ${root}`,
+      'Leave out the nemesis upgrade, or try --backend docker.',
+    );
+  }
+  throw new AssayError(
+    'no-engine',
+    `the image of ${system} needs a Docker engine once, because ${root}. But ${engine.reason}`,
+    engine.wayOut,
+  );
+}
+
+async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted): Promise<CachedImage> {
+  const described = await describeImage(engine, system, image, onProgress);
+  return (
+    cachedImage(described.digest) ??
+    (await cacheImage(described.digest, async (root) => {
+      onProgress(`unpacking the image ${described.name}`);
+      return { ...described, ...(await exportImage(engine, described.digest, (archive) => unpack(archive, root))) };
+    }))
+  );
+}
+
+function rootOf(build: Build, { root: folder, digest, ...settings }: CachedImage): Root {
+  const texts = usersOf(folder);
+  return {
+    ...settings,
+    folder,
+    files: {},
+    program: {
+      hash: digest,
+      way: 'an image under the supervisor',
+      facts: { processor: describeProcessor(), ...hostFacts() },
+      start(machine) {
+        const { args, env } = machine;
+        const launch = { file: args[0] ?? '', args, env, shared: [], image: folder, texts, folder: env.PWD as string };
+        return new NativeProcess(build, launch, machine);
+      },
+    },
+  };
+}

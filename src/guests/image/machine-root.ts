@@ -1,0 +1,84 @@
+import { createHash } from 'node:crypto';
+import { readFileSync, realpathSync } from 'node:fs';
+import { posix } from 'node:path';
+import { execa } from 'execa';
+import { localPath } from '../../backends/docker/containers/image-recipe.js';
+import { findInPath } from '../../backends/process/command.js';
+import type { ImageRecipe, ServerImage } from '../../core/contracts/system.js';
+import { DATA_FOLDER } from '../hosting/guest-process.js';
+import type { Build } from '../linux/build.js';
+import { hostFacts } from '../linux/host.js';
+import { launchOf } from '../linux/launch.js';
+import { describeProcessor } from '../linux/load.js';
+import { NativeProcess } from '../linux/process.js';
+import { isFile } from '../lock-step/sources.js';
+import { type Root, realPath } from './root.js';
+
+const USUAL_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/**
+ * Uses this machine's files as a substitute for an image that Assay would build. A recipe's `files` and `copy` are
+ * added to them; its commands do not run.
+ *
+ * @param name the first word of the server's command line
+ * @returns what the machine lacks, if it cannot stand in
+ */
+export async function machineRoot(
+  build: Build,
+  image: ServerImage,
+  name: string,
+  description: string,
+): Promise<Root | string> {
+  if ('name' in image || 'dockerfile' in image) return 'the simulator has no copy of it';
+  const { packages = [], files = {}, copy = {} }: ImageRecipe = 'target' in image ? {} : image;
+  const mounted = Object.fromEntries(
+    Object.entries(copy).map(([path, source]) => [
+      realPath({ folder: undefined }, path),
+      realpathSync(localPath(source)),
+    ]),
+  );
+  const brought = Object.keys({ ...files, ...copy }).find((path) => path === name || posix.basename(path) === name);
+  const file = brought ?? (name.includes('/') ? name : findInPath(name));
+  if (file === undefined || (brought === undefined && !isFile(file))) return `this machine has no program ${name}`;
+  const isOwnServer = brought !== undefined && brought in copy;
+  const missing = isOwnServer ? undefined : await missingPackage(packages);
+  if (missing !== undefined) return `this machine lacks the package ${missing}`;
+  const hash = createHash('sha256').update(description);
+  if (brought === undefined) hash.update(readFileSync(file));
+  return {
+    name: brought === undefined ? file : name,
+    folder: undefined,
+    files,
+    ...{
+      entrypoint: [],
+      command: [],
+      user: '',
+      volumes: [],
+      openFolders: [],
+      openFiles: [],
+      workingFolder: posix.dirname(DATA_FOLDER),
+    },
+    env: { PATH: USUAL_PATH },
+    program: {
+      hash: hash.digest('hex'),
+      way: "a Linux program under the supervisor, with this machine's files in place of an image",
+      facts: { processor: describeProcessor(), ...hostFacts() },
+      start(machine) {
+        const [first = name, ...args] = machine.args;
+        const program = first === name ? file : first;
+        const { shared } = launchOf({ name, file, binary: file, args }, machine);
+        const launch = { file: program, args: machine.args, env: machine.env, shared, mounted };
+        return new NativeProcess(build, { ...launch, folder: machine.env.PWD as string }, machine);
+      },
+    },
+  };
+}
+
+async function missingPackage(packages: readonly string[]): Promise<string | undefined> {
+  for (const name of packages) {
+    const query = ['--status', name.replace(/=.*/, '')];
+    const { stdout = '' } = await execa('dpkg-query', query, { reject: false, cleanup: false });
+    if (!/^Status: .* installed$/m.test(stdout)) return name;
+  }
+  return undefined;
+}

@@ -1,0 +1,89 @@
+import type { ClusterOptions } from '../../backends/cluster.js';
+import { requireCopies } from '../../backends/docker/containers/image-recipe.js';
+import { NeedsContainer } from '../../backends/needs-container.js';
+import { versionsOf } from '../../backends/upgrades.js';
+import { type ContainerNode, forNode, imageOf, type ServerImage, type System } from '../../core/contracts/system.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { nodeIds } from '../../core/kernel/ids.js';
+import { findRoot, requireFindable } from './find-root.js';
+import type { Root } from './root.js';
+
+/** The image of each node of a cluster, with its files. */
+export type Roots = ReadonlyMap<NodeId, { readonly image: ServerImage; readonly root: Root }>;
+
+/** @throws AssayError as {@link findRoot} does */
+export async function rootsOf(
+  options: Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades' | 'nodes' | 'onProgress'>,
+  container: ContainerNode,
+): Promise<Roots> {
+  const { system, nodes, onProgress } = options;
+  const versions = versionsOf(options);
+  const roots = new Map<NodeId, { image: ServerImage; root: Root }>();
+  for (const id of nodes) {
+    const image = imageOf(forNode(container, id), versions);
+    const find = (version: unknown) => {
+      const [program = ''] = container.command({ id, nodes, options: version }).command;
+      return findRoot({ system: system.name, image, program, onProgress });
+    };
+    roots.set(id, { image, root: await find(options.systemOptions) });
+    // Check every version now: without an image, this machine may lack the program of one of them.
+    for (const version of versions) await find(version);
+  }
+  return roots;
+}
+
+/** Why nodes cannot restart with the system's other version, if that needs an image and there is no engine. */
+export async function whyNoOtherVersion(
+  system: System,
+  container: ContainerNode,
+  options: unknown,
+): Promise<string | undefined> {
+  const other = system.upgrades?.otherVersion(options as never);
+  if (other === undefined) return undefined;
+  const versions = versionsOf({ systemOptions: options, upgrades: [other] });
+  try {
+    await requireRoot(system, container, versions.at(-1), versions);
+  } catch (error) {
+    if (error instanceof AssayError && error.code === 'no-engine') return error.message;
+    // Other troubles hit the first version too, and are reported when the run starts.
+  }
+  return undefined;
+}
+
+/**
+ * Fails early if {@link rootsOf} would lack something, without building anything.
+ *
+ * @param versions all options with which nodes run
+ */
+export async function requireRoot(
+  system: System,
+  container: ContainerNode,
+  options: unknown,
+  versions: readonly unknown[] = [options],
+): Promise<void> {
+  const nodes = nodeIds(system.defaultNodes);
+  const id = nodes[0] as NodeId;
+  const image = imageOf(forNode(container, id), versions);
+  if ('copy' in image) requireCopies(system.name, image);
+  const [program = ''] = container.command({ id, nodes, options }).command;
+  try {
+    await requireFindable({ system: system.name, image, program, onProgress: () => {} });
+  } catch (error) {
+    const images = [id, ...Object.keys(container.perNode ?? {})].map((each) =>
+      imageOf(forNode(container, each), [options]),
+    );
+    if (error instanceof NeedsContainer) error.wanted = { system: system.name, images };
+    throw error;
+  }
+}
+
+/** Facts for the report, which also let a replay detect that an image has changed. */
+export function factsOf(roots: Roots): Record<string, string> {
+  const all = [...new Map([...roots.values()].map(({ root }) => [root.program.hash, root])).values()];
+  return {
+    program: all.map(({ name, program }) => `${name} (${program.way})`).join(', '),
+    programHash: all.map(({ program }) => program.hash).join(', '),
+    ...all[0]?.program.facts,
+  };
+}

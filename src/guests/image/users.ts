@@ -1,0 +1,24 @@
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { OWN_USERS } from '../linux/machine/machine-files.js';
+import { realPath } from './root.js';
+
+const ID = '1000';
+
+/**
+ * `/etc/passwd` and `/etc/group` of a node. The supervisor has only one user and one group, so all names of the image stand for
+ * these. An entry point can then hand its files to the server's user, and become that user.
+ */
+export function usersOf(folder: string): Record<string, string> {
+  const withTheirs = (path: keyof typeof OWN_USERS, idFields: readonly number[]) => {
+    const file = join(folder, realPath({ folder }, path));
+    const text = statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, 'utf8') : '';
+    const theirs = text
+      .split('\n')
+      .map((line) => line.split(':'))
+      .filter(([name, , id]) => id !== undefined && name !== 'root')
+      .map((fields) => `${fields.map((field, place) => (idFields.includes(place) ? ID : field)).join(':')}\n`);
+    return OWN_USERS[path] + theirs.join('');
+  };
+  return { '/etc/passwd': withTheirs('/etc/passwd', [2, 3]), '/etc/group': withTheirs('/etc/group', [2]) };
+}

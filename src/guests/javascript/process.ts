@@ -1,0 +1,79 @@
+import { SystemError } from '../../core/ports/system-error.js';
+import type { Guest, Halt, Machine } from '../guest.js';
+import { type Limits, outgrew } from '../limits.js';
+import { Calls } from './calls.js';
+import type { Code } from './code.js';
+import { framesIn } from './node/stacks.js';
+import type { Answer, Request, Start } from './worker/messages.js';
+import { ScriptWorker } from './worker/script-worker.js';
+
+/** A guest in JavaScript, as the simulator's thread sees it. Its code runs on a worker, and blocks in each call. */
+export class ScriptProcess implements Guest {
+  private readonly calls: Calls;
+  private worker: ScriptWorker | undefined;
+  private waits: Extract<Request, { kind: 'wait' }> | undefined;
+
+  constructor(
+    private readonly machine: Machine,
+    private readonly code: Code,
+    private readonly limits: Limits,
+  ) {
+    this.calls = new Calls(machine);
+  }
+
+  turn(): Halt {
+    const answer = this.worker ? this.wake() : this.start();
+    const { thread } = this.worker as ScriptWorker;
+    if (answer === undefined) return { kind: 'waits', untilUs: this.waits?.untilUs };
+    const { machine } = this;
+    thread.beginTurn(this.limits.cpuMs);
+    let next: Answer = { ...answer, wallAheadUs: machine.wallUs() - machine.nowUs(), nowUs: machine.nowUs() };
+    for (;;) {
+      const { messages, failure, stack } = thread.exchange(next);
+      let last: Answer | Halt | undefined;
+      for (const request of messages as Request[]) last = this.serve(request);
+      if (failure === 'spun') return { kind: 'spun', stack: framesIn(stack) };
+      if (failure) return { kind: 'crashed', reason: outgrew(this.limits), stack: [] };
+      if (last && 'kind' in last) return last;
+      next = { ...last, nowUs: machine.nowUs() };
+    }
+  }
+
+  dispose(): void {
+    this.worker?.release();
+  }
+
+  private start(): Answer {
+    const { name, args, env, folder, random } = this.machine;
+    this.worker = ScriptWorker.take(this.code, this.limits);
+    const value: Start = { name, args, env, folder, seed: random.uint32(), limits: this.limits };
+    return { value };
+  }
+
+  /**
+   * The answer that wakes the waiting guest. Undefined if the guest has nothing to do in this turn, which saves two
+   * thread switches.
+   */
+  private wake(): Answer | undefined {
+    const { untilUs, onlyInput } = this.waits ?? {};
+    const events = this.calls.poll(onlyInput);
+    const isDue = untilUs !== undefined && untilUs <= this.machine.nowUs();
+    return events.length > 0 || isDue ? { value: events } : undefined;
+  }
+
+  private serve(request: Request): Answer | Halt {
+    for (let reading = 0; reading < request.readings; reading++) this.machine.nowUs();
+    if (request.kind === 'end') return request.halt;
+    if (request.kind === 'wait') {
+      this.waits = request;
+      const events = this.calls.poll(request.onlyInput);
+      return events.length > 0 ? { value: events } : { kind: 'waits', untilUs: request.untilUs };
+    }
+    try {
+      return { value: Reflect.apply(this.calls[request.name], this.calls, request.args) };
+    } catch (error) {
+      if (error instanceof SystemError) return { errno: error.code };
+      throw error;
+    }
+  }
+}

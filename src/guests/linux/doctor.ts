@@ -1,0 +1,28 @@
+import { NeedsContainer } from '../../backends/needs-container.js';
+import type { Requirement } from '../../backends/requirement.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { counterLimit } from './host.js';
+import { workingSupervisor } from './supervisor.js';
+
+/**
+ * Builds the supervisor, and tests it.
+ *
+ * @param inContainer called if a container may help; tests the supervisor in one and describes the result
+ */
+export async function examineSupervisor(inContainer?: (lack: NeedsContainer) => Promise<string>): Promise<Requirement> {
+  const name = 'Linux programs in the simulator';
+  try {
+    const detail = await workingSupervisor().then(describeWorking, (error) =>
+      inContainer && error instanceof NeedsContainer ? inContainer(error) : Promise.reject(error),
+    );
+    return { name, ok: true, detail };
+  } catch (error) {
+    if (!(error instanceof AssayError)) throw error;
+    return { name, ok: false, detail: error.message, ...(error.wayOut !== undefined && { wayOut: error.wayOut }) };
+  }
+}
+
+function describeWorking(): string {
+  const limit = counterLimit();
+  return `the supervisor is built; namespaces, ptrace and seccomp work${limit === undefined ? '' : `, but ${limit}`}`;
+}

@@ -1,0 +1,95 @@
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, dirname, extname, join } from 'node:path';
+import type { Command } from '../../backends/process/command.js';
+import type { Machine } from '../guest.js';
+import { isFile } from '../lock-step/sources.js';
+
+/** How the supervisor starts a program. */
+export interface Launch {
+  readonly file: string;
+  /** The command line, with the program's name first. */
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /**
+   * Host files and folders that the program may read. They must be listed because they lie under a folder, such as
+   * /tmp, that the node's own version hides.
+   */
+  readonly shared: readonly string[];
+  /** More host files and folders, keyed by the path at which the program sees them. */
+  readonly mounted?: Readonly<Record<string, string>>;
+  /** The folder of an unpacked image, whose files the program sees instead of the host's. */
+  readonly image?: string | undefined;
+  /** Texts in place of the usual system files, such as /etc/passwd. */
+  readonly texts?: Readonly<Record<string, string>>;
+  /** The working directory. Default: the machine's `folder`. */
+  readonly folder?: string;
+}
+
+const USUAL_PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
+const SEARCH_PATH = /^((PYTHON|CLASS|NODE_|GEM_|LD_LIBRARY_)PATH|RUBYLIB|PERL5LIB)$/;
+
+/** The files that a shell script names by absolute path, such as the program that it starts. */
+export function filesNamedBy({ file, binary }: Command): string[] {
+  if (file === binary || !isShell(binary)) return [];
+  const paths = readFileSync(file, 'utf8').match(/(?<=[\s"'=])\/[\w.+@/-]+/g) ?? [];
+  return paths.filter((path) => !/^\/(proc|sys)\//.test(path) && isFile(path));
+}
+
+export function launchOf(command: Command, machine: Machine): Launch {
+  const { file, binary, args } = command;
+  const [name = file] = machine.args;
+  const env = { PATH: pathFor(binary), LANG: 'C.UTF-8', TZ: 'UTC', USER: 'assay', ...machine.env };
+  const words = [file, binary, ...args, ...filesNamedBy(command), ...Object.values(machine.env)].flatMap((word) => [
+    word,
+    ...word.split(/[=:,]/),
+  ]);
+  const files = words.filter((word) => word.startsWith('/') && isFile(word));
+  const shared = [...files, ...searchedFolders(args, machine.env)]
+    .flatMap((path) => [path, realpathSync(path)])
+    .flatMap(surroundingsOf);
+  // argv[0]: a plain file name becomes the full path, from which an interpreter finds its library. Any other name is
+  // kept, since it may select the program's behaviour.
+  return { file, args: [name === basename(file) ? file : name, ...args], env, shared: [...new Set(shared)].sort() };
+}
+
+/** Where this machine has a file that the program sees. */
+export function pathOnMachine({ mounted = {}, image = '' }: Launch, path: string): string {
+  const mount = Object.keys(mounted).find((each) => path === each || path.startsWith(`${each}/`));
+  return mount === undefined ? image + path : mounted[mount] + path.slice(mount.length);
+}
+
+/** The folders in which a runtime looks for code. Any other folder may be one that the program wants to write to. */
+function searchedFolders(args: readonly string[], env: Machine['env']): string[] {
+  const lists = [
+    ...args.filter((_, at) => /^(-cp|-classpath|--class-path|--module-path)$/.test(args[at - 1] ?? '')),
+    ...Object.entries(env).flatMap(([name, value]) => (SEARCH_PATH.test(name) ? [value] : [])),
+  ];
+  const paths = lists.flatMap((list) => list.split(':')).map((path) => path.replace(/\/\*$/, ''));
+  return paths.filter((path) => path.startsWith('/') && existsSync(path));
+}
+
+/**
+ * The `PATH` of a program. Only shell scripts inherit the user's, because it varies between shells and would change a
+ * seed's events.
+ */
+function pathFor(binary: string): string {
+  const own = isShell(binary) ? (process.env.PATH ?? '').split(':') : [dirname(binary)];
+  const folders = own.filter((folder) => folder.startsWith('/') && !folder.includes('node_modules'));
+  return [...new Set([...folders, ...USUAL_PATH])].join(':');
+}
+
+function isShell(binary: string): boolean {
+  return /^(ba|da|z)?sh$/.test(basename(binary));
+}
+
+/**
+ * The paths to share so that a program can use a file under /tmp or /run. For /tmp/app/bin/server that is /tmp/app. For
+ * a file directly in /tmp or /run, it is all files there with the same extension.
+ */
+function surroundingsOf(path: string): string[] {
+  const top = /^\/(tmp|run)\/[^/]+/.exec(path)?.[0];
+  if (top === undefined) return [];
+  if (top !== path || extname(path) === '') return [top];
+  const siblings = readdirSync(dirname(path)).filter((name) => extname(name) === extname(path));
+  return siblings.map((name) => join(dirname(path), name));
+}

@@ -1,0 +1,77 @@
+import { createHash } from 'node:crypto';
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { execa } from 'execa';
+import { wayToBuild, whyForeign } from '../../backends/foreign-program.js';
+import { type Command, commandOf } from '../../backends/process/command.js';
+import type { Program } from '../../core/contracts/program.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { GuestProgram } from '../guest.js';
+import { sourcesOf } from '../lock-step/sources.js';
+import { hostFacts } from './host.js';
+import { filesNamedBy, launchOf } from './launch.js';
+import { NativeProcess } from './process.js';
+import { refusalIn } from './refusals.js';
+import { workingSupervisor } from './supervisor.js';
+
+/** @throws AssayError `bad-file` if the program cannot start, `unsupported` if this machine cannot supervise it */
+export async function loadNative(program: Program): Promise<GuestProgram> {
+  // Check the supervisor before looking for the program: if Assay must relaunch in a container, the programs there
+  // differ from this machine's.
+  const build = await workingSupervisor();
+  const isJavaScript = program.native && /\.[cm]?js$/.test(program.file);
+  const script = isJavaScript ? [program.file] : [];
+  const command = commandOf({
+    file: isJavaScript ? process.execPath : program.file,
+    args: [...script, ...program.args],
+  });
+  refuseForeign(command);
+  const sources = sourcesOf([command.file, ...command.args, ...filesNamedBy(command)]);
+  const libraries = [command.binary, ...(await librariesOf(command.binary))];
+  return {
+    hash: hashOf(sources),
+    way: 'a Linux program under the supervisor',
+    sources,
+    facts: { librariesHash: hashOf(libraries), processor: describeProcessor(), ...hostFacts() },
+    limitIn: refusalIn,
+    start(machine) {
+      // Append a server's arguments here, because they are not known until its node starts.
+      const args = [...command.args, ...machine.args.slice(1 + program.args.length)];
+      return new NativeProcess(build, launchOf({ ...command, args }, machine), machine);
+    },
+  };
+}
+
+function refuseForeign({ name, binary }: Command): void {
+  const why = whyForeign(binary);
+  if (why === undefined) return;
+  const wayOut = `${wayToBuild()} Or build it for WASI.`;
+  throw new AssayError('unsupported', `the simulator cannot run ${name}, which ${why}`, wayOut);
+}
+
+/** The shared libraries that a binary is linked to. A static program or a script has none. */
+async function librariesOf(binary: string): Promise<string[]> {
+  const { stdout = '' } = await execa('ldd', [binary], { reject: false, cleanup: false });
+  return [...stdout.matchAll(/(\/.+) \(0x/g)].map(([, path]) => path as string);
+}
+
+function hashOf(paths: readonly string[]): string {
+  const hash = createHash('sha256');
+  const piece = Buffer.allocUnsafeSlow(2 ** 20);
+  for (const path of paths) {
+    const file = openSync(path, 'r');
+    for (let count = readSync(file, piece); count > 0; count = readSync(file, piece))
+      hash.update(piece.subarray(0, count));
+    closeSync(file);
+  }
+  return hash.digest('hex');
+}
+
+/** Describes the CPU, because programs choose code paths by its features. */
+export function describeProcessor(cpuinfo = readFileSync('/proc/cpuinfo', 'utf8')): string {
+  const field = (name: string) => new RegExp(`^${name}\\s*: (.*)$`, 'm').exec(cpuinfo)?.[1];
+  // Arm has numbers for maker and model.
+  const part = field('CPU part');
+  const model = part === undefined ? field('model name') : `Arm ${field('CPU implementer')} ${part}`;
+  const features = createHash('sha256').update(field('flags') ?? field('Features') ?? '');
+  return `${model ?? ''}, features ${features.digest('hex').slice(0, 12)}`;
+}

@@ -1,0 +1,185 @@
+import { FIRST_FREE_PORT, LAST_FREE_PORT } from '../../../backends/sim/streams/tcp.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import { pageKib } from '../host.js';
+import { interfacesOf } from '../sockets/interfaces.js';
+import { MOST_BUFFER_BYTES } from '../sockets/options.js';
+import { RESOLVER } from '../sockets/resolver.js';
+import { MOST_BACKLOG } from '../sockets/tcp-socket.js';
+
+/*
+ * The files from which a program learns about its machine. The real ones differ between machines and over time, which
+ * would break replays. supervisor/calls/machine.c and files/status.c answer calls with the same values.
+ */
+
+export const OWN_USERS = {
+  '/etc/passwd': 'root:x:0:0::/root:/bin/sh\nassay:x:1000:1000::/assay/data:/bin/sh\n',
+  '/etc/group': 'root:x:0:\nassay:x:1000:\n',
+} as const;
+
+export const TICK_US: Micros = 10_000;
+const MEMORY_KIB = { total: 4 * 2 ** 20, free: 3 * 2 ** 20 } as const;
+
+export interface MachineFacts {
+  readonly name: string;
+  readonly address: string;
+  /** Of the cluster's hosts, by name. */
+  readonly addresses: ReadonlyMap<string, string>;
+  readonly bootId: readonly number[];
+}
+
+export const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
+
+/** A table of sizes, as in meminfo and smaps. */
+export function sizes(kib: Readonly<Record<string, number>>): string {
+  return lines(Object.entries(kib).map(([name, size]) => `${`${name}:`.padEnd(16)}${String(size).padStart(8)} kB`));
+}
+
+function uuidOf(words: readonly number[]): string {
+  const digits = words.map((word) => word.toString(16).padStart(8, '0')).join('');
+  return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
+}
+
+/** Files of one line each, in one folder. */
+function settings(folder: string, values: Readonly<Record<string, string | number>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [`${folder}/${name}`, `${value}\n`]));
+}
+
+const zeros = (names: string) => Object.fromEntries(names.split(' ').map((name) => [name, 0]));
+
+/** With the features that every such processor has. */
+const PROCESSOR = {
+  x64: [
+    ...['model name\t: Simulated processor', 'cpu MHz\t\t: 2000.000', 'cache size\t: 512 KB', 'physical id\t: 0'],
+    ...['siblings\t: 1', 'core id\t\t: 0', 'cpu cores\t: 1', 'flags\t\t: fpu cmov mmx sse sse2'],
+  ],
+  arm64: [
+    ...['BogoMIPS\t: 2000.00', 'Features\t: fp asimd', 'CPU implementer\t: 0x00', 'CPU architecture: 8'],
+    ...['CPU variant\t: 0x0', 'CPU part\t: 0x000', 'CPU revision\t: 0'],
+  ],
+} as const;
+
+const commonFiles = (): Record<string, string> => ({
+  '/etc/resolv.conf': `nameserver ${RESOLVER.host}\n`,
+  '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\nservices: files\nprotocols: files\n',
+  ...OWN_USERS,
+  '/proc/cpuinfo': lines(['processor\t: 0', ...(process.arch === 'arm64' ? PROCESSOR.arm64 : PROCESSOR.x64), '']),
+  '/proc/meminfo':
+    sizes({
+      ...{ MemTotal: MEMORY_KIB.total, MemFree: MEMORY_KIB.free, MemAvailable: MEMORY_KIB.free },
+      ...zeros('Buffers Cached SwapCached Active Inactive SwapTotal SwapFree Dirty Writeback AnonPages Mapped Shmem'),
+      ...zeros('Slab SReclaimable SUnreclaim PageTables Committed_AS'),
+      ...{ CommitLimit: MEMORY_KIB.total / 2, Hugepagesize: 2048 },
+    }) + lines(['HugePages_Total:       0', 'HugePages_Free:        0']),
+  '/proc/vmstat': lines([
+    `nr_free_pages ${MEMORY_KIB.free / pageKib()}`,
+    ...'pgpgin pgpgout pswpin pswpout pgfault pgmajfault'.split(' ').map((name) => `${name} 0`),
+  ]),
+  '/proc/version': 'Linux version 5.15.0 (assay) #1 Assay\n',
+  '/proc/cmdline': 'root=/dev/vda1\n',
+  '/proc/swaps': 'Filename\tType\tSize\tUsed\tPriority\n',
+  '/proc/cgroups': '#subsys_name\thierarchy\tnum_cgroups\tenabled\n',
+  '/proc/filesystems': 'nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n',
+  '/proc/diskstats': ` 254       1 vda1${' 0'.repeat(17)}\n`,
+  '/proc/partitions': 'major minor  #blocks  name\n\n 254        1    2097152 vda1\n',
+  ...settings('/proc/1', { comm: 'init', cgroup: '0::/', statm: '0 0 0 0 0 0 0' }),
+  '/proc/1/cmdline': 'init',
+  '/proc/1/stat': `1 (init) S 0 1 1 0 -1${' 0'.repeat(9)} 20 0 1${' 0'.repeat(32)}\n`,
+  '/proc/1/status':
+    'Name:\tinit\nState:\tS (sleeping)\nTgid:\t1\nPid:\t1\nPPid:\t0\nUid:\t0\t0\t0\t0\nGid:\t0\t0\t0\t0\nThreads:\t1\n',
+  ...settings('/proc/sys/kernel', {
+    ...{ ostype: 'Linux', osrelease: '5.15.0', version: '#1 Assay', domainname: '(none)', core_pattern: 'core' },
+    ...{ pid_max: 32_768, 'threads-max': 4096, cap_last_cap: 40, ngroups_max: 65_536, 'random/entropy_avail': 256 },
+  }),
+  ...settings('/proc/sys/fs', {
+    'file-max': 2 ** 20,
+    'file-nr': `0\t0\t${2 ** 20}`,
+    nr_open: 2 ** 20,
+    'aio-max-nr': 65_536,
+    'aio-nr': 0,
+    'pipe-max-size': 2 ** 20,
+  }),
+  ...settings('/proc/sys/vm', {
+    overcommit_memory: 0,
+    overcommit_ratio: 50,
+    max_map_count: 65_530,
+    swappiness: 60,
+    nr_hugepages: 0,
+    zone_reclaim_mode: 0,
+  }),
+  ...settings('/proc/sys/net', {
+    ...{ 'core/somaxconn': MOST_BACKLOG, 'core/rmem_max': MOST_BUFFER_BYTES, 'core/wmem_max': MOST_BUFFER_BYTES },
+    ...{
+      'ipv4/ip_local_port_range': `${FIRST_FREE_PORT}\t${LAST_FREE_PORT}`,
+      'ipv4/tcp_fastopen': 0,
+      'ipv4/tcp_fin_timeout': 60,
+    },
+    ...{ 'ipv4/tcp_keepalive_time': 7200, 'ipv4/tcp_keepalive_intvl': 75, 'ipv4/tcp_keepalive_probes': 9 },
+    ...{ 'ipv6/bindv6only': 0, 'ipv6/conf/all/disable_ipv6': 0 },
+  }),
+  ...settings('/sys/devices/system/cpu', { online: 0, possible: 0, present: 0, kernel_max: 63 }),
+  ...settings('/sys/devices/system/cpu/cpu0/topology', {
+    core_id: 0,
+    physical_package_id: 0,
+    thread_siblings: 1,
+    thread_siblings_list: 0,
+    core_siblings_list: 0,
+  }),
+  ...settings('/sys/devices/system/node', { online: 0, possible: 0, 'node0/cpulist': 0 }),
+  ...settings('/sys/kernel/mm/transparent_hugepage', {
+    enabled: 'always madvise [never]',
+    defrag: 'always defer defer+madvise madvise [never]',
+  }),
+});
+
+/** The files that never change, by path. */
+export function fixedFiles({ name, address, addresses, bootId }: MachineFacts): Record<string, string> {
+  const interfaces = interfacesOf(address).map((each) =>
+    settings(`/sys/class/net/${each.name}`, {
+      ...{
+        ifindex: each.index,
+        mtu: each.packetBytes,
+        type: each.type,
+        operstate: each.name === 'lo' ? 'unknown' : 'up',
+      },
+      address: each.hardware.toString('hex').replace(/..(?!$)/g, '$&:'),
+    }),
+  );
+  // Replicas may share a host name. To each of them it means itself.
+  const hosts = [...addresses].map(([host, each]) => `${host === name ? address : each} ${host}`);
+  return Object.assign(
+    {
+      ...commonFiles(),
+      '/etc/hostname': `${name}\n`,
+      '/etc/hosts': lines(['127.0.0.1 localhost', '::1 localhost ip6-localhost ip6-loopback', ...hosts]),
+    },
+    settings('/proc/sys/kernel', { hostname: name, 'random/boot_id': uuidOf(bootId) }),
+    ...interfaces,
+  );
+}
+
+export interface Moment {
+  readonly upUs: Micros;
+  readonly wallUs: Micros;
+  readonly cpuUs: Micros;
+  readonly threads: number;
+  readonly lastPid: number;
+  draw(): number;
+}
+
+/** The files whose content depends on when they are read, by path. */
+export const LIVE_FILES: Readonly<Record<string, (moment: Moment) => string>> = {
+  '/proc/stat': ({ upUs, wallUs, cpuUs, lastPid }) => {
+    const times = `${Math.floor(cpuUs / TICK_US)} 0 0 ${Math.floor(Math.max(0, upUs - cpuUs) / TICK_US)} 0 0 0 0 0 0`;
+    const counts = [
+      `btime ${Math.floor((wallUs - upUs) / 1e6)}`,
+      `processes ${lastPid}`,
+      'procs_running 1',
+      'procs_blocked 0',
+    ];
+    return lines([`cpu  ${times}`, `cpu0 ${times}`, 'intr 0', 'ctxt 0', ...counts]);
+  },
+  '/proc/uptime': ({ upUs, cpuUs }) =>
+    `${[upUs, Math.max(0, upUs - cpuUs)].map((us) => (Math.floor(us / TICK_US) / 100).toFixed(2)).join(' ')}\n`,
+  '/proc/loadavg': ({ threads, lastPid }) => `0.00 0.00 0.00 1/${threads} ${lastPid}\n`,
+  '/proc/sys/kernel/random/uuid': ({ draw }) => `${uuidOf([draw(), draw(), draw(), draw()])}\n`,
+};

@@ -1,0 +1,77 @@
+import type { Address } from '../../../core/ports/requests.js';
+import { ANY, ANY_IPV6, bytesOfHost, FAMILY } from '../sockets/addresses.js';
+import { GATEWAY, interfacesOf } from '../sockets/interfaces.js';
+import type { IpSocket } from '../sockets/ip-socket.js';
+import type { Sockets } from '../sockets/sockets.js';
+import { TCP_STATE } from '../sockets/tcp-info.js';
+import { lines } from './machine-files.js';
+
+interface Machine {
+  readonly address: string;
+  readonly sockets: Pick<Sockets, 'tcp' | 'udp'>;
+}
+
+const hex = (value: number, digits: number) => value.toString(16).toUpperCase().padStart(digits, '0');
+const hexOfHost = (host: string, family: number = FAMILY.ipv4) =>
+  bytesOfHost(host, family).swap32().toString('hex').toUpperCase();
+
+function table<Socket extends IpSocket>(
+  all: readonly Socket[],
+  family: number,
+  stateOf: (socket: Socket) => number,
+): string {
+  const name = ({ host, port }: Address) => `${hexOfHost(host, family)}:${hex(port, 4)}`;
+  const nobody = { host: family === FAMILY.ipv4 ? ANY : ANY_IPV6, port: 0 };
+  const rows = all
+    .filter((socket) => socket.family === family)
+    .map((socket, at) => {
+      const queues = [true, false].map((isOutgoing) => hex(Math.max(0, socket.queued(isOutgoing)), 8)).join(':');
+      const ends = `${name(socket.local)} ${name(socket.remote ?? nobody)}`;
+      return `${String(at).padStart(4)}: ${ends} ${hex(stateOf(socket), 2)} ${queues} 00:00000000 00000000  1000        0 0 1 0000000000000000 0`;
+    });
+  return lines([
+    '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode',
+    ...rows,
+  ]);
+}
+
+const tcpTable =
+  (family: number) =>
+  ({ sockets }: Machine) =>
+    table(
+      sockets.tcp.all.filter(({ tcpState }) => tcpState !== 'closed'),
+      family,
+      ({ tcpState }) => TCP_STATE[tcpState],
+    );
+const udpTable =
+  (family: number) =>
+  ({ sockets }: Machine) =>
+    table(sockets.udp.all, family, ({ remote }) => TCP_STATE[remote ? 'established' : 'closed']);
+
+const route = (target: string, gateway: string, flags: number, mask: string) =>
+  ['eth0', hexOfHost(target), hexOfHost(gateway), hex(flags, 4), 0, 0, 0, hexOfHost(mask), 0, 0, 0].join('\t');
+
+/** The files in /proc/net, by name. Their counters are 0. */
+export const NETWORK_FILES: Readonly<Record<string, (machine: Machine) => string>> = {
+  tcp: tcpTable(FAMILY.ipv4),
+  tcp6: tcpTable(FAMILY.ipv6),
+  udp: udpTable(FAMILY.ipv4),
+  udp6: udpTable(FAMILY.ipv6),
+  dev: ({ address }) =>
+    lines([
+      'Inter-|   Receive                                                |  Transmit',
+      ' face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed',
+      ...interfacesOf(address).map(({ name }) => `${name.padStart(6)}:${' 0'.repeat(16)}`),
+    ]),
+  route: () =>
+    lines([
+      'Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT',
+      route(ANY, GATEWAY, 3, ANY),
+      route('10.0.0.0', ANY, 1, '255.255.255.0'),
+    ]),
+  if_inet6: () => `${'1'.padStart(32, '0')} 01 80 10 80       lo\n`,
+  ipv6_route: () => '',
+  snmp: () => lines(['Tcp: ActiveOpens PassiveOpens InSegs OutSegs RetransSegs', 'Tcp: 0 0 0 0 0']),
+  netstat: () =>
+    lines(['TcpExt: ListenOverflows ListenDrops', 'TcpExt: 0 0', 'IpExt: InOctets OutOctets', 'IpExt: 0 0']),
+};

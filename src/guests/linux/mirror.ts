@@ -1,0 +1,143 @@
+import { posix } from 'node:path';
+import type { Inode } from '../../backends/sim/files/names.js';
+import type { Opened, ProcessFiles } from '../../backends/sim/files/process-files.js';
+import { invariant } from '../../core/kernel/errors.js';
+import { SystemError } from '../../core/ports/system-error.js';
+import { SHARED_MEMORY } from '../boot.js';
+import type { Kernel } from '../guest.js';
+import { resultOf } from './errno.js';
+import type { ReportAbout } from './wire/messages.js';
+import type { Wire } from './wire/wire.js';
+
+const MODE = { type: 0o170000, folder: 0o040000, file: 0o100000, link: 0o120000 } as const;
+
+/** Keeps the simulator's disk and its /dev/shm the same as the supervisor's real files. */
+export class Mirror {
+  /** Whether the program tried to make a file larger than the simulator allows. */
+  hasOutgrown = false;
+  /** By the numbers that messages give them. */
+  private readonly opened = new Map<number, Opened>();
+
+  constructor(
+    private readonly kernel: Pick<Kernel, 'files' | 'memory'>,
+    private readonly wire: Wire,
+  ) {}
+
+  /** Sends all files to the supervisor. */
+  restore(): void {
+    this.send(this.kernel.files, '/', new Map());
+    this.send(this.kernel.memory, SHARED_MEMORY, new Map());
+  }
+
+  /** Carries out a report about a file, and returns its result. */
+  handle(report: ReportAbout<'file'>): number {
+    try {
+      return this.change(report) ?? 0;
+    } catch (error) {
+      this.hasOutgrown ||= error instanceof SystemError && error.code === 'EFBIG';
+      if (!report.isQuestion) throw error;
+      return resultOf(error);
+    }
+  }
+
+  /** @param paths those of the inodes that are already sent, so that hard links stay links */
+  private send(files: ProcessFiles, path: string, paths: Map<Inode, string>): void {
+    // What an image or an adapter has put there lies hidden beneath the mount.
+    if (path === SHARED_MEMORY && files === this.kernel.files) return;
+    const opened = files.open(path);
+    const { inode } = opened;
+    const earlierPath = paths.get(inode);
+    if (earlierPath !== undefined) {
+      // After a power failure, a moved folder may exist under both its old and its new name.
+      if (inode.kind === 'file') this.wire.send('putLink', { path, earlierPath });
+      return;
+    }
+    paths.set(inode, path);
+    const made = BigInt(Math.round(inode.modifiedUs)) * 1000n;
+    const attributes = inode.attributes ?? { accessed: made, modified: made, changed: made };
+    const common = { path, file: this.add(files, opened), ...attributes };
+    if (inode.kind === 'file') {
+      const { mode = MODE.file | 0o644, current } = inode;
+      this.wire.send('putFile', { ...common, mode, size: current.size, content: current.written });
+      return;
+    }
+    this.wire.send('putFile', { ...common, mode: MODE.folder | (inode.mode ?? 0o755) });
+    for (const name of files.list(path)) this.send(files, posix.join(path, name), paths);
+  }
+
+  private change(report: ReportAbout<'file'>): number | undefined {
+    switch (report.kind) {
+      case 'fileWrite':
+        return this.file(report.file).write(report.offset, report.bytes);
+      case 'fileAttributes': {
+        const { accessed, modified, changed, reserved } = report;
+        return void this.file(report.file).setAttributes(report.mode, { accessed, modified, changed, reserved });
+      }
+      case 'fileResize':
+        return void this.file(report.file).truncate(report.size);
+      case 'fileStored':
+        return void this.file(report.file).absorb(report.offset, report.bytes);
+      case 'fileSync':
+        return void this.sync(report);
+      case 'fileCreate':
+        return this.create(report);
+      case 'fileLink':
+        return void this.filesOf(report.folder).link(this.file(report.file), this.pathOf(report.folder, report.name));
+      case 'fileRename': {
+        const [from, to] = [
+          this.pathOf(report.fromFolder, report.fromName),
+          this.pathOf(report.toFolder, report.toName),
+        ];
+        return void this.filesOf(report.toFolder).rename(from, to);
+      }
+      case 'fileRemove': {
+        const [files, path] = [this.filesOf(report.folder), this.pathOf(report.folder, report.name)];
+        return void (files.stat(path).kind === 'folder' ? files.removeFolder(path) : files.remove(path));
+      }
+    }
+  }
+
+  /** A socket or a named pipe is an empty file with that mode. */
+  private create({ folder, name, mode, target }: ReportAbout<'fileCreate'>): number {
+    const [files, path] = [this.filesOf(folder), this.pathOf(folder, name)];
+    const type = mode & MODE.type;
+    if (type === MODE.folder) files.makeFolder(path);
+    if (type === MODE.link) files.createWith(path, Buffer.from(target));
+    const created = name === '' ? files.createUnnamed() : files.open(path, { create: true });
+    created.inode.mode = mode;
+    return this.add(files, created);
+  }
+
+  private sync({ file, thread, isDataOnly, offset, length }: ReportAbout<'fileSync'>): void {
+    const files =
+      file === 0 ? [...this.opened].flatMap(([number, each]) => (number > 0 ? [each] : [])) : [this.file(file)];
+    const scope = { dataOnly: isDataOnly, range: length > 0 ? { offset, length } : undefined };
+    let left = files.length;
+    const done = (error?: SystemError) => {
+      if (--left === 0) this.wire.send('synced', { thread, error: error ? resultOf(error) : 0 });
+    };
+    for (const each of files) each.syncInBackground(done, scope, file !== 0);
+  }
+
+  private filesOf(number: number): ProcessFiles {
+    return number < 0 ? this.kernel.memory : this.kernel.files;
+  }
+
+  private pathOf(folder: number, name: string): string {
+    const above = this.file(folder).locate();
+    invariant(above, () => `the supervisor has changed ${name} in a folder that was removed`);
+    return posix.join(above, name);
+  }
+
+  private add(files: ProcessFiles, opened: Opened): number {
+    const number = files === this.kernel.memory ? -opened.inode.inode : opened.inode.inode;
+    this.opened.set(number, opened);
+    return number;
+  }
+
+  private file(number: number): Opened {
+    const file = this.opened.get(number);
+    invariant(file, () => `the supervisor names the unknown file ${number}`);
+    return file;
+  }
+}

@@ -1,0 +1,202 @@
+import { statSync } from 'node:fs';
+import { posix } from 'node:path';
+import { count } from '../../../core/kernel/count.js';
+import { functionsNamed } from '../../../core/ports/function-names.js';
+import type { CodeFunction } from '../../sight.js';
+import type { Declared } from './body.js';
+import type { Code } from './code.js';
+import { Elf } from './elf.js';
+import { goCode, whyNoGoCode } from './go-code.js';
+import { mentionedSources, nativeCode } from './native-code.js';
+import { isCentral, isGenerated, isOfConsensus, type Origin } from './own-code.js';
+import type { FileRole } from './own-files.js';
+import { debugFileOf } from './symbols.js';
+
+/** Beyond this many in one file, breakpoints slow down each start. */
+const MOST_FUNCTIONS = 20_000;
+
+/** A function of up to this many bytes, such as a getter, may be inlined so well that nothing in the file tells of it. */
+const TINY = { body: 32, inlined: 16 } as const;
+
+const MOST_LIBRARIES = 3;
+
+/** An instruction that can have a breakpoint. */
+export interface Site {
+  /** In the file. */
+  readonly offset: number;
+  /** The functions that begin here. */
+  readonly begins: string[];
+  /** The functions that it is a part of. */
+  readonly within: string[];
+  /** The functions that are inlined into the one that begins here. */
+  readonly hosts: string[];
+}
+
+/** The functions in a file that are worth a look. */
+export interface Places {
+  readonly functions: readonly CodeFunction[];
+  /** In the order of their offsets. */
+  readonly sites: readonly Site[];
+  /** The indexes of the sites at which each function begins. */
+  readonly entries: ReadonlyMap<string, readonly number[]>;
+  /** What is left out, in sentences. */
+  readonly limits: readonly string[];
+}
+
+export const NO_PLACES: Places = { functions: [], sites: [], entries: new Map(), limits: [] };
+
+/** Which functions of a file get sites. */
+export interface Choice {
+  /** Default: `own`. */
+  readonly role?: FileRole | undefined;
+  /** They take the place of the usual choice: packages, namespaces, source files or libraries. */
+  readonly packages?: readonly string[] | undefined;
+  /** What faults wait for, as users type it. Such a function has sites even in a library that does not count. */
+  readonly awaited?: readonly string[] | undefined;
+}
+
+/** A function under its name in the source, before the choice. */
+interface Candidate extends Declared {
+  readonly origin: Origin;
+}
+
+const known = new Map<string, Places>();
+
+/**
+ * Reads a file once in each thread. A malformed file has no places.
+ *
+ * @param path as the program sees it
+ */
+export function placesOf(path: string, onMachine: (path: string) => string, choice: Choice = {}): Places {
+  const { size, mtimeMs } = statSync(onMachine(path));
+  const key = JSON.stringify([onMachine(path), size, mtimeMs, choice]);
+  const places = known.get(key) ?? readPlaces(path, onMachine, choice);
+  known.set(key, places);
+  return places;
+}
+
+function readPlaces(path: string, onMachine: (path: string) => string, choice: Choice): Places {
+  const elf = Elf.open(onMachine(path));
+  if (!elf) return NO_PLACES;
+  const binary = posix.basename(path);
+  const { role = 'own', packages, awaited = [] } = choice;
+  try {
+    const counts = role === 'own' || [binary, ...mentionedSources(elf)].some(isOfConsensus);
+    if (!counts && awaited.length === 0) return NO_PLACES;
+    const go = goCode(elf, binary);
+    const code = go ?? nativeCode(elf, debugFileOf(elf, path, onMachine) ?? elf, binary);
+    const all = candidatesIn(code);
+    const { chosen, limits } = packages
+      ? { chosen: (counts ? all : []).filter((each) => isInPackages(each, packages, code, binary)), limits: [] }
+      : usualChoice(counts ? all : [], binary);
+    const counted = new Set(chosen.map(({ name }) => name));
+    const others = all
+      .filter(({ name, origin }) => origin !== 'standard' && !counted.has(name))
+      .map(({ name }) => name);
+    const extra = new Set(awaited.flatMap((given) => functionsNamed(given, others)));
+    const unread = go ? undefined : whyNoGoCode(elf, binary);
+    const unseen = unread ? [unread] : code.limitsOf(code.bodies.filter((body) => counted.has(code.nameOf(body))));
+    return { ...collect(elf, code, counted, extra), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return { ...NO_PLACES, limits: [`The functions of ${binary} cannot be read.`] };
+  }
+}
+
+function candidatesIn(code: Code): Candidate[] {
+  const byName = new Map<string, Candidate>();
+  const add = (raw: Declared): void => {
+    const [name, { file }] = [code.nameOf(raw), raw];
+    if (!byName.has(name) && !isGenerated(raw)) byName.set(name, { name, file, origin: code.originOf({ name, file }) });
+  };
+  for (const body of code.bodies) add(body);
+  for (const { inlined = [] } of code.bodies) for (const call of inlined) add(call);
+  return [...byName.values()];
+}
+
+/** The program's own code, and its libraries for consensus. */
+function usualChoice(all: readonly Candidate[], binary: string): { chosen: Candidate[]; limits: string[] } {
+  const origins = all.flatMap(({ origin }) => (typeof origin === 'string' ? [] : origin));
+  const sizes = new Map<string, number>();
+  for (const { library } of origins) sizes.set(library, (sizes.get(library) ?? 0) + 1);
+  const parts = new Map(origins.map(({ library, part }) => [part, library]));
+  for (const [part, library] of parts) if (isOfConsensus(part)) sizes.delete(library);
+  const chosen = all.filter(({ origin }) => origin === 'own' || (origin !== 'standard' && !sizes.has(origin.library)));
+  if (chosen.length > MOST_FUNCTIONS) {
+    const limit = `${binary} is large, so only functions and source files with names of replication and storage count. The adapter can name \`packages\`.`;
+    return { chosen: chosen.filter(isCentral), limits: [limit] };
+  }
+  const largest = [...sizes].sort((left, right) => right[1] - left[1]).slice(0, MOST_LIBRARIES);
+  const which = `${sizes.size > MOST_LIBRARIES ? 'such as ' : ''}${largest.map(([name]) => name).join(', ')}`;
+  const limit = `The count leaves out ${count(sizes.size, 'library', 'libraries')} (${which}); the adapter can name \`packages\`.`;
+  return { chosen, limits: sizes.size > 0 ? [limit] : [] };
+}
+
+function isInPackages(each: Candidate, packages: readonly string[], code: Code, binary: string): boolean {
+  const { file = '', origin } = each;
+  const source = origin === 'standard' || file.endsWith('.go') ? '' : posix.basename(file);
+  const holders = [binary, code.packageOf(each), source, typeof origin === 'string' ? '' : origin.library];
+  return packages.some((part) => holders.some((holder) => isNamedBy(part, holder)));
+}
+
+/** Whether `path` has these whole parts: `raft` names `go.etcd.io/raft/v3/tracker`, and `libraft` names `libraft.so.2`. */
+export function isNamedBy(part: string, path: string): boolean {
+  const spaced = (text: string): string => ` ${text.replace(/::|[/.]/g, ' ')} `;
+  return spaced(path).includes(spaced(part));
+}
+
+/** @param extra the functions that get sites, but do not count */
+function collect(
+  elf: Elf,
+  code: Code,
+  counted: ReadonlySet<string>,
+  extra: ReadonlySet<string>,
+): Omit<Places, 'limits'> {
+  const functions = new Map<string, CodeFunction>();
+  const sites = new Map<number, Site>();
+  const add = (raw: Declared): string | undefined => {
+    const name = code.nameOf(raw);
+    if (!(counted.has(name) || extra.has(name)) || isGenerated(raw)) return undefined;
+    const declared = { name, file: raw.file, line: raw.line };
+    const traits = () => ({ package: code.packageOf(declared), isListed: code.isListed(name), mayHide: false });
+    if (!functions.has(name))
+      functions.set(name, { ...declared, ...traits(), ...(extra.has(name) && { isExtra: true }) });
+    return name;
+  };
+  const mark = (address: number, role: Exclude<keyof Site, 'offset'>, name: string): void => {
+    const offset = elf.offsetOf(address);
+    if (offset === undefined) return;
+    const site = sites.get(offset) ?? { offset, begins: [], within: [], hosts: [] };
+    if (!site[role].includes(name)) site[role].push(name);
+    sites.set(offset, site);
+  };
+
+  // Compilers inline within a file of C or a package, and seldom from code with debug information into code without.
+  const hiding = new Set<string>();
+  const large = new Set<string>();
+  for (const body of code.bodies) {
+    const name = add(body);
+    if (name === undefined) continue;
+    mark(body.address, 'begins', name);
+    if (body.size > TINY.body) large.add(name);
+    if (!body.inlined) hiding.add((functions.get(name) as CodeFunction).package);
+  }
+  for (const { address: host, inlined = [] } of code.bodies) {
+    for (const call of inlined) {
+      const name = add(call);
+      if (name === undefined) continue;
+      mark(host, 'hosts', name);
+      if (call.size > TINY.inlined) large.add(name);
+      for (const [at, address] of call.addresses.entries()) mark(address, at === 0 ? 'begins' : 'within', name);
+    }
+  }
+
+  const sorted = [...sites.values()].sort((left, right) => left.offset - right.offset);
+  const entries = new Map([...functions.keys()].map((name) => [name, [] as number[]]));
+  for (const [index, { begins }] of sorted.entries()) for (const name of begins) entries.get(name)?.push(index);
+  const all = [...functions.values()].map((each) => ({
+    ...each,
+    mayHide: hiding.has(each.package) || !large.has(each.name),
+  }));
+  return { functions: all, sites: sorted, entries };
+}

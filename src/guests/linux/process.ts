@@ -1,0 +1,264 @@
+import { constants } from 'node:os';
+import { invariant } from '../../core/kernel/errors.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Guest, Halt, Kernel, Machine, Spawned } from '../guest.js';
+import { UPTIME_US } from '../hosting/guest-process.js';
+import { Breakpoints } from './breakpoints.js';
+import type { Build } from './build.js';
+import { ERROR } from './errno.js';
+import { type Launch, pathOnMachine } from './launch.js';
+import { describe } from './machine/describe.js';
+import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
+import { Mirror } from './mirror.js';
+import { describeStack } from './places/stacks.js';
+import { refusalOf } from './refusals.js';
+import { controlInterface } from './sockets/interfaces.js';
+import { Sockets } from './sockets/sockets.js';
+import { Supervisor } from './supervisor.js';
+import type { Answer, Report, ReportAbout } from './wire/messages.js';
+import { bytesOfText } from './wire/texts.js';
+
+/** The most bytes of stdin sent to the supervisor at once. */
+const INPUT_BYTES = 2 ** 20;
+
+/** The output number of the first spawned program. Numbers 1 and 2 are the main program's stdout and stderr. */
+const FIRST_SPAWNED = 3;
+
+/** After the last, pids begin again at the first. */
+const PIDS = { first: 300, last: 30_000 } as const;
+
+const OUTGROWN: Halt = {
+  kind: 'unsupported',
+  what: 'wants a file of more than 256 MiB',
+  wayOut: 'Let it use smaller segments or preallocate less.',
+};
+
+type LastReport = Report<'waits' | 'exited' | 'killed' | 'unsupported' | 'buried'>;
+
+/**
+ * A Linux program with its threads and children. The supervisor runs the program, and asks this class for the outcome
+ * of its file and network calls.
+ */
+export class NativeProcess implements Guest {
+  heldThread: number | undefined;
+  private readonly kernel: Kernel;
+  private readonly supervisor: Supervisor;
+  private readonly mirror: Mirror;
+  private readonly sockets: Sockets;
+  private readonly breakpoints: Breakpoints | undefined;
+  private readonly spawned: Spawned[] = [];
+  /** The supervisor's clock shows the time since the boot. That of the machine is ahead by this much. */
+  private readonly aheadUs: Micros;
+  private nowUs: Micros = 0;
+  private wallOffsetUs: Micros = 0;
+  private hasUnreadInput = false;
+  private isSupervised = true;
+
+  constructor(
+    build: Build,
+    private readonly launch: Launch,
+    private readonly machine: Machine,
+  ) {
+    const { kernel } = machine;
+    invariant(kernel, () => "a Linux program runs only on the simulator's thread");
+    const { streams, boot } = kernel;
+    boot.clockAheadUs ??= machine.nowUs() - UPTIME_US;
+    this.aheadUs = boot.clockAheadUs;
+    this.kernel = kernel;
+    this.supervisor = new Supervisor(build);
+    const { wire } = this.supervisor;
+    const refuse = (error: number, what: string) => this.refuse(error, what);
+    this.mirror = new Mirror(kernel, wire);
+    const wallUs = () => this.nowUs + this.wallOffsetUs + Math.max(0, -streams.time.aheadUs);
+    this.sockets = new Sockets({ streams, boot, refuse, wallUs }, wire);
+    this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, launch, wire);
+    this.start();
+  }
+
+  turn(): Halt {
+    const { machine } = this;
+    const { wire } = this.supervisor;
+    for (let room = this.hasUnreadInput ? 0 : INPUT_BYTES; room > 0 && machine.hasInput; ) {
+      const bytes = machine.readInput(room) as Uint8Array;
+      wire.send('input', { bytes });
+      room -= bytes.length;
+    }
+    this.sockets.tellNews();
+    this.breakpoints?.tellWatches();
+    const { isFull, isUnreadable, mayFailWrite } = this.kernel.files.faults;
+    const [wallUs, nowUs] = [machine.wallUs(), machine.nowUs() - this.aheadUs];
+    this.wallOffsetUs = wallUs - nowUs;
+    wire.send('turn', {
+      nowUs,
+      wallOffsetUs: this.wallOffsetUs,
+      isDiskFull: isFull,
+      isDiskUnreadable: isUnreadable,
+      mayFailWrite,
+    });
+    const halt = this.haltOf(this.serve());
+    return this.mirror.hasOutgrown ? OUTGROWN : halt;
+  }
+
+  spawn(spawned: Spawned): void {
+    const { wire } = this.supervisor;
+    for (const text of spawned.args) wire.send('argument', { text });
+    wire.send('spawn', { stream: FIRST_SPAWNED + this.spawned.length });
+    this.spawned.push(spawned);
+  }
+
+  stall(points: number | undefined): void {
+    this.supervisor.wire.send('stall', { points: points ?? -1 });
+    if (points === undefined) this.heldThread = undefined;
+  }
+
+  /** Ends the supervisor, after a last look at what outlives the process: its stores into mappings, and its pids. */
+  dispose(): void {
+    const { boot } = this.kernel;
+    try {
+      this.sockets.abandon();
+      if (!this.isSupervised) return;
+      boot.segments = [];
+      this.supervisor.wire.send('lastLook');
+      const last = this.serve();
+      if (last.kind === 'buried') boot.lastPid = last.lastPid < PIDS.last ? last.lastPid : PIDS.first;
+    } finally {
+      this.supervisor.end();
+    }
+  }
+
+  private start(): void {
+    const { launch, machine } = this;
+    const { wire } = this.supervisor;
+    const { boot, streams, showCall } = this.kernel;
+    const { name, random } = machine;
+    this.mirror.restore();
+    const fixed = fixedFiles({
+      name,
+      address: streams.host.address,
+      addresses: streams.tcp.addresses,
+      bootId: boot.id,
+    });
+    for (const [path, content] of Object.entries({ ...fixed, ...launch.texts }))
+      wire.send('putText', { path, content });
+    for (const path of Object.keys(LIVE_FILES)) wire.send('putText', { path, isLive: true });
+    for (const segment of boot.segments) wire.send('putSegment', segment);
+    for (const path of launch.shared) wire.send('share', { path, pathOnMachine: path });
+    for (const [path, source] of Object.entries(launch.mounted ?? {}))
+      wire.send('share', { path, pathOnMachine: source });
+    wire.send('root', { image: launch.image ?? '', workingFolder: launch.folder ?? machine.folder });
+    for (const text of launch.args) wire.send('argument', { text });
+    for (const pair of Object.entries(launch.env)) wire.send('variable', { text: pair.join('=') });
+    const process = { seed: random.uint32(), firstPid: boot.lastPid + 1, program: launch.file };
+    wire.send('start', {
+      ...process,
+      reportsCalls: showCall !== undefined,
+      hasSites: this.breakpoints !== undefined,
+      hostName: name,
+    });
+  }
+
+  /** Handles reports until the one that ends the supervisor's work. */
+  private serve(): LastReport {
+    for (;;) {
+      const report = this.supervisor.receive();
+      this.nowUs = report.timeUs;
+      this.kernel.passUntil(report.timeUs + this.aheadUs);
+      switch (report.kind) {
+        case 'waits':
+        case 'exited':
+        case 'killed':
+        case 'unsupported':
+        case 'buried':
+          return report;
+        default: {
+          const answer = this.handle(report);
+          if (report.isQuestion) this.supervisor.wire.send('answer', answer);
+        }
+      }
+    }
+  }
+
+  private handle(report: Exclude<Report, LastReport>): Answer | undefined {
+    const { kernel, machine, sockets } = this;
+    const { address } = kernel.streams.host;
+    switch (report.kind) {
+      case 'calls':
+        return void kernel.countCalls(report.count, report.hash);
+      case 'call':
+        return void kernel.showCall?.(`${report.name} in thread ${report.thread}`);
+      case 'output':
+        if (report.stream >= FIRST_SPAWNED)
+          return void this.spawned[report.stream - FIRST_SPAWNED]?.onOutput(report.bytes);
+        return void machine.writeOutput(report.stream === 1 ? 'stdout' : 'stderr', report.bytes);
+      case 'spawnEnded':
+        return void this.spawned[report.stream - FIRST_SPAWNED]?.onEnd(report.code);
+      case 'refused':
+        return void this.refuse(-report.error, report.what);
+      case 'preempted':
+        return void kernel.doubtReplay(
+          `computed for seconds without a system call, and was preempted ${this.stackOf(report)[0]}`,
+        );
+      case 'untrapped':
+        return void kernel.doubtReplay(`may take random numbers or the time from the processor in ${report.path}`);
+      case 'code':
+        return this.breakpoints?.sitesOf(report);
+      case 'site':
+        return this.breakpoints?.pass(report);
+      case 'segment':
+        return void kernel.boot.segments.push({ ...report, content: Uint8Array.from(report.content) });
+      case 'describe': {
+        const text = describe(report, {
+          address,
+          sockets,
+          wallUs: this.nowUs + this.wallOffsetUs,
+          random: machine.random,
+        });
+        return text === undefined ? { result: ERROR.ENOENT } : { bytes: bytesOfText(text) };
+      }
+      case 'interfaces':
+        return (
+          controlInterface(address, report.request, report.bytes) ?? {
+            result: this.refuse(ERROR.EOPNOTSUPP, `the ioctl 0x${report.request.toString(16)} of network interfaces`),
+          }
+        );
+      default:
+        return isAboutFile(report) ? { result: this.mirror.handle(report) } : sockets.handle(report);
+    }
+  }
+
+  private haltOf(report: LastReport): Halt {
+    switch (report.kind) {
+      case 'waits': {
+        const { timeUs, untilUs, unreadInput, followsWall, heldThread } = report;
+        this.heldThread = heldThread || undefined;
+        this.hasUnreadInput = unreadInput > 0;
+        if (!this.hasUnreadInput && this.machine.hasInput) return { kind: 'waits', untilUs: timeUs + this.aheadUs };
+        return { kind: 'waits', untilUs: untilUs < 0 ? undefined : untilUs + this.aheadUs, followsWall };
+      }
+      case 'exited':
+        return { kind: 'exited', code: report.code };
+      case 'killed': {
+        const [name = `the signal ${report.signal}`] =
+          Object.entries(constants.signals).find(([, number]) => number === report.signal) ?? [];
+        return { kind: 'crashed', reason: `was killed by ${name}`, stack: this.stackOf(report) };
+      }
+      default:
+        invariant(report.kind === 'unsupported', () => 'the supervisor has buried a living process');
+        this.isSupervised = false;
+        return { kind: 'unsupported', what: report.what, wayOut: report.wayOut };
+    }
+  }
+
+  private refuse(error: number, what: string): number {
+    this.kernel.refused(refusalOf(what, -error));
+    return error;
+  }
+
+  private stackOf({ stack }: Report<'killed' | 'preempted'>): string[] {
+    return describeStack(stack, (path) => pathOnMachine(this.launch, path));
+  }
+}
+
+function isAboutFile(report: Report): report is ReportAbout<'file'> {
+  return report.kind.startsWith('file');
+}

@@ -1,0 +1,82 @@
+import { LOOPBACK } from '../../../backends/sim/streams/tcp.js';
+import { ERROR } from '../errno.js';
+import type { Answer } from '../wire/messages.js';
+import { ANY, bytesOfHost, FAMILY, integers, packName, viewOf } from './addresses.js';
+
+export const INDEX = { loopback: 1, own: 2 } as const;
+export const GATEWAY = '10.0.0.254';
+
+const FLAG = { up: 0x1, broadcast: 0x2, loopback: 0x8, running: 0x40, multicast: 0x1000, lowerUp: 0x10000 } as const;
+const WORKING = FLAG.up | FLAG.running | FLAG.lowerUp;
+
+export interface Interface {
+  readonly name: string;
+  readonly index: number;
+  readonly flags: number;
+  /** `ARPHRD_…` */
+  readonly type: number;
+  readonly packetBytes: number;
+  readonly hardware: Buffer;
+  readonly address: string;
+  readonly prefixBits: number;
+  readonly mask: string;
+  readonly broadcast: string;
+}
+
+/** The network interfaces of the machine with this address. */
+export function interfacesOf(address: string): readonly [loopback: Interface, own: Interface] {
+  return [
+    {
+      ...{ name: 'lo', index: INDEX.loopback, flags: WORKING | FLAG.loopback, type: 772, packetBytes: 65_536 },
+      ...{ hardware: Buffer.alloc(6), address: LOOPBACK, prefixBits: 8, mask: '255.0.0.0', broadcast: ANY },
+    },
+    {
+      ...{
+        name: 'eth0',
+        index: INDEX.own,
+        flags: WORKING | FLAG.broadcast | FLAG.multicast,
+        type: 1,
+        packetBytes: 1500,
+      },
+      hardware: Buffer.concat([Buffer.of(2, 0), bytesOfHost(address, FAMILY.ipv4)]),
+      ...{ address, prefixBits: 24, mask: '255.255.255.0', broadcast: '10.0.0.255' },
+    },
+  ];
+}
+
+const NAME_BYTES = 16;
+const REQUEST_BYTES = 40;
+const REQUEST = { name: 0x8910, all: 0x8912 } as const;
+
+const asName = (host: string) => packName({ host, port: 0 }, FAMILY.ipv4);
+
+/** What each `SIOCGIF…` puts behind the interface's name. */
+const ANSWERS: Readonly<Record<number, (of: Interface) => Buffer>> = {
+  [REQUEST.name]: ({ index }) => integers(index),
+  35091: ({ flags }) => integers(flags & 0xffff),
+  35093: ({ address }) => asName(address),
+  35095: ({ address }) => asName(address),
+  35097: ({ broadcast }) => asName(broadcast),
+  35099: ({ mask }) => asName(mask),
+  35101: () => integers(0),
+  35105: ({ packetBytes }) => integers(packetBytes),
+  35111: ({ type, hardware }) => Buffer.concat([integers(type).subarray(0, 2), hardware]),
+  35123: ({ index }) => integers(index),
+  35138: () => integers(1000),
+};
+
+/** Answers an ioctl about interfaces. Undefined if the simulator lacks it. */
+export function controlInterface(address: string, request: number, given: Uint8Array): Answer | undefined {
+  const all = interfacesOf(address);
+  const pack = ({ name }: Interface, value: Buffer) =>
+    Buffer.concat([Buffer.from(name.padEnd(NAME_BYTES, '\0')), value], REQUEST_BYTES);
+  if (request === REQUEST.all) return { bytes: Buffer.concat(all.map((each) => pack(each, asName(each.address)))) };
+  const answer = ANSWERS[request];
+  if (!answer) return undefined;
+  const asked = viewOf(given);
+  const [name] = asked.toString('latin1', 0, NAME_BYTES).split('\0');
+  const found = all.find((each) =>
+    request === REQUEST.name ? each.index === asked.readInt32LE(NAME_BYTES) : each.name === name,
+  );
+  return found ? { bytes: pack(found, answer(found)) } : { result: ERROR.ENODEV };
+}

@@ -1,0 +1,126 @@
+import { FIRST_FREE_PORT, LAST_FREE_PORT } from '../../../backends/sim/streams/tcp.js';
+import type { Address } from '../../../core/ports/requests.js';
+import { ERROR } from '../errno.js';
+import {
+  ANY,
+  ANY_IPV6,
+  FAMILY,
+  familyOf,
+  isAny,
+  isBroadcast,
+  isIpv6,
+  isMulticast,
+  packName,
+  parseName,
+} from './addresses.js';
+import type { Network, Way } from './network.js';
+import { LEVEL, OPTIONS } from './options.js';
+import type { Binding, Bound, Ports } from './ports.js';
+import { LinuxSocket, type Reply, TYPE } from './socket.js';
+
+/** The bits of a socket's halves. `shutdown` takes them less one. */
+export const HALF = { receiving: 1, sending: 2, both: 3 } as const;
+
+/** What TCP and UDP share: a local address, which the program binds or the kernel chooses. */
+export abstract class IpSocket extends LinuxSocket implements Bound {
+  local: Address;
+  /** The halves that are shut down. */
+  protected shut = 0;
+  /** Whether the program has chosen the address and the port. It then keeps them when it disconnects. */
+  protected chosen = { host: false, port: false };
+  private holdsPort = false;
+
+  constructor(
+    network: Network,
+    family: number,
+    private readonly ports: Ports<IpSocket>,
+  ) {
+    const isTcp = ports.protocol === 'tcp';
+    super(network, family, isTcp ? TYPE.stream : TYPE.datagram, isTcp ? LEVEL.tcp : LEVEL.udp);
+    this.local = { host: this.anyHost, port: 0 };
+  }
+
+  abstract get isListening(): boolean;
+  abstract get remote(): Address | undefined;
+
+  get binding(): Binding {
+    return {
+      host: this.local.host,
+      port: this.local.port,
+      isDualStack: !this.value('isOnlyIpv6'),
+      reusesAddress: this.value('reusesAddress') === 1,
+      reusesPort: this.value('reusesPort') === 1,
+    };
+  }
+
+  bind(name: Uint8Array): number {
+    const isOldForm =
+      this.family === FAMILY.ipv4 && familyOf(name) === FAMILY.none && !name.subarray(4, 8).some(Boolean);
+    const address = parseName(name, this.family, isOldForm ? FAMILY.none : this.family);
+    if (typeof address === 'number') return address;
+    const { host, port } = address;
+    const isPossible = this.network.isOwn(host) || isBroadcast(host) || isMulticast(host) || this.value('bindsFreely');
+    if (!isPossible && this.family === FAMILY.ipv4) return ERROR.EADDRNOTAVAIL;
+    if (this.holdsPort || this.remote || (!isIpv6(host) && this.value('isOnlyIpv6'))) return ERROR.EINVAL;
+    if (!isPossible) return ERROR.EADDRNOTAVAIL;
+    const isDualStack = this.binding.isDualStack && (!isIpv6(host) || isAny(host));
+    if (port !== 0 && this.ports.isInTheWayOf(this, { ...this.binding, host, port, isDualStack })) {
+      this.local = { host: this.anyHost, port: this.local.port };
+      return ERROR.EADDRINUSE;
+    }
+    if (!isDualStack) this.values.isOnlyIpv6 = 1;
+    this.chosen = { host: !isAny(host), port: port !== 0 };
+    if (port !== 0 || !this.value('bindsNoPort')) return this.hold(address);
+    this.local = address;
+    return 0;
+  }
+
+  name(isPeers: boolean): Reply {
+    const address = isPeers ? this.remote : this.local;
+    return address && (address.port > 0 || !isPeers) ? { address: packName(address, this.family) } : ERROR.ENOTCONN;
+  }
+
+  override setOption(level: number, number: number, given: Uint8Array): Reply {
+    const isTooLate = this.holdsPort && this.family === FAMILY.ipv6;
+    if (level === LEVEL.ipv6 && number === OPTIONS.isOnlyIpv6.number && isTooLate) return ERROR.EINVAL;
+    return super.setOption(level, number, given);
+  }
+
+  protected get anyHost(): string {
+    return this.family === FAMILY.ipv6 ? ANY_IPV6 : ANY;
+  }
+
+  protected wayTo(target: Address): Way | number {
+    if (!isIpv6(target.host) && this.value('isOnlyIpv6')) return ERROR.ENETUNREACH;
+    return this.network.wayTo(this.ports.protocol, this.local.host, target);
+  }
+
+  /** Takes this address, with a free port in place of 0. */
+  protected hold({ host, port: wanted }: Address): number {
+    let port = wanted;
+    for (let tries = FIRST_FREE_PORT; port === 0 || (wanted === 0 && this.ports.isUsed(port)); tries++) {
+      if (tries > LAST_FREE_PORT) return ERROR.EADDRNOTAVAIL;
+      port = this.network.tcp.nextPort();
+    }
+    this.local = { host, port };
+    this.ports.add(this, port);
+    this.holdsPort = true;
+    return 0;
+  }
+
+  protected holdAnyPort(): number {
+    return this.holdsPort ? 0 : this.hold({ host: this.local.host, port: 0 });
+  }
+
+  /** The socket's name keeps the port. */
+  protected releasePort(): void {
+    if (this.holdsPort) this.ports.remove(this, this.local.port);
+    this.holdsPort = false;
+  }
+
+  /** Tells the other machines of a port that the program has chosen, in case they look for it on their loopback. */
+  protected claimPort(): void {
+    const { tcp, host } = this.network;
+    if (this.chosen.port) tcp.loopback.claim(host.name, this.ports.protocol, this.local);
+  }
+}

@@ -1,0 +1,76 @@
+import type { ProcessTime } from '../../../backends/sim/process-time.js';
+import type { ProcessStreams } from '../../../backends/sim/streams/process-streams.js';
+import type { Protocol } from '../../../backends/sim/streams/shared-loopback.js';
+import { CLIENTS, type Host, LOOPBACK, type Tcp } from '../../../backends/sim/streams/tcp.js';
+import type { Micros } from '../../../core/kernel/units.js';
+import type { Address } from '../../../core/ports/requests.js';
+import type { Boot, LingeringPort } from '../../boot.js';
+import { ERROR } from '../errno.js';
+import { ANY, isAny, isIpv6, isLoopback, LOOPBACK_IPV6 } from './addresses.js';
+import { type Bound, Ports } from './ports.js';
+
+/** Where a packet goes. */
+export interface Way {
+  /** Undefined if the cluster has no such host. */
+  readonly to: Host | undefined;
+  /** The address that it comes from. */
+  readonly source: string;
+  readonly target: Address;
+}
+
+export interface NetworkContext {
+  readonly streams: ProcessStreams;
+  readonly boot: Boot;
+  /** The time on the node's wall clock. */
+  wallUs(): Micros;
+  /** Lists a refusal for the run, and returns `error`. */
+  refuse(error: number, what: string): number;
+}
+
+/** A machine's addresses and routes. It has `lo` and `eth0`, and IPv6 only on `lo`. */
+export class Network {
+  readonly tcp: Tcp;
+  readonly host: Host;
+  readonly time: ProcessTime;
+
+  constructor(readonly context: NetworkContext) {
+    ({ tcp: this.tcp, host: this.host, time: this.time } = context.streams);
+  }
+
+  ports<Socket extends Bound>(protocol: Protocol): Ports<Socket> {
+    const all = () => (protocol === 'tcp' ? this.context.boot.lingeringPorts : []);
+    return new Ports(protocol, { all, nowUs: () => this.time.reachedUs });
+  }
+
+  isOwn(host: string): boolean {
+    return isAny(host) || isLoopback(host) || host === this.host.address;
+  }
+
+  /** The way from a socket that has bound `bound`, or the error of a call that tries it. */
+  wayTo(protocol: Protocol, bound: string, given: Address): Way | number {
+    const { tcp, host } = this;
+    const hasIpv4 = !isIpv6(bound);
+    const own = hasIpv4 && bound !== ANY ? bound : undefined;
+    const itself = given.host === ANY ? (own ?? LOOPBACK) : hasIpv4 ? LOOPBACK : LOOPBACK_IPV6;
+    const target = isAny(given.host) ? { host: itself, port: given.port } : given;
+    const isOverIpv6 = isIpv6(target.host);
+    if (hasIpv4 && isOverIpv6) return ERROR.EAFNOSUPPORT;
+    if (isLoopback(target.host)) {
+      const owner = tcp.loopback.ownerOf(host.name, protocol, target, host.name === CLIENTS);
+      const source = isOverIpv6 ? LOOPBACK_IPV6 : (own ?? LOOPBACK);
+      return { to: owner === undefined ? host : tcp.host(owner), source, target };
+    }
+    if (isOverIpv6) return ERROR.ENETUNREACH;
+    const to = tcp.host(target.host);
+    // As if the loopback were forwarded: a server that has bound it reaches its peers from its own address.
+    return { to, source: own === undefined || (isLoopback(own) && to !== host) ? host.address : own, target };
+  }
+
+  /** Lets a closed connection hold its port. */
+  linger(port: LingeringPort): void {
+    const { lingeringPorts } = this.context.boot;
+    if (lingeringPorts.push(port) % 1024 > 0) return;
+    const nowUs = this.time.reachedUs;
+    this.context.boot.lingeringPorts = lingeringPorts.filter((each) => each.untilUs > nowUs && each.isHeld());
+  }
+}

@@ -1,0 +1,139 @@
+import { invariant } from '../../../core/kernel/errors.js';
+import { ERROR } from '../errno.js';
+import type { Answer, ReportAbout } from '../wire/messages.js';
+import type { Wire } from '../wire/wire.js';
+import { FAMILY } from './addresses.js';
+import { NetlinkSocket } from './netlink-socket.js';
+import { Network, type NetworkContext } from './network.js';
+import type { Ports } from './ports.js';
+import { type LinuxSocket, type Reply, TYPE } from './socket.js';
+import { TcpSocket } from './tcp-socket.js';
+import { deliver, UdpSocket } from './udp-socket.js';
+
+/** A socket, and what its supervisor knows of it. */
+interface Known {
+  readonly number: number;
+  readonly socket: LinuxSocket;
+  events: number;
+  edges: number;
+}
+
+/** The sockets of one supervisor, by their numbers. */
+export class Sockets {
+  readonly tcp: Ports<TcpSocket>;
+  readonly udp: Ports<UdpSocket>;
+  private readonly network: Network;
+  private readonly all = new Map<number, Known>();
+  private readonly changed = new Set<Known>();
+  private isAnswering = false;
+  private wasResetArmed = false;
+
+  constructor(
+    context: NetworkContext,
+    private readonly wire: Wire,
+  ) {
+    this.network = new Network(context);
+    this.tcp = this.network.ports('tcp');
+    this.udp = this.network.ports('udp');
+    const { host } = this.network;
+    host.mailbox = (datagram, from) => deliver(this.udp, datagram, from !== host);
+  }
+
+  /** Tells the supervisor what has changed. */
+  tellNews(): void {
+    const { isArmed } = this.network.tcp.resets;
+    // Take back the room that was promised.
+    if (isArmed && !this.wasResetArmed) for (const known of this.all.values()) this.changed.add(known);
+    this.wasResetArmed = isArmed;
+    for (const known of this.changed) {
+      const state = known.socket.state();
+      const edges = known.edges | (state.events & ~known.events);
+      this.wire.send('socketState', { socket: known.number, edges, ...state, ...known.socket.timeouts });
+      known.events = state.events;
+      known.edges = 0;
+    }
+    this.changed.clear();
+  }
+
+  /** Before an answer, the supervisor gets the news of all sockets, because a call may have changed others too. */
+  handle(report: ReportAbout<'socket'>): Answer {
+    this.isAnswering = report.isQuestion;
+    const reply = this.call(report);
+    this.isAnswering = false;
+    if (!report.isQuestion) return {};
+    const known = this.all.get(report.socket);
+    if (known) this.changed.add(known);
+    this.tellNews();
+    return typeof reply === 'number' ? { result: reply } : reply;
+  }
+
+  /** Call when the process has died. Its connections still hold their ports. */
+  abandon(): void {
+    for (const socket of this.tcp.all) socket.leavePort();
+  }
+
+  private call(report: ReportAbout<'socket'>): Reply {
+    if (report.kind === 'socketOpen') return this.add(report.socket, this.create(report));
+    const known = this.all.get(report.socket);
+    invariant(known, () => `the supervisor names the unknown socket ${report.socket}`);
+    const { socket } = known;
+    switch (report.kind) {
+      case 'socketRead':
+        (socket as TcpSocket).consume(report.count);
+        return 0;
+      case 'socketSend':
+        return report.isQuestion ? socket.send(report) : (socket as TcpSocket).sendPromised(report.bytes);
+      case 'socketReceive':
+        return socket.receive(report.flags);
+      case 'socketBind':
+        return socket.bind(report.address);
+      case 'socketListen':
+        return socket instanceof TcpSocket ? socket.listen(report.backlog) : ERROR.EOPNOTSUPP;
+      case 'socketAccept': {
+        if (!(socket instanceof TcpSocket)) return ERROR.EOPNOTSUPP;
+        if (!socket.isListening) return ERROR.EINVAL;
+        const { socket: accepted, address } = socket.accept();
+        return { result: this.add(report.accepted, accepted), address };
+      }
+      case 'socketConnect':
+        return socket.connect(report.address);
+      case 'socketShutdown':
+        return socket.shutdown(report.how);
+      case 'socketName':
+        return socket.name(report.isPeers);
+      case 'socketSet':
+        return socket.setOption(report.level, report.option, report.value);
+      case 'socketGet': {
+        const value = socket.option(report.level, report.option);
+        return typeof value === 'number' ? value : { bytes: value };
+      }
+      case 'socketQueued':
+        return socket.queued(report.isOutgoing);
+      case 'socketClose':
+        socket.onNews = () => {};
+        this.all.delete(known.number);
+        this.changed.delete(known);
+        socket.close();
+        return 0;
+    }
+  }
+
+  private create({ socket, family, type }: ReportAbout<'socketOpen'>): LinuxSocket {
+    if (family === FAMILY.netlink) return new NetlinkSocket(this.network, type, -socket);
+    return type === TYPE.stream
+      ? new TcpSocket(this.network, family, this.tcp)
+      : new UdpSocket(this.network, family, this.udp);
+  }
+
+  private add(number: number, socket: LinuxSocket): 0 {
+    const known = { number, socket, events: 0, edges: 0 };
+    this.all.set(number, known);
+    this.changed.add(known);
+    socket.onNews = (edges) => {
+      known.edges |= edges;
+      this.changed.add(known);
+      if (!this.isAnswering) this.network.time.wake();
+    };
+    return 0;
+  }
+}

@@ -1,0 +1,370 @@
+import type { Admission, Socket } from '../../../backends/sim/streams/socket.js';
+import type { Host } from '../../../backends/sim/streams/tcp.js';
+import type { Address } from '../../../core/ports/requests.js';
+import { ERROR } from '../errno.js';
+import type { Report } from '../wire/messages.js';
+import { FAMILY, familyOf, integers, isBroadcast, isMulticast, isSame, packName, parseName } from './addresses.js';
+import { HALF, IpSocket } from './ip-socket.js';
+import type { Network } from './network.js';
+import { keyOf, LEVEL, type OptionName, SPECIAL } from './options.js';
+import { type Ports, receiverAmong } from './ports.js';
+import { ALL_EVENTS, MESSAGE, POLL, type Reply, type State } from './socket.js';
+import { CONGESTION, packetBytesOf, TCP_STATE, type TcpState, tcpInfo } from './tcp-info.js';
+
+/** `net.core.somaxconn` */
+export const MOST_BACKLOG = 4096;
+const TIME_WAIT_US = 60_000_000;
+const USUAL_BUFFERS: Partial<Record<OptionName, number>> = { sendBuffer: 16_384, receiveBuffer: 131_072 };
+const USUAL_SEGMENT_BYTES = 536;
+
+/** A TCP socket: new, listening or connected. It follows the kernel's `af_inet.c` and `tcp.c`. */
+export class TcpSocket extends IpSocket {
+  private stream: Socket | undefined;
+  private isRemote = false;
+  /** The connections that wait for `accept`, if it listens. */
+  private backlog: { most: number; readonly waiting: TcpSocket[] } | undefined;
+  /** What `connect` has last told the program. */
+  private told: 'nothing' | 'connecting' | 'connected' | 'abandoned' = 'nothing';
+  private wasConnected = false;
+  private hasPeerEnded = false;
+  private endedFirst = false;
+  private hasFailed = false;
+  private hasLeftPort = false;
+  private error = 0;
+  /** The unread bytes that the supervisor has. */
+  private handed = 0;
+  private dropsUnread = false;
+
+  constructor(
+    network: Network,
+    family: number,
+    private readonly all: Ports<TcpSocket>,
+  ) {
+    super(network, family, all);
+  }
+
+  get isListening(): boolean {
+    return this.backlog !== undefined;
+  }
+
+  get remote(): Address | undefined {
+    return this.tcpState === 'closed' || this.tcpState === 'connecting' ? undefined : this.stream?.remote;
+  }
+
+  get tcpState(): TcpState {
+    const { stream } = this;
+    if (!stream) return this.backlog ? 'listening' : 'closed';
+    if (stream.error || stream.isConnecting) return stream.error ? 'closed' : 'connecting';
+    if (!(this.shut & HALF.sending)) return stream.hasPeerEnded ? 'peerHasEnded' : 'established';
+    return stream.hasPeerEnded ? 'closed' : 'hasEnded';
+  }
+
+  state(): State {
+    const { stream, backlog, tcpState, shut } = this;
+    if (backlog) return { events: backlog.waiting.length > 0 ? POLL.in : 0, isListening: true };
+    const room = stream && !stream.error && !(shut & HALF.sending) ? stream.room : undefined;
+    const events =
+      (shut === HALF.both || tcpState === 'closed' ? POLL.hangUp : 0) |
+      (shut & HALF.receiving ? POLL.in | POLL.peerHasEnded : 0) |
+      (room === 0 ? 0 : POLL.out) |
+      (this.error ? POLL.error : 0);
+    const { dropsUnread } = this;
+    this.dropsUnread = false;
+    if (!stream) return { events, dropsUnread };
+    const arrived = stream.readableBytes > this.handed ? stream.peek(this.handed) : undefined;
+    this.handed = stream.readableBytes;
+    const { isRemote } = this;
+    const lowWater = this.value('lowWater');
+    // Without promised room, the supervisor asks at each write, which can then fail.
+    const promisesRoom = isRemote && !this.network.tcp.resets.isArmed;
+    return { events, isRemote, lowWater, room: promisesRoom ? (room ?? 0) : 0, ...(arrived && { arrived }) };
+  }
+
+  listen(wanted: number): number {
+    const most = Math.min(wanted, MOST_BACKLOG);
+    if (this.told !== 'nothing' || (!this.backlog && this.tcpState !== 'closed')) return ERROR.EINVAL;
+    if (this.backlog) {
+      this.backlog.most = most;
+      return 0;
+    }
+    const error = this.holdAnyPort() || (this.all.isInTheWayOf(this, this.binding) ? ERROR.EADDRINUSE : 0);
+    if (error) return error;
+    this.backlog = { most, waiting: [] };
+    this.shut = 0;
+    const { all, local } = this;
+    this.network.host.listeners.set(local.port, (stream, from) => {
+      const listeners = all.on(local.port).filter(({ backlog }) => backlog);
+      const isFromOutside = from !== this.network.host;
+      const listener = receiverAmong(listeners, { from: stream.remote, to: stream.local, isFromOutside });
+      return listener?.admit(stream, from) ?? 'refused';
+    });
+    this.claimPort();
+    return 0;
+  }
+
+  /** The oldest waiting connection, with the answer to `accept`. Call it only while this socket is readable. */
+  accept(): { socket: TcpSocket; address: Uint8Array } {
+    const socket = this.backlog?.waiting.shift() as TcpSocket;
+    return { socket, address: packName((socket.stream as Socket).remote, this.family) };
+  }
+
+  connect(name: Uint8Array): number {
+    if (familyOf(name) === FAMILY.none) return this.disconnect();
+    if (this.told === 'connected' || this.backlog) return ERROR.EISCONN;
+    if (this.told === 'abandoned' || familyOf(name) === undefined) return ERROR.EINVAL;
+    if (this.told === 'nothing') return this.open(name) || ERROR.EINPROGRESS;
+    if (this.tcpState === 'connecting') return ERROR.EALREADY;
+    if (this.tcpState !== 'closed') {
+      this.told = 'connected';
+      return 0;
+    }
+    const error = this.takeError() || ERROR.ECONNABORTED;
+    this.disconnect();
+    return error;
+  }
+
+  send({ flags, bytes }: Pick<Report<'socketSend'>, 'flags' | 'bytes'>): number {
+    const { stream, tcpState } = this;
+    if (flags & MESSAGE.urgent) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_OOB');
+    if (flags & MESSAGE.fastOpen) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_FASTOPEN');
+    if (tcpState === 'connecting') return ERROR.EAGAIN;
+    if (!stream || tcpState === 'closed' || this.shut & HALF.sending) return this.takeError() || ERROR.EPIPE;
+    try {
+      return bytes.length === 0 ? 0 : stream.write(bytes) || ERROR.EAGAIN;
+    } catch (error) {
+      if (error !== stream.error) throw error;
+      return this.takeError();
+    }
+  }
+
+  /** The supervisor has taken these bytes for the room that it knew. The peer may have shrunk its buffer since. */
+  sendPromised(bytes: Uint8Array): number {
+    const { stream } = this;
+    return stream && !stream.error && !(this.shut & HALF.sending) ? stream.write(bytes, bytes.length) : 0;
+  }
+
+  /** The program has read these bytes from the supervisor. */
+  consume(count: number): void {
+    this.handed -= count;
+    for (let left = count; left > 0; ) left -= this.stream?.read(left)?.length ?? left;
+  }
+
+  /** The outcome of a read that finds no bytes, on a socket that will get no more. */
+  receive(): number {
+    if (this.backlog) return ERROR.ENOTCONN;
+    if (this.hasPeerEnded) return 0;
+    return this.takeError() || (this.shut & HALF.receiving ? 0 : ERROR.ENOTCONN);
+  }
+
+  shutdown(how: number): number {
+    const { tcpState, stream } = this;
+    const halves = how + 1;
+    if (halves < HALF.receiving || halves > HALF.both) return ERROR.EINVAL;
+    if (this.told === 'connecting') this.told = this.remote ? 'connected' : 'abandoned';
+    this.onNews(ALL_EVENTS);
+    if (tcpState === 'listening') return halves & HALF.receiving ? this.disconnect() : 0;
+    if (tcpState === 'connecting') return this.disconnect();
+    this.endedFirst ||= tcpState === 'established' && halves !== HALF.receiving;
+    this.shut |= halves;
+    if (tcpState === 'closed') return ERROR.ENOTCONN;
+    if (this.shut === HALF.both) stream?.refuseData();
+    if (halves & HALF.sending) stream?.end();
+    this.settle();
+    return 0;
+  }
+
+  queued(isOutgoing: boolean): number {
+    if (this.backlog) return ERROR.EINVAL;
+    return (isOutgoing ? this.stream?.unacknowledgedBytes : this.stream?.readableBytes) ?? 0;
+  }
+
+  close(): void {
+    const { stream, tcpState } = this;
+    this.stopListening();
+    const isAbrupt = (this.linger.isOn && this.linger.seconds === 0) || (stream?.readableBytes ?? 0) > 0;
+    if (tcpState === 'connecting' || (isAbrupt && tcpState !== 'closed')) stream?.reset();
+    else {
+      stream?.close();
+      this.leavePort();
+    }
+    this.stream = undefined;
+    this.releasePort();
+  }
+
+  /** Lets the connection hold its port after the socket is gone: the side that has ended first waits for a minute. */
+  leavePort(): void {
+    const { stream, network } = this;
+    if (!stream || !this.wasConnected || stream.error || this.hasLeftPort) return;
+    this.hasLeftPort = true;
+    const waits = this.endedFirst || !this.hasPeerEnded;
+    const isHeld = () => !stream.error && (waits || !stream.isEndAcknowledged);
+    network.linger({ ...this.binding, untilUs: network.time.reachedUs + TIME_WAIT_US, isHeld });
+  }
+
+  override value(name: OptionName): number {
+    if (name === 'segmentBytes' && this.remote)
+      return Math.min(this.values[name] || 2 ** 16, packetBytesOf(this.isRemote).segment);
+    return (
+      (name === 'segmentBytes' ? this.values[name] || USUAL_SEGMENT_BYTES : this.values[name]) ??
+      USUAL_BUFFERS[name] ??
+      super.value(name)
+    );
+  }
+
+  override setOption(level: number, number: number, given: Uint8Array): Reply {
+    if (keyOf(level, number) === SPECIAL.congestion) {
+      const name = Buffer.from(given).toString().split('\0')[0];
+      return name === CONGESTION ? 0 : this.refuse(ERROR.ENOENT, `the congestion control ${name}`);
+    }
+    const reply = super.setOption(level, number, given);
+    if (level === LEVEL.tcp || level === LEVEL.socket) this.applyOptions();
+    return reply;
+  }
+
+  override option(level: number, number: number): Uint8Array | number {
+    const { backlog, stream, isRemote } = this;
+    switch (keyOf(level, number)) {
+      case SPECIAL.listens:
+        return integers(Number(this.isListening));
+      case SPECIAL.congestion:
+        return Buffer.from(CONGESTION.padEnd(16, '\0'));
+      case SPECIAL.packetSize:
+        return this.remote ? integers(packetBytesOf(isRemote).packet) : ERROR.ENOTCONN;
+      case SPECIAL.tcpInfo:
+        return tcpInfo({
+          ...{ state: TCP_STATE[this.tcpState], isRemote, segmentBytes: this.value('segmentBytes') },
+          unacknowledged:
+            backlog?.waiting.length ?? Math.ceil((stream?.unacknowledgedBytes ?? 0) / this.value('segmentBytes')),
+          backlog: backlog?.most ?? 0,
+        });
+      default:
+        return super.option(level, number);
+    }
+  }
+
+  protected takeError(): number {
+    const { error } = this;
+    this.error = 0;
+    return error;
+  }
+
+  private admit(stream: Socket, from: Host): Admission {
+    const backlog = this.backlog as NonNullable<TcpSocket['backlog']>;
+    if (backlog.waiting.length > backlog.most) return 'later';
+    const socket = new TcpSocket(this.network, this.family, this.all);
+    socket.values = { ...this.values };
+    socket.linger = this.linger;
+    socket.timeoutsUs = { ...this.timeoutsUs };
+    socket.chosen = { host: this.chosen.host, port: false };
+    socket.told = 'connected';
+    socket.isRemote = from !== this.network.host;
+    socket.hold(stream.local);
+    stream.owner = socket.asOwner();
+    socket.attach(stream);
+    backlog.waiting.push(socket);
+    this.onNews(POLL.in);
+    return 'accepted';
+  }
+
+  private open(name: Uint8Array): number {
+    const { network } = this;
+    const target = parseName(name, this.family);
+    const way = typeof target === 'number' ? target : this.wayTo(target);
+    if (typeof way === 'number') return way;
+    const { to, source, target: far } = way;
+    if (!to) return isMulticast(far.host) || isBroadcast(far.host) ? ERROR.ENETUNREACH : ERROR.EHOSTUNREACH;
+    const error = this.holdAnyPort();
+    if (error) return error;
+    const near = { host: source, port: this.local.port };
+    const isTwin = ({ stream, remote }: TcpSocket) =>
+      stream && remote && isSame(stream.local, near) && isSame(remote, far);
+    if (this.all.on(near.port).some(isTwin)) return ERROR.EADDRNOTAVAIL;
+    this.local = near;
+    this.told = 'connecting';
+    this.error = 0;
+    this.shut = 0;
+    this.isRemote = to !== network.host;
+    this.attach(network.tcp.open(network.host, { to, near, far }, this.asOwner()));
+    return 0;
+  }
+
+  /** Both ends of a connection within the machine die together, so nothing between them needs to be deferred. */
+  private asOwner(): Socket['owner'] {
+    const { time } = this.network;
+    return {
+      defer: this.isRemote ? (happen, undo) => time.defer(happen, undo) : (happen) => happen(),
+      wake: () => this.settle(),
+    };
+  }
+
+  private attach(stream: Socket): void {
+    this.stream = this.network.context.streams.keep(stream);
+    this.applyOptions();
+    this.settle();
+  }
+
+  /** Follows what has happened to the stream. */
+  private settle(): void {
+    const { stream } = this;
+    if (!stream) return;
+    const code = stream.error?.code;
+    let edges = stream.readableBytes > this.handed ? POLL.in : 0;
+    this.wasConnected ||= !stream.isConnecting && (code === undefined || code === 'ECONNRESET');
+    if (stream.hasPeerEnded && !this.hasPeerEnded) {
+      this.hasPeerEnded = true;
+      this.shut |= HALF.receiving;
+      edges = ALL_EVENTS;
+    }
+    if (code !== undefined && !this.hasFailed && !this.hasLeftPort) {
+      this.hasFailed = true;
+      this.error =
+        code === 'ECONNRESET' && this.hasPeerEnded && !(this.shut & HALF.sending) ? ERROR.EPIPE : ERROR[code];
+      this.shut = HALF.both;
+      edges = ALL_EVENTS;
+    }
+    if (this.tcpState === 'closed') {
+      this.leavePort();
+      if (!this.chosen.port) this.releasePort();
+    }
+    this.onNews(edges);
+  }
+
+  /** Makes the socket as new, apart from what the program has bound. */
+  private disconnect(): number {
+    const { stream, tcpState } = this;
+    this.stopListening();
+    this.stream = undefined;
+    if (tcpState === 'closed') stream?.close();
+    else stream?.reset();
+    if (stream && tcpState !== 'closed') this.error = ERROR.ECONNRESET;
+    if (tcpState !== 'closed' && !this.chosen.port) this.releasePort();
+    if (!this.chosen.host) this.local = { host: this.anyHost, port: this.local.port };
+    this.told = 'nothing';
+    this.dropsUnread = this.handed > 0;
+    this.shut = this.handed = 0;
+    this.wasConnected = this.hasPeerEnded = this.endedFirst = this.hasFailed = this.hasLeftPort = this.isRemote = false;
+    this.onNews(ALL_EVENTS);
+    return 0;
+  }
+
+  private stopListening(): void {
+    const { backlog, local } = this;
+    if (!backlog) return;
+    this.backlog = undefined;
+    for (const socket of backlog.waiting) {
+      socket.stream?.reset();
+      socket.releasePort();
+    }
+    if (!this.all.on(local.port).some((socket) => socket.backlog)) this.network.host.listeners.delete(local.port);
+  }
+
+  private applyOptions(): void {
+    const { stream, values } = this;
+    if (!stream) return;
+    const { sendBuffer = stream.buffers.sending, receiveBuffer = stream.buffers.receiving } = values;
+    stream.buffers = { sending: sendBuffer, receiving: receiveBuffer };
+    const data = 1000 * this.value('userTimeoutMs') || Number.POSITIVE_INFINITY;
+    stream.patienceUs = { data, probe: Math.min(data, 1e6 * this.value('keepIntervalS') * this.value('keepCount')) };
+    stream.keepAlive(this.isRemote && this.value('keepsAlive') ? 1e6 * this.value('keepIdleS') : undefined);
+  }
+}

@@ -1,0 +1,275 @@
+import type { Datagram, Host } from '../../../backends/sim/streams/tcp.js';
+import type { Address } from '../../../core/ports/requests.js';
+import { ERROR } from '../errno.js';
+import type { Report } from '../wire/messages.js';
+import {
+  ANY,
+  FAMILY,
+  familyOf,
+  hostOfBytes,
+  integers,
+  isAny,
+  isBroadcast,
+  isIpv6,
+  isLoopback,
+  isMulticast,
+  isSame,
+  packName,
+  parseName,
+} from './addresses.js';
+import { controlOf, controlOfRefusal, parseControl, type Received } from './control-messages.js';
+import { INDEX } from './interfaces.js';
+import { HALF, IpSocket } from './ip-socket.js';
+import type { Network, Way } from './network.js';
+import { keyOf, SPECIAL } from './options.js';
+import { type Ports, receiverAmong } from './ports.js';
+import { answerOfResolver, RESOLVER } from './resolver.js';
+import { ALL_EVENTS, MESSAGE, POLL, type Reply, type State } from './socket.js';
+import { packetBytesOf } from './tcp-info.js';
+
+const MOST_BYTES = { ipv4: 65_507, ipv6: 65_527 } as const;
+/** What a queued datagram takes of the buffer, besides its bytes. */
+const OVERHEAD_BYTES = 832;
+
+/** A socket that is connected to the port 0 takes any. */
+function isPeer(remote: Address, other: Address): boolean {
+  return remote.host === other.host && (remote.port === 0 || remote.port === other.port);
+}
+
+type Ends = Pick<Datagram, 'from' | 'to'>;
+
+function willingFor(ports: Ports<UdpSocket>, { from, to }: Ends): UdpSocket[] {
+  return ports.on(to.port).filter(({ remote }) => !remote || isPeer(remote, from));
+}
+
+/** A connected socket comes first. */
+function receiverOf(ports: Ports<UdpSocket>, way: Ends & { readonly isFromOutside: boolean }): UdpSocket | undefined {
+  const willing = willingFor(ports, way);
+  const connected = willing.filter(({ remote }) => remote);
+  return receiverAmong(connected, way) ?? receiverAmong(willing, way);
+}
+
+/** Hands a datagram to the sockets that get it. False if there is none. */
+export function deliver(ports: Ports<UdpSocket>, datagram: Datagram, isFromOutside: boolean): boolean {
+  const { from, to } = datagram;
+  if (isBroadcast(to.host) || isMulticast(to.host)) {
+    const isMember = (socket: UdpSocket) => socket.groups.has(to.host);
+    const hears = (socket: UdpSocket) =>
+      isBroadcast(to.host) || isMember(socket) || (socket.value('hearsAllGroups') === 1 && ports.all.some(isMember));
+    for (const socket of willingFor(ports, datagram).filter(hears))
+      if (isAny(socket.local.host) || socket.local.host === to.host) socket.take(datagram);
+    return true;
+  }
+  const receiver = receiverOf(ports, { from, to, isFromOutside });
+  receiver?.take(datagram);
+  return receiver !== undefined;
+}
+
+/** A UDP socket. It follows the kernel's `udp.c`. */
+export class UdpSocket extends IpSocket {
+  readonly isListening = false;
+  readonly groups = new Set<string>();
+  remote: Address | undefined;
+  private readonly waiting: Received[] = [];
+  private waitingBytes = 0;
+  /** The datagrams that found no receiver, if the program wants to know. */
+  private readonly refused: Datagram[] = [];
+  private error = 0;
+  private multicastInterface: Uint8Array = integers(0);
+
+  constructor(
+    network: Network,
+    family: number,
+    private readonly all: Ports<UdpSocket>,
+  ) {
+    super(network, family, all);
+  }
+
+  state(): State {
+    const events =
+      POLL.out |
+      POLL.band |
+      (this.waiting.length > 0 ? POLL.in : 0) |
+      (this.shut & HALF.receiving ? POLL.in | POLL.peerHasEnded : 0) |
+      (this.shut === HALF.both ? POLL.hangUp : 0) |
+      (this.error || this.refused.length > 0 ? POLL.error : 0);
+    return { events };
+  }
+
+  take(datagram: Datagram): void {
+    const { host, context } = this.network;
+    const { to } = datagram;
+    if (this.waitingBytes >= this.value('receiveBuffer')) return;
+    const via = isLoopback(to.host) ? ([INDEX.loopback, to.host] as const) : ([INDEX.own, host.address] as const);
+    this.waiting.push({ ...datagram, wallUs: context.wallUs(), interface: via });
+    this.waitingBytes += datagram.bytes.length + OVERHEAD_BYTES;
+    this.onNews(POLL.in);
+  }
+
+  override bind(name: Uint8Array): number {
+    const error = super.bind(name);
+    if (!error) this.claimPort();
+    return error;
+  }
+
+  /** Accepts any address with a route, because programs connect a UDP socket just to learn their own address. */
+  connect(name: Uint8Array): number {
+    if (familyOf(name) === undefined) return ERROR.EINVAL;
+    if (familyOf(name) === FAMILY.none) return this.disconnect();
+    const target = this.holdAnyPort() || this.parse(name);
+    const way = typeof target === 'number' ? target : this.wayOfDatagrams(target);
+    if (typeof way === 'number') return way;
+    this.remote = way.target;
+    if (isAny(this.local.host)) this.local = { host: way.source, port: this.local.port };
+    return 0;
+  }
+
+  send({
+    flags,
+    address,
+    control,
+    bytes,
+  }: Pick<Report<'socketSend'>, 'flags' | 'address' | 'control' | 'bytes'>): number {
+    const target = this.holdAnyPort() || (address.length > 0 ? this.parse(address) : this.remote);
+    if (flags & MESSAGE.urgent) return ERROR.EOPNOTSUPP;
+    if (flags & MESSAGE.more) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_MORE for UDP');
+    if (typeof target !== 'object') return target ?? ERROR.EDESTADDRREQ;
+    if (target.port === 0 && address.length > 0) return ERROR.EINVAL;
+    const wishes = parseControl(control);
+    if (typeof wishes === 'number') return wishes;
+    if (wishes.unknown !== undefined) return this.refuse(ERROR.EINVAL, wishes.unknown);
+    const way = this.wayOfDatagrams(target);
+    if (typeof way === 'number') return way;
+    if (wishes.source !== undefined && !this.network.isOwn(wishes.source)) return ERROR.ENETUNREACH;
+    if (bytes.length > MOST_BYTES[isIpv6(target.host) ? 'ipv6' : 'ipv4']) return ERROR.EMSGSIZE;
+    const error = this.takeError() || (this.shut & HALF.sending ? ERROR.EPIPE : 0);
+    if (error) return error;
+    const from = { host: wishes.source ?? way.source, port: this.local.port };
+    const [ownHops, ownClass] = isIpv6(way.target.host)
+      ? (['ipv6Hops', 'ipv6Class'] as const)
+      : (['hops', 'serviceType'] as const);
+    const { hops = this.value(ownHops), trafficClass = this.value(ownClass) } = wishes;
+    this.transmit(way.to, { from, to: way.target, hops, trafficClass, bytes: Uint8Array.from(bytes) });
+    this.onNews(POLL.out);
+    return bytes.length;
+  }
+
+  receive(flags: number): Reply {
+    if (flags & MESSAGE.errors) return this.receiveRefusal();
+    if (this.error) return this.takeError();
+    const first = flags & MESSAGE.peek ? this.waiting[0] : this.waiting.shift();
+    if (!first) return this.shut & HALF.receiving && !(flags & MESSAGE.noWait) ? 0 : ERROR.EAGAIN;
+    if (!(flags & MESSAGE.peek)) this.waitingBytes -= first.bytes.length + OVERHEAD_BYTES;
+    const control = controlOf(first, (name) => this.value(name));
+    return { address: packName(first.from, this.family), control, bytes: first.bytes };
+  }
+
+  shutdown(how: number): number {
+    if (how < 0 || how + 1 > HALF.both) return ERROR.EINVAL;
+    this.shut |= how + 1;
+    this.onNews(ALL_EVENTS);
+    return this.remote ? 0 : ERROR.ENOTCONN;
+  }
+
+  queued(isOutgoing: boolean): number {
+    return isOutgoing ? 0 : (this.waiting[0]?.bytes.length ?? 0);
+  }
+
+  close(): void {
+    this.releasePort();
+  }
+
+  override setOption(level: number, number: number, given: Uint8Array): Reply {
+    const key = keyOf(level, number);
+    if (key === SPECIAL.multicastInterface && given.length >= 4) {
+      this.multicastInterface = Uint8Array.from(given.length < 8 ? given.subarray(0, 4) : given.subarray(4, 8));
+      return 0;
+    }
+    if (key !== SPECIAL.joinGroup && key !== SPECIAL.leaveGroup) {
+      const reply = super.setOption(level, number, given);
+      if (!this.value('wantsErrors') && !this.value('ipv6WantsErrors')) this.refused.length = 0;
+      return reply;
+    }
+    const group = given.length < 8 ? ANY : hostOfBytes(given.subarray(0, 4));
+    if (!isMulticast(group)) return ERROR.EINVAL;
+    if (key === SPECIAL.leaveGroup) return this.groups.delete(group) ? 0 : ERROR.EADDRNOTAVAIL;
+    if (this.groups.has(group)) return ERROR.EADDRINUSE;
+    this.groups.add(group);
+    return 0;
+  }
+
+  override option(level: number, number: number): Uint8Array | number {
+    const { remote } = this;
+    if (keyOf(level, number) === SPECIAL.multicastInterface) return this.multicastInterface;
+    if (keyOf(level, number) !== SPECIAL.packetSize) return super.option(level, number);
+    return remote ? integers(packetBytesOf(!this.network.isOwn(remote.host)).packet) : ERROR.ENOTCONN;
+  }
+
+  protected takeError(): number {
+    const { error } = this;
+    this.error = 0;
+    return error;
+  }
+
+  /** A socket of IPv6 takes the names of IPv4 too. */
+  private parse(name: Uint8Array): Address | number {
+    return parseName(name, familyOf(name) === FAMILY.ipv4 ? FAMILY.ipv4 : this.family);
+  }
+
+  private wayOfDatagrams(target: Address): Way | number {
+    return isBroadcast(target.host) && !this.value('broadcasts') ? ERROR.EACCES : this.wayTo(target);
+  }
+
+  private transmit(to: Host | undefined, datagram: Datagram): void {
+    const { tcp, host, time } = this.network;
+    const { mailbox } = host;
+    const send = (receiver: Host, sent: Datagram, onRefusal?: () => void) => {
+      if (receiver === host) tcp.sendDatagram(host, host, sent, onRefusal);
+      else time.defer(() => tcp.sendDatagram(host, receiver, sent, onRefusal));
+    };
+    if (isSame(datagram.to, RESOLVER)) {
+      const bytes = answerOfResolver(datagram.bytes, tcp.addresses);
+      if (bytes) send(host, { from: RESOLVER, to: datagram.from, bytes });
+    } else if (isBroadcast(datagram.to.host) || isMulticast(datagram.to.host)) {
+      const hearsItself = isBroadcast(datagram.to.host) || this.value('hearsOwnMulticast');
+      for (const address of new Set(tcp.addresses.values())) {
+        if (address !== host.address || hearsItself) send(tcp.host(address) as Host, datagram);
+      }
+    } else if (to) {
+      if (to !== host && !this.chosen.port && isLoopback(datagram.to.host))
+        tcp.loopback.awaitReplies(host.name, this.local.port);
+      const back = { from: datagram.to, to: datagram.from, isFromOutside: to !== host };
+      send(to, datagram, () => host.mailbox === mailbox && receiverOf(this.all, back)?.hearRefusal(datagram));
+    }
+  }
+
+  private hearRefusal(datagram: Datagram): void {
+    const wantsErrors = this.value(isIpv6(datagram.to.host) ? 'ipv6WantsErrors' : 'wantsErrors');
+    if (!this.remote && !wantsErrors) return;
+    if (wantsErrors && this.refused.length < 256) this.refused.push(datagram);
+    this.error = ERROR.ECONNREFUSED;
+    this.onNews(POLL.error);
+  }
+
+  private receiveRefusal(): Reply {
+    const first = this.refused.shift();
+    if (!first) return ERROR.EAGAIN;
+    this.error = this.refused.length > 0 ? ERROR.ECONNREFUSED : 0;
+    if (this.error) this.onNews(POLL.error);
+    const { family } = this;
+    return {
+      flags: MESSAGE.errors,
+      address: packName(first.to, family),
+      control: controlOfRefusal(first, family),
+      bytes: first.bytes,
+    };
+  }
+
+  private disconnect(): number {
+    const { host, port } = this.chosen;
+    this.remote = undefined;
+    if (!port) this.releasePort();
+    this.local = { host: host ? this.local.host : this.anyHost, port: port ? this.local.port : 0 };
+    return 0;
+  }
+}

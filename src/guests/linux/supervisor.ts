@@ -1,0 +1,100 @@
+import { spawn } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
+import { thisArchitecture } from '../../backends/architecture.js';
+import { NeedsContainer } from '../../backends/needs-container.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { readNow, takePipes } from '../lock-step/pipes.js';
+import { type Build, buildSupervisor } from './build.js';
+import { refuseEmulator } from './emulator.js';
+import { ERROR } from './errno.js';
+import type { Report } from './wire/messages.js';
+import { Wire } from './wire/wire.js';
+
+const OTHER_WAYS =
+  'Or compile the program for WASI, or try another backend: docker for a server, process for a Maelstrom node.';
+
+const ALLOW_NAMESPACES =
+  'Allow user namespaces. On Ubuntu 24.04 and GitHub’s runners: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0. ' +
+  'In Docker: start the container with --security-opt seccomp=unconfined --security-opt apparmor=unconfined ' +
+  '--security-opt systempaths=unconfined.';
+
+/** The process that supervises one process of a node, with all its threads and children. */
+export class Supervisor {
+  readonly wire: Wire;
+  /** Its last words, once it has died. */
+  failure: string | undefined;
+  private readonly stderr: number;
+
+  constructor({ supervisor, vdso }: Build) {
+    const { ours, childs } = takePipes();
+    // Reopen our ends through /proc to get blocking descriptors; the originals are non-blocking.
+    this.wire = new Wire(openSync(`/proc/self/fd/${ours[0]}`, 'w'), openSync(`/proc/self/fd/${ours[1]}`, 'r'));
+    this.stderr = ours[2];
+    // The supervisor exits when its stdin closes, however Assay ends. A spawn error is ignored here: the first message
+    // will find the pipes closed.
+    spawn(supervisor, [vdso], { stdio: [...childs], env: {}, detached: true }).on('error', () => {});
+    for (const descriptor of [...childs, ours[0], ours[1]]) closeSync(descriptor);
+  }
+
+  /** The next report. If the supervisor has died, one that says so. */
+  receive(): Report {
+    const report = this.wire.receive();
+    if (report) return report;
+    this.failure ??= readNow(this.stderr)?.toString().trim() || 'it has died';
+    return {
+      ...{ kind: 'unsupported' as const, timeUs: 0, isQuestion: false, what: `lost its supervisor: ${this.failure}` },
+      wayOut: 'This is not a bug in the program. If `assay doctor` finds nothing missing, please report it.',
+    };
+  }
+
+  end(): void {
+    this.wire.close();
+    closeSync(this.stderr);
+  }
+}
+
+/**
+ * Builds the supervisor, and lets it run `true`.
+ *
+ * @throws AssayError `unsupported` that names what this machine lacks, as {@link NeedsContainer} if a container may help
+ */
+export async function workingSupervisor(): Promise<Build> {
+  refuseEmulator();
+  const { platform, arch } = process;
+  const only = 'the simulator runs executables only on Linux for x64 and arm64, not on';
+  if (!thisArchitecture()) {
+    throw new AssayError('unsupported', `${only} ${platform} on ${arch}`, `Run Assay on such a machine. ${OTHER_WAYS}`);
+  }
+  if (platform !== 'linux') {
+    const wayOut = `Start Docker, in which the command \`assay\` then runs, or use WSL 2 or a virtual machine. ${OTHER_WAYS}`;
+    throw new NeedsContainer(`${only} ${platform}`, wayOut);
+  }
+  const build = await buildSupervisor();
+  const failure = tryOut(build);
+  if (failure === undefined) return build;
+  const message = `the supervisor of Linux programs does not work here (${failure})`;
+  if (!failure.startsWith('user namespaces')) throw new AssayError('unsupported', message, OTHER_WAYS);
+  throw new NeedsContainer(message, `${ALLOW_NAMESPACES} ${OTHER_WAYS}`);
+}
+
+/** Tests the supervisor, and returns the reason if it fails. */
+function tryOut(build: Build): string | undefined {
+  const supervisor = new Supervisor(build);
+  const { wire } = supervisor;
+  try {
+    wire.send('root', { workingFolder: '/' });
+    for (const text of ['sh', '-c', ':']) wire.send('argument', { text });
+    wire.send('start', { firstPid: 2, hostName: 'trial', program: '/bin/sh' });
+    wire.send('turn');
+    for (;;) {
+      const report = supervisor.receive();
+      if (report.isQuestion) wire.send('answer', { result: ERROR.ENOENT });
+      else if (report.kind === 'waits') wire.send('turn', { nowUs: report.untilUs });
+      else if (report.kind === 'exited') return report.code === 0 ? undefined : `/bin/sh exits with ${report.code}`;
+      else if (report.kind === 'killed') return '/bin/sh dies';
+      else if (report.kind === 'unsupported') return supervisor.failure ?? report.what;
+    }
+  } finally {
+    supervisor.end();
+  }
+}

@@ -1,0 +1,122 @@
+import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
+import { relative, resolve, sep } from 'node:path';
+import { IN_CONTAINER } from '../backends/docker/relaunch/view.js';
+import { NeedsContainer } from '../backends/needs-container.js';
+import type { Program } from '../core/contracts/program.js';
+import { AssayError } from '../core/kernel/errors.js';
+import type { GuestProgram } from './guest.js';
+
+/** One way of running programs in the simulator, such as WebAssembly. Its code is loaded on demand. */
+interface Way {
+  takes(program: Program): boolean;
+  load(program: Program): Promise<GuestProgram>;
+}
+
+/** The first way that accepts a program runs it. If none does, it is run as a Linux program. */
+const WAYS: readonly Way[] = [
+  {
+    takes: ({ lockStep }) => lockStep === true,
+    load: async (program) => (await import('./lock-step/load.js')).loadLockStep(program),
+  },
+  {
+    takes: ({ file }) => file.endsWith('.wasm'),
+    load: async ({ file }) => (await import('./wasm/load.js')).loadWasi(readFileSync(file), file),
+  },
+  {
+    takes: ({ file, native }) =>
+      !native && isThere(file) && (/\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file))),
+    load: async ({ file }) => (await import('./javascript/load.js')).loadScript(file),
+  },
+  {
+    takes: ({ file, native }) => !native && holdsGo(file),
+    async load({ file, checkout }) {
+      const module = await (await import('./go/compile.js')).compileGo(file, { checkout });
+      return (await import('./wasm/load.js')).loadWasi(readFileSync(module), file);
+    },
+  },
+];
+
+/** A cache by program. A campaign loads each program once per thread, and again if one of its files has changed. */
+const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest: GuestProgram }>>();
+
+/** @throws AssayError `bad-file` or `unsupported` if the simulator cannot run the program */
+export async function loadGuest(program: Program): Promise<GuestProgram> {
+  const { file, args, lockStep } = program;
+  // Reject a missing file only if its name looks like a path: a plain word may be a command in PATH.
+  if (!isThere(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
+    throw new AssayError(
+      'bad-file',
+      `there is no file ${resolve(file)}`,
+      'Check the path, and build the program if it needs that.',
+    );
+  }
+  const way = WAYS.find((each) => each.takes(program));
+  const key = JSON.stringify([
+    resolve(file),
+    lockStep || !way ? args : [],
+    way === undefined,
+    program.checkout?.folder,
+  ]);
+  const stampOf = ({ sources = [] }: GuestProgram) => [file, ...sources].map(versionOf).join();
+  const known = loaded.has(key) ? await loaded.get(key) : undefined;
+  if (known && known.stamp === stampOf(known.guest)) return known.guest;
+  const loading = (way?.load ?? loadNative)(program).then((guest) => ({ guest, stamp: stampOf(guest) }));
+  loaded.set(key, loading);
+  loading.catch(() => loaded.delete(key));
+  return (await loading).guest;
+}
+
+export function isForLinux(program: Program): boolean {
+  return !WAYS.some((way) => way.takes(program));
+}
+
+async function loadNative(program: Program): Promise<GuestProgram> {
+  const { loadNative } = await import('./linux/load.js');
+  if (!holdsGo(program.file)) return await loadNative(program);
+  const variable = variableFor(program);
+  const file = (process.env[IN_CONTAINER] && process.env[variable]) || (await builtForLinux(program));
+  return await loadNative({ ...program, file }).catch((error) => {
+    if (error instanceof NeedsContainer) process.env[variable] = file;
+    throw error;
+  });
+}
+
+/** The variable that hands a built Go program to the container in which Assay starts again. There is no Go there. */
+function variableFor({ file, checkout }: Program): string {
+  const sources = [file, checkout?.folder ?? ''].map((path) => relative('.', path).replaceAll(sep, '/'));
+  return `ASSAY_BUILT_${Buffer.from(sources.join()).toString('hex')}`;
+}
+
+/** By folder and checkout. A hunt gives each run other arguments, and Go needs a while even to find nothing to build. */
+const built = new Map<string, string>();
+
+async function builtForLinux({ file, checkout }: Program): Promise<string> {
+  const key = JSON.stringify([resolve(file), versionOf(file), checkout?.folder]);
+  const path = built.get(key) ?? (await (await import('./go/compile.js')).compileGo(file, { checkout, native: true }));
+  built.set(key, path);
+  return path;
+}
+
+function isThere(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false }) !== undefined;
+}
+
+function versionOf(path: string): string {
+  const stat = statSync(path, { throwIfNoEntry: false });
+  return `${stat?.mtimeMs} ${stat?.size}`;
+}
+
+/** Reads only the beginning, because every run asks, and a server's binary may have hundreds of megabytes. */
+function firstLineOf(file: string): string {
+  if (!statSync(file).isFile()) return '';
+  const head = Buffer.alloc(256);
+  const opened = openSync(file, 'r');
+  const length = readSync(opened, head);
+  closeSync(opened);
+  return head.toString('latin1', 0, length).split('\n')[0] as string;
+}
+
+function holdsGo(path: string): boolean {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  return isFolder && readdirSync(path).some((name) => name.endsWith('.go'));
+}

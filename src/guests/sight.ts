@@ -1,0 +1,183 @@
+import { posix } from 'node:path';
+import type { ProcessTime } from '../backends/sim/process-time.js';
+import type { World } from '../backends/sim/world.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import type { Micros } from '../core/kernel/units.js';
+import { functionsNamed, withoutParameters } from '../core/ports/function-names.js';
+import type { Entered, Functions, SeenFunction, Wanted } from '../core/ports/functions.js';
+
+/** A schedule begins to wait at most this long before an entry, so that it still means this one if times shift a little. */
+const LEAD_US = 20_000;
+
+/** A function in a node's program. */
+export interface CodeFunction extends Omit<SeenFunction, 'firstUs' | 'mayHaveRun'> {
+  /** Whether it may be inlined in places that the file does not tell. */
+  readonly mayHide: boolean;
+  /** Whether it has sites only because a fault names it. It is neither counted nor drawn. */
+  readonly isExtra?: boolean;
+}
+
+interface Wait {
+  readonly wanted: Wanted;
+  readonly sinceUs: Micros;
+  readonly functions: Set<string>;
+  /** By node and function. */
+  readonly counts: Map<string, number>;
+  /** The same, with the overloads of a function together. */
+  readonly jointCounts: Map<string, number>;
+  readonly end: (entered: Entered | undefined) => void;
+  /** Whether a thread is held for it, in a process that has run ahead of the world. */
+  isTaken: boolean;
+}
+
+/** What one run sees of the functions in its nodes' programs. It changes no event until a thread is held. */
+export class Sight implements Functions {
+  readonly limits = new Set<string>();
+  /** Changes when more entries are awaited. */
+  version = 0;
+  private readonly known = new Map<string, CodeFunction>();
+  private readonly extras = new Map<string, CodeFunction>();
+  private readonly files = new Set<readonly CodeFunction[]>();
+  private readonly firstUs = new Map<string, Micros>();
+  /** The functions that are inlined into one that ran. */
+  private readonly hosted = new Set<string>();
+  private readonly waits = new Set<Wait>();
+
+  constructor(
+    private readonly world: World,
+    /** Those that the adapter names. */
+    readonly packages: readonly string[] | undefined,
+    /** The names that faults wait for, until a function that counts has them. */
+    public missing: readonly string[] = [],
+  ) {}
+
+  all(): SeenFunction[] {
+    return [...this.known.values()].map(({ mayHide, ...each }) => ({
+      ...each,
+      firstUs: this.firstUs.get(each.name),
+      mayHaveRun: mayHide || this.hosted.has(each.name),
+    }));
+  }
+
+  names(which: 'known' | 'run' | 'extra'): string[] {
+    if (which === 'run') return [...this.firstUs.keys()].filter((name) => this.known.has(name));
+    return [...(which === 'known' ? this.known : this.extras).keys()];
+  }
+
+  next(wanted: Wanted): Promise<Entered | undefined> {
+    const { world, waits } = this;
+    return new Promise((resolve) => {
+      const end = (entered: Entered | undefined): void => {
+        if (waits.delete(wait)) resolve(entered);
+      };
+      const functions = new Set(wanted.functions);
+      const wait: Wait = {
+        wanted,
+        sinceUs: world.nowUs,
+        functions,
+        counts: new Map(),
+        jointCounts: new Map(),
+        end,
+        isTaken: false,
+      };
+      waits.add(wait);
+      this.version++;
+      const giveUp = (): void => {
+        if (wait.isTaken && waits.has(wait)) world.at(world.nowUs + LEAD_US, { happen: giveUp });
+        else end(undefined);
+      };
+      world.at(Math.max(world.nowUs, wanted.untilUs), { happen: giveUp });
+    });
+  }
+
+  know(functions: readonly CodeFunction[]): void {
+    if (this.files.has(functions)) return;
+    this.files.add(functions);
+    for (const each of functions) {
+      if (each.isExtra) this.extras.set(each.name, each);
+      else if (!this.known.get(each.name)?.mayHide) this.known.set(each.name, each);
+    }
+    this.missing = this.missing.filter((given) => functionsNamed(given, this.names('known')).length === 0);
+  }
+
+  hasRun(name: string): boolean {
+    return this.firstUs.has(name);
+  }
+
+  note(ran: readonly string[], hosted: readonly string[]): void {
+    for (const name of ran) if (!this.firstUs.has(name)) this.firstUs.set(name, this.world.nowUs);
+    for (const name of hosted) this.hosted.add(name);
+  }
+
+  awaited(node: NodeId): string[] {
+    return this.waitsAt(node).flatMap(({ functions }) => [...functions]);
+  }
+
+  awaits(node: NodeId, name: string): boolean {
+    return this.waitsAt(node).some(({ functions }) => functions.has(name));
+  }
+
+  /** The view of one process. */
+  of(node: NodeId, time: ProcessTime): ProcessSight {
+    return {
+      run: this,
+      node,
+      enter: (names, thread, release) => {
+        const taken = this.take(node, names);
+        if (!taken) return false;
+        const { wait, name, entry } = taken;
+        const { file, line } = (this.known.get(name) ?? this.extras.get(name)) as CodeFunction;
+        const entered: Entered = {
+          ...{ node, thread, function: name, entry },
+          ...(file && line && { source: `${posix.basename(file)}:${line}` }),
+          sinceUs: entry === 1 ? Math.max(wait.sinceUs, this.world.nowUs - LEAD_US) : wait.sinceUs,
+          release() {
+            if (time.hasEnded) return;
+            release();
+            time.wake();
+          },
+        };
+        const waitAgain = (): void => {
+          wait.isTaken = false;
+          this.version++;
+        };
+        time.defer(() => wait.end(entered), waitAgain);
+        return true;
+      },
+    };
+  }
+
+  private waitsAt(node: NodeId): Wait[] {
+    return [...this.waits].filter(({ isTaken, wanted }) => !isTaken && (wanted.node ?? node) === node);
+  }
+
+  /** Counts an entry, and returns the oldest wait that it ends, with the number of the entry into this one function. */
+  private take(node: NodeId, names: readonly string[]): { wait: Wait; name: string; entry: number } | undefined {
+    for (const wait of this.waitsAt(node)) {
+      const { entry = 1, notBeforeUs = 0 } = wait.wanted;
+      for (const name of names.filter((each) => wait.functions.has(each))) {
+        const own = raise(wait.counts, `${node} ${name}`);
+        const count = raise(wait.jointCounts, `${node} ${withoutParameters(name)}`);
+        if (this.world.nowUs < notBeforeUs) wait.functions.delete(name);
+        else if (count >= entry) {
+          wait.isTaken = true;
+          return { wait, name, entry: Math.min(own, entry) };
+        }
+      }
+    }
+    return undefined;
+  }
+}
+
+function raise(counts: Map<string, number>, key: string): number {
+  const count = (counts.get(key) ?? 0) + 1;
+  counts.set(key, count);
+  return count;
+}
+
+export interface ProcessSight {
+  readonly run: Sight;
+  readonly node: NodeId;
+  /** Tells that a thread enters these functions. If it returns true, the thread must stay until `release` is called. */
+  enter(names: readonly string[], thread: number, release: () => void): boolean;
+}

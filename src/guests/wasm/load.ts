@@ -1,0 +1,100 @@
+import { createHash } from 'node:crypto';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import type { GuestProgram } from '../guest.js';
+import { type Limits, TURN_LIMITS } from '../limits.js';
+import { SOCKET_FOLDER } from './calls/sockets.js';
+import { engine } from './engine.js';
+import type { Executor } from './executor.js';
+import { UnknownEncoding } from './module/binary.js';
+import { patchGo } from './module/go.js';
+import { limitMemory, meter } from './module/meter.js';
+import { type Outline, outlineOf } from './module/outline.js';
+import { checkCommand, checkHeader, HOW_TO_COMPILE } from './module/refusals.js';
+import { WasiProcess } from './process.js';
+import { byUnwinding } from './unwinding.js';
+import { onWorkers } from './worker/on-worker.js';
+
+export interface WasiOptions {
+  /** If false, Go modules also run on workers. */
+  readonly fastPath?: boolean;
+  readonly limits?: Partial<Limits>;
+}
+
+const LIMITS: Limits = { ...TURN_LIMITS, memoryMiB: 512 };
+
+/**
+ * Multipliers for the CPU time limit. A metered guest runs out of fuel long before, so its timeout is only a safety
+ * net.
+ */
+const PATIENCE = { metered: 12, unmetered: 2 } as const;
+
+const PLAIN_GO = {
+  why: "with a plain `go build`, Go's net connects only within its own process",
+  wayOut: 'Compile it with `assay build go FOLDER`.',
+};
+
+/**
+ * Prepares a WASI preview 1 command module for the simulator.
+ *
+ * @param file its name in errors
+ * @throws AssayError `bad-file` or `unsupported` if it is anything else
+ */
+export async function loadWasi(bytes: Uint8Array, file: string, options: WasiOptions = {}): Promise<GuestProgram> {
+  const limits = { ...LIMITS, ...options.limits };
+  checkHeader(bytes, file);
+  try {
+    const outline = outlineOf(bytes);
+    checkCommand(outline, file, limits);
+    const { way, newExecutor } = await prepare(outline, limits, options.fastPath ?? true);
+    const program = { isGo: outline.goVersion !== undefined, limits };
+    return {
+      hash: createHash('sha256').update(bytes).digest('hex'),
+      way,
+      ...(program.isGo && !Buffer.from(bytes).includes(`${SOCKET_FOLDER}/`) && { lacksStreams: PLAIN_GO }),
+      start: (machine) => new WasiProcess(machine, newExecutor(), program),
+    };
+  } catch (error) {
+    if (error instanceof AssayError) throw error;
+    // Find out whose fault the error is. If the engine also rejects the unmodified module, the user's file is invalid;
+    // otherwise rethrow our own error.
+    await engine.compile(bytes).catch((cause: unknown) => {
+      const reason = messageOf(cause).replace('WebAssembly.compile(): ', '');
+      const wayOut = `Build it again, or try a newer Node. ${HOW_TO_COMPILE}`;
+      throw new AssayError(
+        'bad-file',
+        `${file} is not valid WebAssembly for Node ${process.version}: ${reason}`,
+        wayOut,
+      );
+    });
+    throw error;
+  }
+}
+
+async function prepare(
+  outline: Outline,
+  limits: Limits,
+  wantsFastPath: boolean,
+): Promise<{ way: string; newExecutor: () => Executor }> {
+  try {
+    const go = outline.goVersion === undefined ? undefined : patchGo(outline, wantsFastPath);
+    const module = await engine.compile(meter(outline, limits, go?.patch));
+    if (go !== undefined && go.obstacle === undefined)
+      return {
+        way: `WebAssembly, by Go's own unwinding (${outline.goVersion})`,
+        newExecutor: byUnwinding(module, limits),
+      };
+    return {
+      way: `WebAssembly, on a worker${go === undefined ? '' : ` (${go.obstacle})`}`,
+      newExecutor: onWorkers(module, { ...limits, cpuMs: PATIENCE.metered * limits.cpuMs }),
+    };
+  } catch (error) {
+    if (!(error instanceof UnknownEncoding)) throw error;
+    return {
+      way: `WebAssembly, on a worker with a timeout (its work cannot be counted: ${error.message})`,
+      newExecutor: onWorkers(await engine.compile(limitMemory(outline, limits)), {
+        ...limits,
+        cpuMs: PATIENCE.unmetered * limits.cpuMs,
+      }),
+    };
+  }
+}
