@@ -111,14 +111,12 @@ export function defineProtocol<
     typeof what === 'string' ? { statement: what } : what,
   ]);
   return {
-    ...{
-      features: {},
-      defects: Object.fromEntries(described),
-      leastNodes,
-      defaults: bounds,
-      others: [],
-      specification,
-    },
+    features: {},
+    defects: Object.fromEntries(described),
+    leastNodes,
+    defaults: bounds,
+    others: [],
+    specification,
     mapping(nodes) {
       const own = (typeof mapping === 'function' ? mapping(nodes) : mapping) as Partial<AnyMapping> | undefined;
       return {

@@ -16,8 +16,15 @@ import { RENAMED, WORDS } from './words.js';
  */
 export function parallelRaft(setting: Setting): Specification<Node, Message, Shared> {
   const node: Node = {
-    ...{ ...FOLLOWER, currentTerm: 0, votedFor: null, mergeTerm: 0 },
-    ...{ log: [], beyond: [], snapshotIndex: 0, committed: upTo(0), executed: upTo(0) },
+    ...FOLLOWER,
+    currentTerm: 0,
+    votedFor: null,
+    mergeTerm: 0,
+    log: [],
+    beyond: [],
+    snapshotIndex: 0,
+    committed: upTo(0),
+    executed: upTo(0),
   };
   const parts = [elections(setting), leader(setting), follower(setting), execution(setting)];
   return {

@@ -39,7 +39,8 @@ export function newViewGuards(setting: Setting): PbftGuard<Omit<Entry, 'minS'>>[
     statement: string,
     problemOf: typeof setProblem,
   ): PbftGuard<Omit<Entry, 'minS'>> => ({
-    ...{ name, statement },
+    name,
+    statement,
     holds: (_, told) => told.viewChanges === undefined || problemOf(setting, told as SignedNewView) === undefined,
     allows: (_, told) => `only a valid NEW-VIEW; ${problemOf(setting, told as SignedNewView)}`,
   });

@@ -50,7 +50,8 @@ export function recoverAction(setting: Setting): PbftAction<Recovery> {
           !itemAt(found[votes], sequence, (own) => own.view > view || (own.view === view && own.digest === digest)),
       );
     return {
-      ...{ name, statement },
+      name,
+      statement,
       holds: (node, recovery) => defect === 'forgets-votes' || lost(node, recovery) === undefined,
       allows(node, recovery) {
         const { sequence, view, digest } = lost(node, recovery) as Certificate;

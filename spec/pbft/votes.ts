@@ -68,7 +68,8 @@ const sameDigest: PbftGuard<Certificate> = {
 
 function inPhase(name: string, phase: Slot['phase'], statement: string): PbftGuard<Certificate> {
   return {
-    ...{ name, statement },
+    name,
+    statement,
     holds: ({ slots }, { sequence }) => itemAt(slots, sequence)?.phase === phase,
     allows({ slots }, { sequence }) {
       const own = itemAt(slots, sequence)?.phase;

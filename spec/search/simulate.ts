@@ -51,7 +51,11 @@ export function* simulateInWalks<Node, Message extends Addressed, Shared>(
   const { distinct, generated, depth } = walker;
   return {
     ...verdictOfSearch(violated, walks >= options.walks, distinct),
-    ...{ walks, distinct, generated, depth, coverage: walker.coverage.byAction() },
+    walks,
+    distinct,
+    generated,
+    depth,
+    coverage: walker.coverage.byAction(),
     ...(violation && { violation }),
   };
 }

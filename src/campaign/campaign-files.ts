@@ -67,7 +67,10 @@ export function judgeCampaign(draft: CampaignRecord, rules: Rules, store: Result
   const { finished } = standard;
   const earlier = finished && draft.plan && !draft.shard ? earlierCampaign(store, draft.id, draft.command) : undefined;
   return {
-    ...{ ...counted, finished, verdict, tally },
+    ...counted,
+    finished,
+    verdict,
+    tally,
     ...(counted.known && { known: { ...counted.known, verdict: verdictWithout(counted.known, tally, standard) } }),
     ...(progress && { progress }),
     ...(evidence && { evidence }),

@@ -308,7 +308,10 @@ class Loop {
         ...(request.endsEarly && { goesOn: this.afterFailure() }),
       },
       {
-        ...{ catalogue, store, leftMs: this.budget.leftMs, overdue: this.late.signal },
+        catalogue,
+        store,
+        leftMs: this.budget.leftMs,
+        overdue: this.late.signal,
         signal: hasGrace ? this.graceOver.signal : signal,
         onViolation: (violation) => this.tell(violation, request),
         ...listeners,

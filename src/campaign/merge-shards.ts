@@ -94,7 +94,9 @@ export async function mergeShards(
     ...rules.merge?.(parts, missing.length === 0),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
     functions: joinCoverage(parts.map(({ functions }) => functions)),
-    ...{ shard: undefined, wallMs: endMs - startMs, leftOut: [...new Set(parts.flatMap(({ leftOut }) => leftOut))] },
+    shard: undefined,
+    wallMs: endMs - startMs,
+    leftOut: [...new Set(parts.flatMap(({ leftOut }) => leftOut))],
     finished: missing.length === 0 && parts.every(({ finished }) => finished),
   };
   const merged = await storeMerged(whole, shards, rules, { store, signKey, startMs }).catch((error: unknown) => {

@@ -52,7 +52,8 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
   const { leftMs } = given;
   const stopwatch = new Stopwatch(request.observes === 'calibration' ? 'measuring' : 'assay');
   let limits: RunLimits = {
-    ...{ leftMs, patienceMs },
+    leftMs,
+    patienceMs,
     endsAtViolation: endsEarly && !request.goesOn,
     mostEvents: endsEarly && traitsOf(options.backend, given.catalogue).replayable ? MOST_EVENTS : undefined,
     episodes: endsEarly ? { timesStart: request.measures ? TIMES_START.first : TIMES_START.later, leftMs } : undefined,

@@ -108,8 +108,16 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
 export function notPerformed({ title, options }: RunRequest, message: string, stopped: boolean): RunSummary {
   const counts = { ok: 0, fail: 0, info: 0, shed: 0, okDuringFaults: 0, leaderChanges: 0, faults: {}, traceEvents: 0 };
   return {
-    ...{ ...cellOf(options, title), options, replay: replayCommand(options), verdict: 'unknown', headline: message },
-    ...{ failures: [], checks: [], durationUs: 0, wallMs: 0, counts },
+    ...cellOf(options, title),
+    options,
+    replay: replayCommand(options),
+    verdict: 'unknown',
+    headline: message,
+    failures: [],
+    checks: [],
+    durationUs: 0,
+    wallMs: 0,
+    counts,
     doubt: { reason: 'harness', summary: message },
     stoppedBy: stopped ? 'user' : 'harness',
   };

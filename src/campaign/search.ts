@@ -98,7 +98,12 @@ export function searchFrame(
   );
   return {
     ...structuredClone(earlier),
-    ...{ system: name, backends: [backend], profile, seed, command, ...usersSystem(name, catalogue) },
+    system: name,
+    backends: [backend],
+    profile,
+    seed,
+    command,
+    ...usersSystem(name, catalogue),
     ...(words && { words }),
     ...(shard && { shard }),
     search: {

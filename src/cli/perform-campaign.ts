@@ -79,7 +79,14 @@ export async function performCampaign(
     let hasForecast = false;
     let search: CampaignRecord | undefined;
     return perform({
-      ...{ catalogue, store: new ResultsStore(results), signal, shard, budgetMs, failFast, keptLimits, known },
+      catalogue,
+      store: new ResultsStore(results),
+      signal,
+      shard,
+      budgetMs,
+      failFast,
+      keptLimits,
+      known,
       // The budget counts from the start of the process, because the user has waited since then.
       startedMs: 0,
       jobs: jobs ?? defaultJobs(),

@@ -38,7 +38,10 @@ export async function performReplays(
   const records: RunRecord[] = [];
   const { failing, runs } = await withProgress(session, (signal, view) =>
     attemptAll(Array<RunOptions>(times).fill(options), failure, {
-      ...{ catalogue, store, signal, headroom: new Headroom(Math.min(MOST_AT_ONCE, mostWaitingRuns())) },
+      catalogue,
+      store,
+      signal,
+      headroom: new Headroom(Math.min(MOST_AT_ONCE, mostWaitingRuns())),
       onStored: (record) => view.show(`${records.push(record)} of ${count(times, 'replay')} ended`),
     }),
   );

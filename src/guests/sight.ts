@@ -128,7 +128,10 @@ export class Sight implements Functions {
         const { wait, name, entry } = taken;
         const { file, line } = (this.known.get(name) ?? this.extras.get(name)) as CodeFunction;
         const entered: Entered = {
-          ...{ node, thread, function: name, entry },
+          node,
+          thread,
+          function: name,
+          entry,
           ...(file && line && { source: `${posix.basename(file)}:${line}` }),
           sinceUs: entry === 1 ? Math.max(wait.sinceUs, this.world.nowUs - LEAD_US) : wait.sinceUs,
           release() {

@@ -4,8 +4,15 @@ import { unknownFields } from '../core/kernel/unknown-fields.js';
 import type { Request, RequestOptions, Requests } from '../core/ports/requests.js';
 
 const REQUEST_FIELDS = Object.keys({
-  ...{ method: 0, path: 0, port: 0, headers: 0, timeoutMs: 0, collectMs: 0 },
-  ...{ body: 0, rawBody: 0, moreBodies: 0 },
+  method: 0,
+  path: 0,
+  port: 0,
+  headers: 0,
+  timeoutMs: 0,
+  collectMs: 0,
+  body: 0,
+  rawBody: 0,
+  moreBodies: 0,
 } satisfies Record<keyof Request, 0>);
 
 /**

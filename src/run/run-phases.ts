@@ -156,7 +156,9 @@ export class RunPhases {
     };
     this.members = new ChangedMembers(nodes.length, plan.system);
     this.injector = new FaultInjector({
-      ...{ clock, faults, record },
+      clock,
+      faults,
+      record,
       members: this.members,
       onJoining: (node) => cues.joining(node),
       ...(plan.options.nodeClients && { pauses }),
@@ -164,8 +166,13 @@ export class RunPhases {
     this.majorityFirst =
       liveness.healedMajority &&
       new MajorityFirst({
-        ...{ clock, signal, injector: this.injector, random: random.fork('majority') },
-        ...{ judge: liveness.healedMajority, cluster: liveness.quorumRule, hasEvidence: context.hasEvidence },
+        clock,
+        signal,
+        injector: this.injector,
+        random: random.fork('majority'),
+        judge: liveness.healedMajority,
+        cluster: liveness.quorumRule,
+        hasEvidence: context.hasEvidence,
         load: () => this.load as ClientLoad,
         leader: () => this.poller.leader() ?? this.poller.lastLeader,
       });
@@ -187,7 +194,12 @@ export class RunPhases {
     );
     this.sequences = new FaultSequences(
       {
-        ...{ clock, nodes, note, signal, random: random.fork('sequences'), recoveryMs: plan.options.recoveryMs },
+        clock,
+        nodes,
+        note,
+        signal,
+        random: random.fork('sequences'),
+        recoveryMs: plan.options.recoveryMs,
         startTimeoutMs: plan.options.startTimeoutMs,
         awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',
         renewKeys: () => context.workload.renewKeys?.(),
@@ -348,7 +360,9 @@ export class RunPhases {
     const isWithinLimits = episodeLimit(episodeLimits, () => Number.parseInt(cluster.systemCalls?.() ?? '0', 10));
     const hasLeader = this.leader() !== undefined;
     this.episodes = new Episodes(plan.nemeses, {
-      ...{ clock: cluster.clock, recovery, recoveryMs: plan.options.recoveryMs },
+      clock: cluster.clock,
+      recovery,
+      recoveryMs: plan.options.recoveryMs,
       play: (nemeses, untilUs) => Promise.all(this.play(nemeses, untilUs)),
       isInOrder: (sinceUs) => !hasLeader || this.poller.hasLeaderSince(sinceUs),
       addOperation: () => this.faultLoad?.add(1),
@@ -375,7 +389,10 @@ export class RunPhases {
       newClient: (context: Parameters<RunPhases['newClient']>[1]) => this.newClient(this.lateProcess++, context),
     };
     await converge(convergence, {
-      ...{ ...common, asksEachNode, virtualTime: traits.virtualTime, operationTimeoutMs: options.operationTimeoutMs },
+      ...common,
+      asksEachNode,
+      virtualTime: traits.virtualTime,
+      operationTimeoutMs: options.operationTimeoutMs,
       isOver: () => cluster.clock.nowUs() >= lastPhase.deadlineUs,
       newWorkload: () => createWorkload(plan, random.fork('second look')),
     });
@@ -488,7 +505,12 @@ export class RunPhases {
     const draw = listedOperations(workload, listed, skip);
     if (options.nodeClients) {
       this.nodeClients = new NodeClients({
-        ...{ clock, recorder, options, nodes: cluster.nodes, onOutcome, skip },
+        clock,
+        recorder,
+        options,
+        nodes: cluster.nodes,
+        onOutcome,
+        skip,
         newClient: (process, home) => this.newClient(process, { timeoutMs: options.operationTimeoutMs, home }),
         draw: () => {
           const operation = workload.next();

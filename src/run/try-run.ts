@@ -64,7 +64,10 @@ export async function tryRun(
         ? undefined
         : await repeating(() =>
             performTrial(first.options, {
-              ...{ catalogue, store, needsOnlyVerdict, signal },
+              catalogue,
+              store,
+              needsOnlyVerdict,
+              signal,
               ...(review && { review }),
               limits: {
                 ...limits,

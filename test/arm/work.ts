@@ -60,7 +60,12 @@ async function bundle(entry: string, outfile: string): Promise<void> {
       onResolve({ filter: /^vitest$/ }, ({ importer }) => (importer === STAND_IN ? undefined : { path: STAND_IN })),
   };
   await build({
-    ...{ entryPoints: [entry], outfile, bundle: true, platform: 'node', format: 'esm', target: 'node20' },
+    entryPoints: [entry],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
     alias: { 'assay/plugin': './src/systems/plugin/index.ts' },
     banner: {
       js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",

@@ -25,7 +25,9 @@ export default async function figure8([seeds = '5']: readonly string[]): Promise
     const { record } = await explore(
       { system: 'raft', systemOptions: { mutant: 'commit-old-term-by-counting' }, seed },
       {
-        ...{ catalogue, store, signal: stop.signal },
+        catalogue,
+        store,
+        signal: stop.signal,
         onCounted: ({ failures }) => (failures?.some(isLoss) || cpuSeconds() - began > GOAL_SECONDS) && stop.abort(),
       },
     );

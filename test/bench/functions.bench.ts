@@ -69,14 +69,12 @@ export default async function functions([what, size, ...names]: readonly string[
     const { record } = await hunt(
       { ...quarry, seed: 1, without: what === 'unheld' ? ['stall'] : [] },
       {
-        ...{
-          catalogue,
-          store: new ResultsStore(folder),
-          signal: stop.signal,
-          failFast: true,
-          known: KNOWN,
-          runs: 1_000_000,
-        },
+        catalogue,
+        store: new ResultsStore(folder),
+        signal: stop.signal,
+        failFast: true,
+        known: KNOWN,
+        runs: 1_000_000,
         onCounted(_, { options, counts }) {
           if (options.nemeses.some((each) => 'at' in each.options)) holds += counts.faults.pause?.injected ?? 0;
           seconds = allCpuSeconds() - before;

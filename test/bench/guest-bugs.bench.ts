@@ -42,7 +42,10 @@ export default async function guestBugs(args: readonly string[]): Promise<void> 
     const { record } = await hunt(
       { system: 'maelstrom', backend: 'sim', systemOptions, seed: Number(values.seed), posixDisk },
       {
-        ...{ catalogue, store, signal: stop.signal, failFast: true },
+        catalogue,
+        store,
+        signal: stop.signal,
+        failFast: true,
         runs: isCorrect ? Number(values.runs) : 1_000_000,
         onCounted: () => !isCorrect && seconds() > GOAL_SECONDS && stop.abort(),
       },

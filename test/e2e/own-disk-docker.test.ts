@@ -56,14 +56,14 @@ const syncing = {
 function startWith(command: string[], startTimeoutMs?: number) {
   return dockerBackend.start({
     system: { ...syncing, node: { ...syncing.node, command: () => ({ command }) } } as System,
-    ...{
-      systemOptions: syncing.options.parse({}),
-      nodes: ['n1'],
-      kinds: ['power'],
-      random: new Random(1),
-      startTimeoutMs,
-    },
-    ...{ onNote: () => {}, onProgress: () => {}, signal: new AbortController().signal },
+    systemOptions: syncing.options.parse({}),
+    nodes: ['n1'],
+    kinds: ['power'],
+    random: new Random(1),
+    startTimeoutMs,
+    onNote: () => {},
+    onProgress: () => {},
+    signal: new AbortController().signal,
   });
 }
 

@@ -61,7 +61,9 @@ function imagined(request: RunRequest, hash: number, ending: Ending): RunSummary
   const isStored = keeps === 'always' ? ending !== 'excused' : keeps === 'failed' && typeof ending !== 'string';
   const atUs = (options.schedule?.faults.at(-1)?.fromUs ?? 0) + 1000;
   const summary: RunSummary = {
-    ...{ ...run, counts: { ...counts, ok: 100, faults }, ...(number && { number }) },
+    ...run,
+    counts: { ...counts, ok: 100, faults },
+    ...(number && { number }),
     ...(isStored && { runId: `run-${hash}` }),
     ...(request.observes === 'situations' && { situations: [`${options.nodes} nodes`, `${hash % 20}`] }),
     ...(request.observes === 'moments' && { moments: [{ atUs, node: 'n1', name: 'Step', isLeader: true }] }),

@@ -90,7 +90,10 @@ export class FakeEtcd implements Requests {
       sort_target === 'CREATE' ? created - other.created : left < right ? -1 : 1,
     );
     const kvs = found.slice(0, Number(limit ?? found.length)).map(([name, { value, created, modified }]) => ({
-      ...{ key: btoa(name), value, create_revision: String(created), mod_revision: String(modified) },
+      key: btoa(name),
+      value,
+      create_revision: String(created),
+      mod_revision: String(modified),
     }));
     return kvs.length > 0 ? { kvs, count: String(found.length) } : {};
   }

@@ -17,7 +17,10 @@ export function spansOf(events: readonly RunEvent[]): FaultSpan[] {
   return faults
     .filter(({ phase }) => phase === 'inject')
     .map(({ id, fault, timeUs, beganUs = timeUs }) => ({
-      ...{ kind: fault.kind, nodes: nodesOf(fault), beganUs, fromUs: timeUs },
+      kind: fault.kind,
+      nodes: nodesOf(fault),
+      beganUs,
+      fromUs: timeUs,
       untilUs: faults.find((other) => other.id === id && other.phase === 'heal')?.timeUs ?? Number.POSITIVE_INFINITY,
     }));
 }

@@ -50,7 +50,9 @@ export class Calibrator {
     const { calibration: given = {}, ...chosen } = this.chosen;
     const { nemeses, hasLeader } = await this.faultsFor(like);
     const wanted: Record<Figure, boolean> = {
-      ...{ startMs: true, answerMs: true, rate: chosen.rate === undefined },
+      startMs: true,
+      answerMs: true,
+      rate: chosen.rate === undefined,
       restartMs: nemeses.some(({ name }) => name === 'kill'),
       electionMs: nemeses.some(({ name }) => name === 'partition'),
     };
@@ -60,7 +62,9 @@ export class Calibrator {
     }
     const pace = paceOf(given);
     const options: RunOptions = {
-      ...{ ...like, nemeses, timeLimitMs: 4000 },
+      ...like,
+      nemeses,
+      timeLimitMs: 4000,
       rate: chosen.rate ?? FULL_RATE,
       nodeClients: chosen.nodeClients ?? pace.nodeClients,
       operationTimeoutMs: chosen.operationTimeoutMs ?? pace.operationTimeoutMs,
@@ -68,8 +72,12 @@ export class Calibrator {
       startTimeoutMs: chosen.startTimeoutMs ?? Math.max(LIMITS.startTimeoutMs, pace.startTimeoutMs),
     };
     return {
-      ...{ title: calibrationTitle(like.backend), options: longEnough(options, this.catalogue) },
-      ...{ keeps: 'failed', judgesService: false, observes: 'calibration', alone: true },
+      title: calibrationTitle(like.backend),
+      options: longEnough(options, this.catalogue),
+      keeps: 'failed',
+      judgesService: false,
+      observes: 'calibration',
+      alone: true,
     };
   }
 

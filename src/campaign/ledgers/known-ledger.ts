@@ -12,7 +12,9 @@ import type { RunSummary } from '../run-summary.js';
 export function enterKnown(record: CampaignRecord, given: KnownFailures | undefined, { systems }: Catalogue): void {
   if (given)
     record.known ??= {
-      ...{ file: given.file, runs: 0, verdict: 'unknown' },
+      file: given.file,
+      runs: 0,
+      verdict: 'unknown',
       failures: given.failures.map((entry) => ({ ...entry, runs: 0 })),
     };
   if (record.known === undefined) return;

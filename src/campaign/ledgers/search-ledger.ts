@@ -181,7 +181,12 @@ export class SearchLedger implements Ledger {
     try {
       const shrunk = await shrinkFailure(found, failureOf(failure), {
         catalogue: record.hunt?.traces === false ? withoutTraceCheckers(catalogue) : catalogue,
-        ...{ store, signal, hasTime, headroom, threads, onProgress: (progress) => onProgress?.(progress, position) },
+        store,
+        signal,
+        hasTime,
+        headroom,
+        threads,
+        onProgress: (progress) => onProgress?.(progress, position),
         limits: { leftMs: budget.leftMs },
         keptOptions: Object.keys(record.search?.systemOptions ?? {}),
         leastNodes: record.search?.nodes,

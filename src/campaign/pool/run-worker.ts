@@ -75,7 +75,8 @@ async function tryCandidate(job: AttemptJob): Promise<Attempted> {
   const catalogue = await catalogueOf(plugins);
   let stored: RunRecord | undefined;
   const failing = await attempt(options, failure, {
-    ...{ signal, limits: { leftMs, afterLoadUs } },
+    signal,
+    limits: { leftMs, afterLoadUs },
     catalogue: traces === false ? withoutTraceCheckers(catalogue) : catalogue,
     ...(results !== undefined && { store: new ResultsStore(results) }),
     onProgress: (progress) => port?.postMessage(progress satisfies News),

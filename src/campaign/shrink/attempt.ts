@@ -87,7 +87,10 @@ function failingRun<Options extends RunOptions>(
   const finding = findingOf(record.checks, failure);
   const atUs = finding ? provenAtUs(finding.anomaly) - recorder.startUs : Number.POSITIVE_INFINITY;
   return {
-    ...{ options, record, failure, atUs },
+    options,
+    record,
+    failure,
+    atUs,
     isFirst: sameFailure(failure, firstFailureOf(record)),
     scheduled: recorder.scheduled(options, failure, record.facts.programHash),
     operations: recorder.operationsUntil(atUs),

@@ -116,7 +116,9 @@ export async function whyNotShrinkable(found: FailingRun, environment: ShrinkEnv
   const { catalogue, signal, onProgress = () => {} } = environment;
   if (!hasGuests(found.options, catalogue) || isConfirmed(found.record)) return undefined;
   const divergence = await divergenceOf(found.options, {
-    ...{ catalogue, signal, onProgress },
+    catalogue,
+    signal,
+    onProgress,
     limits: { ...environment.limits, repeats: found.record.cutOff },
     needsOnlyVerdict: found.failure.rule !== STUCK,
   });

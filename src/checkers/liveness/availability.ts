@@ -33,7 +33,9 @@ export function availability(options: AvailabilityOptions): Checker {
   const health = new Health();
   const rule = new Availability(health, options);
   return {
-    ...{ name: rule.name, reads: rule.reads, conclude: () => rule.conclude() },
+    name: rule.name,
+    reads: rule.reads,
+    conclude: () => rule.conclude(),
     observe(event) {
       health.observe(event);
       rule.observe(event);

@@ -23,7 +23,11 @@ export function overloaded(
   sign: string,
 ): CheckResult {
   return {
-    ...{ checker, verdict: 'unknown', reason: 'overloaded', anomalies: [], facts },
+    checker,
+    verdict: 'unknown',
+    reason: 'overloaded',
+    anomalies: [],
+    facts,
     summary: `The machine was overloaded (${sign}), which may explain this: ${summary}`,
   };
 }

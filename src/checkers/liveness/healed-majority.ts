@@ -164,9 +164,15 @@ export class HealedMajority implements ProgressRule {
       (options.judgesLaggards() ? SNAPSHOT_US_PER_ENTRY * goal : 0) +
       (options.backsOff ? BACKOFFS * (timeUs - this.servedUs) : 0);
     return {
-      ...{ fromUs: timeUs, progressUs: timeUs, quorum: found.nodes, goal, limitUs },
+      fromUs: timeUs,
+      progressUs: timeUs,
+      quorum: found.nodes,
+      goal,
+      limitUs,
       laggards: new Map(options.judgesLaggards() ? judged.map((node) => [node, -1]) : []),
-      ...{ served: new Set(), unserved: new Map(), updates: 0 },
+      served: new Set(),
+      unserved: new Map(),
+      updates: 0,
     };
   }
 

@@ -37,7 +37,9 @@ export function progressLimitsOf(system: System, options: Record<string, unknown
   const atRestMs = system.atRestMs ? system.atRestMs(options) : declaredMs;
   const electionMs = atRestMs ?? steadiness?.electionMs ?? declaredMs;
   return {
-    ...{ steadiness, atRestMs, electionMs },
+    steadiness,
+    atRestMs,
+    electionMs,
     quorum: steadiness?.quorum ?? usualQuorum(system, nodes),
     catchUpMs: system.catchUpMs ? system.catchUpMs(options) : times(ELECTIONS.catchUp),
     membershipChangeMs: system.membershipChangeMs

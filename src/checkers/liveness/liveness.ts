@@ -218,7 +218,10 @@ export class Liveness {
     const isPromised = limits.electionMs !== undefined && virtualTime;
     return new LastPhase(
       {
-        ...{ ...options, health, unserved: this.unserved, members: this.members },
+        ...options,
+        health,
+        unserved: this.unserved,
+        members: this.members,
         words: system.words ?? LEADER_WORDS,
         leader:
           !reportsLeader || !leaderships.hasSeenLeader

@@ -84,7 +84,11 @@ export function addShrink(program: Command, session: Session): void {
       let divergence: string | undefined;
       const smallest = await withProgress(session, async (signal, view) => {
         const environment: ShrinkEnvironment = {
-          ...{ catalogue, store, signal, threads, budgetMs: flags.budget },
+          catalogue,
+          store,
+          signal,
+          threads,
+          budgetMs: flags.budget,
           hasTime: () => steps.length + cameBack.runs === 0 || budget.hasTime(budget.slackMs),
           limits: { leftMs: () => (steps.length === 0 ? Number.POSITIVE_INFINITY : budget.leftMs()) },
           onProgress: (progress) => view.update(progress, `${steps.at(-1)?.left ?? 'repeating the failure'} · `),

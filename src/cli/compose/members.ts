@@ -60,7 +60,12 @@ export function membersOf(name: string, project: Project): Member[] {
   const data = dataFolderOf(settings, volumes);
   const member = {
     ...mounts,
-    ...{ service: name, image: imageOf(name, project), command: words, env, published: ports, exposed: expose },
+    service: name,
+    image: imageOf(name, project),
+    command: words,
+    env,
+    published: ports,
+    exposed: expose,
     healthCheck: form === 'CMD' ? test : form === 'CMD-SHELL' ? ['/bin/sh', '-c', test.join(' ')] : undefined,
     startsWithinMs: patienceOf(service),
     settings,

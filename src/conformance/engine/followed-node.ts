@@ -267,7 +267,10 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     const { current, engine } = this;
     const { refusals } = engine;
     this.report({
-      ...{ rule: engine.rules.words(rule), variable, eventNumber, timeUs: cause.timeUs },
+      rule: engine.rules.words(rule),
+      variable,
+      eventNumber,
+      timeUs: cause.timeUs,
       allowed: () => `only to ${due()}`,
       did: () => `${refusals.event(cause)}, and did not ${due()}, but next ${refusals.event(current)}`,
     });

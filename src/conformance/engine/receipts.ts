@@ -94,7 +94,10 @@ export class Receipts<Node, Message extends Addressed, Shared> {
     const sender = nodeName(message.from);
     const through = carrier === options.nodes[message.from] ? '' : `, through ${carrier},`;
     refusals.add({
-      ...{ node: message.to, eventNumber, timeUs, rule: RECEIVED_WAS_SENT },
+      node: message.to,
+      eventNumber,
+      timeUs,
+      rule: RECEIVED_WAS_SENT,
       before: before as Node,
       allowed: () => `to receive only messages that ${sender} sent to it`,
       did: () =>

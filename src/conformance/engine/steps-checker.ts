@@ -115,7 +115,11 @@ function verdictOf<Node, Message extends Addressed, Shared>(
       : `Of ${consumed}, ${grouped(unread + uncompared)} had a message that could not be ${unread > 0 ? 'read' : 'compared'}. The others are steps of the specification.`;
   const left = ofTraitors === 0 ? '' : ` Not judged: ${count(ofTraitors, 'event')} of traitors.`;
   return verdictOnTrace({
-    ...{ checker: name, facts, coverage, violations, tooLittle },
+    checker: name,
+    facts,
+    coverage,
+    violations,
+    tooLittle,
     ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Violations of the invariants of ${title}`,
     remark: suspect ? ` That may be why it seems to break ${suspect.kind}: ${suspect.title}.` : '',
     doubts: [

@@ -65,7 +65,11 @@ function work({ visited, room }: Request & { readonly kind: 'work' }): void {
 function sendAnswer(given: PortableStates | undefined, error?: Answer['error']): void {
   const { open, found, distinct, generated, violated } = explorer;
   const answer: Answer = {
-    ...{ open, found, distinct, generated, coverage: explorer.coverage.byAction() },
+    open,
+    found,
+    distinct,
+    generated,
+    coverage: explorer.coverage.byAction(),
     ...(violated && { violated }),
     ...(given && { given }),
     ...(error && { error }),

@@ -40,7 +40,13 @@ export function parallelRaftCheckers(
   const reader = new ParallelRaftReader(nodes);
   return withSecondOpinion(parallelRaftSafety(nodes, reader), (secondOpinion) =>
     stepsChecker({
-      ...{ name: 'parallel-raft-steps', title: 'ParallelRaft', nodes, inOrder, reader, mapping, secondOpinion },
+      name: 'parallel-raft-steps',
+      title: 'ParallelRaft',
+      nodes,
+      inOrder,
+      reader,
+      mapping,
+      secondOpinion,
       coverage: (classes) => classes.filter(({ kind, name }) => kind === 'action' || TRIED.test(name)),
       doubts: (consumed, { rules }) => ({
         doubt:

@@ -60,7 +60,10 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
     StartNode(node, { term: currentTerm, votedFor, mergeTerm, snapshotIndex, entries }) {
       const context = contextOf(node);
       const recovered = {
-        ...{ currentTerm, votedFor: votedFor === null ? null : node.numberOf(votedFor), mergeTerm, snapshotIndex },
+        currentTerm,
+        votedFor: votedFor === null ? null : node.numberOf(votedFor),
+        mergeTerm,
+        snapshotIndex,
         ...withEntries({ log: logFrom(snapshotIndex + 1, []), beyond: [] }, entries),
       };
       context.message = undefined;
@@ -185,8 +188,12 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
 
 /** The step that sends each type of message. */
 const SENDERS: Readonly<Record<Message['type'], string>> = {
-  ...{ AskForVote: 'AskForVote', AnswerVote: 'HandleAskForVote', ReportEntries: 'ReportEntries' },
-  ...{ SendEntries: 'Replicate', SendLog: 'Replicate', Rejection: 'Reject' },
+  AskForVote: 'AskForVote',
+  AnswerVote: 'HandleAskForVote',
+  ReportEntries: 'ReportEntries',
+  SendEntries: 'Replicate',
+  SendLog: 'Replicate',
+  Rejection: 'Reject',
 };
 
 /**

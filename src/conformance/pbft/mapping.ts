@@ -38,12 +38,22 @@ export interface Cluster {
  * action's name.
  */
 const KINDS = {
-  ...{ AcceptCarried: 'AcceptPrePrepare', Prepared: 'HandlePrepare', CommittedLocal: 'HandleCommit' },
-  ...{ TakeCheckpoint: 'Execute', StabilizeCheckpoint: 'HandleCheckpoint', AnnounceView: 'NewView' },
-  ...{ AsViewBegan: 'HandleNewView', NextOrJoined: 'HandleViewChange', AnnouncesBegun: 'NewView' },
-  ...{ ProposesAccepted: 'PrePrepare', PreparesAccepted: 'AcceptPrePrepare', CommitsPrepared: 'HandlePrepare' },
-  ...{ SignsTaken: 'Execute', ReportsExecuted: 'LearnDecision' },
-  ...{ BetweenWatermarks: 'AcceptPrePrepare', OneDigest: 'AcceptPrePrepare' },
+  AcceptCarried: 'AcceptPrePrepare',
+  Prepared: 'HandlePrepare',
+  CommittedLocal: 'HandleCommit',
+  TakeCheckpoint: 'Execute',
+  StabilizeCheckpoint: 'HandleCheckpoint',
+  AnnounceView: 'NewView',
+  AsViewBegan: 'HandleNewView',
+  NextOrJoined: 'HandleViewChange',
+  AnnouncesBegun: 'NewView',
+  ProposesAccepted: 'PrePrepare',
+  PreparesAccepted: 'AcceptPrePrepare',
+  CommitsPrepared: 'HandlePrepare',
+  SignsTaken: 'Execute',
+  ReportsExecuted: 'LearnDecision',
+  BetweenWatermarks: 'AcceptPrePrepare',
+  OneDigest: 'AcceptPrePrepare',
 };
 
 /**
@@ -255,7 +265,13 @@ export function pbftMapping(
   };
 
   return {
-    ...{ specification, events, describeEvent, describeState, kinds: KINDS, starts: true, digest: hashOf },
+    specification,
+    events,
+    describeEvent,
+    describeState,
+    kinds: KINDS,
+    starts: true,
+    digest: hashOf,
     cutsAfter: ['NewView', 'HandleNewView', 'Recover', 'Turn'],
     message: (_, from, to) => messageFor(reader, from, to),
     isAuthentic: ({ type }) => type !== 'Other',

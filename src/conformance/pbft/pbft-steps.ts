@@ -72,15 +72,16 @@ export function tracedBounds(context: PbftStepsContext): PbftBounds {
   const { nodes, authentication, logWindow = LARGE_WINDOW, checkpointInterval = 1, isReference } = context;
   const unbounded = Number.POSITIVE_INFINITY;
   return {
-    ...{
-      replicas: nodes.length,
-      traitors: [],
-      requests: 0,
-      views: unbounded,
-      sequences: unbounded,
-      restarts: unbounded,
-    },
-    ...{ window: logWindow, interval: checkpointInterval, decisions: true, macs: authentication === 'macs' },
+    replicas: nodes.length,
+    traitors: [],
+    requests: 0,
+    views: unbounded,
+    sequences: unbounded,
+    restarts: unbounded,
+    window: logWindow,
+    interval: checkpointInterval,
+    decisions: true,
+    macs: authentication === 'macs',
     trace: isReference ? 'exact' : 'any',
   };
 }
@@ -125,7 +126,13 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
   };
 
   const steps = stepsChecker({
-    ...{ name: 'pbft-steps', title: 'PBFT', nodes, reader, inOrder, oneClock, isComplete: inOrder },
+    name: 'pbft-steps',
+    title: 'PBFT',
+    nodes,
+    reader,
+    inOrder,
+    oneClock,
+    isComplete: inOrder,
     // The cast is safe: only a replica that is a traitor from the start has a null state, and a trace has no such
     // replica.
     mapping: pbftMapping(cluster, specify(bounds, defect) as Specification<Replica, PbftMessage, Facts>),
@@ -161,7 +168,9 @@ function withDuties(result: CheckResult, duties: Duties): CheckResult {
     times + Number(result.facts[kind] ?? 0),
   ]);
   return {
-    ...{ ...rest, verdict: 'invalid', facts: { ...facts, ...Object.fromEntries(counts) } },
+    ...rest,
+    verdict: 'invalid',
+    facts: { ...facts, ...Object.fromEntries(counts) },
     summary: result.verdict === 'invalid' ? `${result.summary} ${summary}` : summary,
     anomalies: [...result.anomalies, ...lapses].sort((one, other) => (one.fromUs ?? 0) - (other.fromUs ?? 0)),
   };

@@ -39,7 +39,12 @@ export function raftSteps(context: RaftStepsContext, reader = new RaftReader(con
   const mapping = raftMapping(extend?.(specification) ?? specification, nodes, stickToLeader);
   const coverage = new Coverage({ size: nodes.length, preVote, stickToLeader });
   return stepsChecker({
-    ...{ name: 'raft-steps', title: 'Raft', nodes, inOrder, oneClock, reader },
+    name: 'raft-steps',
+    title: 'Raft',
+    nodes,
+    inOrder,
+    oneClock,
+    reader,
     ...(secondOpinion && { secondOpinion }),
     mapping: {
       ...mapping,

@@ -79,7 +79,11 @@ export class WrittenEvents {
     // positions say nothing about the order of events.
     const isInterleaved = isOneList && this.turns > this.positions.size;
     const checker = stepsChecker({
-      ...{ name: `${name}-steps`, title: name, nodes, mapping, isOwn: true },
+      name: `${name}-steps`,
+      title: name,
+      nodes,
+      mapping,
+      isOwn: true,
       written: {
         placeOf: (node, eventNumber) => this.placeOf(positionsOf(node)[eventNumber - 1] as number),
         outlasts: (sender, receiver, eventNumber) =>
@@ -136,7 +140,9 @@ export class WrittenEvents {
     return {
       ...fields,
       ...(peer !== undefined && { [peer]: nodeIn(peer) }),
-      ...{ kind: 'trace', node: nodeIn('node'), timeUs: typeof timeUs === 'number' ? timeUs : 0 },
+      kind: 'trace',
+      node: nodeIn('node'),
+      timeUs: typeof timeUs === 'number' ? timeUs : 0,
     } as TraceEvent;
   }
 

@@ -37,7 +37,11 @@ export async function checkTlaModel(file: string, options: SearchOptions, notes:
   const output = new TlcOutput();
   let progress = NO_PROGRESS;
   const result = (verdict: CheckResult['verdict'], summary: string, anomalies: Anomaly[] = []): CheckResult => ({
-    ...{ checker: 'tla-model', verdict, summary, anomalies, facts: { ...progress } },
+    checker: 'tla-model',
+    verdict,
+    summary,
+    anomalies,
+    facts: { ...progress },
     ...(verdict === 'unknown' && { reason: 'undecided' }),
   });
   const found = await withBridge({ cwd: model.sources.folder }, options, async (bridge) => {

@@ -82,9 +82,18 @@ const areObjects = (value: unknown): boolean => Array.isArray(value) && value.ev
 
 /** The fields that reports and stories read, each with a test of its value. */
 const READ: Readonly<Record<string, (value: unknown) => boolean>> = {
-  ...{ term: isNumber, view: isNumber, sequence: isNumber, stable: isNumber },
-  ...{ index: isNumber, commitIndex: isNumber, snapshotIndex: isNumber },
-  ...{ entries: areObjects, log: areObjects, proposals: areObjects, voters: Array.isArray, indexes: Array.isArray },
+  term: isNumber,
+  view: isNumber,
+  sequence: isNumber,
+  stable: isNumber,
+  index: isNumber,
+  commitIndex: isNumber,
+  snapshotIndex: isNumber,
+  entries: areObjects,
+  log: areObjects,
+  proposals: areObjects,
+  voters: Array.isArray,
+  indexes: Array.isArray,
   step: (value) => isObject(value) && isBuiltInStep(value),
 };
 

@@ -79,8 +79,15 @@ export class ClientsMachine implements Machine {
       onStep: ignore,
     });
     this.kernel = {
-      ...{ files: this.files, memory, streams: this.streams, boot, passUntil },
-      ...{ refused: ignore, doubtReplay: ignore, countCalls: ignore, showCall: undefined },
+      files: this.files,
+      memory,
+      streams: this.streams,
+      boot,
+      passUntil,
+      refused: ignore,
+      doubtReplay: ignore,
+      countCalls: ignore,
+      showCall: undefined,
     };
   }
 

@@ -152,7 +152,10 @@ export class ClientsProcess {
     const args = ['--single-threaded', seed, ...loader, `${packageFolder()}/${MAIN}`, file.path];
     const command = { name: 'node', file: process.execPath, binary: process.execPath, args };
     this.machine = new ClientsMachine({
-      ...{ world, clock, tcp, random: options.random.fork('clients process') },
+      world,
+      clock,
+      tcp,
+      random: options.random.fork('clients process'),
       env: { ...env, TMPDIR: DATA_FOLDER, UV_THREADPOOL_SIZE: '1' },
       start(machine) {
         const launch = launchOf(command, machine);

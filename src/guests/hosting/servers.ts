@@ -112,7 +112,11 @@ export abstract class Servers implements GuestRole {
       status: (id) => this.status(id),
       listens: (id) => this.listens(id),
       operator: {
-        ...{ options: options.systemOptions as never, nodes: options.nodes, requests: this.requests, address, clock },
+        options: options.systemOptions as never,
+        nodes: options.nodes,
+        requests: this.requests,
+        address,
+        clock,
         execute: (id, command) => this.execute(id, command),
       },
     });

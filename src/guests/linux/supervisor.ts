@@ -42,7 +42,10 @@ export class Supervisor {
     if (report) return report;
     this.failure ??= readNow(this.stderr)?.toString().trim() || 'it has died';
     return {
-      ...{ kind: 'unsupported' as const, timeUs: 0, isQuestion: false, what: `lost its supervisor: ${this.failure}` },
+      kind: 'unsupported' as const,
+      timeUs: 0,
+      isQuestion: false,
+      what: `lost its supervisor: ${this.failure}`,
       wayOut: 'This is not a bug in the program. If `assay doctor` finds nothing missing, please report it.',
     };
   }

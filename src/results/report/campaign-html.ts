@@ -67,8 +67,11 @@ function headlineOf(run: CampaignRun): string {
 /** Lists each check that warned or judged nothing, once, with the first run in which that happened. */
 function caveatsSection({ runs, search }: CampaignRecord): Markup | undefined {
   const ofSearch = (search?.warnings ?? []).map(({ checker, runs: warned, summary, title, runId, replay }) => ({
-    ...{ caveat: 'warning' as const, checker, summary },
-    ...{ share: `in ${count(warned, 'run')}`, first: { title, runId, replay } },
+    caveat: 'warning' as const,
+    checker,
+    summary,
+    share: `in ${count(warned, 'run')}`,
+    first: { title, runId, replay },
   }));
   const rows = [...caveatsOf(runs), ...ofSearch].map(
     ({ caveat, checker, share, first, summary }) => html`<tr><td class="nowrap">${verdictBadge(caveat)}</td>

@@ -38,8 +38,13 @@ export function pbftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
         if (!firstDigests.has(sequence)) firstDigests.set(sequence, digest);
         const key = `${view} ${sequence} ${digest}`;
         const proposal: Proposal = proposals.get(key) ?? {
-          ...{ timeUs, view, sequence, isRival: firstDigests.get(sequence) !== digest },
-          ...{ AcceptPrePrepare: new Set(), Prepared: new Set(), CommittedLocal: new Set() },
+          timeUs,
+          view,
+          sequence,
+          isRival: firstDigests.get(sequence) !== digest,
+          AcceptPrePrepare: new Set(),
+          Prepared: new Set(),
+          CommittedLocal: new Set(),
         };
         proposals.set(key, proposal);
         proposal[event.name].add(event.node);

@@ -109,8 +109,14 @@ async function examineCluster(
   let cluster: Cluster | undefined;
   try {
     cluster = await backend.start({
-      ...{ system, systemOptions, signal, folder, nodes: runNodes(options), workload: options.workload },
-      ...{ random: new Random(options.seed), startTimeoutMs: options.startTimeoutMs },
+      system,
+      systemOptions,
+      signal,
+      folder,
+      nodes: runNodes(options),
+      workload: options.workload,
+      random: new Random(options.seed),
+      startTimeoutMs: options.startTimeoutMs,
       // One operation at a time leaves the simulator with few events, and the next one may be the doctor's time limit.
       isLean: true,
       onWriteError: () => {},

@@ -53,8 +53,16 @@ export class Patient {
     const { system, systemOptions, options } = this.plan;
     const id = `c${this.clients.length}`;
     const client = system.client({
-      ...{ nodes, requests, address, clock, id, options: systemOptions, random: this.random.fork(id) },
-      ...{ timeoutMs: options.operationTimeoutMs, ...(identities && { identities }), ...(home && { home }) },
+      nodes,
+      requests,
+      address,
+      clock,
+      id,
+      options: systemOptions,
+      random: this.random.fork(id),
+      timeoutMs: options.operationTimeoutMs,
+      ...(identities && { identities }),
+      ...(home && { home }),
     });
     this.clients.push(client);
     return client;

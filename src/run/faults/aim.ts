@@ -55,7 +55,9 @@ export class Aim {
       : name === 'rare'
         ? functions.next({
             functions: sample(functions.names('known'), RARE.functions, random),
-            ...{ entry, notBeforeUs: clock.nowUs() + RARE.quietUs, untilUs },
+            entry,
+            notBeforeUs: clock.nowUs() + RARE.quietUs,
+            untilUs,
           })
         : functions.next({ functions: named(name, functions, `nemesis ${nemesis.name}`), entry, untilUs }));
     if (entered) load?.add(OPERATIONS.atEntry);

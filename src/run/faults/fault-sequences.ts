@@ -213,7 +213,9 @@ export class FaultSequences {
     const evidenceMs = Math.max(EVIDENCE_MS, probing ? electionsMs : 0);
     const holdUs = usFromMs(holdMsOf(step, episode, pace));
     const played: Played = {
-      ...{ isReleased: false, mayEnd: false, waitsForEnd: step.until === 'end' },
+      isReleased: false,
+      mayEnd: false,
+      waitsForEnd: step.until === 'end',
       healed: Promise.resolve(),
     };
     return new Promise((injected, failed) => {

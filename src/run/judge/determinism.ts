@@ -96,7 +96,10 @@ async function compareWithRepeat(
   const leftMs = () =>
     second.all.length < MOST_EVENTS ? Math.min(untilMs - performance.now(), limits?.leftMs?.() ?? forMs) : 0;
   const record = await performTrial(options, {
-    ...{ catalogue, signal, needsOnlyVerdict, onProgress },
+    catalogue,
+    signal,
+    needsOnlyVerdict,
+    onProgress,
     limits: { leftMs, repeats: cutOff },
     ...second.listeners,
   });

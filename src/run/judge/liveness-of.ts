@@ -30,7 +30,11 @@ export function livenessOf(
   const status = reportedStatus(system.words, system.reportedTerm, memberChanges);
   const ofStatus = system.lacksStatus ? unreportedStatus(system.name) : status;
   const liveness = new Liveness({
-    ...{ system, systemOptions, timeLimitMs, recoveryMs, operationTimeoutMs },
+    system,
+    systemOptions,
+    timeLimitMs,
+    recoveryMs,
+    operationTimeoutMs,
     nodes: runNodes(options),
     virtualTime: traits.virtualTime,
     hasGuests: areGuests(system, traits),

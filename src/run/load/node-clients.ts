@@ -65,7 +65,11 @@ export class NodeClients {
       for (const [place, size] of [nodeClients - readers, readers].entries()) {
         if (size === 0) continue;
         const load = new ClientLoad({
-          ...{ clock, recorder, onOutcome, operationTimeoutMs, concurrency: size },
+          clock,
+          recorder,
+          onOutcome,
+          operationTimeoutMs,
+          concurrency: size,
           processes: { first, all: processesOf(options) },
           newClient: (process) => context.newClient(process, node),
         });

@@ -53,7 +53,11 @@ export class NeverSucceeded {
     const [worst] = failed;
     if (!worst || !file || !(await isOfMaelstrom(file))) return { notes: notable.map(({ title }) => title) };
     const anomalies = notable.map(({ title, fromUs }) => ({
-      ...{ kind: NEVER_SUCCEEDED, title, operations: [], fromUs, toUs: fromUs },
+      kind: NEVER_SUCCEEDED,
+      title,
+      operations: [],
+      fromUs,
+      toUs: fromUs,
       story: ['Maelstrom requires that each kind of operation succeeds at least once.'],
     }));
     const isSure = anomalies.length > 0;

@@ -158,7 +158,9 @@ function stepsIn(message: LogMessage, at: Pick<LogStep, 'node' | 'line'>, lostEn
       const { term, commitIndex, lastIndex } = message;
       return [
         {
-          ...{ ...at, name: 'InitState', term },
+          ...at,
+          name: 'InitState',
+          term,
           ...(lostEntries && { snapshotIndex: 0, log: Array.from({ length: lastIndex }, () => ({})) }),
         },
         { ...at, name: 'State', role: 'follower', term, commitIndex, lastIndex },

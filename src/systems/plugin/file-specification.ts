@@ -16,7 +16,8 @@ const file = z.union(
 const ofBoth = {
   invariants: names,
   constants: z.record(z.string(), z.string()).optional(),
-  ...{ init: name, step: name },
+  init: name,
+  step: name,
   maxStates: z.int().positive().optional(),
 };
 const LANGUAGES = {
@@ -25,8 +26,12 @@ const LANGUAGES = {
     title: 'TLA+',
     extension: '.tla',
     schema: z.strictObject({
-      ...{ tla: file, ...ofBoth, config: file.optional(), nodes: name },
-      ...{ unrecorded: names, maxUnrecorded: z.int().positive().optional() },
+      tla: file,
+      ...ofBoth,
+      config: file.optional(),
+      nodes: name,
+      unrecorded: names,
+      maxUnrecorded: z.int().positive().optional(),
     }),
   },
 };

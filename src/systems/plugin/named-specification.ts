@@ -174,7 +174,9 @@ function raftSettings(given: Settings<'raft'>, seenPreVote: boolean): RaftCheckS
     timers,
   } = given;
   return {
-    ...{ preVote, stickToLeader, leases },
+    preVote,
+    stickToLeader,
+    leases,
     stickToLeaderUs: stickToLeaderMs && usFromMs(stickToLeaderMs),
     leaseUs: leaseMs && Math.ceil(leaseMs * 1000),
     timeouts: timers && { electionUs: usFromMs(timers.electionTimeoutMs), heartbeatUs: usFromMs(timers.heartbeatMs) },
@@ -184,7 +186,12 @@ function raftSettings(given: Settings<'raft'>, seenPreVote: boolean): RaftCheckS
 function ownChecker(protocol: AnyProtocol, { nodes, inOrder }: Context): Checker {
   const title = nameOf(protocol);
   return stepsChecker({
-    ...{ name: `${title}-steps`, title, nodes, inOrder, mapping: mappingOf(protocol, nodes), isOwn: true },
+    name: `${title}-steps`,
+    title,
+    nodes,
+    inOrder,
+    mapping: mappingOf(protocol, nodes),
+    isOwn: true,
     doubts(consumed, { unread, sent, nodes: followed }) {
       if (unread > 0) {
         const needs = 'A Send needs `to`, a Receive `from`, and both a `message` with a `type`.';

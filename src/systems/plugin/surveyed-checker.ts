@@ -131,7 +131,10 @@ async function checkComplete(
   const worst = results.filter((result) => result.verdict === verdict);
   const { reason, caveat } = Object.assign({}, ...worst) as CheckResult;
   return {
-    ...{ checker, verdict, ...(reason && { reason }), ...(caveat && { caveat }) },
+    checker,
+    verdict,
+    ...(reason && { reason }),
+    ...(caveat && { caveat }),
     summary: [...new Set(worst.map(({ summary }) => summary))].join(' '),
     anomalies: worst.flatMap(({ anomalies }) => anomalies),
     facts: Object.assign({}, ...results.map(({ facts }) => facts)),

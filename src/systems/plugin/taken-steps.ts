@@ -31,7 +31,9 @@ export class TakenSteps implements StepTeller {
     // Drop the invariants, and ignore the order across nodes: a node's steps depend only on its own events.
     const specification = { ...mapping.specification, invariants: [], stepInvariants: [] };
     this.engine = new Engine({
-      ...{ nodes, mapping: { ...mapping, specification }, inOrder: true },
+      nodes,
+      mapping: { ...mapping, specification },
+      inOrder: true,
       onStep: (rule, input, step, timeUs) => {
         // Skip a node's steps after the engine has refused one. The engine continues, but those are no longer valid
         // steps of the specification.

@@ -62,7 +62,9 @@ export function watchingEnd(checker: Checker, watch: Watch): Checker {
   if (watch.expectation === 'all' && !watch.isWritten) return checker;
   const end = new TraceEnd(watch);
   return {
-    ...{ name: checker.name, reads: checker.reads, isSafety: checker.isSafety },
+    name: checker.name,
+    reads: checker.reads,
+    isSafety: checker.isSafety,
     hasViolation: checker.hasViolation?.bind(checker),
     afterFault: (event) => checker.afterFault?.(event),
     observeHistory: (event) => end.observe(event),

@@ -11,7 +11,9 @@ export function ofWrittenSteps(checker: Checker, title: string): Checker {
   let isEmpty = true;
   let problem: string | undefined;
   return {
-    ...{ name: checker.name, reads: checker.reads, isSafety: checker.isSafety },
+    name: checker.name,
+    reads: checker.reads,
+    isSafety: checker.isSafety,
     hasViolation: checker.hasViolation?.bind(checker),
     afterFault: (event) => checker.afterFault?.(event),
     observeHistory: checker.observeHistory?.bind(checker),

@@ -45,7 +45,10 @@ async function slowNodes(messageMs: number, overrides: Partial<CampaignEnvironme
     },
   };
   const environment = await smallEnvironment({
-    ...{ pool, budgetMs: BUDGET_MS, nowMs: () => clock.ms, onCounted: (_, run) => runs.push(run) },
+    pool,
+    budgetMs: BUDGET_MS,
+    nowMs: () => clock.ms,
+    onCounted: (_, run) => runs.push(run),
     ...overrides,
     catalogue,
   });

@@ -21,7 +21,9 @@ it.skipIf(await lacksSupervisor())('a hunt goes on from the step at which a chec
   const here = new RunPool(0, catalogue);
   const runs: RunSummary[] = [];
   const environment = await smallEnvironment({
-    ...{ catalogue, runs: 2, onCounted: (_, run) => runs.push(run) },
+    catalogue,
+    runs: 2,
+    onCounted: (_, run) => runs.push(run),
     pool: {
       width: () => 1,
       close: () => here.close(),

@@ -111,7 +111,9 @@ describe('a certification of servers', () => {
     const meetings = steps.find(({ title }) => title.includes('meets'))?.paced?.optionsFor({ electionMs: 700 });
     const events: RunEvent[] = [];
     const { verdict } = await executeRun(meetings as RunOptions, {
-      ...{ catalogue, signal: new AbortController().signal, onProgress: () => {} },
+      catalogue,
+      signal: new AbortController().signal,
+      onProgress: () => {},
       onEvent: (event) => events.push(event),
     });
     const spans = spansOf(events);

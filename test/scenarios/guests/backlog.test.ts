@@ -27,8 +27,15 @@ async function heardByN1(damage: PowerDamage[], cutUntilUs = 450_000) {
     { fromUs: 550_000, untilUs: 680_000, nemesis: '', fault: { kind: 'power', nodes: ['n1'], damage } },
   ] as const;
   const options = runOptions({
-    ...{ system: 'maelstrom', backend: 'sim', systemOptions: { bin, durable: true }, workload: 'echo' },
-    ...{ nodes: 2, seed: 1, rate: 100, timeLimitMs: 1200, schedule: { faults: [...faults] } },
+    system: 'maelstrom',
+    backend: 'sim',
+    systemOptions: { bin, durable: true },
+    workload: 'echo',
+    nodes: 2,
+    seed: 1,
+    rate: 100,
+    timeLimitMs: 1200,
+    schedule: { faults: [...faults] },
   });
   const lines: string[] = [];
   const onLogLine = (_timeUs: number, _node: string, line: string) => void lines.push(line);

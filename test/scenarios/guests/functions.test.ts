@@ -29,9 +29,15 @@ const environment = { catalogue, signal: new AbortController().signal, hashed: t
 
 function runOf(bin: string, nemeses: Record<string, Record<string, string>>, race = 'none'): RunOptions {
   return runOptions({
-    ...{ system: 'races', systemOptions: { bin, race }, backend: 'sim', nodes: 1, seed: 1 },
+    system: 'races',
+    systemOptions: { bin, race },
+    backend: 'sim',
+    nodes: 1,
+    seed: 1,
     nemeses: Object.entries(nemeses).map(([name, options]) => ({ name, options })),
-    ...{ workloadOptions: { keys: '1' }, timeLimitMs: 1500, rate: 200 },
+    workloadOptions: { keys: '1' },
+    timeLimitMs: 1500,
+    rate: 200,
   });
 }
 

@@ -11,7 +11,12 @@ async function performed(mode: string) {
   const options = runOptions({
     system: 'maelstrom',
     systemOptions: { bin: resolve('test/guests/javascript/looping-echo.cjs'), args: mode },
-    ...{ workload: 'echo', nodes: 2, rate: 10, timeLimitMs: 3000, recoveryMs: 30_000, operationTimeoutMs: 1000 },
+    workload: 'echo',
+    nodes: 2,
+    rate: 10,
+    timeLimitMs: 3000,
+    recoveryMs: 30_000,
+    operationTimeoutMs: 1000,
   });
   const { store, signal } = await smallEnvironment({ catalogue });
   return await performRequest({ title: mode, options, keeps: 'failed' }, { catalogue, store, signal, onProgress() {} });

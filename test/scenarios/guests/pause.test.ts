@@ -23,8 +23,15 @@ const PROGRAM = {
 async function readAfterPause(requestsFirst: boolean): Promise<string[]> {
   const fault = { kind: 'pause', nodes: ['n1'], requestsFirst } as const;
   const options = runOptions({
-    ...{ system: 'maelstrom', backend: 'sim', systemOptions: { bin: writeProgram(PROGRAM) }, workload: 'echo' },
-    ...{ nodes: 2, seed: 1, rate: 20, concurrency: 40, timeLimitMs: 1200 },
+    system: 'maelstrom',
+    backend: 'sim',
+    systemOptions: { bin: writeProgram(PROGRAM) },
+    workload: 'echo',
+    nodes: 2,
+    seed: 1,
+    rate: 20,
+    concurrency: 40,
+    timeLimitMs: 1200,
     schedule: { faults: [{ fromUs: 250_000, untilUs: 900_000, nemesis: '', fault }] },
   });
   const lines: string[] = [];

@@ -35,7 +35,11 @@ function recording(
   env: { AT_START?: string; AT_WRITE?: string; ROTATES?: string },
 ): System {
   return defineSystem({
-    ...{ name: 'recording', description: '', options: z.object({}), offers: ['read', 'write'], defaultNodes: 1 },
+    name: 'recording',
+    description: '',
+    options: z.object({}),
+    offers: ['read', 'write'],
+    defaultNodes: 1,
     node: {
       kind: 'guest',
       program: new URL('../../guests/javascript/recording-server.cjs', import.meta.url),

@@ -225,7 +225,8 @@ describe("a user's steps with built-in names", () => {
         defineSpecification<{ steps: number }>({
           initial: { nodes: Array.from({ length: nodes }, () => ({ steps: 0 })) },
           actions: [...new Set(steps.map(({ name }) => name))].map((name) => ({
-            ...{ name, statement: 'A node counts its steps.' },
+            name,
+            statement: 'A node counts its steps.',
             effect(node) {
               node.steps++;
             },

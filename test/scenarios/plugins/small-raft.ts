@@ -184,8 +184,12 @@ class SmallRaft implements Protocol<Message> {
     for (const peer of this.peers) {
       const prevLogIndex = (this.next.get(peer) ?? 1) - 1;
       this.send(peer, {
-        ...{ type: 'AppendEntries', term: this.term, prevLogIndex, prevLogTerm: this.termAt(prevLogIndex) },
-        ...{ entries: this.log.slice(prevLogIndex, prevLogIndex + 20), leaderCommit: this.commitIndex },
+        type: 'AppendEntries',
+        term: this.term,
+        prevLogIndex,
+        prevLogTerm: this.termAt(prevLogIndex),
+        entries: this.log.slice(prevLogIndex, prevLogIndex + 20),
+        leaderCommit: this.commitIndex,
       });
     }
     this.now.push({ kind: 'set-timer', timer: 'tick', afterUs: 50_000 });

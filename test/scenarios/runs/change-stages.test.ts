@@ -18,7 +18,12 @@ describe('a change of the members that stays at a stage', () => {
     const events: RunEvent[] = [];
     const record = await run(
       {
-        ...{ system: 'raft', nodes: 4, timeLimitMs: 8000, rate: 10, operationTimeoutMs: 1000, seed: 1 },
+        system: 'raft',
+        nodes: 4,
+        timeLimitMs: 8000,
+        rate: 10,
+        operationTimeoutMs: 1000,
+        seed: 1,
         systemOptions: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
         nemeses: parsePluginSpecs('nemesis', `membership:change=${stage},duration=20s,interval=1ms,${RESTARTS}`),
       },

@@ -69,7 +69,10 @@ describe('a run that is cut off', () => {
   it('is not blamed by a checker that needs its end, but says what that saw', async () => {
     const register = find('workload', 'register', catalogue.workloads);
     const lost = (isSafety: boolean): Checker => ({
-      ...{ name: 'mine', reads: 'history', isSafety, observe() {} },
+      name: 'mine',
+      reads: 'history',
+      isSafety,
+      observe() {},
       conclude: () => ({
         checker: 'mine',
         verdict: 'invalid',

@@ -16,7 +16,10 @@ const FAULTS = [
 ];
 
 const RUN = runOptions({
-  ...{ system: 'raft', nodes: 3, rate: 3, timeLimitMs: 3000 },
+  system: 'raft',
+  nodes: 3,
+  rate: 3,
+  timeLimitMs: 3000,
   nemeses: [...FAULTS, ...FAULTS].map(({ name, options }, place) => ({
     name,
     options: { ...options, interval: '200ms', episode: String(place + 1) },

@@ -19,7 +19,12 @@ it('a PBFT replica may prove a checkpoint with votes from before its restart', a
       { name: 'packet', options: { kind: 'delay', delay: '721ms', duration: '656ms', interval: '197ms' } },
       { name: 'kill', options: { target: 'leader', duration: '57ms', interval: '223ms' } },
     ],
-    ...{ nodes: 4, timeLimitMs: 3057, concurrency: 2, rate: 114, operationTimeoutMs: 2000, seed: 1108072539 },
+    nodes: 4,
+    timeLimitMs: 3057,
+    concurrency: 2,
+    rate: 114,
+    operationTimeoutMs: 2000,
+    seed: 1108072539,
   });
   expect(violated(record)).toEqual([]);
 });

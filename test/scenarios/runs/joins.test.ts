@@ -13,7 +13,11 @@ async function faultsWith(nemesis: string): Promise<FaultEvent[]> {
   const events: FaultEvent[] = [];
   const record = await run(
     {
-      ...{ system: 'raft', nodes: 3, timeLimitMs: 4000, rate: 20, seed: 1 },
+      system: 'raft',
+      nodes: 3,
+      timeLimitMs: 4000,
+      rate: 20,
+      seed: 1,
       systemOptions: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
       nemeses: parsePluginSpecs('nemesis', `${others},${nemesis}`),
     },

@@ -17,8 +17,10 @@ async function played(faults: readonly Timed[], systemOptions = {}): Promise<Run
   const events: RunEvent[] = [];
   const schedule = {
     faults: faults.map(([from, until, fault]) => ({
-      ...{ fromUs: from * 1e6, untilUs: until === null ? null : until * 1e6 },
-      ...{ nemesis: 'schedule', fault },
+      fromUs: from * 1e6,
+      untilUs: until === null ? null : until * 1e6,
+      nemesis: 'schedule',
+      fault,
     })),
   };
   const options = { system: 'raft', systemOptions, nodes: 3, timeLimitMs: 5000, rate: 5, schedule };
@@ -34,8 +36,11 @@ describe('a fault that outlasts the time limits of the harness', () => {
     const nemeses =
       'membership:change=replace,duration=4s,interval=1s,partition:shape=isolate-all,duration=70s,interval=3s';
     const record = await run({
-      ...{ system: 'raft', nemeses: parsePluginSpecs('nemesis', nemeses) },
-      ...{ timeLimitMs: 80_000, rate: 20, seed: 1 },
+      system: 'raft',
+      nemeses: parsePluginSpecs('nemesis', nemeses),
+      timeLimitMs: 80_000,
+      rate: 20,
+      seed: 1,
     });
     expect(record.verdict).toBe('valid');
   });

@@ -77,7 +77,8 @@ describe('a hunt in real time', () => {
     const requests: RunRequest[] = [];
     const own = new RunPool(0, catalogueWith());
     const pool: Pool = {
-      ...{ width: () => 1, close: () => own.close() },
+      width: () => 1,
+      close: () => own.close(),
       async perform(request, environment) {
         const step = { name: 'kill', options: { target: 'one', after: 'calm', duration: '1s', interval: '1s' } };
         const nemeses = Array(requests.length + 1).fill(step);

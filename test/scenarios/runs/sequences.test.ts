@@ -21,7 +21,9 @@ function optionsWith(nemesis: string, more: Partial<RunOptions> = {}): RunOption
 async function runWith(nemesis: string, more: Partial<RunOptions> = {}, own = catalogue) {
   const events: RunEvent[] = [];
   const record = await executeRun(optionsWith(nemesis, more), {
-    ...{ catalogue: own, signal: new AbortController().signal, onProgress: () => {} },
+    catalogue: own,
+    signal: new AbortController().signal,
+    onProgress: () => {},
     onEvent: (event) => events.push(event),
   });
   const leaderAt = (atUs: number) =>
@@ -63,7 +65,8 @@ describe('a sequence of faults', () => {
     'has its own keys of %s, and all are read at the end',
     async (workload) => {
       const { record, events, spans } = await runWith(`${PAUSE_CUT_RESUME},${PAUSE_CUT_RESUME}`, {
-        ...{ workload, workloadOptions: { uses: '100000' } },
+        workload,
+        workloadOptions: { uses: '100000' },
       });
       const keysIn = (fromUs: number, untilUs: number) =>
         events

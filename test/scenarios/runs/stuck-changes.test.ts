@@ -6,7 +6,11 @@ import { runChanged } from '../../support/changed-raft.js';
 import { violated } from '../../support/mutants.js';
 
 const OPTIONS = {
-  ...{ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 5, seed: 1 },
+  system: 'raft',
+  nodes: 3,
+  timeLimitMs: 1000,
+  rate: 5,
+  seed: 1,
   systemOptions: { ...FAST, mutant: 'member-learner-never-caught-up' },
   nemeses: [{ name: 'membership', options: { change: 'remove', duration: '200ms', interval: '200ms' } }],
 };
@@ -29,7 +33,9 @@ describe('a promotion that never ends', () => {
 it('a joint configuration that is never left is a violation after one limit, not one for each step', async () => {
   const held = '    if (configuration.held && !this.requests.isWaiting) return;';
   const record = await runChanged(['membership', held, '    if (configuration.held) return;'], {
-    ...{ nodes: 3, options: FAST, load: { timeLimitMs: 1000, rate: 5 } },
+    nodes: 3,
+    options: FAST,
+    load: { timeLimitMs: 1000, rate: 5 },
     nemesis: 'membership:change=joint,duration=200ms,interval=200ms',
   });
   expect([violated(record), record.durationUs < 12e6]).toEqual([['membership'], true]);

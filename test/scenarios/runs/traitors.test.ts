@@ -113,8 +113,13 @@ it('reports an answer that a checker cannot read, beside the violation that anot
 it('a run waits for a node that is behind, even if clients ask for a new kind of operation after the recovery', async () => {
   const record = await run({
     systemOptions: {
-      ...{ viewChangeTimeoutMs: 667, statusMs: 191, batchIntervalMs: 50 },
-      ...{ checkpointInterval: 1, logWindow: 4, batchRequests: 2, batchesInFlight: 2 },
+      viewChangeTimeoutMs: 667,
+      statusMs: 191,
+      batchIntervalMs: 50,
+      checkpointInterval: 1,
+      logWindow: 4,
+      batchRequests: 2,
+      batchesInFlight: 2,
     },
     workload: 'transfer',
     nemeses: [
@@ -122,7 +127,11 @@ it('a run waits for a node that is behind, even if clients ask for a new kind of
       { name: 'partition', options: { shape: 'isolate-leader', duration: '1227ms', interval: '214ms' } },
       { name: 'packet', options: { kind: 'loss', links: 'all', probability: 0.27, duration: '20s', interval: '20ms' } },
     ],
-    ...{ timeLimitMs: 5764, recoveryMs: 40_000, concurrency: 4, rate: 12, seed: 11_030 },
+    timeLimitMs: 5764,
+    recoveryMs: 40_000,
+    concurrency: 4,
+    rate: 12,
+    seed: 11_030,
   });
   expect(record.checks.find(({ checker }) => checker === 'catch-up')?.summary).toMatch(/every honest node reached/);
 });

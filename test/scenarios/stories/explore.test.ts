@@ -25,7 +25,10 @@ async function explored(
   const { record } = await explore(
     { system: 'raft', systemOptions: {}, seed: 1, ...options },
     {
-      ...{ catalogue: plugins, store: new ResultsStore(temporaryFolder()), pool: new RunPool(0, plugins), runs },
+      catalogue: plugins,
+      store: new ResultsStore(temporaryFolder()),
+      pool: new RunPool(0, plugins),
+      runs,
       signal: stop.signal,
       onFailure: (failure) => failure.rule === rule && stop.abort(),
     },

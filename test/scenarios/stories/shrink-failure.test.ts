@@ -24,7 +24,13 @@ async function foundOn(backend: Backend) {
   const catalogue = { ...all, backends: new Map([[backend.name, backend]]) };
   const { signal } = new AbortController();
   const options = runOptions({
-    ...{ system: 'raft', systemOptions: BUG, backend: backend.name, nodes: 3, seed: 1, timeLimitMs: 2000, rate: 20 },
+    system: 'raft',
+    systemOptions: BUG,
+    backend: backend.name,
+    nodes: 3,
+    seed: 1,
+    timeLimitMs: 2000,
+    rate: 20,
     nemeses: [{ name: 'disk', options: { kind: 'full', duration: '300ms', interval: '300ms' } }],
   });
   const found = await performTrial(options, { catalogue, store, signal });

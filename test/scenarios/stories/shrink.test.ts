@@ -101,8 +101,12 @@ describe('shrinking', () => {
   it('moves a failure of another backend to the simulator, and leaves only what the violation needs', async () => {
     const store = new ResultsStore(temporaryFolder());
     const options = runOptions({
-      ...{ system: 'raft', backend: 'other', systemOptions },
-      ...{ nemeses: briefly('partition', 'disk', 'clock'), timeLimitMs: 9000, rate: 20 },
+      system: 'raft',
+      backend: 'other',
+      systemOptions,
+      nemeses: briefly('partition', 'disk', 'clock'),
+      timeLimitMs: 9000,
+      rate: 20,
     });
     const { id } = await performTrial(options, { ...withOther(), store });
     const found = await readFailingRun(store.open(id), failure);
@@ -110,7 +114,8 @@ describe('shrinking', () => {
     expect(await shrinkOptions(found, withOther())).toBeUndefined();
     const told = await shrinkSchedule(found, { ...withOther(), store, mostRuns: 150 });
     expect(told?.options).toMatchObject({
-      ...{ backend: 'sim', nodes: 3 },
+      backend: 'sim',
+      nodes: 3,
       schedule: { faults: [{ fault: { kind: 'disk-full' } }] },
     });
     expect(told?.options.schedule?.operations?.length).toBeLessThan(10);
@@ -153,8 +158,12 @@ describe('shrinking', () => {
 
   it('drops needless options that follow a needed one, and keeps those of the user', async () => {
     const options = runOptions({
-      ...{ system: 'raft', systemOptions: { ...systemOptions, preVote: false, reads: 'log', retries: false } },
-      ...{ nemeses: briefly('disk'), nodes: 3, timeLimitMs: 9000, rate: 20 },
+      system: 'raft',
+      systemOptions: { ...systemOptions, preVote: false, reads: 'log', retries: false },
+      nemeses: briefly('disk'),
+      nodes: 3,
+      timeLimitMs: 9000,
+      rate: 20,
     });
     const simplest = await shrinkOptions(await failing(options), { ...settings, keptOptions: ['reads'], mostRuns: 40 });
     expect(simplest?.options.systemOptions).toEqual({ ...systemOptions, reads: 'log' });

@@ -30,8 +30,11 @@ async function undone(
     },
   };
   const server: MemberServer = {
-    ...{ id: 'n2', leaves: () => undefined },
-    ...{ stop: doing('stop'), empty: doing('empty'), staysOutside: doing('start outside') },
+    id: 'n2',
+    leaves: () => undefined,
+    stop: doing('stop'),
+    empty: doing('empty'),
+    staysOutside: doing('start outside'),
     async returns() {
       deeds.push('start');
       return { confirmed: true, detail: 'runs' };

@@ -82,7 +82,11 @@ function outcomeOf({ verdict, finished, evidence, failures, hunt: state, explora
     runs.map((run) => `${run.title} ${run.verdict}`).sort();
   const tally = record.tally ?? [];
   return {
-    ...{ verdict, finished, evidence, exploration, counts: [byVerdict(tally), byReason(tally)] },
+    verdict,
+    finished,
+    evidence,
+    exploration,
+    counts: [byVerdict(tally), byReason(tally)],
     runs: [titles(record.runs), titles(record.varied), titles(record.replaced)],
     failures: failures?.map(({ rule, runs }) => `${rule} in ${runs}`).sort(),
     hunt: state && { ...state, reached: state.reached.toSorted() },

@@ -139,7 +139,10 @@ describe('a run that takes too long', () => {
   it('stays cut off if it has one', async () => {
     const { catalogue, store, signal } = await smallEnvironment();
     const broken: Checker = {
-      ...{ name: 'broken', reads: 'trace', isSafety: true, observe: () => {} },
+      name: 'broken',
+      reads: 'trace',
+      isSafety: true,
+      observe: () => {},
       conclude: () => ({ checker: 'broken', verdict: 'invalid', summary: '', anomalies: [], facts: {} }),
     };
     const raft = { ...find('system', 'raft', catalogue.systems), traceCheckers: () => [broken] };
@@ -164,7 +167,10 @@ describe('a run with a known failure', () => {
    */
   function newIn(seen: Seen[], list = [KNOWN as KnownFailures['failures'][number]], judgesService = true) {
     const checks = seen.map(([checker, kind, place], fromUs): RunRecord['checks'][number] => ({
-      ...{ checker, verdict: 'invalid', summary: '', facts: {} },
+      checker,
+      verdict: 'invalid',
+      summary: '',
+      facts: {},
       anomalies: [{ kind, ...(place && { place }), title: '', story: [], operations: [], fromUs }],
     }));
     const { checks: left, after } = setAside(checks, list, judgesService);

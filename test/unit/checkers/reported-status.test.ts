@@ -6,7 +6,9 @@ import type { FaultEvent, NodeStatus, RunEvent } from '../../../src/core/history
 const at = (seconds: number) => seconds * 1_000_000;
 
 const status = (seconds: number, node: string, more: Partial<NodeStatus>): RunEvent => ({
-  ...{ kind: 'status', timeUs: at(seconds), node },
+  kind: 'status',
+  timeUs: at(seconds),
+  node,
   status: { up: true, ...more },
 });
 

@@ -24,8 +24,13 @@ import { noAddress } from '../../support/no-address.js';
 
 function clientOf(requests: Requests, id: number, nowUs: () => number = () => 0) {
   return etcd.client({
-    ...{ options: etcd.options.parse({}), nodes: ['n1', 'n2', 'n3'], requests, address: noAddress },
-    ...{ id: `c${id}`, timeoutMs: 1000, random: new Random(id) },
+    options: etcd.options.parse({}),
+    nodes: ['n1', 'n2', 'n3'],
+    requests,
+    address: noAddress,
+    id: `c${id}`,
+    timeoutMs: 1000,
+    random: new Random(id),
     clock: { nowUs, wallMs: () => 0, setTimer: () => 0, clearTimer: () => undefined },
   });
 }

@@ -30,8 +30,11 @@ function check(...edits: readonly Edit[]) {
     return [node, [{ path: PATH, bytes: edits.find((edit) => edit.node === node)?.wal?.(bytes) ?? bytes }]] as const;
   });
   const result = checkServerLogs({
-    ...{ system: etcd, systemOptions: {}, nodes: NODES },
-    ...{ logs: new Map(logs), files: new Map(files) },
+    system: etcd,
+    systemOptions: {},
+    nodes: NODES,
+    logs: new Map(logs),
+    files: new Map(files),
   });
   if (result === undefined) throw new Error('nothing was checked');
   return { ...result, kinds: [...new Set(result.anomalies.map(({ kind }) => kind))] };

@@ -103,14 +103,12 @@ describe("etcd's client", () => {
     const invoke = (id: number) =>
       etcd
         .client({
-          ...{
-            options: etcd.options.parse({}),
-            nodes: NODES,
-            requests,
-            address: noAddress,
-            id: `c${id}`,
-            timeoutMs: 1000,
-          },
+          options: etcd.options.parse({}),
+          nodes: NODES,
+          requests,
+          address: noAddress,
+          id: `c${id}`,
+          timeoutMs: 1000,
           clock: { ...CLOCK, nowUs: () => nowUs },
           random: new Random(id),
         })

@@ -67,7 +67,9 @@ describe.each(WORDINGS)('the debug logs of NATS %s as traces of its Raft groups'
     const { kinds, summary } = check(
       { node: 'n3', line: 'Sending a voteResponse &{term:3', from: 'granted:false', to: 'granted:true' },
       {
-        ...{ node: 'n2', line: answer, from: 'granted:false}' },
+        node: 'n2',
+        line: answer,
+        from: 'granted:false}',
         to: `granted:true}\n[877] [DBG] RAFT [${N2} - ${STREAM}] Switching to leader`,
       },
     );

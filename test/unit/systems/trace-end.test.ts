@@ -26,7 +26,9 @@ async function judged({
 }: Run): Promise<CheckResult> {
   const anomalies = found ? [{ kind: '', title: 'it is refused', story: ['Why.'], operations: [], ...found }] : [];
   const inner: Checker = {
-    ...{ name: 'my-steps', reads: 'trace', observe() {} },
+    name: 'my-steps',
+    reads: 'trace',
+    observe() {},
     conclude: () => ({ checker: 'my-steps', verdict: found ? 'invalid' : 'valid', summary: '', anomalies, facts: {} }),
   };
   const checker = watchingEnd(inner, { nodes: NODES, expectation, isWritten: true });

@@ -38,15 +38,13 @@ export async function certify(given: CertifyOptions, unstarted: CertifyEnvironme
   }
   const { system, backends, profile, seed } = options;
   const { folder, record } = createCampaign(store, {
-    ...{
-      system,
-      backends: [...backends],
-      profile,
-      seed,
-      command,
-      plan: planOf(planned),
-      leftOut: [...planned.leftOut],
-    },
+    system,
+    backends: [...backends],
+    profile,
+    seed,
+    command,
+    plan: planOf(planned),
+    leftOut: [...planned.leftOut],
     ...(words && { words }),
     ...(shard && { shard }),
     ...(usersPlugins.length > 0 && { usersPlugins: [...usersPlugins] }),

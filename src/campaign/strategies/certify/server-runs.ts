@@ -117,7 +117,10 @@ function runsOfWorkload(
           },
         ];
   const fast = {
-    ...{ ...common, label: 'highest rate', isAtHighestRate: true, workloadOptions: workload.atHighestRate },
+    ...common,
+    label: 'highest rate',
+    isAtHighestRate: true,
+    workloadOptions: workload.atHighestRate,
     faults: (calibration: Calibration, random: Random) =>
       played([deposing], calibration, random, calmMsOf(hasTransactions, calibration)),
   };
@@ -143,7 +146,8 @@ function runsOfWorkload(
     ...combinations
       .map((combination) => combination.map(({ nemesis }) => nemesis.name))
       .map((names) => ({
-        ...{ ...common, label: names.join(' + ') },
+        ...common,
+        label: names.join(' + '),
         faults: (calibration: Calibration) => atRandom(names, paceOf(calibration).tempo, effort.timeLimitMs),
       })),
   ];

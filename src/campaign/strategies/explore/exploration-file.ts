@@ -18,7 +18,9 @@ export function explorationFileOf(record: CampaignRecord) {
 }
 
 export const EXPLORATIONS: SearchKind = {
-  ...{ noun: 'exploration', file: EXPLORATION_FILE, command: 'explore' },
+  noun: 'exploration',
+  file: EXPLORATION_FILE,
+  command: 'explore',
   migrate(content) {
     const { faults, complete, position, failures, error, ...file } = explorationFileSchema.parse(content);
     const first = { title: 'an earlier run', summary: error ?? '' };

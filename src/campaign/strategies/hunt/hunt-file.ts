@@ -40,7 +40,13 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
       replay: first?.replay ?? '',
     }));
   return {
-    ...{ ...searchFileOf(record), operations, faults, failures, traces, reached, leads },
+    ...searchFileOf(record),
+    operations,
+    faults,
+    failures,
+    traces,
+    reached,
+    leads,
     ...(workload && { workload }),
     ...(timing && { timing }),
     ...(warnings && { warnings }),
@@ -58,7 +64,9 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
 }
 
 export const HUNTS: SearchKind = {
-  ...{ noun: 'hunt', file: HUNT_FILE, command: 'hunt' },
+  noun: 'hunt',
+  file: HUNT_FILE,
+  command: 'hunt',
   migrate(content) {
     const {
       backend = RUN_DEFAULTS.backend,

@@ -65,7 +65,10 @@ export async function proveFix(plan: ProofPlan, environment: CampaignEnvironment
   const [system, words] = [planned.system.name, wordsOf(planned.system, planned.systemOptions)];
   const again = failure.failed.map((run) => requestOf(run, AGAIN).title);
   const { folder, record } = createCampaign(store, {
-    ...{ system, profile: 'prove-fix', seed, command: commandOf(plan) },
+    system,
+    profile: 'prove-fix',
+    seed,
+    command: commandOf(plan),
     backends: [...new Set([...failure.failed, ...failure.population].map(({ backend }) => backend))],
     proof: { ...state, failed: failure.id, causes: [...failure.causes], again },
     ...(words && { words }),

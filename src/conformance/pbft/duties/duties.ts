@@ -101,7 +101,10 @@ export class Duties {
         `What happened: ${id} ${did}.`,
         ruleInWords(rule),
       ],
-      ...{ operations: [], nodes: [id], fromUs: timeUs, toUs: timeUs },
+      operations: [],
+      nodes: [id],
+      fromUs: timeUs,
+      toUs: timeUs,
     };
   }
 

@@ -174,11 +174,9 @@ export class Promptness {
       case 'EnterView': {
         const { view, stable, proposals } = event;
         this.demand({
-          ...{
-            name: 'HandleNewView',
-            step: `accept all pre-prepares with which view ${view} begins`,
-            after: 'entering it',
-          },
+          name: 'HandleNewView',
+          step: `accept all pre-prepares with which view ${view} begins`,
+          after: 'entering it',
           isMet: (state) =>
             state.view !== view ||
             proposals.every(({ sequence }) => sequence <= state.low || itemAt(state.slots, sequence)),

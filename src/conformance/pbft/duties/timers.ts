@@ -86,7 +86,8 @@ export class Timers {
     const rounds = Math.ceil((SLACK.factor * timeoutUs) / statusUs) + SLACK.rounds;
     if (of.length + 1 < quorums.quorum || ++this.statusesWaited !== rounds * (honest.length - 1)) return;
     duties.report(this.node, {
-      ...{ rule: NEW_VIEW_TIMER, of },
+      rule: NEW_VIEW_TIMER,
+      of,
       due: `only to leave view ${view} after ${formatDuration(timeoutUs)}, because it has VIEW-CHANGEs of ${duties.names(of)} for that view or later ones`,
       did: `still waited for view ${view} after ${rounds} rounds of STATUS messages, ${formatDuration(statusUs)} apart`,
     });

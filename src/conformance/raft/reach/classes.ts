@@ -22,8 +22,11 @@ export interface Cluster {
  * or (`seen`) the step occurs in the trace.
  */
 const LISTED: Readonly<Record<string, When>> = {
-  ...{ IgnoreVoteRequest: 'stickToLeader', StepDown: 'stickToLeader' },
-  ...{ PreVote: 'preVote', HandlePreVoteRequest: 'preVote', HandlePreVoteResponse: 'preVote' },
+  IgnoreVoteRequest: 'stickToLeader',
+  StepDown: 'stickToLeader',
+  PreVote: 'preVote',
+  HandlePreVoteRequest: 'preVote',
+  HandlePreVoteResponse: 'preVote',
   ...Object.fromEntries(
     [
       ...['ClientRetry', 'ReadRequest', 'ReadIndex', 'LeaseRead', 'FollowerRead', 'LoseDisk', 'KeepSnapshotPiece'],

@@ -43,8 +43,13 @@ export function forgedSender(tools: TraitorTools): Hooks {
   function forgedViewChange(replica: NodeId): ViewChange {
     const view = tools.view() + 1;
     const empty: Unsigned<ViewChange> = {
-      ...{ type: 'ViewChange', view, replica },
-      ...{ stable: 0, proof: [], prepared: [], prePrepared: [] },
+      type: 'ViewChange',
+      view,
+      replica,
+      stable: 0,
+      proof: [],
+      prepared: [],
+      prePrepared: [],
     };
     return tools.authenticator.authenticate<ViewChange>(empty);
   }

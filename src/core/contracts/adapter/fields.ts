@@ -157,7 +157,12 @@ const IMAGE = either(
       user: { schema: z.string(), is: 'a text' },
       workingFolder: { schema: z.string(), is: 'a text' },
     } satisfies Record<keyof NamedImage, Field>),
-    ...{ packages: TEXTS, files: OBJECT, copy: OBJECT, run: TEXTS, dockerfile: FILE, target: TEXT },
+    packages: TEXTS,
+    files: OBJECT,
+    copy: OBJECT,
+    run: TEXTS,
+    dockerfile: FILE,
+    target: TEXT,
   }),
 );
 

@@ -65,10 +65,13 @@ const commonFiles = (): Record<string, string> => ({
   '/proc/cpuinfo': lines(['processor\t: 0', ...(process.arch === 'arm64' ? PROCESSOR.arm64 : PROCESSOR.x64), '']),
   '/proc/meminfo':
     sizes({
-      ...{ MemTotal: MEMORY_KIB.total, MemFree: MEMORY_KIB.free, MemAvailable: MEMORY_KIB.free },
+      MemTotal: MEMORY_KIB.total,
+      MemFree: MEMORY_KIB.free,
+      MemAvailable: MEMORY_KIB.free,
       ...zeros('Buffers Cached SwapCached Active Inactive SwapTotal SwapFree Dirty Writeback AnonPages Mapped Shmem'),
       ...zeros('Slab SReclaimable SUnreclaim PageTables Committed_AS'),
-      ...{ CommitLimit: MEMORY_KIB.total / 2, Hugepagesize: 2048 },
+      CommitLimit: MEMORY_KIB.total / 2,
+      Hugepagesize: 2048,
     }) + lines(['HugePages_Total:       0', 'HugePages_Free:        0']),
   '/proc/vmstat': lines([
     `nr_free_pages ${MEMORY_KIB.free / pageKib()}`,
@@ -87,8 +90,16 @@ const commonFiles = (): Record<string, string> => ({
   '/proc/1/status':
     'Name:\tinit\nState:\tS (sleeping)\nTgid:\t1\nPid:\t1\nPPid:\t0\nUid:\t0\t0\t0\t0\nGid:\t0\t0\t0\t0\nThreads:\t1\n',
   ...settings('/proc/sys/kernel', {
-    ...{ ostype: 'Linux', osrelease: '5.15.0', version: '#1 Assay', domainname: '(none)', core_pattern: 'core' },
-    ...{ pid_max: 32_768, 'threads-max': 4096, cap_last_cap: 40, ngroups_max: 65_536, 'random/entropy_avail': 256 },
+    ostype: 'Linux',
+    osrelease: '5.15.0',
+    version: '#1 Assay',
+    domainname: '(none)',
+    core_pattern: 'core',
+    pid_max: 32_768,
+    'threads-max': 4096,
+    cap_last_cap: 40,
+    ngroups_max: 65_536,
+    'random/entropy_avail': 256,
   }),
   ...settings('/proc/sys/fs', {
     'file-max': 2 ** 20,
@@ -107,14 +118,17 @@ const commonFiles = (): Record<string, string> => ({
     zone_reclaim_mode: 0,
   }),
   ...settings('/proc/sys/net', {
-    ...{ 'core/somaxconn': MOST_BACKLOG, 'core/rmem_max': MOST_BUFFER_BYTES, 'core/wmem_max': MOST_BUFFER_BYTES },
-    ...{
-      'ipv4/ip_local_port_range': `${FIRST_FREE_PORT}\t${LAST_FREE_PORT}`,
-      'ipv4/tcp_fastopen': 0,
-      'ipv4/tcp_fin_timeout': 60,
-    },
-    ...{ 'ipv4/tcp_keepalive_time': 7200, 'ipv4/tcp_keepalive_intvl': 75, 'ipv4/tcp_keepalive_probes': 9 },
-    ...{ 'ipv6/bindv6only': 0, 'ipv6/conf/all/disable_ipv6': 0 },
+    'core/somaxconn': MOST_BACKLOG,
+    'core/rmem_max': MOST_BUFFER_BYTES,
+    'core/wmem_max': MOST_BUFFER_BYTES,
+    'ipv4/ip_local_port_range': `${FIRST_FREE_PORT}\t${LAST_FREE_PORT}`,
+    'ipv4/tcp_fastopen': 0,
+    'ipv4/tcp_fin_timeout': 60,
+    'ipv4/tcp_keepalive_time': 7200,
+    'ipv4/tcp_keepalive_intvl': 75,
+    'ipv4/tcp_keepalive_probes': 9,
+    'ipv6/bindv6only': 0,
+    'ipv6/conf/all/disable_ipv6': 0,
   }),
   ...settings('/sys/devices/system/cpu', { online: 0, possible: 0, present: 0, kernel_max: 63 }),
   ...settings('/sys/devices/system/cpu/cpu0/topology', {
@@ -135,12 +149,10 @@ const commonFiles = (): Record<string, string> => ({
 export function fixedFiles({ name, address, addresses, bootId }: MachineFacts): Record<string, string> {
   const interfaces = interfacesOf(address).map((each) =>
     settings(`/sys/class/net/${each.name}`, {
-      ...{
-        ifindex: each.index,
-        mtu: each.packetBytes,
-        type: each.type,
-        operstate: each.name === 'lo' ? 'unknown' : 'up',
-      },
+      ifindex: each.index,
+      mtu: each.packetBytes,
+      type: each.type,
+      operstate: each.name === 'lo' ? 'unknown' : 'up',
       address: each.hardware.toString('hex').replace(/..(?!$)/g, '$&:'),
     }),
   );

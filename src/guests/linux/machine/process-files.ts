@@ -27,9 +27,30 @@ function stat({ real, state, cpuUs, childrenCpuUs, startedUs, nice }: Process): 
   const fields = real.slice(end).trim().split(' ');
   // By their numbers in proc_pid_stat(5), in which the state is the third.
   const own: Readonly<Record<number, string | number>> = {
-    ...{ 3: state, 9: 0x400000, 10: 0, 11: 0, 12: 0, 13: 0, 14: ticks(cpuUs), 15: 0, 16: ticks(childrenCpuUs), 17: 0 },
-    ...{ 18: 20 + nice, 19: nice, 22: ticks(startedUs), 24: residentKib(Number(fields[20]) / 1024) / pageKib() },
-    ...{ 29: 0, 30: 0, 35: 0, 39: 0, 40: 0, 41: 0, 42: 0, 43: 0, 44: 0, ...(state !== 'Z' && { 52: 0 }) },
+    3: state,
+    9: 0x400000,
+    10: 0,
+    11: 0,
+    12: 0,
+    13: 0,
+    14: ticks(cpuUs),
+    15: 0,
+    16: ticks(childrenCpuUs),
+    17: 0,
+    18: 20 + nice,
+    19: nice,
+    22: ticks(startedUs),
+    24: residentKib(Number(fields[20]) / 1024) / pageKib(),
+    29: 0,
+    30: 0,
+    35: 0,
+    39: 0,
+    40: 0,
+    41: 0,
+    42: 0,
+    43: 0,
+    44: 0,
+    ...(state !== 'Z' && { 52: 0 }),
   };
   return `${real.slice(0, end)}${fields.map((field, at) => own[at + 3] ?? field).join(' ')}\n`;
 }
@@ -43,17 +64,24 @@ function status({ real, state }: Process): string {
   const resident = residentKib(Number(/^VmSize:\s*(\d+)/m.exec(real)?.[1]));
   const size = (kib: number) => `${String(kib).padStart(8)} kB`;
   const own: Readonly<Record<string, string | number>> = {
-    ...{ State: `${state} (${STATES[state]})`, TracerPid: 0, Groups: '', SigQ: '0/4096', Seccomp: 0 },
-    ...{ VmHWM: size(resident), VmRSS: size(resident), RssAnon: size(resident), RssFile: size(0), RssShmem: size(0) },
-    ...{
-      VmPTE: size(0),
-      VmSwap: size(0),
-      Cpus_allowed: 1,
-      Cpus_allowed_list: 0,
-      Mems_allowed: 1,
-      Mems_allowed_list: 0,
-    },
-    ...{ voluntary_ctxt_switches: 0, nonvoluntary_ctxt_switches: 0 },
+    State: `${state} (${STATES[state]})`,
+    TracerPid: 0,
+    Groups: '',
+    SigQ: '0/4096',
+    Seccomp: 0,
+    VmHWM: size(resident),
+    VmRSS: size(resident),
+    RssAnon: size(resident),
+    RssFile: size(0),
+    RssShmem: size(0),
+    VmPTE: size(0),
+    VmSwap: size(0),
+    Cpus_allowed: 1,
+    Cpus_allowed_list: 0,
+    Mems_allowed: 1,
+    Mems_allowed_list: 0,
+    voluntary_ctxt_switches: 0,
+    nonvoluntary_ctxt_switches: 0,
   };
   return lines(
     real.split('\n').flatMap((line) => {

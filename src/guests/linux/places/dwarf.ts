@@ -8,9 +8,22 @@ const TAG = { inlined: 0x1d, subprogram: 0x2e, namespace: 0x39 } as const;
 /** A namespace, class, structure or union. */
 const SCOPE_TAGS: readonly number[] = [TAG.namespace, 0x02, 0x13, 0x17];
 const AT = {
-  ...{ name: 0x03, lines: 0x10, low: 0x11, high: 0x12, home: 0x1b, origin: 0x31, file: 0x3a, line: 0x3b },
-  ...{ specification: 0x47, ranges: 0x55, linkageName: 0x6e, texts: 0x72, addresses: 0x73, rangeLists: 0x74 },
-  ...{ olderSplitName: 0x2130, callFile: 0x58 },
+  name: 0x03,
+  lines: 0x10,
+  low: 0x11,
+  high: 0x12,
+  home: 0x1b,
+  origin: 0x31,
+  file: 0x3a,
+  line: 0x3b,
+  specification: 0x47,
+  ranges: 0x55,
+  linkageName: 0x6e,
+  texts: 0x72,
+  addresses: 0x73,
+  rangeLists: 0x74,
+  olderSplitName: 0x2130,
+  callFile: 0x58,
 } as const;
 /** The types of unit that describe code in this file. */
 const UNIT_TYPES: readonly number[] = [1, 3];

@@ -46,8 +46,13 @@ export class Elf {
     const ofNames = sections[head.readUInt16LE(62)];
     const names = ofNames ? readPart(path, wordAt(ofNames, 24), wordAt(ofNames, 32)) : Buffer.alloc(0);
     this.sections = sections.map((row) => ({
-      ...{ name: textAt(names, row.readUInt32LE()), type: row.readUInt32LE(4), flags: wordAt(row, 8) },
-      ...{ address: wordAt(row, 16), offset: wordAt(row, 24), size: wordAt(row, 32), link: row.readUInt32LE(40) },
+      name: textAt(names, row.readUInt32LE()),
+      type: row.readUInt32LE(4),
+      flags: wordAt(row, 8),
+      address: wordAt(row, 16),
+      offset: wordAt(row, 24),
+      size: wordAt(row, 32),
+      link: row.readUInt32LE(40),
     }));
   }
 

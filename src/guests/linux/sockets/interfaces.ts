@@ -27,19 +27,28 @@ export interface Interface {
 export function interfacesOf(address: string): readonly [loopback: Interface, own: Interface] {
   return [
     {
-      ...{ name: 'lo', index: INDEX.loopback, flags: WORKING | FLAG.loopback, type: 772, packetBytes: 65_536 },
-      ...{ hardware: Buffer.alloc(6), address: LOOPBACK, prefixBits: 8, mask: '255.0.0.0', broadcast: ANY },
+      name: 'lo',
+      index: INDEX.loopback,
+      flags: WORKING | FLAG.loopback,
+      type: 772,
+      packetBytes: 65_536,
+      hardware: Buffer.alloc(6),
+      address: LOOPBACK,
+      prefixBits: 8,
+      mask: '255.0.0.0',
+      broadcast: ANY,
     },
     {
-      ...{
-        name: 'eth0',
-        index: INDEX.own,
-        flags: WORKING | FLAG.broadcast | FLAG.multicast,
-        type: 1,
-        packetBytes: 1500,
-      },
+      name: 'eth0',
+      index: INDEX.own,
+      flags: WORKING | FLAG.broadcast | FLAG.multicast,
+      type: 1,
+      packetBytes: 1500,
       hardware: Buffer.concat([Buffer.of(2, 0), bytesOfHost(address, FAMILY.ipv4)]),
-      ...{ address, prefixBits: 24, mask: '255.255.255.0', broadcast: '10.0.0.255' },
+      address,
+      prefixBits: 24,
+      mask: '255.255.255.0',
+      broadcast: '10.0.0.255',
     },
   ];
 }

@@ -36,8 +36,13 @@ function withAttributes(head: Buffer, attributes: Readonly<Record<number, Buffer
 function linkOf({ name, index, flags, type, packetBytes, hardware }: Interface): Buffer {
   const isLoop = index === INDEX.loopback;
   return withAttributes(integers(type << 16, index, flags, 0), {
-    ...{ 1: hardware, 2: Buffer.alloc(6, isLoop ? 0 : 255), 3: text(name), 4: integers(packetBytes) },
-    ...{ 7: Buffer.alloc(96), 13: integers(1000), 16: Buffer.of(isLoop ? 0 : 6) },
+    1: hardware,
+    2: Buffer.alloc(6, isLoop ? 0 : 255),
+    3: text(name),
+    4: integers(packetBytes),
+    7: Buffer.alloc(96),
+    13: integers(1000),
+    16: Buffer.of(isLoop ? 0 : 6),
   });
 }
 
@@ -85,7 +90,8 @@ function routeOf(
   return withAttributes(head, {
     ...(target !== undefined && { 1: ipv4(target), 7: ipv4(address) }),
     ...(hasGateway && { 5: ipv4(GATEWAY) }),
-    ...{ 4: integers(index), 15: integers(MAIN_TABLE) },
+    4: integers(index),
+    15: integers(MAIN_TABLE),
   });
 }
 

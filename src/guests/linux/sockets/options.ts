@@ -12,23 +12,31 @@ export interface Option {
 }
 
 const flag = (level: number, number: number, usual = 0): Option => ({
-  ...{ level, number, usual },
+  level,
+  number,
+  usual,
   accept: (value) => Number(value !== 0),
 });
 const within = (level: number, number: number, usual: number, least: number, most = 2 ** 31): Option => ({
-  ...{ level, number, usual },
+  level,
+  number,
+  usual,
   accept: (value) => (value >= least && value <= most ? value : undefined),
 });
 /** -1 stands for the usual value. */
 const hops = (level: number, number: number, usual: number, least = 0): Option => ({
-  ...{ level, number, usual },
+  level,
+  number,
+  usual,
   accept: (value) => (value === -1 ? usual : value >= least && value <= 255 ? value : undefined),
 });
 
 /** `net.core.wmem_max` and `rmem_max`, and also the size of a UDP socket's buffers. */
 export const MOST_BUFFER_BYTES = 212_992;
 const buffer = (number: number, least: number): Option => ({
-  ...{ level: LEVEL.socket, number, usual: MOST_BUFFER_BYTES },
+  level: LEVEL.socket,
+  number,
+  usual: MOST_BUFFER_BYTES,
   accept: (value) => Math.max(least, 2 * Math.min(value >>> 0, MOST_BUFFER_BYTES)),
 });
 

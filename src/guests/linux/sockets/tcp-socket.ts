@@ -232,7 +232,9 @@ export class TcpSocket extends IpSocket {
         return this.remote ? integers(packetBytesOf(isRemote).packet) : ERROR.ENOTCONN;
       case SPECIAL.tcpInfo:
         return tcpInfo({
-          ...{ state: TCP_STATE[this.tcpState], isRemote, segmentBytes: this.value('segmentBytes') },
+          state: TCP_STATE[this.tcpState],
+          isRemote,
+          segmentBytes: this.value('segmentBytes'),
           unacknowledged:
             backlog?.waiting.length ?? Math.ceil((stream?.unacknowledgedBytes ?? 0) / this.value('segmentBytes')),
           backlog: backlog?.most ?? 0,

@@ -23,7 +23,9 @@ describe('the reports of crashes', () => {
     const reports = newReports();
     const log = said(500, ['ready', ...GO_PANIC]);
     expect(reports.ofEnd(log, 510_000, exit(2), ORDINARY).crash).toEqual({
-      ...{ cause: 'exit', exitCode: 2, reason: GO_PANIC[0] },
+      cause: 'exit',
+      exitCode: 2,
+      reason: GO_PANIC[0],
       log: GO_PANIC.filter((line) => line !== ''),
     });
     expect(reports.ofLog(log, () => ORDINARY)).toEqual([]);

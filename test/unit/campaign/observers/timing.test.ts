@@ -12,8 +12,13 @@ const operation = (f: string, fromMs: number, toMs: number): RunEvent[] => [
 
 const cut = (fromMs: number, toMs: number): RunEvent[] =>
   (['inject', 'heal'] as const).map((phase) => ({
-    ...{ kind: 'fault', id: fromMs, nemesis: 'partition', phase, timeUs: 1000 * (phase === 'inject' ? fromMs : toMs) },
-    ...{ fault: { kind: 'cut', links: [] }, probe: { confirmed: true, detail: '' } },
+    kind: 'fault',
+    id: fromMs,
+    nemesis: 'partition',
+    phase,
+    timeUs: 1000 * (phase === 'inject' ? fromMs : toMs),
+    fault: { kind: 'cut', links: [] },
+    probe: { confirmed: true, detail: '' },
   }));
 
 function timingOf(...parts: RunEvent[][]) {
@@ -59,7 +64,14 @@ it('nodes whose followers refuse get three times the load in a hunt', () => {
 it("a server's figures are its start, its restart, its rate before the first fault, and the time until another node serves", () => {
   const probe = { confirmed: true, detail: '' };
   const fault = (of: Fault, phase: 'inject' | 'heal', beganMs: number, atMs: number): RunEvent => ({
-    ...{ kind: 'fault', id: 1, nemesis: '', phase, fault: of, probe, beganUs: 1000 * beganMs, timeUs: 1000 * atMs },
+    kind: 'fault',
+    id: 1,
+    nemesis: '',
+    phase,
+    fault: of,
+    probe,
+    beganUs: 1000 * beganMs,
+    timeUs: 1000 * atMs,
   });
   const isolated: Fault = { kind: 'cut', links: linksBetween(['n2'], ['n1', 'n3']) };
   const killed: Fault = { kind: 'kill', nodes: ['n1'] };

@@ -14,7 +14,9 @@ function mildest(fault: Fault): Fault {
 
 it('a delay shrinks to one link and a few milliseconds', () => {
   expect(mildest({ kind: 'delay', links: allLinks(NODES), meanMs: 400, jitterMs: 200 })).toEqual({
-    ...{ kind: 'delay', meanMs: 12, jitterMs: 6 },
+    kind: 'delay',
+    meanMs: 12,
+    jitterMs: 6,
     links: [{ from: 'n3', to: 'n1' }],
   });
 });

@@ -6,7 +6,11 @@ import type { RunOptions } from '../../../../src/results/store/run-record.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
 const options = runOptions({
-  ...{ system: 'raft', systemOptions: { preVote: false }, workloadOptions: { keys: 2 }, nodes: 5, timeLimitMs: 5000 },
+  system: 'raft',
+  systemOptions: { preVote: false },
+  workloadOptions: { keys: 2 },
+  nodes: 5,
+  timeLimitMs: 5000,
   nemeses: ['kill', 'pause'].map((name) => ({ name, options: {} })),
 });
 const size = (run: RunOptions, isFirst = true, atUs = 0) => sizeOf({ options: run, isFirst, atUs } as FailingRun, true);

@@ -32,7 +32,9 @@ it('the first leader is no leader change, and a leader of a later term is one', 
 it('without terms, each node that begins to lead is one leader change, however long it leads beside others', () => {
   const reports = (atMs: number, leading: readonly string[]): RunEvent[] =>
     ['n1', 'n2', 'n3'].map((node) => ({
-      ...{ kind: 'status', timeUs: atMs * 1000, node },
+      kind: 'status',
+      timeUs: atMs * 1000,
+      node,
       status: { up: true, role: leading.includes(node) ? 'leader' : 'follower' },
     }));
   const split = ['n1', 'n2', 'n3'];

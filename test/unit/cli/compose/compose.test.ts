@@ -149,7 +149,10 @@ describe('a service', () => {
     expect(cluster(`include: [more.yml]\nservices: { a: { ${own} } }`, files).members).toEqual([
       expect.objectContaining({ service: 'c' }),
       expect.objectContaining({
-        ...{ command: ['y'], env: { B: '2' }, published: [1, 2], exposed: [3] },
+        command: ['y'],
+        env: { B: '2' },
+        published: [1, 2],
+        exposed: [3],
         files: { '/f': expect.objectContaining({ text: 'text' }) },
       }),
     ]);

@@ -25,7 +25,10 @@ function judge(
 ): CheckResult {
   const nodes = ['a', 'b', 'c'];
   const checker = stepsChecker({
-    ...{ name: 'token-steps', title: 'the token ring', nodes, mapping: { specification: token(3), ...mapping } },
+    name: 'token-steps',
+    title: 'the token ring',
+    nodes,
+    mapping: { specification: token(3), ...mapping },
     ...options,
   });
   steps.forEach((step, timeUs) => {
@@ -36,7 +39,10 @@ function judge(
 }
 
 const second = (kind?: string) => (): CheckResult => ({
-  ...{ checker: 'token-safety', verdict: kind ? 'invalid' : 'valid', summary: '', facts: {} },
+  checker: 'token-safety',
+  verdict: kind ? 'invalid' : 'valid',
+  summary: '',
+  facts: {},
   anomalies: kind ? [{ kind, title: 'two have it', story: [], operations: [] }] : [],
 });
 

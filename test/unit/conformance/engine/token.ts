@@ -20,7 +20,9 @@ export function token(size: number): Specification<Holder, Token, null> {
     initial: { nodes: all.map((self) => ({ holds: self === 0, passes: 0 })), shared: null },
     actions: [
       {
-        ...{ name: 'Pass', section: '§1', statement: 'The holder passes the token on.' },
+        name: 'Pass',
+        section: '§1',
+        statement: 'The holder passes the token on.',
         choices: ({ passes }, self) => (passes < 3 ? all.filter((to) => to !== self).map((to) => ({ to })) : []),
         guards: [{ name: 'Holds', statement: 'The node has the token.', holds: ({ holds }) => holds }],
         effect(node, { to }: { to: number }, { self, sends }) {
@@ -32,7 +34,10 @@ export function token(size: number): Specification<Holder, Token, null> {
     ],
     handlers: [
       {
-        ...{ name: 'Take', section: '§2', statement: 'A node takes a token that it has not seen.', on: ['Token'] },
+        name: 'Take',
+        section: '§2',
+        statement: 'A node takes a token that it has not seen.',
+        on: ['Token'],
         guards: [
           { name: 'IsNew', statement: 'The token is new.', holds: (node, { passes }: Token) => passes > node.passes },
         ],
@@ -44,7 +49,9 @@ export function token(size: number): Specification<Holder, Token, null> {
     ],
     invariants: [
       {
-        ...{ name: 'OneHolder', section: '§3', statement: 'At most one node has the token.' },
+        name: 'OneHolder',
+        section: '§3',
+        statement: 'At most one node has the token.',
         violation({ nodes }) {
           const holders = all.filter((self) => nodes[self]?.holds);
           return holders.length > 1 ? `${holders.map(nodeName).join(' and ')} have the token` : undefined;

@@ -25,7 +25,10 @@ describe('the exploration with several workers', () => {
   it.each(sized([2], [2, 3]))('finds the same states as one worker: %i workers', async (workers) => {
     const { verdict, distinct, generated, depth, coverage } = await check(SMALL, { workers });
     expect({ verdict, distinct, generated, depth }).toEqual({
-      ...{ verdict: 'valid', distinct: 37_345, generated: 93_145, depth: 35 },
+      verdict: 'valid',
+      distinct: 37_345,
+      generated: 93_145,
+      depth: 35,
     });
     const total = (figure: 'generated' | 'distinct') => coverage.reduce((sum, action) => sum + action[figure], 1);
     expect([total('distinct'), total('generated')]).toEqual([distinct, generated]);
@@ -50,7 +53,8 @@ describe('the exploration with several workers', () => {
 
   it('finds a path to a violation that is as short as with one worker', async () => {
     const model: Model = {
-      ...{ protocol: 'raft', bounds: { nodes: 3, terms: 3, log: 1, restarts: 0 } },
+      protocol: 'raft',
+      bounds: { nodes: 3, terms: 3, log: 1, restarts: 0 },
       defect: 'no-up-to-date-check',
     };
     const found = await check(model, { workers: 2 });

@@ -14,12 +14,22 @@ function judge(steps: readonly object[]): CheckResult {
 
 const noOp = (index: number, term = 1) => ({ index, term, digest: 0, touches: [], conflicts: [] });
 const entry = (index: number, key = `k${index}`, conflicts: number[] = []) => ({
-  ...{ index, term: 1, digest: index, touches: [key], conflicts },
+  index,
+  term: 1,
+  digest: index,
+  touches: [key],
+  conflicts,
 });
 const other = (index: number) => ({ ...entry(index), digest: 99 });
 
 const start = (state: object = {}) => ({
-  ...{ name: 'StartNode', term: 0, votedFor: null, mergeTerm: 0, snapshotIndex: 0, entries: [], ...state },
+  name: 'StartNode',
+  term: 0,
+  votedFor: null,
+  mergeTerm: 0,
+  snapshotIndex: 0,
+  entries: [],
+  ...state,
 });
 const receive = (message: object, from = 'b') => ({ name: 'Receive', from, message });
 const send = (message: object, to = 'b') => ({ name: 'Send', to, message });
@@ -43,11 +53,19 @@ const SERVE = { name: 'BecomeLeader' };
 const ask = (term: number, mergeTerm = 0, completeTo = 0) => ({ type: 'AskForVote', term, mergeTerm, completeTo });
 const granted = (term: number, ...placed: object[]) => ({ type: 'AnswerVote', term, granted: true, placed });
 const news = (placed: object[], committedTo = 0, term = 1) => ({
-  ...{ type: 'SendEntries', term, committedTo, committedBeyond: [], placed },
+  type: 'SendEntries',
+  term,
+  committedTo,
+  committedBeyond: [],
+  placed,
 });
 const log = (placed: object[], from = 1) => ({ ...news(placed), type: 'SendLog', snapshot: null, from });
 const report = (completeTo: number, beyond: number[] = [], term = 1) => ({
-  ...{ type: 'ReportEntries', term, merged: true, completeTo, beyond },
+  type: 'ReportEntries',
+  term,
+  merged: true,
+  completeTo,
+  beyond,
 });
 
 const CANDIDATE = [start(), campaign(1), vote('a')];

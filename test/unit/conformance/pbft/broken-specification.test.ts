@@ -7,7 +7,11 @@ import { breakagesOf, isNoticed, judged } from '../../../support/broken-specific
 import { traceTraitors } from './chaos-run.js';
 
 const CONTEXT: PbftStepsContext = {
-  ...{ nodes: nodeIds(4), authentication: 'macs', logWindow: 20, checkpointInterval: 5, inOrder: true },
+  nodes: nodeIds(4),
+  authentication: 'macs',
+  logWindow: 20,
+  checkpointInterval: 5,
+  inOrder: true,
 };
 
 /**

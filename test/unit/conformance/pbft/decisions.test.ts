@@ -22,7 +22,11 @@ import {
 } from './trace.js';
 
 const decided = (replica: string, sequence = 5, digest = digestOf(sequence)) => ({
-  ...{ type: 'Decided', sequence, digest, replica, auth: { macs: {} } },
+  type: 'Decided',
+  sequence,
+  digest,
+  replica,
+  auth: { macs: {} },
 });
 const says = (node: string, sequence = 5, digest = digestOf(sequence)): Line[] => [
   send(node, 'n4', decided(node, sequence, digest)),

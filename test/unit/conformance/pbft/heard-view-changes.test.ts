@@ -3,7 +3,12 @@ import type { SignedViewChange } from '../../../../spec/pbft/replica.js';
 import { HeardViewChanges } from '../../../../src/conformance/pbft/network/heard-view-changes.js';
 
 const change = (view: number, stable = 0): SignedViewChange => ({
-  ...{ view, stable, replica: 1, history: '', prepared: [], prePrepared: [] },
+  view,
+  stable,
+  replica: 1,
+  history: '',
+  prepared: [],
+  prePrepared: [],
 });
 
 /** What a replica in view `current` remembers after it has received these VIEW-CHANGEs. */

@@ -1118,14 +1118,22 @@ describe('coverage', () => {
 
   it('counts exactly the situations that a trace reaches', async () => {
     expect(await reached([])).toEqual({
-      ...{ 'batch executed': 12, 'checkpoint stable': 4, Recover: 4, PrePrepare: 3, AcceptPrePrepare: 9 },
-      ...{ HandlePrepare: 15, Prepared: 12, HandleCommit: 24, CommittedLocal: 12, Execute: 12 },
-      ...{ TakeCheckpoint: 4, HandleCheckpoint: 8, StabilizeCheckpoint: 4 },
-      ...{
-        'HandlePrepare: not IsAccepted': 12,
-        'HandleCommit: not IsPrepared': 12,
-        'HandleCheckpoint: not AboveLow': 4,
-      },
+      'batch executed': 12,
+      'checkpoint stable': 4,
+      Recover: 4,
+      PrePrepare: 3,
+      AcceptPrePrepare: 9,
+      HandlePrepare: 15,
+      Prepared: 12,
+      HandleCommit: 24,
+      CommittedLocal: 12,
+      Execute: 12,
+      TakeCheckpoint: 4,
+      HandleCheckpoint: 8,
+      StabilizeCheckpoint: 4,
+      'HandlePrepare: not IsAccepted': 12,
+      'HandleCommit: not IsPrepared': 12,
+      'HandleCheckpoint: not AboveLow': 4,
     });
     expect(await reached(IN_VIEW_1)).toMatchObject({
       'view change started': 3,

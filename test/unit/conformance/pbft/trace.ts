@@ -100,16 +100,36 @@ const named = (digest: string) =>
   requestsOf(digest).map(({ client, timestamp }) => ({ type: 'Request', client, timestamp, auth }));
 
 export const prePrepare = (view: number, sequence: number, digest = digestOf(sequence), replica = primaryOf(view)) => ({
-  ...{ type: 'PrePrepare', view, sequence, digest, replica, requests: named(digest), auth },
+  type: 'PrePrepare',
+  view,
+  sequence,
+  digest,
+  replica,
+  requests: named(digest),
+  auth,
 });
 export const prepare = (replica: string, view: number, sequence: number, digest = digestOf(sequence)) => ({
-  ...{ type: 'Prepare', view, sequence, digest, replica, auth },
+  type: 'Prepare',
+  view,
+  sequence,
+  digest,
+  replica,
+  auth,
 });
 export const commit = (replica: string, view: number, sequence: number, digest = digestOf(sequence)) => ({
-  ...{ type: 'Commit', view, sequence, digest, replica, auth },
+  type: 'Commit',
+  view,
+  sequence,
+  digest,
+  replica,
+  auth,
 });
 export const checkpoint = (replica: string, sequence: number, digest = `state ${sequence}`) => ({
-  ...{ type: 'Checkpoint', sequence, digest, replica, auth },
+  type: 'Checkpoint',
+  sequence,
+  digest,
+  replica,
+  auth,
 });
 export const claim = (sequence: number, view: number, digest = digestOf(sequence)) => {
   const backups = others(primaryOf(view)).slice(0, QUORUM - 1);
@@ -124,23 +144,45 @@ export const viewChange = (
   prepared: ReturnType<typeof claim>[] = [],
   over: object = {},
 ) => ({
-  ...{ type: 'ViewChange', view, stable, prepared, prePrepared: [], replica, auth },
+  type: 'ViewChange',
+  view,
+  stable,
+  prepared,
+  prePrepared: [],
+  replica,
+  auth,
   proof: stable === 0 ? [] : NODES.slice(0, QUORUM).map((each) => checkpoint(each, stable)),
   ...over,
 });
 export const newView = (view: number, viewChanges: object[], proposals: Proposal[], replica = primaryOf(view)) => ({
-  ...{ type: 'NewView', view, viewChanges, replica, auth },
+  type: 'NewView',
+  view,
+  viewChanges,
+  replica,
+  auth,
   prePrepares: proposals.map(({ sequence, digest }) => {
     const { requests: _, ...header } = prePrepare(view, sequence, digest, replica);
     return header;
   }),
 });
 export const stateChunk = (sequence: number, authors = NODES.slice(0, QUORUM), digest = `state ${sequence}`) => ({
-  ...{ type: 'StateChunk', sequence, digest, offset: 0, data: 'state', done: true },
+  type: 'StateChunk',
+  sequence,
+  digest,
+  offset: 0,
+  data: 'state',
+  done: true,
   proof: authors.map((each) => checkpoint(each, sequence, digest)),
 });
 export const status = (replica: string, over: object = {}) => ({
-  ...{ type: 'Status', view: 0, active: true, stable: 0, executed: 0, missing: [], replica, auth },
+  type: 'Status',
+  view: 0,
+  active: true,
+  stable: 0,
+  executed: 0,
+  missing: [],
+  replica,
+  auth,
   ...over,
 });
 

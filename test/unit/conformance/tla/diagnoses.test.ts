@@ -106,8 +106,14 @@ it('an empty translation counts as none', () => {
 
 describe('a search without an error', () => {
   const whole: Scope = {
-    ...{ hasBehaviours: true, firstStates: 1, steps: 2, cutSteps: 0, assumptions: 0 },
-    ...{ checksDeadlock: true, hasLiveness: true, ofFirstStates: [] },
+    hasBehaviours: true,
+    firstStates: 1,
+    steps: 2,
+    cutSteps: 0,
+    assumptions: 0,
+    checksDeadlock: true,
+    hasLiveness: true,
+    ofFirstStates: [],
   };
 
   it.each<[Partial<Scope>, number, string, RegExp]>([

@@ -76,7 +76,11 @@ it('a quote has the text between two positions, without comments, also after a t
 
 describe('an event', () => {
   const description = {
-    ...{ variables: ['log'], actions: [], picks: ['v'], invariants: [], hasLiveness: false },
+    variables: ['log'],
+    actions: [],
+    picks: ['v'],
+    invariants: [],
+    hasLiveness: false,
     parameters: { 'M!Send': ['from', 'to'] },
   };
   const resolved = (event: object) =>

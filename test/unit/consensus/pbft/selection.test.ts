@@ -21,7 +21,9 @@ function certificates(authentication: AuthenticationMode, ...mutants: string[]):
 }
 
 const prepared = (sequence: number, view: number, digest: string): PreparedClaim => ({
-  ...{ sequence, view, digest },
+  sequence,
+  view,
+  digest,
   proof: null,
 });
 const proposed = (sequence: number, view: number, digest: string): PrePreparedClaim => ({ sequence, view, digest });
@@ -33,7 +35,13 @@ function change(
   prePrepared: readonly PrePreparedClaim[] = [],
 ): ViewChange {
   return {
-    ...{ type: 'ViewChange', view: 9, stable, proof: [], prepared: claims, prePrepared, replica },
+    type: 'ViewChange',
+    view: 9,
+    stable,
+    proof: [],
+    prepared: claims,
+    prePrepared,
+    replica,
     auth: { signature: '' },
   };
 }

@@ -73,7 +73,9 @@ describe.skipIf(await lacksSupervisor())(
       });
       const names = ['draft', 'thunderbolt', 'quorum'];
       await project('go', {
-        ...{ ...library('draft', 'draft.go'), ...library('thunderbolt', 'walk.go'), ...library('quorum', 'paxos.go') },
+        ...library('draft', 'draft.go'),
+        ...library('thunderbolt', 'walk.go'),
+        ...library('quorum', 'paxos.go'),
         'go.mod': `module example.org/kv\n${names.map((name) => `require example.org/${name} v1.0.0\nreplace example.org/${name} => ./${name}\n`).join('')}`,
         'main.go': `package main\n${names.map((name) => `import "example.org/${name}"\n`).join('')}func main() { ${names.map((name) => `${name}.Save();`).join('')} }\n`,
       })('go build -buildvcs=false -trimpath -ldflags="-s -w" -o kv');
@@ -112,7 +114,9 @@ describe.skipIf(await lacksSupervisor())(
     it('in C, by their folders, and without a static libc', async () => {
       const code = (name: string) => `int puts(const char *); void ${name}(void) { puts(__FILE__); }`;
       const run = project('c', {
-        ...{ 'deps/draft/draft.c': code('save'), 'deps/quorum/raft_log.c': code('append'), 'log.c': code('note') },
+        'deps/draft/draft.c': code('save'),
+        'deps/quorum/raft_log.c': code('append'),
+        'log.c': code('note'),
         'main.c': 'void save(void), append(void), note(void); int main(void) { save(); append(); note(); }',
       });
       await run('cc -g -static -o whole *.c deps/*/*.c && cc -c log.c && cc -g -o part main.c log.o deps/*/*.c');

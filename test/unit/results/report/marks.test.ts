@@ -86,7 +86,10 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
 
 describe('a violation in the status of the nodes', () => {
   const invalid = (kind: string): CheckResult => ({
-    ...{ checker: kind, verdict: 'invalid', summary: 'It broke.', facts: {} },
+    checker: kind,
+    verdict: 'invalid',
+    summary: 'It broke.',
+    facts: {},
     anomalies: [{ kind, title: 'it broke', story: [], operations: [] }],
   });
 

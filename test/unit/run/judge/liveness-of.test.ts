@@ -38,7 +38,11 @@ it('one declared time of an election gives a system every rule', () => {
 
 it('a replica of PBFT that sends its status only once a minute is not left behind', async () => {
   const { checks } = await run({
-    ...{ system: 'pbft', systemOptions: { statusMs: '60s' }, timeLimitMs: 8000, rate: 10, seed: 1 },
+    system: 'pbft',
+    systemOptions: { statusMs: '60s' },
+    timeLimitMs: 8000,
+    rate: 10,
+    seed: 1,
     nemeses: [{ name: 'partition', options: { shape: 'isolate-one', duration: '6s', interval: '2s' } }],
   });
   expect(checks.find(({ checker }) => checker === 'catch-up')?.summary).toContain('every node reached');

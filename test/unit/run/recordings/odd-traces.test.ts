@@ -33,7 +33,12 @@ const STARTS = {
   raft: at('n1', 'InitState', { term: 0, votedFor: null, snapshotIndex: 0, snapshotTerm: 0, log: [] }),
   pbft: at('n1', 'InitReplica', { view: 0, active: true, stable: 0, digest: '', slots: [], stateHash: 0 }),
   'parallel-raft': at('n1', 'StartNode', {
-    ...{ term: 0, votedFor: null, mergeTerm: 0, snapshotIndex: 0, entries: [], stateHash: 0 },
+    term: 0,
+    votedFor: null,
+    mergeTerm: 0,
+    snapshotIndex: 0,
+    entries: [],
+    stateHash: 0,
   }),
 };
 const FOUR = { nodes: 4 };

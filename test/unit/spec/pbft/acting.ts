@@ -9,7 +9,9 @@ import { handled as handledBy, successors } from '../../../../spec/steps.js';
 
 export const BOUNDS = { replicas: 4, traitors: [], views: 5, requests: 3, sequences: 9, interval: 2, window: 4 };
 export const certificate = (sequence: number, view: number, digest: number | null): PreparedCertificate<number> => ({
-  ...{ sequence, view, digest },
+  sequence,
+  view,
+  digest,
 });
 export const slot = (
   sequence: number,
@@ -17,14 +19,21 @@ export const slot = (
   phase: Slot['phase'] = 'pre-prepared',
   ...votes: number[]
 ): Slot => ({
-  ...{ sequence, digest, phase, votes },
+  sequence,
+  digest,
+  phase,
+  votes,
 });
 export const viewChange = (
   view: number,
   replica: number,
   ...prepared: PreparedCertificate<number>[]
 ): SignedViewChange => ({
-  ...{ view, stable: 0, history: [], prepared, replica },
+  view,
+  stable: 0,
+  history: [],
+  prepared,
+  replica,
 });
 
 export type Unaddressed<Message> = Message extends PbftMessage ? Omit<Message, 'to' | 'from'> : never;

@@ -92,7 +92,11 @@ describe('view changes', () => {
     ];
     expect(step?.told).toEqual([{ type: 'NewView', view: 1, viewChanges, prePrepares }]);
     expect(step?.node).toMatchObject({
-      ...{ view: 1, active: true, low: 2, service: [0], viewChanges: [viewChange(5, 3)] },
+      view: 1,
+      active: true,
+      low: 2,
+      service: [0],
+      viewChanges: [viewChange(5, 3)],
       slots: [slot(3, null), slot(4, 1)],
     });
     // A primary with a later stable checkpoint leaves out the requests that this checkpoint covers.

@@ -30,7 +30,8 @@ const COUNTED: readonly Counted[] = [
   { bounds: { ...bounds(PRIMARY, 0, 1), decisions: true }, distinct: 86, generated: 273 },
   {
     bounds: { ...bounds(PRIMARY, 0, 1), sequences: 2, interval: 1, window: 1, decisions: true },
-    ...{ distinct: 38_985, generated: 187_761 },
+    distinct: 38_985,
+    generated: 187_761,
   },
   { bounds: { ...bounds(PRIMARY, 1, 1), decisions: true }, distinct: 64_878, generated: 253_620 },
   { bounds: bounds(PRIMARY, 2, 0), distinct: 465, generated: 1404 },

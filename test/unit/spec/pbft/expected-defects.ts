@@ -29,11 +29,13 @@ export const EXPECTED: Readonly<Record<Defect, Expected>> = {
   'commits-unprepared': { bounds: bounds(BACKUP, 0), rule: 'CommittedImpliesPrepared', shortest: 5 },
   'quorum-of-2f+1': {
     bounds: { ...bounds(PRIMARY, 0, CONFLICT), replicas: 5 },
-    ...{ rule: 'PreparedUnique', shortest: 6 },
+    rule: 'PreparedUnique',
+    shortest: 6,
   },
   'majority-is-a-quorum': {
     bounds: { ...bounds([0, 1], 0, CONFLICT), replicas: 7 },
-    ...{ rule: 'CommittedImpliesPrepared', shortest: 5 },
+    rule: 'CommittedImpliesPrepared',
+    shortest: 5,
   },
   'executes-prepared': { bounds: bounds(BACKUP, 0), rule: 'CommittedImpliesPrepared', shortest: 3 },
   'executes-out-of-order': { bounds: bounds(PRIMARY, 0, { sequences: 2 }), rule: 'AppliedContiguous', shortest: 6 },
@@ -45,8 +47,10 @@ export const EXPECTED: Readonly<Record<Defect, Expected>> = {
   'drops-prepared': { bounds: bounds(BACKUP, 1), rule: 'NoVoteAfterViewChange', shortest: 4 },
   'unproved-certificates': { bounds: bounds(NEXT, 1, CONFLICT), rule: 'NewViewJustified', shortest: 8 },
   'lowest-certificate': {
-    ...{ bounds: bounds(PRIMARY, 2, CONFLICT), from: preparedTwice },
-    ...{ rule: 'NewViewRecomputable', shortest: 3 },
+    bounds: bounds(PRIMARY, 2, CONFLICT),
+    from: preparedTwice,
+    rule: 'NewViewRecomputable',
+    shortest: 3,
   },
   'no-null-requests': { bounds: bounds(PRIMARY, 1, { sequences: 2 }), rule: 'NewViewRecomputable', shortest: 5 },
   'new-view-of-few': { bounds: bounds(BACKUP, 1), rule: 'NewViewRecomputable', shortest: 2 },
@@ -68,7 +72,9 @@ function preparedTwice(whole: PbftSpecification): PbftSpecification {
   const [sequence, first, second] = [1, { view: 0, digest: 0 }, { view: 1, digest: 1 }];
   const r2 = { sequence, ...second };
   const node = (prepared: PreparedCertificate<number>, phase: Slot['phase']): Replica => ({
-    ...{ ...NEW_REPLICA, view: 1, prepared: [prepared] },
+    ...NEW_REPLICA,
+    view: 1,
+    prepared: [prepared],
     slots: [{ sequence, digest: second.digest, phase, votes: [] }],
   });
   return {

@@ -22,10 +22,15 @@ const { invariants, stepInvariants } = pbft({
 });
 
 const at = (sequence: number, view: number, digest: number | null): PreparedCertificate<number> => ({
-  ...{ sequence, view, digest },
+  sequence,
+  view,
+  digest,
 });
 const slot = (sequence: number, digest: number | null, phase: Slot['phase'] = 'pre-prepared'): Slot => ({
-  ...{ sequence, digest, phase, votes: [] },
+  sequence,
+  digest,
+  phase,
+  votes: [],
 });
 /** A replica that executed these requests in view 0, from sequence number 1 on. */
 const executed = (...digests: (number | null)[]): Partial<Replica> => ({
@@ -219,7 +224,11 @@ function brokenBy(before: Partial<Replica>, after: Partial<Replica>, ...tells: C
 
 describe('the invariants of steps', () => {
   const viewChange = (replica: number, ...prepared: PreparedCertificate<number>[]): SignedViewChange => ({
-    ...{ view: 1, stable: 0, history: [], prepared, replica },
+    view: 1,
+    stable: 0,
+    history: [],
+    prepared,
+    replica,
   });
 
   it('ViewMonotonic: the view of a replica never decreases', () => {

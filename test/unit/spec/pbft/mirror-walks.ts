@@ -25,7 +25,11 @@ interface Line {
 }
 
 const AGAIN: Line = {
-  ...{ rule: 'init', node: 0, sequence: 0, digest: 0, told: [] },
+  rule: 'init',
+  node: 0,
+  sequence: 0,
+  digest: 0,
+  told: [],
   message: { type: 'Commit', from: 0, to: 0, view: 0, sequence: 0, digest: 0 },
 };
 

@@ -117,12 +117,20 @@ describe('checkpoints', () => {
 
   it('are stable once a quorum has announced the same history, and replace everything up to them', () => {
     const node = {
-      ...{ executed, service: [0], checkpoints: [...votes(0, 1), { sequence: 4, history: [], replicas: [0] }] },
-      ...{ slots: [slot(2, null, 'committed'), slot(3, 1)], prepared: [certificate(2, 0, null), certificate(3, 0, 1)] },
+      executed,
+      service: [0],
+      checkpoints: [...votes(0, 1), { sequence: 4, history: [], replicas: [0] }],
+      slots: [slot(2, null, 'committed'), slot(3, 1)],
+      prepared: [certificate(2, 0, null), certificate(3, 0, 1)],
     };
     const stable = handled(node, message, { from: 3 })?.node;
     expect(stable).toEqual({
-      ...{ ...NEW_REPLICA, executed, service: [0], low: 2, slots: [slot(3, 1)], prepared: [certificate(3, 0, 1)] },
+      ...NEW_REPLICA,
+      executed,
+      service: [0],
+      low: 2,
+      slots: [slot(3, 1)],
+      prepared: [certificate(3, 0, 1)],
       checkpoints: [{ sequence: 4, history: [], replicas: [0] }],
     });
     expect(handled(node, { ...message, history: [1, null] }, { from: 3 })?.node).toMatchObject({ low: 0 });
@@ -141,7 +149,9 @@ describe('checkpoints', () => {
     const node = { checkpoints: votes(0, 2), executed: [], committed: [certificate(2, 0, null), certificate(3, 0, 1)] };
     const caughtUp = handled({ ...node, checkpoints: votes(0, 2) }, message, { from: 3 })?.node;
     expect(caughtUp).toMatchObject({
-      ...{ low: 2, service: [0], committed: [certificate(3, 0, 1)] },
+      low: 2,
+      service: [0],
+      committed: [certificate(3, 0, 1)],
       executed: [
         { sequence: 1, view: null, digest: 0 },
         { sequence: 2, view: null, digest: null },

@@ -82,7 +82,9 @@ nightly(describe)('a mirror of PBFT with an error', () => {
     const module = await readFile(PBFT_MIRROR, 'utf8');
     expect(module.split('told.forall(isShown),')).toHaveLength(2);
     const { traces } = await simulate(await written(module.replace('told.forall(isShown),', '')), {
-      ...{ traces: 6, maxSteps: 25, seed: 1 },
+      traces: 6,
+      maxSteps: 25,
+      seed: 1,
     });
     const divergence = firstDivergence(traces);
     // The VIEW-CHANGE contains a certificate that the TypeScript specification does not allow.
@@ -97,7 +99,9 @@ nightly(describe)('a mirror of PBFT with an error', () => {
     const { traces } = await simulate(
       await written(module.replace(guard, `isEnough(2 + votes.union(Set(self, TRAITOR))`)),
       {
-        ...{ traces: 4, maxSteps: 15, seed: 1 },
+        traces: 4,
+        maxSteps: 15,
+        seed: 1,
       },
     );
     expect(firstDivergence(traces)?.action).toMatch(/^(TraitorVotes|HandlePrepare)$/);

@@ -5,7 +5,11 @@ describe('quorums of PBFT', () => {
   it('are 2f+1 of 3f+1 replicas', () => {
     for (const faulty of [1, 2, 3, 10]) {
       expect(quorumsOf(3 * faulty + 1)).toEqual({
-        ...{ replicas: 3 * faulty + 1, faulty, quorum: 2 * faulty + 1, prepares: 2 * faulty, weak: faulty + 1 },
+        replicas: 3 * faulty + 1,
+        faulty,
+        quorum: 2 * faulty + 1,
+        prepares: 2 * faulty,
+        weak: faulty + 1,
       });
     }
   });

@@ -16,7 +16,10 @@ const core = readdirSync(folder)
  */
 const rows = [...part.matchAll(/^\| `(\w+)` *\| (§[^|]*?) *\|(?: ([^|]*?) *\|)? ([^|]*?) *\|$/gm)].map(
   ([, name = '', section = '', functions = '', names = '']) => ({
-    ...{ name, section, functions: namesIn(functions), names: namesIn(names) },
+    name,
+    section,
+    functions: namesIn(functions),
+    names: namesIn(names),
   }),
 );
 
@@ -25,7 +28,11 @@ function namesIn(cell: string): string[] {
 }
 
 const { actions, handlers, invariants, stepInvariants } = pbft({
-  ...{ replicas: 4, traitors: PRIMARY, views: 1, requests: 1, decisions: true },
+  replicas: 4,
+  traitors: PRIMARY,
+  views: 1,
+  requests: 1,
+  decisions: true,
 });
 const steps = [...actions, ...handlers];
 const rules = [...invariants, ...stepInvariants];

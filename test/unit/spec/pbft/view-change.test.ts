@@ -8,7 +8,9 @@ import {
 } from '../../../../spec/pbft/view-change.js';
 
 const certificate = (sequence: number, view: number, digest: string | null): PreparedCertificate => ({
-  ...{ sequence, view, digest },
+  sequence,
+  view,
+  digest,
 });
 
 /** A VIEW-CHANGE for view 4. */
@@ -24,7 +26,9 @@ describe('the pre-prepares of a new view', () => {
   it('begin after the latest stable checkpoint of any VIEW-CHANGE', () => {
     const old = [certificate(1, 0, 'a'), certificate(2, 0, 'b')];
     expect(newViewOf([from(0, 0, ...old), from(1, 2, certificate(3, 1, 'c')), from(2, 0)])).toEqual({
-      ...{ minS: 2, maxS: 3, prePrepares: [{ sequence: 3, digest: 'c' }] },
+      minS: 2,
+      maxS: 3,
+      prePrepares: [{ sequence: 3, digest: 'c' }],
     });
     expect(newViewOf([from(0, 0, ...old), from(1, 2)])).toEqual({ minS: 2, maxS: 2, prePrepares: [] });
   });

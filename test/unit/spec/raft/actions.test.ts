@@ -55,13 +55,22 @@ describe('the actions of plain Raft', () => {
     const steps = stepsOf('Restart');
     const node: Partial<Server> = {
       ...leader,
-      ...{ votedFor: 0, log: log(1), commitIndex: 1, votesGranted: [0, 1] },
-      ...{ nextIndex: [2, 2, 2], matchIndex: [0, 1, 0], pendingResponse: [false, true, false] },
+      votedFor: 0,
+      log: log(1),
+      commitIndex: 1,
+      votesGranted: [0, 1],
+      nextIndex: [2, 2, 2],
+      matchIndex: [0, 1, 0],
+      pendingResponse: [false, true, false],
     };
     expect(steps(node, { elections: 1 })).toEqual([
       {
-        ...{ state: 'Follower', commitIndex: 0, votesGranted: [] },
-        ...{ nextIndex: [1, 1, 1], matchIndex: [0, 0, 0], pendingResponse: [false, false, false] },
+        state: 'Follower',
+        commitIndex: 0,
+        votesGranted: [],
+        nextIndex: [1, 1, 1],
+        matchIndex: [0, 0, 0],
+        pendingResponse: [false, false, false],
         restarts: 1,
       },
     ]);
@@ -74,7 +83,10 @@ describe('the actions of plain Raft', () => {
       const [step, ...others] = steps({ state, currentTerm: 3, log: log(1, 2), votesGranted: [1] });
       expect(others).toEqual([]);
       expect(step).toMatchObject({
-        ...{ currentTerm: 4, votedFor: 0, votesGranted: [0], elections: 1 },
+        currentTerm: 4,
+        votedFor: 0,
+        votesGranted: [0],
+        elections: 1,
         sends: toOthers({ type: 'RequestVoteRequest', term: 4, lastLogTerm: 2, lastLogIndex: 2 }),
       });
     }

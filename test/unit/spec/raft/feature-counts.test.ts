@@ -30,7 +30,10 @@ type Bounds = Omit<RaftBounds, 'features'>;
 type Counted = readonly [Bounds, from: keyof typeof STARTS | 'the beginning', distinct: number, generated: number];
 
 const of = (servers: number, elections: number, values: number, restarts = 0): Bounds => ({
-  ...{ servers, elections, values, restarts },
+  servers,
+  elections,
+  values,
+  restarts,
 });
 
 /**

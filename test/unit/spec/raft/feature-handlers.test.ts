@@ -32,25 +32,39 @@ function made(name: string, ...features: Feature[]) {
 }
 
 const asks = (term: number, lastLogIndex = 0, lastLogTerm = 0): RaftMessage => ({
-  ...{ ...from, type: 'PreVoteRequest', term },
-  ...{ lastLogIndex, lastLogTerm },
+  ...from,
+  type: 'PreVoteRequest',
+  term,
+  lastLogIndex,
+  lastLogTerm,
 });
 const asksVote = (term: number): RaftMessage => ({
-  ...{ ...from, type: 'RequestVoteRequest', term },
-  ...{ lastLogIndex: 0, lastLogTerm: 0 },
+  ...from,
+  type: 'RequestVoteRequest',
+  term,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
 });
 const preVote = (voteGranted: boolean, term: number): RaftMessage => ({
-  ...{ ...from, type: 'PreVoteResponse' },
-  ...{ voteGranted, term },
+  ...from,
+  type: 'PreVoteResponse',
+  voteGranted,
+  term,
 });
 const entries = (over: object = {}): RaftMessage => ({
-  ...{ ...from, type: 'AppendEntriesRequest' },
-  ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], commitIndex: 0 },
+  ...from,
+  type: 'AppendEntriesRequest',
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  commitIndex: 0,
   ...over,
 });
 const acknowledges = (over: object = {}): RaftMessage => ({
-  ...{ ...from, type: 'AppendEntriesResponse' },
-  ...{ success: true, matchIndex: 1 },
+  ...from,
+  type: 'AppendEntriesResponse',
+  success: true,
+  matchIndex: 1,
   ...over,
 });
 
@@ -104,7 +118,8 @@ describe('pre-votes', () => {
   it('AcceptAppendEntriesRequest, RejectAppendEntriesRequest: end when the pre-candidate hears from a leader', () => {
     const asking = { state: 'PreCandidate', preVotesGranted: [0] } as const;
     expect(made('AcceptAppendEntriesRequest', 'pre-vote')(entries(), asking)).toMatchObject({
-      ...{ state: 'Follower', preVotesGranted: [] },
+      state: 'Follower',
+      preVotesGranted: [],
       reply: { success: true },
     });
     const rejects = made('RejectAppendEntriesRequest', 'pre-vote');
@@ -118,8 +133,11 @@ describe('pre-votes', () => {
 
 describe('snapshots', () => {
   const snapshot = (index: number, over: object = {}): RaftMessage => ({
-    ...{ ...from, type: 'InstallSnapshotRequest' },
-    ...{ lastIncludedIndex: index, lastIncludedTerm: 2, snapshot: log(1, 2).slice(0, index) },
+    ...from,
+    type: 'InstallSnapshotRequest',
+    lastIncludedIndex: index,
+    lastIncludedTerm: 2,
+    snapshot: log(1, 2).slice(0, index),
     ...over,
   });
   const answer = (lastIncludedIndex: number) => ({
@@ -142,7 +160,7 @@ describe('snapshots', () => {
     expect(installs(snapshot(2), { log: log(1, 2, 3) })).toEqual(besides);
     expect(installs(snapshot(2), { log: log(1, 1, 3) })).toEqual(installed);
     expect(installs(snapshot(2), { log: log(1, 2), commitIndex: 2, state: 'Candidate' })).toEqual({
-      ...{ state: 'Follower' },
+      state: 'Follower',
       ...answer(2),
     });
     expect(installs(snapshot(2), { state: 'Leader' })).toBeUndefined();
@@ -153,8 +171,10 @@ describe('snapshots', () => {
   it("HandleInstallSnapshotResponse: raise the follower's matchIndex at the leader, and never lower it", () => {
     const learns = made('HandleInstallSnapshotResponse', 'snapshots');
     const told = (lastIncludedIndex: number, term = 3): RaftMessage => ({
-      ...{ ...from, type: 'InstallSnapshotResponse', term },
-      ...{ lastIncludedIndex },
+      ...from,
+      type: 'InstallSnapshotResponse',
+      term,
+      lastIncludedIndex,
     });
     const node = { nextIndex: [1, 1, 1], matchIndex: [0, 0, 0] };
     expect(learns(told(2), node)).toEqual({ nextIndex: [1, 3, 1], matchIndex: [0, 2, 0] });
@@ -173,7 +193,8 @@ describe('snapshots', () => {
     });
     expect(accepts(entries({ prevLogIndex: 0 }), node)).toMatchObject({ reply: { matchIndex: 0 } });
     expect(accepts(entries({ prevLogIndex: 2, prevLogTerm: 2, entries: log(3), commitIndex: 3 }), node)).toMatchObject({
-      ...{ log: [...log(1, 2), ...log(3)], commitIndex: 3 },
+      log: [...log(1, 2), ...log(3)],
+      commitIndex: 3,
       reply: { matchIndex: 3 },
     });
   });
@@ -202,7 +223,8 @@ describe('the round and the time in answers to a leader', () => {
   it('are forgotten with the waiting reads when the leader enters a later term', () => {
     const reads = [{ id: 0, readIndex: 1, round: 2, mustSee: [] }];
     expect(made('UpdateTerm', 'reads')(asksVote(4), { round: 2, echoedRound: [0, 2, 2], reads })).toMatchObject({
-      ...{ round: 0, echoedRound: [0, 0, 0] },
+      round: 0,
+      echoedRound: [0, 0, 0],
       reads: [],
     });
     expect(made('UpdateTerm', 'leases')(asksVote(4), { clock: 3, echoedSentAt: [0, 2, 2] })).toMatchObject({
@@ -291,14 +313,18 @@ describe('a restart', () => {
       sessions: [0, 1, 2],
     };
     expect(restarts(node, 'snapshots', 'sessions')).toMatchObject({
-      ...{ snapshotIndex: 2, commitIndex: 2 },
-      ...{ lastApplied: 2, executed: [0, 1], sessions: [0, 1] },
+      snapshotIndex: 2,
+      commitIndex: 2,
+      lastApplied: 2,
+      executed: [0, 1],
+      sessions: [0, 1],
     });
   });
 
   it('keeps the clock, and assumes that the server heard from a leader just before', () => {
     expect(restarts({ clock: 2, heardAt: 0, echoedSentAt: [1, 1] }, 'leases')).toMatchObject({
-      ...{ clock: 2, heardAt: 2 },
+      clock: 2,
+      heardAt: 2,
       echoedSentAt: [LONG_AGO, LONG_AGO],
     });
   });

@@ -121,8 +121,10 @@ describe('the invariants of steps that features add', () => {
 
   const envelope = { from: 0, to: 1, term: 2 } as const;
   const acknowledges = (matchIndex: number, success = true): RaftMessage => ({
-    ...{ ...envelope, type: 'AppendEntriesResponse' },
-    ...{ success, matchIndex },
+    ...envelope,
+    type: 'AppendEntriesResponse',
+    success,
+    matchIndex,
   });
   const disk = { currentTerm: 2, votedFor: 1, log: log(1, 2) };
 
@@ -239,8 +241,10 @@ describe('the variables of features', () => {
     });
     expect(inWords('reads', {})).toMatchObject({ round: '0', 'echoedRound[n1]': '0', reads: 'none' });
     expect(inWords('leases', { clock: 2, heardAt: 1, echoedSentAt: [0, 1, LONG_AGO] })).toMatchObject({
-      ...{ clock: '2', heardAt: '1' },
-      ...{ 'echoedSentAt[n2]': '1', 'echoedSentAt[n3]': 'long ago' },
+      clock: '2',
+      heardAt: '1',
+      'echoedSentAt[n2]': '1',
+      'echoedSentAt[n3]': 'long ago',
     });
     expect(inWords('leases', {})).toMatchObject({ clock: '0', heardAt: 'long ago' });
     const asks = { type: 'RequestVoteRequest', from: 0, to: 1, term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const;

@@ -8,8 +8,12 @@ import { handledBy } from './taken.js';
 /** Messages from n2 in term 3. There are two servers. */
 const from = { from: 1, to: 0, term: 3 } as const;
 const append: AppendEntriesRequest = {
-  ...{ type: 'AppendEntriesRequest', ...from },
-  ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], commitIndex: 0 },
+  type: 'AppendEntriesRequest',
+  ...from,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  commitIndex: 0,
 };
 
 /** Such messages occur in a real network or with defects: duplicates, and messages of a second leader in one term. */

@@ -6,7 +6,9 @@ import type { Entry, Server } from '../../../../spec/raft/server.js';
 import { stepsBy } from './taken.js';
 
 const change = (term: number, configuration: number[], more: Partial<Entry> = {}): Entry => ({
-  ...{ term, value: null, configuration },
+  term,
+  value: null,
+  configuration,
   ...more,
 });
 const value: Entry = { term: 2, value: 0 };

@@ -12,7 +12,10 @@ describe('the larger model of standard-raft', () => {
   it('has as many states as TLC finds', { timeout: 900_000 }, () => {
     const specification = raft({ servers: 3, elections: 1, values: 2, restarts: 0 });
     expect(explore(specification)).toMatchObject({
-      ...{ verdict: 'valid', distinct: 4_083_889, generated: 10_355_413, depth: 55 },
+      verdict: 'valid',
+      distinct: 4_083_889,
+      generated: 10_355_413,
+      depth: 55,
     });
   });
 

@@ -79,8 +79,12 @@ describe('a configuration', () => {
 
   it('is used as soon as its entry is in the log, and no longer when the entry is removed', () => {
     const sent = (entry: Entry): RaftMessage => ({
-      ...{ ...from, type: 'AppendEntriesRequest', prevLogIndex: 1, prevLogTerm: 2 },
-      ...{ entries: [entry], commitIndex: 0 },
+      ...from,
+      type: 'AppendEntriesRequest',
+      prevLogIndex: 1,
+      prevLogTerm: 2,
+      entries: [entry],
+      commitIndex: 0,
     });
     const follower = { log: [value(2)], configuration: [0, 1] };
     const after = handled('AcceptAppendEntriesRequest', sent(changeTo(2, 0, 1, 2)), follower);

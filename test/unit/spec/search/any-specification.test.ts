@@ -18,7 +18,9 @@ const pings = (most: number, echoes: boolean) =>
     initial: { nodes: [{ sent: false, count: 0 }] },
     actions: [
       {
-        ...{ name: 'Ping', statement: '', label: () => '' },
+        name: 'Ping',
+        statement: '',
+        label: () => '',
         choices: ({ sent }) => (sent ? [] : [{ times: 0 }, { times: 2 }, { times: 0 }]),
         effect(node, { times }, { sends }) {
           node.sent = true;
@@ -28,7 +30,8 @@ const pings = (most: number, echoes: boolean) =>
     ],
     handlers: [
       {
-        ...{ name: 'Count', statement: '' },
+        name: 'Count',
+        statement: '',
         effect(node, _, { sends }) {
           if (echoes) sends.push(PING);
           else node.count++;

@@ -34,7 +34,10 @@ describe('explore', () => {
   it('finds about a sixth of them with symmetry over three nodes', () => {
     const { verdict, distinct, generated, depth } = explore(raft(SMALL), { symmetry: true });
     expect({ verdict, distinct, generated, depth }).toEqual({
-      ...{ verdict: 'valid', distinct: 6247, generated: 15_570, depth: 35 },
+      verdict: 'valid',
+      distinct: 6247,
+      generated: 15_570,
+      depth: 35,
     });
   });
 

@@ -278,7 +278,7 @@ describe('the result that a PBFT client accepts', () => {
       (asked, self) => ({ type: 'vouched', outcome: null, voucher: self.voucher('n1', asked, LIE) }),
       (asked, self) => ({ type: 'vouched', outcome: LIE, voucher: { ...self.voucher('n1', asked, LIE), view: '0' } }),
       (asked, self) => ({ type: 'vouched', outcome: LIE, voucher: { ...self.voucher('n1', asked, LIE), mac: 7 } }),
-      (asked, self) => ({ ...{ outcome: LIE, voucher: self.voucher('n1', asked, LIE) }, type: 'vouch' }),
+      (asked, self) => ({ outcome: LIE, voucher: self.voucher('n1', asked, LIE), type: 'vouch' }),
     ];
     for (const body of bodies) {
       const odd = saying((asked, self) => answered(body(asked, self)));

@@ -51,7 +51,9 @@ export async function measureGuests(
   leftMs = budget?.leftMs,
 ): Promise<Measurement> {
   const environment = {
-    ...{ catalogue, signal, limits: { leftMs, endsAtViolation: true } },
+    catalogue,
+    signal,
+    limits: { leftMs, endsAtViolation: true },
     onProgress: (progress: Progress) => onProgress?.(progress, { number: 0, of: 0, title: 'measuring the nodes' }),
   };
   const measure = async (options: RunOptions) => {

@@ -6,8 +6,10 @@ const PODMAN = { Os: 'linux', Arch: 'amd64', Components: [{ Name: 'Podman Engine
 
 it('Docker and Podman each say in their own way that they are rootless', () => {
   expect(traitsIn(DOCKER, { SecurityOptions: null, CgroupVersion: '1' })).toEqual({
-    ...{ product: 'Docker', platform: 'linux/arm64' },
-    ...{ isRootless: false, canPause: true },
+    product: 'Docker',
+    platform: 'linux/arm64',
+    isRootless: false,
+    canPause: true,
   });
   expect(traitsIn(DOCKER, { SecurityOptions: ['name=rootless'] }).isRootless).toBe(true);
   expect(traitsIn(PODMAN, { SecurityOptions: [], Rootless: true })).toMatchObject({

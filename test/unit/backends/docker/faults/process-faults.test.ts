@@ -51,8 +51,12 @@ describe('faults of processes in Docker', () => {
     const answers = async () => container.state.Running;
     let restart: symbol | undefined;
     const probing = new ProcessFaults({
-      ...{ nodes: new Map([['n1', node]]), dataDir: '/data', random: new Random(1), onDown: () => undefined },
-      ...{ clock: new HurriedClock(), calmFromUs: () => 0 },
+      nodes: new Map([['n1', node]]),
+      dataDir: '/data',
+      random: new Random(1),
+      onDown: () => undefined,
+      clock: new HurriedClock(),
+      calmFromUs: () => 0,
       answers,
       isAnyFaultInForce: () => true,
       async untilServing() {

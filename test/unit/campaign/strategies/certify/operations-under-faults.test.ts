@@ -5,7 +5,13 @@ import type { CampaignPlan } from '../../../../../src/results/store/campaign-rec
 const run = (backend: string, faults: Record<string, number>) => ({
   backend,
   counts: {
-    ...{ ok: 900, fail: 0, info: 0, shed: 0, okDuringFaults: 500, leaderChanges: 1, traceEvents: 0 },
+    ok: 900,
+    fail: 0,
+    info: 0,
+    shed: 0,
+    okDuringFaults: 500,
+    leaderChanges: 1,
+    traceEvents: 0,
     faults: Object.fromEntries(Object.entries(faults).map(([kind, ok]) => [kind, { injected: 1, confirmed: 1, ok }])),
   },
 });

@@ -125,7 +125,9 @@ describe('the runs of a hunt', () => {
       const all: string[] = [];
       const faults: number[] = [];
       await executeRun(options, {
-        ...{ catalogue, signal, onProgress: () => {} },
+        catalogue,
+        signal,
+        onProgress: () => {},
         onSend: (timeUs, { from }, message) => all.push(`${timeUs} ${from} ${kindOfMessage(message)}`),
         onEvent: (event) => event.kind === 'fault' && event.nemesis !== 'kill' && faults.push(event.beganUs ?? 0),
       });

@@ -3,7 +3,8 @@ import { judgePartial, type TraceLine } from '../../../../support/partial-traces
 import { at, election, expectPair, passed, receive, replicated, starts, state } from './partial-steps.js';
 
 const changeTo = (term: number, voters: string[], next?: string[]) => ({
-  ...{ term, digest: 90 + voters.length },
+  term,
+  digest: 90 + voters.length,
   configuration: { voters, next },
 });
 type Change = ReturnType<typeof changeTo>;
@@ -25,7 +26,10 @@ const elects = (change: Change, voter: string, received: object = change): Trace
   ...replicated,
   at('a', 'Append', { term: 1, from: 2, entries: [change] }),
   ...passed('a', 'b', 'AppendEntries', {
-    ...{ term: 1, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 1 },
+    term: 1,
+    prevLogIndex: 1,
+    prevLogTerm: 1,
+    leaderCommit: 1,
     entries: [received],
   }),
   at('b', 'Append', { term: 1, from: 2, entries: [received] }),
@@ -63,7 +67,11 @@ describe('configurations in a partial trace', () => {
   it('do not count for an election before them, even if only a later message shows that election', () => {
     const change = changeTo(1, ['a', 'c']);
     const begins = at('a', 'InitState', {
-      ...{ term: 0, votedFor: null, snapshotIndex: 0, snapshotTerm: 0, log: [] },
+      term: 0,
+      votedFor: null,
+      snapshotIndex: 0,
+      snapshotTerm: 0,
+      log: [],
       configuration: { voters: ['a', 'b', 'c'] },
     });
     const lines = commits(change, 'c').map((line) => (line === starts[0] ? begins : line));

@@ -13,7 +13,11 @@ const acknowledges = (from: string, matchIndex: number, to = 'a', term = 1) =>
   passed(from, to, 'AppendEntriesResponse', { term, success: true, matchIndex });
 const brings = (to: string, prevLogIndex: number, digests: readonly number[], leaderCommit: number, over = {}) =>
   passed('a', to, 'AppendEntries', {
-    ...{ term: 1, prevLogIndex, prevLogTerm: Math.min(prevLogIndex, 1), entries: entries(1, ...digests), leaderCommit },
+    term: 1,
+    prevLogIndex,
+    prevLogTerm: Math.min(prevLogIndex, 1),
+    entries: entries(1, ...digests),
+    leaderCommit,
     ...over,
   });
 const appends = (node: string, from: number, ...digests: number[]) =>
@@ -119,7 +123,11 @@ export const PLANTED: Readonly<Record<string, Readonly<Record<string, readonly T
     'entries that the leader lacks': brings('b', 3, [14], 2),
     'a commit index that the leader lacks': brings('b', 3, [], 3),
     'entries from a follower': passed('b', 'c', 'AppendEntries', {
-      ...{ term: 1, prevLogIndex: 1, prevLogTerm: 1, entries: [], leaderCommit: 1 },
+      term: 1,
+      prevLogIndex: 1,
+      prevLogTerm: 1,
+      entries: [],
+      leaderCommit: 1,
     }),
   },
   AcceptAppendEntriesRequest: {

@@ -217,7 +217,10 @@ describe('the verdict of raftPartial', () => {
 
   it('counts lines as events, even if a line has several steps', () => {
     const ready = (name: string, term: number): TraceLine => ({
-      ...{ name, nid: '1', role: 'StateFollower', log: 2 },
+      name,
+      nid: '1',
+      role: 'StateFollower',
+      log: 2,
       state: { term, vote: '0', commit: 1 },
     });
     // The third line records both the state that the second loaded and the node's current state.
@@ -236,7 +239,10 @@ describe('the verdict of raftPartial', () => {
 
   it('counts unreadable lines', () => {
     const line = (name: string): TraceLine => ({
-      ...{ name, nid: '1', role: 'StateFollower', log: 2 },
+      name,
+      nid: '1',
+      role: 'StateFollower',
+      log: 2,
       state: { term: 0, vote: '0', commit: 1 },
     });
     const { facts, summary, verdict } = judgePartial([line('InitState'), line('Ready'), line('Mystery')]);

@@ -18,7 +18,8 @@ import {
 } from '../trace.js';
 
 const changeTo = (term: number, voters: string[], over: Partial<Configuration> = {}): EntryRef => ({
-  ...{ term, digest: 90 + voters.length },
+  term,
+  digest: 90 + voters.length,
   configuration: { voters, ...over },
 });
 const commits = (node: string, term: number, commitIndex: number): Line => [

@@ -23,7 +23,8 @@ import { append, durable, entry, init, type Line, receive, send } from '../trace
 
 /** An entry that changes the configuration. Its digest follows from its voters. */
 const changeTo = (term: number, voters: string[], over: Partial<Configuration> = {}): EntryRef => ({
-  ...{ term, digest: Number(`9${voters.join('').replaceAll('n', '')}${over.next?.length ?? ''}`) },
+  term,
+  digest: Number(`9${voters.join('').replaceAll('n', '')}${over.next?.length ?? ''}`),
   configuration: { voters, ...over },
 });
 

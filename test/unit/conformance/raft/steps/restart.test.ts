@@ -186,8 +186,13 @@ describe('the verdict', () => {
     const received = eventsOf([...LEGAL, receive('n1', 'n3', answersVote(0, false))], 1000);
     const at = received.at(-1)?.timeUs ?? 0;
     const sender = (timeUs: number): TraceEvent => ({
-      ...{ kind: 'trace', node: 'n3', timeUs },
-      ...{ name: 'Durable', term: 0, votedFor: null, lastIndex: 0 },
+      kind: 'trace',
+      node: 'n3',
+      timeUs,
+      name: 'Durable',
+      term: 0,
+      votedFor: null,
+      lastIndex: 0,
     });
     const verdictAt = async (timeUs: number, assumed?: Assumed) => {
       const { verdict, facts } = await judgeEvents([...received, sender(timeUs)], assumed);

@@ -96,8 +96,14 @@ function handled({ rule, before, after }: Move, message: RaftMessage): TraceLine
 function stateOf(node: Server, hasChanges: boolean): TraceLine {
   const { state, currentTerm: term, log, commitIndex, lastApplied: applied } = node;
   return {
-    ...{ name: 'State', role: state === 'PreCandidate' ? 'pre-candidate' : state.toLowerCase(), term },
-    ...{ votedFor: voteOf(node), lastIndex: log.length, lastTerm: termAt(log, log.length), commitIndex, applied },
+    name: 'State',
+    role: state === 'PreCandidate' ? 'pre-candidate' : state.toLowerCase(),
+    term,
+    votedFor: voteOf(node),
+    lastIndex: log.length,
+    lastTerm: termAt(log, log.length),
+    commitIndex,
+    applied,
     ...(hasChanges && { voters: electoratesOf(node).map(names) }),
   };
 }
@@ -132,7 +138,13 @@ function onWire(message: RaftMessage): TraceLine {
     case 'InstallSnapshotRequest': {
       const { lastIncludedIndex, lastIncludedTerm, snapshot, piece: { offset, size = 0, done } = {} } = message;
       return {
-        ...{ type: 'InstallSnapshot', term, lastIncludedIndex, lastIncludedTerm, offset, data: '.'.repeat(size), done },
+        type: 'InstallSnapshot',
+        term,
+        lastIncludedIndex,
+        lastIncludedTerm,
+        offset,
+        data: '.'.repeat(size),
+        done,
         ...configured(configurationAt(snapshot, lastIncludedIndex)),
         ...stamp,
       };

@@ -27,9 +27,23 @@ export const ALL_ACTIONS = Object.keys(OPTIONAL) as Optional[];
 
 /** How often a server tries each action. The others have the weight 1. */
 const WEIGHTS: Readonly<Record<string, number>> = {
-  ...{ Durable: 40, BecomeLeader: 40, AdvanceCommitIndex: 40, AppendEntries: 40, Apply: 20, ClientRequest: 12 },
-  ...{ SendSnapshot: 15, TimeoutNow: 20, ReadIndex: 10, Compact: 4, ReadRequest: 3, ResumeLeadership: 2 },
-  ...{ RemoveServer: 5, AddServer: 10, AddLearner: 20, PromoteLearner: 20, LeaveJointConsensus: 20 },
+  Durable: 40,
+  BecomeLeader: 40,
+  AdvanceCommitIndex: 40,
+  AppendEntries: 40,
+  Apply: 20,
+  ClientRequest: 12,
+  SendSnapshot: 15,
+  TimeoutNow: 20,
+  ReadIndex: 10,
+  Compact: 4,
+  ReadRequest: 3,
+  ResumeLeadership: 2,
+  RemoveServer: 5,
+  AddServer: 10,
+  AddLearner: 20,
+  PromoteLearner: 20,
+  LeaveJointConsensus: 20,
 };
 
 /** With more than this many messages in flight, the oldest are lost. */

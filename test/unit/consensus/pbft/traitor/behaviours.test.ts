@@ -453,10 +453,17 @@ describe('lying-checkpoint', () => {
 describe('bad-new-view', () => {
   const viewChanges = others.map((node) => cast.viewChange(node, 4));
   const prePrepare = cast.authenticator('n1').sign({
-    ...{ type: 'PrePrepare', view: 4, sequence: 1, digest: proposal.digest, replica: 'n1' },
+    type: 'PrePrepare',
+    view: 4,
+    sequence: 1,
+    digest: proposal.digest,
+    replica: 'n1',
   });
   const newView = cast.authenticator('n1').sign<NewView>({
-    ...{ type: 'NewView', view: 4, viewChanges, replica: 'n1' },
+    type: 'NewView',
+    view: 4,
+    viewChanges,
+    replica: 'n1',
     prePrepares: [prePrepare as NewView['prePrepares'][number]],
   });
 

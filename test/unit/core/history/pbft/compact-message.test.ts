@@ -4,24 +4,38 @@ import { encodeEvent } from '../../../../../src/core/history/codec.js';
 const auth = { signature: 'bulky' };
 const request = { type: 'Request', client: 'c', timestamp: 4, operation: { f: 'write' }, readOnly: false, auth };
 const prepare = (replica: string, over: object = {}) => ({
-  ...{ type: 'Prepare', view: 0, sequence: 3, digest: 'd', replica, auth },
+  type: 'Prepare',
+  view: 0,
+  sequence: 3,
+  digest: 'd',
+  replica,
+  auth,
   ...over,
 });
 const prePrepare = prepare('n1', { type: 'PrePrepare' });
 const checkpoint = (replica: string) => ({ type: 'Checkpoint', sequence: 2, digest: 's', replica, auth });
 const claim = { sequence: 3, view: 0, digest: 'd', proof: { prePrepare, prepares: [prepare('n2'), prepare('n3')] } };
 const viewChange = {
-  ...{ type: 'ViewChange', view: 1, stable: 2, proof: [checkpoint('n1'), checkpoint('n2')], prepared: [claim] },
-  ...{ prePrepared: [], replica: 'n2', auth },
+  type: 'ViewChange',
+  view: 1,
+  stable: 2,
+  proof: [checkpoint('n1'), checkpoint('n2')],
+  prepared: [claim],
+  prePrepared: [],
+  replica: 'n2',
+  auth,
 };
 const compactChange = {
-  ...{ type: 'ViewChange', view: 1, stable: 2 },
+  type: 'ViewChange',
+  view: 1,
+  stable: 2,
   proof: [
     { digest: 's', replica: 'n1' },
     { digest: 's', replica: 'n2' },
   ],
   prepared: [{ sequence: 3, view: 0, digest: 'd', proof: ['n1', 'n2', 'n3'] }],
-  ...{ prePrepared: [], replica: 'n2' },
+  prePrepared: [],
+  replica: 'n2',
 };
 
 /** The message as the trace has it. The sender's and the receiver's event must have the same text. */
@@ -66,7 +80,10 @@ describe('messages of PBFT in a trace', () => {
     const header = prepare('n2', { type: 'PrePrepare', view: 1 });
     const newView = { type: 'NewView', view: 1, viewChanges: [viewChange], prePrepares: [header], replica: 'n2', auth };
     expect(written(newView)).toEqual({
-      ...{ type: 'NewView', view: 1, viewChanges: [compactChange], replica: 'n2' },
+      type: 'NewView',
+      view: 1,
+      viewChanges: [compactChange],
+      replica: 'n2',
       prePrepares: [{ sequence: 3, digest: 'd', replica: 'n2' }],
     });
     expect(written({ ...newView, prePrepares: [{ ...header, view: 0 }] })).toMatchObject({
@@ -86,7 +103,10 @@ describe('messages of PBFT in a trace', () => {
   it('a malformed message stays as it is, except for its signature', () => {
     expect(written({ auth, replica: 'n1', type: 'Prepare' })).toEqual({ replica: 'n1', type: 'Prepare' });
     expect(written({ type: 'ViewChange', proof: 'none', prepared: [null, 3], prePrepared: {}, auth })).toEqual({
-      ...{ type: 'ViewChange', proof: 'none', prepared: [null, 3], prePrepared: {} },
+      type: 'ViewChange',
+      proof: 'none',
+      prepared: [null, 3],
+      prePrepared: {},
     });
     expect(written({ type: 'Other', requests: 'none' })).toEqual({ type: 'Other', requests: 'none' });
   });

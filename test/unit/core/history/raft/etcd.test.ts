@@ -11,7 +11,15 @@ const event = (name: string, over: object = {}) => ({
 });
 const STATE = { name: 'State', role: 'follower', term: 3, votedFor: 'n2', lastIndex: 5, commitIndex: 4 };
 const msg = (type: string, over: object = {}) => ({
-  ...{ type, term: 3, from: '1', to: '2', entries: 2, logTerm: 1, index: 6, commit: 4, reject: false },
+  type,
+  term: 3,
+  from: '1',
+  to: '2',
+  entries: 2,
+  logTerm: 1,
+  index: 6,
+  commit: 4,
+  reject: false,
   ...over,
 });
 const stepsOf = (...told: readonly object[]) => {
