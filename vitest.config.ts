@@ -1,9 +1,13 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { turnOfCommit } from './.tooling/turn.mjs';
 import { bindImports } from './test/support/bind-imports.js';
 import { COMPILER_FLAGS } from './test/support/compiler-flags.js';
 import { IS_NIGHTLY } from './test/support/nightly.js';
+
+// Only `npm test` takes turns by itself: whoever runs one file wants all of it.
+if (process.env.npm_lifecycle_event === 'test' || process.env.ASSAY_TURN) process.env.ASSAY_TURN = turnOfCommit();
 
 const source = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -41,6 +45,7 @@ const globalSetup = ['test/support/build.ts'];
 
 export default defineConfig({
   test: {
+    globalSetup: ['test/support/announce-turn.ts'],
     // By default, Vitest uses one core less than there are: on two cores, only one. A third worker uses the time
     // in which another one waits.
     maxWorkers: Math.max(3, availableParallelism() - 1),

@@ -1,0 +1,35 @@
+import { createHash } from 'node:crypto';
+
+const TURNS = 10;
+
+/** `npm test` sets the turn of its commit (`.tooling/turn.mjs`). Other commands run all turns. */
+const TURN = process.env.ASSAY_TURN || 'all';
+
+type Define = (title: string, ...rest: never[]) => void;
+
+interface Definer extends Define {
+  readonly skip: Define & { each(cases: readonly never[]): Define };
+  each(cases: readonly never[]): Define;
+}
+
+/**
+ * Makes a costly test or suite run at one commit in ten: `inTurn(it)('title', body)`. The title decides which, and ends
+ * with `[turn N]`. The cases of `inTurn(it).each(cases)` take consecutive turns. At other commits it is skipped.
+ */
+export function inTurn<Given extends Definer>(define: Given, now = TURN): Given {
+  const at = (turn: number) => (now === 'all' || now === String(turn) ? define : define.skip);
+  const one: Define = (title, ...rest) => at(turnOf(title))(`${title} [turn ${turnOf(title)}]`, ...rest);
+  const each =
+    (cases: readonly never[]): Define =>
+    (title, ...rest) => {
+      for (const [index, given] of cases.entries()) {
+        const turn = (turnOf(title) + index) % TURNS;
+        at(turn).each([given])(`${title} [turn ${turn}]`, ...rest);
+      }
+    };
+  return Object.assign(one, { each }) as unknown as Given;
+}
+
+function turnOf(title: string): number {
+  return createHash('sha1').update(title).digest().readUInt32BE() % TURNS;
+}
