@@ -103,6 +103,13 @@ module.exports = {
       to: { path: '^src/(results/report|conformance/(raft|pbft|parallel-raft|multiraft))/' },
     },
     {
+      name: 'only-hunts-import-the-hunt',
+      comment: 'What a hunt shares with other campaigns belongs in src/campaign/drawing.',
+      severity: 'error',
+      from: { path: '^src/campaign/', pathNot: '^src/campaign/(strategies/hunt/|merge-shards)' },
+      to: { path: '^src/campaign/strategies/hunt/' },
+    },
+    {
       name: 'only-the-docker-backend-speaks-docker',
       comment: 'Only src/backends/docker imports dockerode. Other code uses the interface Backend.',
       severity: 'error',

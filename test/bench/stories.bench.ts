@@ -1,6 +1,6 @@
+import { RunDrawer } from '../../src/campaign/drawing/draw-run.js';
 import { attempt } from '../../src/campaign/shrink/attempt.js';
 import { shrinkSchedule } from '../../src/campaign/shrink/shrink-run.js';
-import { RunDrawer } from '../../src/campaign/strategies/hunt/draw-run.js';
 import { storyText } from '../../src/results/story/storyteller.js';
 import { type Catalogue, find, loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../src/run/trial.js';

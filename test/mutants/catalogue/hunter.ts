@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import { notPerformed, type RunSummary } from '../../../src/campaign/run-summary.js';
 import { shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
-import { FAMILIES } from '../../../src/campaign/strategies/hunt/families.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Command, Option } from 'commander';
-import { FAMILIES } from '../../../src/campaign/strategies/hunt/families.js';
+import { FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { didYouMean } from '../../../src/core/kernel/did-you-mean.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { Hunter, type Search } from './hunter.js';

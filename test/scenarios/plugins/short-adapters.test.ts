@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
+import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import { run } from '../../../src/library.js';

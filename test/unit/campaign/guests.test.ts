@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
-import { requireFaultNames } from '../../../src/campaign/strategies/hunt/left-out.js';
-import type { Quarry } from '../../../src/campaign/strategies/hunt/target.js';
+import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
+import { requireFaultNames } from '../../../src/campaign/drawing/left-out.js';
+import type { Quarry } from '../../../src/campaign/drawing/target.js';
 import { kindOfLine } from '../../../src/core/history/signs.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { abilitiesFor } from '../../../src/backends/process/abilities.js';
 import { processBackend } from '../../../src/backends/process/backend.js';
+import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
@@ -9,7 +10,6 @@ import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder
 import type { CertifyOptions } from '../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
-import { RunDrawer } from '../../../src/campaign/strategies/hunt/draw-run.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { traitsByName } from '../../../src/core/contracts/traits.js';
 import type { RunEvent } from '../../../src/core/history/events.js';

@@ -11,8 +11,8 @@ import { asWritten, parseOptions } from '../../../run/catalogue/parse-options.js
 import { planRun, requireRunnable } from '../../../run/plan/plan-run.js';
 import { byDefault, forSize, sparedFaults } from '../../../run/plan/unsupported-faults.js';
 import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
+import type { MeasuringEnvironment } from '../../drawing/measure-guests.js';
 import type { RunRequest } from '../../run-request.js';
-import type { MeasuringEnvironment } from '../hunt/pace/measure-guests.js';
 import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';

@@ -7,7 +7,7 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { workloadsFor } from '../../../run/plan/plan-run.js';
 import { ownCauses, supportOf } from '../../../run/plan/unsupported-faults.js';
-import { acceptedBy } from '../hunt/option-space.js';
+import { acceptedBy } from '../../drawing/option-space.js';
 import { EFFORTS, type ProfileName } from './profiles.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];

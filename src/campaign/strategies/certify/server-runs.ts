@@ -9,10 +9,10 @@ import { type Catalogue, originOf } from '../../../run/catalogue/catalogue.js';
 import { isLeaderless } from '../../../run/plan/plan-run.js';
 import { supportOf } from '../../../run/plan/unsupported-faults.js';
 import { paceOf, WRITTEN_FOR_MS } from '../../calibration/pace.js';
-import { asMs, within } from '../hunt/option-space.js';
-import { type DirectedSchedule, drawNemesis } from '../hunt/schedules/notation.js';
-import { aimable, allMeeting, classicSequences, onLostLeader } from '../hunt/schedules/sequences.js';
-import { withoutSuccessor } from '../hunt/without-leader.js';
+import { asMs, within } from '../../drawing/option-space.js';
+import { type DirectedSchedule, drawNemesis } from '../../drawing/schedules/notation.js';
+import { aimable, allMeeting, classicSequences, onLostLeader } from '../../drawing/schedules/sequences.js';
+import { withoutSuccessor } from '../../drawing/without-leader.js';
 import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
 
 /** A run of a certification on servers. Its fault times are derived from the calibration. */

@@ -8,13 +8,13 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findSystem, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { type Chosen, longEnough } from '../../calibration/calibrate.js';
 import { paceOf } from '../../calibration/pace.js';
-import { withoutLeader } from '../hunt/without-leader.js';
+import { STEADY, steadyFaults } from '../../drawing/schedules/steady-faults.js';
+import { withoutLeader } from '../../drawing/without-leader.js';
 import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 import { SERVER_EFFORTS } from './profiles.js';
 import { offeredWorkloads, type PlannedRun } from './run-matrix.js';
 import { MEETINGS, type ServerRun, serverRunsOf, simulatedMeetings } from './server-runs.js';
-import { STEADY, steadyFaults } from './steady-faults.js';
 
 /** The system on one backend. */
 interface Place {

@@ -10,12 +10,12 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, originOf, traitsOf, withPlugins } from '../../../run/catalogue/catalogue.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
-import { RunDrawer } from '../hunt/draw-run.js';
-import { type MeasuringEnvironment, measureGuests } from '../hunt/pace/measure-guests.js';
-import type { DirectedSchedule } from '../hunt/schedules/notation.js';
+import { RunDrawer } from '../../drawing/draw-run.js';
+import { type MeasuringEnvironment, measureGuests } from '../../drawing/measure-guests.js';
+import type { DirectedSchedule } from '../../drawing/schedules/notation.js';
+import { rareSchedules } from '../../drawing/schedules/rare.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
-import { rareSchedules } from './rare-schedules.js';
 
 /** The maximum number of draws for one run. A draw is discarded if it conflicts with the user's options. */
 const MAX_DRAWINGS = 10;

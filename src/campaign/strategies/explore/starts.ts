@@ -8,8 +8,8 @@ import { type Catalogue, find, originOf, withPlugins } from '../../../run/catalo
 import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
-import { RunDrawer } from '../hunt/draw-run.js';
-import { type Measurement, type MeasuringEnvironment, measureGuests } from '../hunt/pace/measure-guests.js';
+import { RunDrawer } from '../../drawing/draw-run.js';
+import { type Measurement, type MeasuringEnvironment, measureGuests } from '../../drawing/measure-guests.js';
 import { GUEST_MOVES, MOVES, type Move } from './moves.js';
 
 /** The starting point to which a search adds faults. */

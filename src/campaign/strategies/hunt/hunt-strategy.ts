@@ -6,23 +6,23 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { CUT_OFF } from '../../../run/cut-off.js';
 import type { Calibrator } from '../../calibration/calibrate.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import { timingOf } from '../../drawing/measure-guests.js';
+import { measuringRun } from '../../drawing/measuring-run.js';
+import { electionMsOf } from '../../drawing/scales.js';
+import { placeInTable } from '../../drawing/swarm.js';
+import type { Target } from '../../drawing/target.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, type RunSummary, type Warned } from '../../run-summary.js';
 import type { Peek, Strategy, Turn } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
-import type { RunDrawer } from './draw-run.js';
-import { firstRun } from './episodes/first-run.js';
-import type { ServerPace } from './episodes/server-pace.js';
-import { tourOfWorkloads } from './episodes/workload-tour.js';
+import { firstRun } from './clusters/first-run.js';
+import { costOf, type RunSizes, shortened } from './clusters/run-sizes.js';
+import type { ServerPace } from './clusters/simulated-servers.js';
+import { tourOfWorkloads } from './clusters/workload-tour.js';
 import { CONTINUATIONS } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
 import { type Horizon, Lessons } from './lessons.js';
-import { timingOf } from './pace/measure-guests.js';
-import { measuringRun } from './pace/measuring-run.js';
-import { costOf, type RunSizes, shortened } from './pace/run-sizes.js';
-import { electionMsOf } from './pace/scales.js';
-import { placeInTable } from './swarm.js';
-import type { Target } from './target.js';
 
 interface Pace extends Horizon {
   /** Consecutive runs take turns among this many shares, which shards divide among themselves. */

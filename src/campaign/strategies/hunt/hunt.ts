@@ -8,15 +8,15 @@ import { type Flag, withOptions } from '../../../run/record/replay-command.js';
 import { Calibrator, withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
+import { RunDrawer } from '../../drawing/draw-run.js';
+import { FAMILIES } from '../../drawing/families.js';
+import { requireFaultNames, sparedBy } from '../../drawing/left-out.js';
+import { measureGuests } from '../../drawing/measure-guests.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import { type TimeBudget, withBudget } from '../../time-budget.js';
-import { RunDrawer } from './draw-run.js';
-import { hasCostlyStart, ServerPace } from './episodes/server-pace.js';
-import { FAMILIES } from './families.js';
+import { RunSizes } from './clusters/run-sizes.js';
+import { hasCostlyStart, ServerPace } from './clusters/simulated-servers.js';
 import { type Guests, HuntStrategy, paceOf } from './hunt-strategy.js';
-import { requireFaultNames, sparedBy } from './left-out.js';
-import { measureGuests } from './pace/measure-guests.js';
-import { RunSizes } from './pace/run-sizes.js';
 
 /**
  * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.

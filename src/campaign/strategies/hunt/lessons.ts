@@ -3,13 +3,13 @@ import { Random } from '../../../core/kernel/random.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import { orderOption } from '../../../run/faults/message-orders.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import { aim } from '../../drawing/exposure.js';
+import { again, type Drawn } from '../../drawing/fresh-run.js';
+import { weighted } from '../../drawing/swarm.js';
 import type { RunSummary } from '../../run-summary.js';
 import { CULPRITS, type Culprit, causesOf, hasCause, traitsOfRun } from './causes.js';
-import type { RunDrawer } from './draw-run.js';
-import { aim } from './follow-ups/exposure.js';
 import { pursue, suspectsAfter } from './follow-ups/suspects.js';
-import { again, type Drawn } from './fresh-run.js';
-import { weighted } from './swarm.js';
 
 /** Which earlier runs a run may learn from. */
 export interface Horizon {

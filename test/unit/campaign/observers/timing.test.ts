@@ -1,7 +1,7 @@
 import { linksBetween } from 'assay/plugin';
 import { expect, it } from 'vitest';
+import { guestScale } from '../../../../src/campaign/drawing/scales.js';
 import { TimingMeter } from '../../../../src/campaign/observers/timing.js';
-import { guestScale } from '../../../../src/campaign/strategies/hunt/pace/scales.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 

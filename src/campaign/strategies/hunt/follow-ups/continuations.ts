@@ -3,8 +3,8 @@ import { type Micros, msFromUs, usFromMs } from '../../../../core/kernel/units.j
 import { linksBetween } from '../../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
+import { type Bounds, between } from '../../../drawing/option-space.js';
 import type { Warned } from '../../../run-summary.js';
-import { type Bounds, between } from '../option-space.js';
 
 type Continuation = (warned: Warned, electionMs: number, random: Random) => ScheduledRun;
 

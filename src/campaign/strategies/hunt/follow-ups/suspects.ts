@@ -1,11 +1,11 @@
 import { hash32 } from '../../../../core/kernel/hash.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
+import type { RunDrawer } from '../../../drawing/draw-run.js';
+import { onlyFamily } from '../../../drawing/families.js';
+import { again, changed } from '../../../drawing/fresh-run.js';
+import { PURSUITS } from '../../../drawing/schedules/contested.js';
 import { type RunSummary, suspicionsOf } from '../../../run-summary.js';
-import type { RunDrawer } from '../draw-run.js';
-import { onlyFamily } from '../families.js';
-import { again, changed } from '../fresh-run.js';
-import { PURSUITS } from '../schedules/contested.js';
 
 type Suspects = NonNullable<HuntState['suspects']>;
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
+import { aim } from '../../../../../src/campaign/drawing/exposure.js';
+import { SIMULATED } from '../../../../../src/campaign/drawing/scales.js';
 import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
 import { notPerformed } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
-import { RunDrawer } from '../../../../../src/campaign/strategies/hunt/draw-run.js';
-import { aim } from '../../../../../src/campaign/strategies/hunt/follow-ups/exposure.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { huntFileOf } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
-import { SIMULATED } from '../../../../../src/campaign/strategies/hunt/pace/scales.js';
 import type { Checker } from '../../../../../src/core/contracts/checker.js';
 import { kindOfMessage } from '../../../../../src/core/history/signs.js';
 import { simBackend } from '../../../../../src/guests/sim-backend.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { drawOptions } from '../../../../../src/campaign/strategies/hunt/option-space.js';
+import { drawOptions } from '../../../../../src/campaign/drawing/option-space.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { Body } from '../../../../../src/systems/maelstrom/message.js';
 import { plainClient } from '../../../../../src/systems/maelstrom/workloads/index.js';

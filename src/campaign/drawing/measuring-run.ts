@@ -1,8 +1,8 @@
-import type { RunOptions } from '../../../../results/store/run-record.js';
-import { RUN_DEFAULTS } from '../../../../run/plan/defaults.js';
-import type { RunDrawer } from '../draw-run.js';
-import { changed } from '../fresh-run.js';
-import type { Drawing } from '../possible-runs.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
+import type { RunDrawer } from './draw-run.js';
+import { changed } from './fresh-run.js';
+import type { Drawing } from './possible-runs.js';
 
 /** A run that cuts off one leader after another, to measure elections. `haste` speeds up everything in it. */
 export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): Promise<RunOptions> {

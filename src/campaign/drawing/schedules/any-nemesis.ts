@@ -1,5 +1,5 @@
-import type { Nemesis } from '../../../../core/contracts/nemesis.js';
-import type { Random } from '../../../../core/kernel/random.js';
+import type { Nemesis } from '../../../core/contracts/nemesis.js';
+import type { Random } from '../../../core/kernel/random.js';
 import { drawOptions, NEAR_DEFAULT, type Spread } from '../option-space.js';
 import type { DirectedSchedule } from './notation.js';
 

@@ -1,4 +1,4 @@
-import { BEHAVIOURS } from '../../../../core/ports/traitors.js';
+import { BEHAVIOURS } from '../../../core/ports/traitors.js';
 import {
   byzantine,
   type DirectedNemesis,

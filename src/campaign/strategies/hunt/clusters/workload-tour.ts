@@ -1,9 +1,9 @@
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { longEnough } from '../../../calibration/calibrate.js';
-import { asMs } from '../option-space.js';
-import { electionMsOf } from '../pace/scales.js';
-import type { PossibleRuns } from '../possible-runs.js';
-import { withFewKeys } from './draw-episodes.js';
+import { withFewKeys } from '../../../drawing/draw-episodes.js';
+import { asMs } from '../../../drawing/option-space.js';
+import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+import { electionMsOf } from '../../../drawing/scales.js';
 
 /** Every second run, from run 2 on, until each workload has had one. */
 const EVERY = 2;

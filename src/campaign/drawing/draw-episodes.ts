@@ -1,15 +1,15 @@
-import type { Workload } from '../../../../core/contracts/workload.js';
-import { Random } from '../../../../core/kernel/random.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
-import { longEnough } from '../../../calibration/calibrate.js';
-import { WRITTEN_FOR_MS } from '../../../calibration/pace.js';
-import type { Family } from '../families.js';
-import type { Drawn } from '../fresh-run.js';
-import { acceptedBy, asMs, between, within } from '../option-space.js';
-import { electionMsOf, SERVER_TEMPOS } from '../pace/scales.js';
-import type { PossibleRuns } from '../possible-runs.js';
-import type { Wishes } from '../schedules/notation.js';
-import { withRoomForFaults } from '../telling-runs.js';
+import type { Workload } from '../../core/contracts/workload.js';
+import { Random } from '../../core/kernel/random.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { longEnough } from '../calibration/calibrate.js';
+import { WRITTEN_FOR_MS } from '../calibration/pace.js';
+import type { Family } from './families.js';
+import type { Drawn } from './fresh-run.js';
+import { acceptedBy, asMs, between, within } from './option-space.js';
+import type { PossibleRuns } from './possible-runs.js';
+import { electionMsOf, SERVER_TEMPOS } from './scales.js';
+import type { Wishes } from './schedules/notation.js';
+import { withRoomForFaults } from './telling-runs.js';
 
 type Nemeses = RunOptions['nemeses'];
 

@@ -1,5 +1,5 @@
-import type { RunOptions } from '../../../results/store/run-record.js';
-import type { Catalogue } from '../../../run/catalogue/catalogue.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import type { DirectedSchedule } from './schedules/notation.js';
 
 /** Maps each option value that targets the leader to the value that targets any one node. */

@@ -2,13 +2,13 @@ import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { Catalogue } from '../../../../run/catalogue/catalogue.js';
 import { longEnough } from '../../../calibration/calibrate.js';
+import { withEpisodes, withFewKeys } from '../../../drawing/draw-episodes.js';
+import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+import { drawNemesis } from '../../../drawing/schedules/notation.js';
+import { aimable, classicSequences, onLostLeader } from '../../../drawing/schedules/sequences.js';
+import type { Servers } from '../../../drawing/schedules/server-sequences.js';
+import { withoutSuccessor } from '../../../drawing/without-leader.js';
 import { MEASURED_FAULTS } from '../../../observers/timing.js';
-import type { PossibleRuns } from '../possible-runs.js';
-import { drawNemesis } from '../schedules/notation.js';
-import { aimable, classicSequences, onLostLeader } from '../schedules/sequences.js';
-import type { Servers } from '../schedules/server-sequences.js';
-import { withoutSuccessor } from '../without-leader.js';
-import { withEpisodes, withFewKeys } from './draw-episodes.js';
 
 // The first run of a server has no pace to go by, so its faults wait for events instead of fixed times. Its first
 // episodes measure the pace. They do not depend on the hunt's seed, so every hunt of a program measures the same.

@@ -1,5 +1,5 @@
-import { type FaultKind, TAKES_AWAY } from '../../../../core/ports/faults.js';
-import { type Catalogue, isBuiltInNemesis } from '../../../../run/catalogue/catalogue.js';
+import { type FaultKind, TAKES_AWAY } from '../../../core/ports/faults.js';
+import { type Catalogue, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { type DirectedNemesis, type DirectedSchedule, kill, partition, pause, power } from './notation.js';
 
 const AT_ONCE = [1, 2] as const;

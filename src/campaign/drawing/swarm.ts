@@ -1,4 +1,4 @@
-import { Random } from '../../../core/kernel/random.js';
+import { Random } from '../../core/kernel/random.js';
 import type { Cluster, Family } from './families.js';
 import { within } from './option-space.js';
 import type { DirectedSchedule } from './schedules/notation.js';

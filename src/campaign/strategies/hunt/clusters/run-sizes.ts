@@ -1,7 +1,8 @@
 import type { Calibration } from '../../../../results/store/calibration.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
+import type { Cost } from '../../../drawing/measure-guests.js';
+import { asMs, within } from '../../../drawing/option-space.js';
 import type { TimeBudget } from '../../../time-budget.js';
-import { asMs, within } from '../option-space.js';
 
 /**
  * The share of the budget that one run of guests may take: `first` initially, and never more than `most`. In between,
@@ -17,14 +18,6 @@ const LEAST = { ms: 2000, elections: 4, operations: 25, faultElections: 1.5 } as
 
 /** The weight of the latest run in the estimate. */
 const LATEST = 0.3;
-
-/** What a run has cost. */
-export interface Cost {
-  readonly nodes: number;
-  readonly operations: number;
-  readonly forMs: number;
-  readonly wallMs: number;
-}
 
 export function costOf({ nodes, rate, timeLimitMs }: RunOptions, wallMs: number): Cost {
   return { nodes, operations: (rate * timeLimitMs) / 1000, forMs: timeLimitMs, wallMs };

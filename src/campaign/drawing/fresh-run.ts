@@ -1,8 +1,8 @@
-import { variedAmong } from '../../../core/contracts/system-groups.js';
-import { hasOnlyTransactions, type Workload } from '../../../core/contracts/workload.js';
-import type { Random } from '../../../core/kernel/random.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
-import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
+import { variedAmong } from '../../core/contracts/system-groups.js';
+import { hasOnlyTransactions, type Workload } from '../../core/contracts/workload.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { damageChoices } from './left-out.js';
 import { acceptedBy, asMs, between, drawable, drawOptions, NEAR_DEFAULT, type Spread } from './option-space.js';
 import { sparseLoad } from './schedules/contested.js';

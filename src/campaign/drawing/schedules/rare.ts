@@ -1,7 +1,7 @@
 import { smallCluster } from '../../../core/contracts/system.js';
-import { type DirectedSchedule, kill, membership, partition, power, WAITED_OUT } from '../hunt/schedules/notation.js';
-import { STEADY } from '../hunt/schedules/outages.js';
-import type { Target } from '../hunt/target.js';
+import type { Target } from '../target.js';
+import { type DirectedSchedule, kill, membership, partition, power, WAITED_OUT } from './notation.js';
+import { STEADY } from './outages.js';
 
 /** One round for the whole run. */
 const HELD = { lastsMs: [20_000, 30_000], pausesMs: [1, 20], isWaitedOut: true, favours: STEADY } as const;

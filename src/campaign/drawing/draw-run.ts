@@ -1,10 +1,10 @@
-import { nodeTraitsOf } from '../../../core/contracts/node-traits.js';
-import { Random } from '../../../core/kernel/random.js';
-import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
-import type { Catalogue } from '../../../run/catalogue/catalogue.js';
-import { grantsOf, inEpisodes } from './episodes/draw-episodes.js';
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { Random } from '../../core/kernel/random.js';
+import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
+import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { grantsOf, inEpisodes } from './draw-episodes.js';
+import { exposed, exposingOutline } from './exposure.js';
 import { type Cluster, FAMILIES, type Family, type Need, onlyFamily } from './families.js';
-import { exposed, exposingOutline } from './follow-ups/exposure.js';
 import { again, changed, type Drawn, drawsTinyLimits, drawWorkload, freshRun, wishesOf } from './fresh-run.js';
 import { type Drawing, PossibleRuns } from './possible-runs.js';
 import type { DirectedSchedule, Wishes } from './schedules/notation.js';

@@ -2,7 +2,7 @@ import { progressLimitsOf } from '../../../checkers/liveness/limits.js';
 import { longestOutageMs } from '../../../checkers/liveness/steady-service.js';
 import { type Abilities, namesNoLeader, type System } from '../../../core/contracts/system.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { asMs } from '../hunt/option-space.js';
+import { asMs } from '../option-space.js';
 
 export const STEADY = 'the leader stays cut off';
 

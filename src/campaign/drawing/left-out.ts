@@ -1,8 +1,8 @@
-import { didYouMean } from '../../../core/kernel/did-you-mean.js';
-import { AssayError } from '../../../core/kernel/errors.js';
-import { FAULT_KINDS, USUAL_DAMAGES } from '../../../core/ports/faults.js';
-import { type Catalogue, find } from '../../../run/catalogue/catalogue.js';
-import { byDefault, sparedFaults } from '../../../run/plan/unsupported-faults.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { FAULT_KINDS, USUAL_DAMAGES } from '../../core/ports/faults.js';
+import { type Catalogue, find } from '../../run/catalogue/catalogue.js';
+import { byDefault, sparedFaults } from '../../run/plan/unsupported-faults.js';
 import type { Target } from './target.js';
 
 /** @throws AssayError `bad-argument` unless each is a nemesis, a kind of fault or a kind of damage that hunts draw */

@@ -1,11 +1,11 @@
-import type { Random } from '../../../../core/kernel/random.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
-import { again, type Outline } from '../fresh-run.js';
-import { acceptedBy, tempoOf } from '../option-space.js';
-import type { PossibleRuns } from '../possible-runs.js';
-import { drawNemesis } from '../schedules/notation.js';
-import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from '../schedules/second-faults.js';
-import type { Target } from '../target.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { again, type Outline } from './fresh-run.js';
+import { acceptedBy, tempoOf } from './option-space.js';
+import type { PossibleRuns } from './possible-runs.js';
+import { drawNemesis } from './schedules/notation.js';
+import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
+import type { Target } from './target.js';
 
 // A hunt without traces changes its runs so that damage inside the nodes reaches the clients.
 

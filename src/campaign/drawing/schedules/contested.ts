@@ -1,5 +1,5 @@
-import type { Random } from '../../../../core/kernel/random.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
 import { between } from '../option-space.js';
 import { ELECTIONS } from './mixing.js';
 import {

@@ -1,10 +1,10 @@
-import { AssayError } from '../../../core/kernel/errors.js';
-import { Random } from '../../../core/kernel/random.js';
-import type { FaultKind } from '../../../core/ports/faults.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
-import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
-import { planRun } from '../../../run/plan/plan-run.js';
-import { evenClients } from '../../even-clients.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { Random } from '../../core/kernel/random.js';
+import type { FaultKind } from '../../core/ports/faults.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
+import { planRun } from '../../run/plan/plan-run.js';
+import { evenClients } from '../even-clients.js';
 import { changed, type Drawn } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
 import type { DirectedNemesis, DirectedSchedule } from './schedules/notation.js';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { OptionsSchema } from '../../../core/contracts/options.js';
-import type { Random } from '../../../core/kernel/random.js';
+import type { OptionsSchema } from '../../core/contracts/options.js';
+import type { Random } from '../../core/kernel/random.js';
 
 /** Values of an option from which a run draws one. */
 type Range =

@@ -1,17 +1,17 @@
-import { areGuests, defaultBackendOf, nodeTraitsOf } from '../../../core/contracts/node-traits.js';
-import { keepsSize, type System } from '../../../core/contracts/system.js';
-import { variesOptions } from '../../../core/contracts/system-groups.js';
-import { type BackendTraits, mostlyWaits } from '../../../core/contracts/traits.js';
-import type { Workload } from '../../../core/contracts/workload.js';
-import { nodeIds } from '../../../core/kernel/ids.js';
-import type { Calibration } from '../../../results/store/calibration.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
-import type { ChosenWorkload } from '../../../results/store/strategy-states.js';
-import { type Catalogue, findSystem, findWorkload, traitsOf } from '../../../run/catalogue/catalogue.js';
-import { parseOptions } from '../../../run/catalogue/parse-options.js';
-import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
-import { isLeaderless, workloadsFor } from '../../../run/plan/plan-run.js';
-import { guestScale, REAL, type Scale, SERVER_TEMPOS, SIMULATED, serverScale, waitingScale } from './pace/scales.js';
+import { areGuests, defaultBackendOf, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { keepsSize, type System } from '../../core/contracts/system.js';
+import { variesOptions } from '../../core/contracts/system-groups.js';
+import { type BackendTraits, mostlyWaits } from '../../core/contracts/traits.js';
+import type { Workload } from '../../core/contracts/workload.js';
+import { nodeIds } from '../../core/kernel/ids.js';
+import type { Calibration } from '../../results/store/calibration.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { ChosenWorkload } from '../../results/store/strategy-states.js';
+import { type Catalogue, findSystem, findWorkload, traitsOf } from '../../run/catalogue/catalogue.js';
+import { parseOptions } from '../../run/catalogue/parse-options.js';
+import { RUN_DEFAULTS, runOptions } from '../../run/plan/defaults.js';
+import { isLeaderless, workloadsFor } from '../../run/plan/plan-run.js';
+import { guestScale, REAL, type Scale, SERVER_TEMPOS, SIMULATED, serverScale, waitingScale } from './scales.js';
 
 /** What all runs of a hunt have in common. */
 export interface Quarry {

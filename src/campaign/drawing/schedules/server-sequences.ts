@@ -1,6 +1,6 @@
-import type { Random } from '../../../../core/kernel/random.js';
-import type { FaultKind } from '../../../../core/ports/faults.js';
-import type { Catalogue } from '../../../../run/catalogue/catalogue.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { FaultKind } from '../../../core/ports/faults.js';
+import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { withoutSuccessor } from '../without-leader.js';
 import type { DirectedSchedule } from './notation.js';
 import { aimable, allMeeting, classicSequences, onLostLeader } from './sequences.js';

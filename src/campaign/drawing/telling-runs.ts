@@ -1,4 +1,4 @@
-import type { RunOptions } from '../../../results/store/run-record.js';
+import type { RunOptions } from '../../results/store/run-record.js';
 
 type Spec = RunOptions['nemeses'][number];
 

@@ -1,5 +1,5 @@
-import type { Random } from '../../../../core/kernel/random.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
+import type { Random } from '../../../core/kernel/random.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
 import { asMs, between } from '../option-space.js';
 
 export type Range = readonly [from: number, to: number];

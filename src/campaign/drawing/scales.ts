@@ -1,9 +1,9 @@
-import type { Random } from '../../../../core/kernel/random.js';
-import type { Calibration } from '../../../../results/store/calibration.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
-import { RUN_DEFAULTS } from '../../../../run/plan/defaults.js';
-import { paceOf, WRITTEN_FOR_MS } from '../../../calibration/pace.js';
-import { type Bounds, between, type Spread, within } from '../option-space.js';
+import type { Random } from '../../core/kernel/random.js';
+import type { Calibration } from '../../results/store/calibration.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
+import { paceOf, WRITTEN_FOR_MS } from '../calibration/pace.js';
+import { type Bounds, between, type Spread, within } from './option-space.js';
 
 /** Factors for durations. */
 interface Tempo {

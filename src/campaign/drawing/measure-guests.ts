@@ -1,15 +1,14 @@
-import { msFromUs } from '../../../../core/kernel/units.js';
-import type { Calibration } from '../../../../results/store/calibration.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
-import { isOnlySlow } from '../../../../results/verdict/slow-service.js';
-import type { Progress } from '../../../../run/record/progress.js';
-import { performTrial } from '../../../../run/trial.js';
-import { longEnough } from '../../../calibration/calibrate.js';
-import type { CampaignEnvironment } from '../../../environment.js';
-import { TimingMeter } from '../../../observers/timing.js';
-import type { RunDrawer } from '../draw-run.js';
+import { msFromUs } from '../../core/kernel/units.js';
+import type { Calibration } from '../../results/store/calibration.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import { isOnlySlow } from '../../results/verdict/slow-service.js';
+import type { Progress } from '../../run/record/progress.js';
+import { performTrial } from '../../run/trial.js';
+import { longEnough } from '../calibration/calibrate.js';
+import type { CampaignEnvironment } from '../environment.js';
+import { TimingMeter } from '../observers/timing.js';
+import type { RunDrawer } from './draw-run.js';
 import { measuringRun } from './measuring-run.js';
-import type { Cost } from './run-sizes.js';
 
 /**
  * The first measuring run is `haste` times as fast as usual, so it can measure only elections below `belowMs`. Slower
@@ -22,6 +21,14 @@ const LEADERLESS_MS = 3000;
 
 export type MeasuringEnvironment = Pick<CampaignEnvironment, 'catalogue' | 'budget' | 'onProgress'> &
   Partial<Pick<CampaignEnvironment, 'signal'>>;
+
+/** What a run has cost. */
+export interface Cost {
+  readonly nodes: number;
+  readonly operations: number;
+  readonly forMs: number;
+  readonly wallMs: number;
+}
 
 export interface Measurement {
   /** Undefined if the nodes never served a client. */

@@ -1,5 +1,5 @@
-import type { Random } from '../../../core/kernel/random.js';
-import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
+import type { Random } from '../../core/kernel/random.js';
+import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { withAnyOptions } from './schedules/any-nemesis.js';
 import { CONTESTED_TERMS, RIVAL_CANDIDATES } from './schedules/contested.js';

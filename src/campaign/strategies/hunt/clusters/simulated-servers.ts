@@ -6,11 +6,11 @@ import { parseOptions } from '../../../../run/catalogue/parse-options.js';
 import { CUT_OFF } from '../../../../run/cut-off.js';
 import { hasThreads } from '../../../../run/plan/unsupported-faults.js';
 import { RememberedCalibration } from '../../../calibration/remembered.js';
+import type { RunDrawer } from '../../../drawing/draw-run.js';
+import type { Quarry } from '../../../drawing/target.js';
 import type { CampaignEnvironment } from '../../../environment.js';
 import type { RunRequest } from '../../../run-request.js';
 import { isInterrupted, type RunSummary } from '../../../run-summary.js';
-import type { RunDrawer } from '../draw-run.js';
-import type { Quarry } from '../target.js';
 import { firstRun } from './first-run.js';
 
 const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
