@@ -4,6 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
 import { removeImagesOf } from '../support/docker.js';
+import { emptyCache } from '../support/empty-cache.js';
 import { lacksSupervisor } from '../support/native.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
@@ -20,7 +21,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter 
   it('runs from its image, replays without an engine and in Docker, and needs no image if the machine has its program', async () => {
     const folder = temporaryFolder();
     cpSync(join(PACKAGE_ROOT, 'test/guests/image'), folder, { recursive: true });
-    const machine = { TMPDIR: temporaryFolder(), SETTINGS: temporaryFolder() };
+    const machine = { TMPDIR: await emptyCache(), SETTINGS: temporaryFolder() };
     writeFileSync(join(machine.SETTINGS, 'greeting'), 'hello');
     const run = async (flags: string[], env = {}): Promise<RunRecord> => {
       const { stdout, stderr } = await assay(folder, [...RUN, ...flags], { ...machine, ...env });

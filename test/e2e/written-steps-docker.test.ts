@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
+import { compileTo } from '../support/compile.js';
 import { removeImagesOf } from '../support/docker.js';
 import { IS_NIGHTLY } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT } from '../support/program.js';
@@ -23,7 +23,7 @@ describe.skipIf((await lacksDocker()) || (await lacksGo()))('a Raft in Go that w
       join(folder, 'systems/go-raft.mts'),
       `export { default } from ${JSON.stringify(join(SOURCES, 'adapter.ts'))};`,
     );
-    await execa('go', ['build', '-o', join(folder, 'raft'), '.'], { cwd: SOURCES, env: { CGO_ENABLED: '0' } });
+    await compileTo(join(folder, 'raft'), { compiler: 'go', args: [], folder: 'go/raft', env: { CGO_ENABLED: '0' } });
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   afterAll(() => removeImagesOf(new Engine().docker, 'go-raft'));

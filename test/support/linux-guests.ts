@@ -1,22 +1,20 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { execa } from 'execa';
 import type { GuestProgram } from '../../src/guests/guest.js';
 import type { GuestNode } from '../../src/guests/hosting/guest-node.js';
-
+import { compileTo } from './compile.js';
 import { ScriptedGuests } from './scripted-guests.js';
 
 /** The folder with the adapter `etcd-guest`, and the programs of the tests. */
 export const NATIVE_GUESTS = 'test/guests/native';
 
 /** Compiles a file in test/guests/native, or all those of a folder there, into `folder`. */
-export async function compileC(source: string, folder: string): Promise<string> {
-  const [binary, path] = [join(folder, basename(source, '.c')), join(NATIVE_GUESTS, source)];
+export function compileC(source: string, folder: string): Promise<string> {
   const files = source.endsWith('.c')
-    ? [path]
-    : readdirSync(path).flatMap((name) => (name.endsWith('.c') ? [join(path, name)] : []));
-  await execa('cc', ['-O1', '-Wall', '-Werror', '-pthread', '-o', binary, ...files, '-lrt']);
-  return binary;
+    ? [source]
+    : readdirSync(join(NATIVE_GUESTS, source)).flatMap((name) => (name.endsWith('.c') ? [join(source, name)] : []));
+  const args = ['-O1', '-Wall', '-Werror', '-pthread', ...files, '-lrt'];
+  return compileTo(join(folder, basename(source, '.c')), { compiler: 'cc', args, folder: 'native' });
 }
 
 /** Takes the lines that a node has logged since the last call. */

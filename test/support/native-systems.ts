@@ -1,8 +1,7 @@
 import { join, resolve } from 'node:path';
 import { runOptions } from 'assay';
-import { execa } from 'execa';
 import type { RunOptions } from '../../src/results/store/run-record.js';
-import { NATIVE_GUESTS } from './linux-guests.js';
+import { compileTo } from './compile.js';
 
 export { NATIVE_GUESTS } from './linux-guests.js';
 
@@ -11,15 +10,14 @@ export const THREADED_RAFT = resolve('test/nodes/python/threaded_raft.py');
 export const THREADED_RAFT_BUGS = ['no-msync', 'two-writes', 'race'] as const;
 
 /** Builds the server of the system `races` with optimizations. That in Go is stripped. */
-export async function buildRaces(tool: 'cc' | 'go' | 'rustc', folder: string): Promise<string> {
-  const file = join(folder, `races-${tool}`);
+export function buildRaces(tool: 'cc' | 'go' | 'rustc', folder: string): Promise<string> {
   const args = {
-    cc: ['-O2', '-g', '-Wall', '-pthread', '-o', file, 'races.c'],
-    go: ['build', '-buildvcs=false', '-ldflags=-s -w', '-o', file],
-    rustc: ['-O', '-g', '--edition=2021', '-o', file, 'races.rs'],
-  };
-  await execa(tool, args[tool], { cwd: resolve(NATIVE_GUESTS, 'races', tool === 'go' ? 'go' : '') });
-  return file;
+    cc: ['-O2', '-g', '-Wall', '-pthread', 'races.c'],
+    go: ['-ldflags=-s -w'],
+    rustc: ['-O', '-g', '--edition=2021', 'races.rs'],
+  }[tool];
+  const sources = tool === 'go' ? 'native/races/go' : 'native/races';
+  return compileTo(join(folder, `races-${tool}`), { compiler: tool, args, folder: sources });
 }
 
 export const ETCD_NEMESES = ['partition', 'kill', 'pause', 'stall', 'clock', 'power'];

@@ -6,6 +6,7 @@ import { afterAll } from 'vitest';
 import { findInPath } from '../../src/backends/process/command.js';
 import type { Program } from '../../src/core/contracts/program.js';
 import { examineSupervisor } from '../../src/guests/linux/doctor.js';
+import { compileTo } from './compile.js';
 import { compileC, NATIVE_GUESTS } from './linux-guests.js';
 import { lack } from './requirements.js';
 
@@ -40,11 +41,11 @@ export async function buildWith(tool: Tool, name: 'workers' | 'witness', folder:
     case 'cc':
       return { file: await compileC(`${name}/${name}.c`, folder), args: [] };
     case 'go':
-      await execa(tool, ['build', '-buildvcs=false', '-o', file], { cwd: join(cwd, 'go') });
-      return { file, args: [] };
-    case 'rustc':
-      await execa(tool, ['--edition=2021', '-Dwarnings', '-o', file, `${name}.rs`], { cwd });
-      return { file, args: [] };
+      return { file: await compileTo(file, { compiler: tool, args: [], folder: `native/${name}/go` }), args: [] };
+    case 'rustc': {
+      const args = ['--edition=2021', '-Dwarnings', `${name}.rs`];
+      return { file: await compileTo(file, { compiler: tool, args, folder: `native/${name}` }), args: [] };
+    }
     case 'python3':
       return { file: join(cwd, `${name}.py`), args: [] };
     case 'node':

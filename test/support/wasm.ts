@@ -1,21 +1,15 @@
-import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
+import { compile } from './compile.js';
 import { lack } from './requirements.js';
 
 export type Language = 'go' | 'c' | 'rust';
 
-const GUESTS = fileURLToPath(new URL('../guests/', import.meta.url));
-const CACHE = join(tmpdir(), `assay-test-wasm-${process.getuid?.()}`);
-
-/** A command that compiles for WASI, and a text that identifies its version. */
+/** A command that compiles for WASI with these flags. */
 interface Compiler {
   readonly command: string;
-  readonly version: string;
-  args(source: string, output: string): string[];
+  readonly flags: readonly string[];
 }
 
 /** A newer compiler may have new warnings, so they are errors only in CI. */
@@ -23,15 +17,14 @@ const strict = (flag: string) => (process.env.CI ? [flag] : []);
 
 const FINDERS: Record<Language, () => Promise<Compiler | undefined>> = {
   async go() {
-    const version = await outputOf('go', 'version');
-    if (version === undefined) return undefined;
-    return { command: 'go', version, args: (source, output) => ['build', '-trimpath', '-o', output, source] };
+    if ((await outputOf('go', 'version')) === undefined) return undefined;
+    return { command: 'go', flags: ['-trimpath'] };
   },
   async c() {
     const library = await outputOf('clang', '--target=wasm32-wasi', '-print-file-name=libc.a');
     if (library === undefined || !existsSync(library)) return undefined;
     const flags = ['--target=wasm32-wasi', '-O1', '-Wall', '-Wextra', ...strict('-Werror'), '-Wno-unused-value'];
-    return { command: 'clang', version: library, args: (source, output) => [...flags, source, '-o', output] };
+    return { command: 'clang', flags };
   },
   // Also try /usr/bin/rustc: the first rustc in PATH may be rustup's, while only the system's has the WASI library.
   async rust() {
@@ -40,7 +33,7 @@ const FINDERS: Record<Language, () => Promise<Compiler | undefined>> = {
         const library = await outputOf(command, '--print', 'target-libdir', '--target', target);
         if (library === undefined || !existsSync(library)) continue;
         const flags = ['--edition=2021', `--target=${target}`, ...strict('-Dwarnings'), '-Cstrip=debuginfo'];
-        return { command, version: library, args: (source, output) => [...flags, source, '-o', output] };
+        return { command, flags };
       }
     return undefined;
   },
@@ -70,21 +63,13 @@ export async function lacksWasi(language: Language): Promise<boolean> {
  * @returns the path of the module
  */
 export async function compileWasi(language: Language, file: string): Promise<string> {
-  const { command, version, args } = (await compilerOf(language)) as Compiler;
-  const source = join(GUESTS, language, file);
-  const hash = createHash('sha256')
-    .update(`${version} ${args('', '')}`)
-    .update(readFileSync(source))
-    .digest('hex');
-  const module = join(CACHE, hash.slice(0, 16), 'node.wasm');
-  if (existsSync(module)) return module;
-  // Compile to a unique name first, because other test files may compile the same module concurrently.
-  const unfinished = join(dirname(module), `${randomUUID()}.wasm`);
-  mkdirSync(dirname(module), { recursive: true });
-  const env = { GOOS: 'wasip1', GOARCH: 'wasm' };
-  await execa(command, args(basename(source), unfinished), { cwd: dirname(source), env });
-  renameSync(unfinished, module);
-  return module;
+  const { command, flags } = (await compilerOf(language)) as Compiler;
+  return compile('node.wasm', {
+    compiler: command,
+    args: [...flags, basename(file)],
+    folder: join(language, dirname(file)),
+    env: { GOOS: 'wasip1', GOARCH: 'wasm' },
+  });
 }
 
 /** Relabels a Go module as built by a much later version of Go. Its code stays the same. */

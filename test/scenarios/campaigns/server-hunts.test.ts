@@ -8,6 +8,7 @@ import { episodeOf, episodesIn } from '../../../src/results/store/run-record.js'
 import { describeTimeSpent } from '../../../src/results/store/time-spent.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
+import { emptyCache } from '../../support/empty-cache.js';
 import { lacksSupervisor } from '../../support/native.js';
 import { nightly } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -41,12 +42,11 @@ async function hunted(seed: number, more: Partial<CampaignEnvironment> = {}) {
 }
 
 describe.skipIf(await lacksSupervisor())('a hunt of a server in the simulator', () => {
-  beforeEach(() => {
+  beforeEach(async () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'greeting'), 'hello');
     vi.stubEnv('SETTINGS', folder);
-    // An empty cache.
-    vi.stubEnv('TMPDIR', folder);
+    vi.stubEnv('TMPDIR', await emptyCache());
   });
   afterEach(() => void vi.unstubAllEnvs());
 

@@ -7,12 +7,15 @@ import { Elf } from '../../../../src/guests/linux/places/elf.js';
 import { goBodies } from '../../../../src/guests/linux/places/go-table.js';
 import { placesOf } from '../../../../src/guests/linux/places/places.js';
 import { loadGuest } from '../../../../src/guests/load.js';
+import { compileTo } from '../../../support/compile.js';
 import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
 
 const folder = buildFolder();
+const built = (name: string, compiler: string, ...args: string[]) =>
+  compileTo(join(folder, name), { compiler, args, folder: compiler === 'go' ? 'native/functions' : 'native' });
 const placesIn = (file: string) => placesOf(file, (path) => path);
 const byName = (file: string) => new Map(placesIn(file).functions.map((each) => [each.name, each]));
 const saidOf = (file: string) => placesIn(file).limits.join(' ');
@@ -20,10 +23,7 @@ const saidOf = (file: string) => placesIn(file).limits.join(' ');
 describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   const source = resolve(NATIVE_GUESTS, 'races/races.c');
   const lineOf = (text: string) => readFileSync(source, 'utf8').split(text)[0]?.split('\n').length;
-  const compiled = async (name: string, ...flags: string[]) => {
-    await execa('cc', ['-O2', '-pthread', '-o', join(folder, name), source, ...flags]);
-    return join(folder, name);
-  };
+  const compiled = (name: string, ...flags: string[]) => built(name, 'cc', '-O2', '-pthread', source, ...flags);
 
   it.each([['-gdwarf-4'], ['-gdwarf-5', '-gz']])(
     'DWARF tells where they are declared and inlined: %s',
@@ -59,7 +59,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   it('two static functions of one name are two functions', async () => {
     const [other, file] = [join(folder, 'other.c'), join(folder, 'twins')];
     writeFileSync(other, 'int puts(const char *); static void slot_of(void) { puts(""); } void f(void) { slot_of(); }');
-    await compiled('twins', '-g', other);
+    await execa('cc', ['-O2', '-pthread', '-g', '-o', file, source, other]);
     expect(functionsNamed('slot_of', [...byName(file).keys()]).sort()).toEqual([
       'slot_of(other.c:1)',
       expect.stringMatching(/^slot_of\(races\.c:\d+\)$/),
@@ -67,16 +67,14 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   });
 
   it.skipIf(lacksTool('c++'))('a release of C++ is said to hide its inlined functions', async () => {
-    const file = join(folder, 'cas');
-    await execa('c++', ['-std=c++17', '-O2', '-pthread', '-o', file, resolve(NATIVE_GUESTS, 'races/cas.cc')]);
+    const file = await built('cas', 'c++', '-std=c++17', '-O2', '-pthread', 'races/cas.cc');
     expect(saidOf(file)).toMatch(/^cas has no debug information, so inlined functions are unseen.* with `-g`/);
   });
 
   it.skipIf(lacksTool('c++')).each(sized([['-g', '-static']], [['-g', '-static'], ['-g'], ['-static-libstdc++']]))(
     'each overload and instance in C++ is a function of its own: %s',
     async (...flags) => {
-      const file = join(folder, `names${flags.join('')}`);
-      await execa('c++', ['-O1', ...flags, '-o', file, resolve(NATIVE_GUESTS, 'names/names.cc')]);
+      const file = await built(`names${flags.join('')}`, 'c++', '-O1', ...flags, 'names/names.cc');
       const names = [...byName(file).keys()];
       const found = (given: string) => functionsNamed(given, names).sort();
       expect(found('put')).toEqual([
@@ -99,8 +97,13 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   it.skipIf(lacksTool('rustc')).each(sized([['-Csymbol-mangling-version=v0']], [['-Csymbol-mangling-version=v0'], []]))(
     "a method in Rust has the name of its type, and the standard library's debug information is not the program's: %s",
     async (...flags) => {
-      const file = join(folder, `methods${flags.length}`);
-      await execa('rustc', ['-O', ...flags, '-o', file, resolve(NATIVE_GUESTS, 'names/names.rs')]);
+      const file = await built(
+        `methods${flags.length}`,
+        'rustc',
+        '-O',
+        ...flags,
+        resolve(NATIVE_GUESTS, 'names/names.rs'),
+      );
       const names = [...byName(file).keys()];
       const given = ['Disk::put', 'Memory::clear', 'Disk::sync', 'Engine::sync', 'Log::append', 'main'];
       const found = given.map((each) => functionsNamed(each, names));
@@ -111,10 +114,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   );
 
   it.skipIf(lacksTool('go'))("Go's tables are read wherever they prove to be, and any doubt is said", async () => {
-    const file = join(folder, 'tables');
-    await execa('go', ['build', '-buildvcs=false', '-ldflags=-s -w', '-o', file], {
-      cwd: resolve(NATIVE_GUESTS, 'functions'),
-    });
+    const file = await built('tables', 'go', '-ldflags=-s -w');
     const [elf, original] = [Elf.open(file) as Elf, readFileSync(file)];
     const table = Buffer.from(BigUint64Array.of(BigInt(elf.section('.gopclntab')?.address ?? 0)).buffer);
     const module = original.indexOf(table, (elf.section('.go.module') ?? elf.section('.noptrdata'))?.offset);
@@ -154,14 +154,10 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
   it.skipIf(lacksTool('go')).each(sized(['exe'], ['exe', 'pie']))(
     'of a stripped Go program, those that ran are those that `go build -cover` counts: %s',
     async (mode) => {
-      const [plain, counted, counts] = ['plain', 'counted', 'counts'].map((name) => join(folder, name + mode)) as [
-        string,
-        string,
-        string,
-      ];
+      const plain = await built(`plain${mode}`, 'go', `-buildmode=${mode}`, '-ldflags=-s -w');
+      const counted = await built('counted', 'go', '-cover', '-coverpkg=.,regexp/...');
+      const counts = join(folder, `counts${mode}`);
       const go = (...args: string[]) => execa('go', args, { cwd: resolve(NATIVE_GUESTS, 'functions') });
-      await go('build', '-buildvcs=false', `-buildmode=${mode}`, '-ldflags=-s -w', '-o', plain);
-      await go('build', '-buildvcs=false', '-cover', '-coverpkg=.,regexp/...', '-o', counted);
       mkdirSync(counts);
       await execa(counted, { env: { GOCOVERDIR: counts } });
       const { stdout } = await go('tool', 'covdata', 'func', `-i=${counts}`);
@@ -192,8 +188,7 @@ nightly(it.skipIf(lacksTool('go')).each(['amd64', 'arm64']))(
   'an inlined function of Go begins where `go tool addr2line` finds its file: %s',
   async (GOARCH) => {
     const file = join(folder, `inlined-${GOARCH}`);
-    const options = { cwd: resolve(NATIVE_GUESTS, 'functions'), env: { GOARCH, CGO_ENABLED: '0' } };
-    await execa('go', ['build', '-buildvcs=false', '-o', file], options);
+    await compileTo(file, { compiler: 'go', args: [], folder: 'native/functions', env: { GOARCH, CGO_ENABLED: '0' } });
     const calls = (goBodies(Elf.open(file) as Elf) ?? []).flatMap(({ inlined = [] }) => inlined);
     const input = calls.map(({ addresses }) => `${addresses[0]?.toString(16)}\n`).join('');
     const { stdout } = await execa('go', ['tool', 'addr2line', file], { input });
