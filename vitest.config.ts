@@ -4,6 +4,7 @@ import { defineConfig } from 'vitest/config';
 import { turnOfCommit } from './.tooling/turn.mjs';
 import { bindImports } from './test/support/bind-imports.js';
 import { COMPILER_FLAGS } from './test/support/compiler-flags.js';
+import { inLanes, LANES, LanesFirst } from './test/support/lanes.js';
 import { IS_NIGHTLY } from './test/support/nightly.js';
 
 // Only `npm test` takes turns by itself: whoever runs one file wants all of it.
@@ -20,7 +21,7 @@ const alias = [
   { find: /^assay\/linearizability-checker$/, replacement: source('./src/checkers/standalone.ts') },
 ];
 
-/** Files that start containers. They run one at a time, because each compares the engine's containers before and after. */
+/** Files that start containers. */
 const DOCKER = ['e2e', 'contract', 'mutants'].map((folder) => `test/${folder}/**/*docker{,.nightly}.test.ts`);
 /** Files that only `npm run test:nightly` runs. */
 const LEFT_OUT = IS_NIGHTLY ? [] : ['test/**/*.nightly.test.ts'];
@@ -40,16 +41,17 @@ const sharedModules = { isolate: false, unstubEnvs: true };
 /** Tests compare printed text, and `CI` or a terminal would turn colours on. */
 const env = { NO_COLOR: '1' };
 const execArgv = [...COMPILER_FLAGS];
-const setupFiles = ['test/support/seed-properties.ts'];
+const GIVE_WAY = 'test/support/give-way.ts';
+const setupFiles = [GIVE_WAY, 'test/support/seed-properties.ts'];
 const globalSetup = ['test/support/build.ts'];
 
 export default defineConfig({
   test: {
     globalSetup: ['test/support/announce-turn.ts'],
-    // By default, Vitest uses one core less than there are: on two cores, only one. A third worker uses the time
-    // in which another one waits.
-    maxWorkers: Math.max(3, availableParallelism() - 1),
-    // The projects share the workers. Those with the longest files come first, so that no core is idle at the end.
+    // One for each core, beside those that mostly wait for containers.
+    maxWorkers: availableParallelism() + LANES,
+    // The projects share the workers, in the order of their names. The short files of `unit` leave no core idle at the end.
+    sequence: { sequencer: LanesFirst },
     projects: [
       {
         ...sources,
@@ -86,7 +88,8 @@ export default defineConfig({
           include: ['test/e2e/**/*.test.ts'],
           exclude: [...DOCKER, ...LEFT_OUT],
           globalSetup,
-          // These tests must not reach a Docker engine, because they would disturb the tests with containers.
+          setupFiles: [GIVE_WAY],
+          // These tests must not reach a Docker engine: what the program does depends on whether it finds one.
           env: { ...env, DOCKER_HOST: 'unix:///no/docker.sock', ASSAY_DEBUG: '0' },
           // `quickAssay` loads the built program as Node does.
           server: { deps: { external: [/\/dist\/src\//] } },
@@ -96,13 +99,15 @@ export default defineConfig({
         ...sources,
         test: {
           ...common,
+          ...sharedModules,
           name: 'docker',
+          pool: inLanes,
           env,
+          execArgv,
+          setupFiles: ['test/support/own-scope.ts'],
           include: DOCKER,
           exclude: LEFT_OUT,
           globalSetup,
-          fileParallelism: false,
-          sequence: { groupOrder: 1 },
         },
       },
     ],

@@ -4,7 +4,7 @@ import { Engine } from '../../src/backends/docker/engine/engine.js';
 import etcd from '../../src/systems/etcd.js';
 import pbft from '../../src/systems/pbft.js';
 import raft from '../../src/systems/raft.js';
-import { listEverything } from '../support/docker.js';
+import { listOwn } from '../support/docker.js';
 import { sized } from '../support/nightly.js';
 import { lacksDocker } from '../support/requirements.js';
 import { describeClusterContract } from './cluster.js';
@@ -16,7 +16,7 @@ import { witnessServer } from './witness/systems.js';
 const OF_THE_SERVER = ['power', 'bit-flip', 'clock-jump', 'transfer-leadership', 'remove-member', 'upgrade'] as const;
 
 describe.skipIf(await lacksDocker())('with a Docker engine', () => {
-  const leftovers = () => listEverything(new Engine().docker);
+  const leftovers = () => listOwn(new Engine().docker);
   describeClusterContract(dockerBackend, raft, leftovers);
   describeClusterContract(dockerBackend, pbft, leftovers, sized(['byzantine'], undefined));
   describeClusterContract(dockerBackend, etcd, leftovers, sized(OF_THE_SERVER, undefined));

@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import Docker from 'dockerode';
+import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../src/backends/cluster.js';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
+import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
@@ -12,7 +13,7 @@ import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../src/run/execute-run.js';
 import { runOptions } from '../../src/run/plan/defaults.js';
 import fragileServer from '../scenarios/plugins/fragile-server.js';
-import { containersOf } from '../support/docker.js';
+import { containerOf } from '../support/docker.js';
 import { until } from '../support/net.js';
 import { nightly, sized } from '../support/nightly.js';
 import { temporaryFolder } from '../support/program.js';
@@ -37,12 +38,6 @@ async function start(
     signal: new AbortController().signal,
   });
   return { cluster, crashes };
-}
-
-async function containerOf(node: string): Promise<Docker.Container> {
-  const docker = new Docker();
-  const server = (await containersOf(docker, process.pid)).find(({ Names }) => Names[0]?.endsWith(`-${node}`));
-  return docker.getContainer(server?.Id ?? `there is no ${node}`);
 }
 
 describe.skipIf(await lacksDocker())('a server in a container that ends by itself', () => {
@@ -125,7 +120,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     'is distinguished from one that another program %s, even during the injection of a pause',
     async (_, exitCode, end) => {
       const { cluster, crashes } = await start({});
-      const n2 = await containerOf('n2');
+      const n2 = await containerOf(new Engine().docker, 'n2');
       await cluster.run(async () => {
         const [pause] = await Promise.all([cluster.faults.inject({ kind: 'pause', nodes: ['n2'] }), end(n2)]);
         await pause.undo();
@@ -139,7 +134,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
   it('is distinguished from one that the kernel killed because memory ran out', async () => {
     const { cluster, crashes } = await start({ failure: 'hungry' });
     const bytes = 100_000_000;
-    await (await containerOf('n2')).update({ Memory: bytes, MemorySwap: bytes });
+    await (await containerOf(new Engine().docker, 'n2')).update({ Memory: bytes, MemorySwap: bytes });
     await cluster.run(() => until(() => crashes.length > 0, 60_000));
     await cluster[Symbol.asyncDispose]();
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'no-memory', exitCode: 137 }]);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { execa } from 'execa';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { Cluster, ClusterOptions } from '../../src/backends/cluster.js';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { imagesOf } from '../../src/backends/docker/containers/images.js';
@@ -20,7 +20,7 @@ import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
 import etcd from '../../src/systems/etcd.js';
 import raft from '../../src/systems/raft.js';
-import { containersOf, listEverything } from '../support/docker.js';
+import { containerOf, listOwn, ownContainers } from '../support/docker.js';
 import { until } from '../support/net.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
@@ -67,24 +67,19 @@ async function read(cluster: Cluster, system: System): Promise<unknown> {
 
 describe.skipIf(await lacksDocker())('the docker backend', () => {
   const { docker } = new Engine();
-  let before: string[];
 
   // Build the images first. A build may have to pull a base image, which must not count against a test's timeout.
   beforeAll(async () => {
     for (const system of [etcd, raft]) await imagesOf(new Engine(), system, () => undefined);
   });
-  beforeEach(async () => {
-    before = await listEverything(docker);
-  });
   /** No test may leave anything behind in the engine, whether it passed or failed. */
   afterEach(async () => {
-    expect(await listEverything(docker)).toEqual(before);
+    expect(await listOwn(docker)).toEqual([]);
   });
 
   it('runs a server from any image, with the faults that need nothing inside the image', async () => {
-    const built = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
-    const name = built.find((tag) => tag.startsWith('assay-etcd:'));
-    if (name === undefined || etcd.node.kind !== 'container') throw new Error('the image of etcd was not built');
+    const name = (await imagesOf(new Engine(), etcd, () => undefined)).server.tag;
+    if (etcd.node.kind !== 'container') throw new Error('etcd runs in containers');
     const named: System = { ...etcd, name: 'named', node: { ...etcd.node, image: { name } } };
     expect((await dockerBackend.abilities(named))['clock-jump']).toMatchObject({ able: false });
     await using cluster = await dockerBackend.start(optionsFor(named));
@@ -121,9 +116,8 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
   it('runs servers without privileges, and publishes ports only on the loopback address', async () => {
     // Ask for no disk faults: with them, the container's first process would have the right to mount.
     await using _ = await dockerBackend.start(optionsFor(raft, { kinds: ['kill', 'cut'] }));
-    const containers = await containersOf(docker, process.pid);
-    const server = containers.find(({ Names }) => Names[0]?.endsWith('-n1'));
-    const { output } = await new Engine().execute(server?.Id ?? '', '10001', [
+    const containers = await ownContainers(docker);
+    const { output } = await new Engine().execute((await containerOf(docker, 'n1')).id, '10001', [
       'grep',
       '-E',
       '^(Uid|CapEff|NoNewPrivs)',
@@ -257,9 +251,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
   it('reports a server that another program killed, and sends it no more requests', async () => {
     const crashes: CrashEvent[] = [];
     await using cluster = await dockerBackend.start(optionsFor(etcd, { onCrash: (crash) => crashes.push(crash) }));
-    const containers = await containersOf(docker, process.pid);
-    const server = containers.find(({ Names }) => Names[0]?.endsWith('-n2'));
-    await docker.getContainer(server?.Id ?? '').kill();
+    await (await containerOf(docker, 'n2')).kill();
     await until(() => crashes.length > 0);
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'killed', exitCode: 137 }]);
     expect(await cluster.requests.request('n2', { method: 'GET', path: '/', timeoutMs: 100 })).toMatchObject({
@@ -306,20 +298,18 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     it('by SIGKILL, the next run or `assay clean` removes its containers, and no others', async () => {
       const child = harness('wait');
       await until(() => new Promise((resolve) => child.stdout.once('data', () => resolve(true))), 60_000);
-      expect(await containersOf(docker, child.pid)).toHaveLength(6);
+      expect(await ownContainers(docker)).toHaveLength(6);
       await removeLeftovers();
-      expect(await containersOf(docker, child.pid)).toHaveLength(6);
+      expect(await ownContainers(docker)).toHaveLength(6);
       child.kill('SIGKILL');
       await child;
       const theirs = await docker.createNetwork({ Name: `not-assays-${process.pid}` });
       try {
         const { exitCode, stdout } = await assay(temporaryFolder(), ['clean', '--json']);
         expect(exitCode).toBe(0);
-        expect(JSON.parse(stdout).removed.length).toBeGreaterThanOrEqual(7);
-        expect(await containersOf(docker, child.pid)).toEqual([]);
-        expect((await listEverything(docker)).filter((name) => !before.includes(name))).toEqual([
-          `network not-assays-${process.pid}`,
-        ]);
+        expect(JSON.parse(stdout).removed).toHaveLength(7);
+        expect(await listOwn(docker)).toEqual([]);
+        expect(await theirs.inspect()).toMatchObject({ Id: theirs.id });
       } finally {
         await theirs.remove();
       }
@@ -329,7 +319,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       const { exitCode, stdout } = await harness('exit');
       expect(stdout).toContain('ready');
       expect(exitCode).toBe(3);
-      expect(await listEverything(docker)).toEqual(before);
+      expect(await listOwn(docker)).toEqual([]);
     });
   });
 
@@ -365,7 +355,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
         if (usual === undefined) delete process.env.DOCKER_HOST;
         else process.env.DOCKER_HOST = usual;
       }
-      const [container] = await containersOf(docker, process.pid);
+      const [container] = await ownContainers(docker);
       const run = container?.Labels[LABEL.run] ?? 'none';
       let lostAt = 0;
       const main = cluster.run(() => sleep(cluster.clock, 60 * SECOND_US));

@@ -1,8 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
-import { Engine } from '../../src/backends/docker/engine/engine.js';
-import { removeImagesOf } from '../support/docker.js';
-import { answerOf, startWith, systemOf, THEIRS, theirImage, under } from '../support/named-images.js';
+import { answerOf, removeTheirImages, startWith, systemOf, theirImage, under } from '../support/named-images.js';
 import { lacksDocker } from '../support/requirements.js';
 
 /** Answers each request with its time of day and the milliseconds that a sync took. It logs through /dev/stdout. */
@@ -42,7 +40,7 @@ function imageWith(flags: string, last: string): Promise<string> {
 const nodes = ['n1'];
 
 describe.skipIf(await lacksDocker())('a named image without glibc', () => {
-  afterAll(() => removeImagesOf(new Engine().docker, THEIRS));
+  afterAll(removeTheirImages);
 
   it('gets clock jumps and slow disks with musl, as a user without a name', async () => {
     const system = systemOf(

@@ -5,8 +5,8 @@ import type { System } from '../../src/core/contracts/system.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { simBackend } from '../../src/guests/sim-backend.js';
 import etcd from '../../src/systems/etcd.js';
-import { listEverything, removeImagesOf } from '../support/docker.js';
-import { answerOf, startWith, systemOf, THEIRS, theirImage, under } from '../support/named-images.js';
+import { listOwn, ownContainers } from '../support/docker.js';
+import { answerOf, removeTheirImages, startWith, systemOf, theirImage, under } from '../support/named-images.js';
 import { lacksSupervisor } from '../support/native.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runInSimulator } from '../support/run-in-docker.js';
@@ -69,13 +69,15 @@ const noSupervisor = await lacksSupervisor();
 describe.skipIf(await lacksDocker())('an unmodified image that an adapter names', () => {
   const engine = new Engine();
 
-  afterAll(() => removeImagesOf(engine.docker, THEIRS));
+  afterAll(removeTheirImages);
 
   it('loses unsynced writes under power, and gets the faults of disks and clocks', async () => {
     const name = await theirImage(DATABASE, { 'server.js': SERVER, entrypoint: ENTRYPOINT });
-    const before = await listEverything(engine.docker);
+    const volumes = new Set<string | undefined>();
     {
       await using cluster = await startWith(systemOf(name, { checksummedFiles: '/data/log' }));
+      // The engine gives an image's volumes no label.
+      for (const { Mounts } of await ownContainers(engine.docker)) for (const { Name } of Mounts) volumes.add(Name);
       const ask = async (path = '/') => (await answerOf(cluster, path)) as { now: number; tookMs: number; log: string };
       const env = { 'discovery.type': 'single', HOME: '/root', LD_PRELOAD: expect.stringMatching(/:libm.so.6$/) };
       expect(await ask('/synced')).toMatchObject({ uid: 999, mayMount: false, env });
@@ -103,7 +105,9 @@ describe.skipIf(await lacksDocker())('an unmodified image that an adapter names'
       });
       expect(await ask()).toMatchObject({ log });
     }
-    expect(await listEverything(engine.docker)).toEqual(before);
+    expect(await listOwn(engine.docker)).toEqual([]);
+    expect(volumes.size).toBe(2);
+    expect((await engine.docker.listVolumes()).Volumes.filter(({ Name }) => volumes.has(Name))).toEqual([]);
   });
 
   it.skipIf(noSupervisor)('runs in the simulator, although its entry point changes the user', async () => {

@@ -4,12 +4,11 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { LABEL } from '../../src/backends/docker/containers/labels.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { Relaunch } from '../../src/backends/docker/relaunch/relaunch.js';
 import { rightsToTry } from '../../src/backends/docker/relaunch/rights.js';
-import { removeImagesOf } from '../support/docker.js';
-import { THEIRS, theirImage } from '../support/named-images.js';
+import { ownContainers } from '../support/docker.js';
+import { removeTheirImages, theirImage } from '../support/named-images.js';
 import { lacksSupervisor } from '../support/native.js';
 import { nightly } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
@@ -69,7 +68,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
       CMD echo new >> /conf/settings && touch /conf/more && exec node /server.cjs n1`,
       { 'server.cjs': readFileSync(REGISTERS.node.program, 'utf8') },
     );
-    onTestFinished(() => removeImagesOf(new Engine().docker, THEIRS));
+    onTestFinished(removeTheirImages);
     const folder = folderWith({
       'systems/mine.mjs': `export default {
         name: 'mine', node: { image: '${image}', clientPort: 8080 }, offers: ['read', 'write'],
@@ -98,8 +97,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
 
   it('the container ends when Assay is killed', async () => {
     const running = assayWithoutNamespaces(temporaryFolder(), [...ECHO, ...NODE, '--time-limit', '1h']);
-    const filters = { label: [`${LABEL.pid}=${running.pid}`] };
-    const containers = () => new Engine().docker.listContainers({ all: true, filters });
+    const containers = () => ownContainers(new Engine().docker);
     await untilOutput(running, /Running maelstrom/);
     expect(await containers()).toHaveLength(1);
     running.kill('SIGKILL');

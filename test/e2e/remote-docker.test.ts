@@ -10,7 +10,7 @@ import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { type RunRecord, runRecordSchema } from '../../src/results/store/run-record.js';
 import etcd from '../../src/systems/etcd.js';
 import raft from '../../src/systems/raft.js';
-import { listEverything } from '../support/docker.js';
+import { listOwn } from '../support/docker.js';
 import { freePort } from '../support/net.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
@@ -26,12 +26,10 @@ const RUN = ['--backend', 'docker', '--nodes', '3', '--nemesis', NEMESIS, '--tim
 describe.skipIf(await lacksSecondEngine())('an engine on another machine', () => {
   let engine: RemoteEngine;
   let there: Docker;
-  let before: string[];
 
   beforeAll(async () => {
     engine = await startRemoteEngine(SYSTEMS);
     there = new Docker({ socketPath: engine.socket });
-    before = await listEverything(there);
   });
   afterAll(async () => {
     await engine?.stop();
@@ -45,7 +43,7 @@ describe.skipIf(await lacksSecondEngine())('an engine on another machine', () =>
       expectServed(runRecordSchema.parse(JSON.parse(stdout)));
     });
     await Promise.all(runs);
-    expect(await listEverything(there)).toEqual(before);
+    expect(await listOwn(there)).toEqual([]);
   }
 
   it("runs systems if DOCKER_HOST names it, as in GitLab's docker-in-docker", async () => {
@@ -92,7 +90,7 @@ describe.skipIf(await lacksSecondEngine())('an engine on another machine', () =>
       }
       expect(await harness).toMatchObject({ exitCode: 3, stdout: 'ready' });
       expect([...published]).toEqual([engine.address]);
-      expect(await listEverything(there)).toEqual(before);
+      expect(await listOwn(there)).toEqual([]);
     },
   );
 
@@ -124,7 +122,7 @@ describe.skipIf(await lacksSecondEngine())('an engine on another machine', () =>
           '0',
         ],
         ...['--volume', `${engine.socket}:/var/run/docker.sock`, '--volume', `${PACKAGE_ROOT}:${PACKAGE_ROOT}:ro`],
-        ...[image, 'node', join(PACKAGE_ROOT, 'test', 'support', 'docker-harness.mjs'), 'wait'],
+        ...['--env', 'ASSAY_SCOPE', image, 'node', join(PACKAGE_ROOT, 'test', 'support', 'docker-harness.mjs'), 'wait'],
       ]);
       const ended = harness.then(
         () => 'by itself',
@@ -138,7 +136,7 @@ describe.skipIf(await lacksSecondEngine())('an engine on another machine', () =>
       await there.getContainer('harness').kill();
       expect(await ended).toBe(137);
       expect((await cleanUpLeftovers(here)).removed).toHaveLength(7);
-      expect(await listEverything(there)).toEqual(before);
+      expect(await listOwn(there)).toEqual([]);
     },
   );
 
@@ -163,7 +161,7 @@ describe.skipIf(await lacksSecondEngine())('an engine on another machine', () =>
     });
     expect(exitCode).toBe(255);
     expect(performance.now() - beganMs).toBeLessThan(30_000);
-    expect(await listEverything(there)).toEqual(before);
+    expect(await listOwn(there)).toEqual([]);
   });
 });
 

@@ -1,15 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { examineAdapter } from '../../src/run/doctor/examine-adapter.js';
 import type { SetUpContext } from '../../src/systems/plugin/index.js';
-import { removeImagesOf } from '../support/docker.js';
-import { THEIRS, theirImage } from '../support/named-images.js';
+import { removeTheirImages, theirImage } from '../support/named-images.js';
 import { lacksDocker } from '../support/requirements.js';
 import { catalogueOf, SEALED, whenReady } from '../support/short-adapters.js';
 
 describe.skipIf(await lacksDocker())('a named image without `status`', () => {
-  afterAll(() => removeImagesOf(new Engine().docker, THEIRS));
+  afterAll(removeTheirImages);
 
   it('is unsealed after each start, and its files belong to the user that its entry point becomes', async () => {
     const image = await theirImage(

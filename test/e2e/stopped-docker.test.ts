@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
-import { LABEL } from '../../src/backends/docker/containers/labels.js';
+import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { SAME_SIGNAL_MS } from '../../src/cli/session.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
+import { ownContainers } from '../support/docker.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
 import { searchFor } from '../support/repeat-run.js';
@@ -17,13 +17,12 @@ const STOPS = [
   ['a terminal that is closed', ['SIGHUP']],
 ] as const;
 
+const containers = () => ownContainers(new Engine().docker);
+
 describe.skipIf(await lacksDocker())('a run in containers', () => {
   it.each(STOPS.slice(0, sized(1, undefined)))('exits with 255 on %s, and leaves no container', async (_, signals) => {
     const running = assay(temporaryFolder(), ['run', 'raft', '--backend', 'docker', '--nodes', '3']);
     await untilOutput(running, /load \d+ s/);
-    // `all` includes containers that a fault has stopped.
-    const containers = () =>
-      new Docker().listContainers({ all: true, filters: { label: [`${LABEL.pid}=${running.pid}`] } });
     expect(await containers()).toHaveLength(6);
     for (const signal of signals) {
       sendSignal(running, signal);
@@ -37,8 +36,6 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
   it('of a hunt leaves a summary and no container after a second Ctrl-C, although it has a thread of its own', async () => {
     const figures = 'start=2s,restart=1s,election=1s,answer=10ms,rate=100';
     const running = assay(temporaryFolder(), ['hunt', 'etcd', '--seed', '1', '--calibration', figures]);
-    const containers = () =>
-      new Docker().listContainers({ all: true, filters: { label: [`${LABEL.pid}=${running.pid}`] } });
     while ((await containers()).length < 6) await delay(200);
     sendSignal(running, 'SIGINT');
     await untilOutput(running, /Stop/);

@@ -1,43 +1,39 @@
 import type Docker from 'dockerode';
 import { IMAGE_LABEL } from '../../src/backends/docker/containers/image-build.js';
 import { imagesOf } from '../../src/backends/docker/containers/images.js';
-import { isDead, LABEL, ownerOf } from '../../src/backends/docker/containers/labels.js';
+import { LABEL, thisScope } from '../../src/backends/docker/containers/labels.js';
 import type { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { ContainerNode } from '../../src/core/contracts/system.js';
 
-/**
- * The names of all containers, networks and volumes of an engine, to compare before and after a test. Those of other
- * running harnesses are omitted, because they can change at any time.
- */
-export async function listEverything(docker: Docker): Promise<string[]> {
-  const [containers, networks, volumes] = await Promise.all([
-    docker.listContainers({ all: true }),
-    docker.listNetworks(),
-    docker.listVolumes(),
-  ]);
+const inScope = () => ({ label: [`${LABEL.scope}=${thisScope()}`] });
+
+/** The names of the containers and networks that this test file and its programs have made (`own-scope.ts`). */
+export async function listOwn(docker: Docker): Promise<string[]> {
+  const networks = await docker.listNetworks({ filters: inScope() });
   return [
-    ...containers
-      .filter(({ Labels }) => !isOfAnother(Labels))
-      .flatMap(({ Names }) => Names.map((name) => `container ${name}`)),
-    ...networks.filter(({ Labels }) => !isOfAnother(Labels ?? {})).map(({ Name }) => `network ${Name}`),
-    ...volumes.Volumes.map(({ Name }) => `volume ${Name}`),
+    ...(await ownContainers(docker)).map(({ Names }) => `container ${Names[0]}`),
+    ...networks.map(({ Name }) => `network ${Name}`),
   ].sort();
 }
 
-/** The containers that the harness in this process started. */
-export async function containersOf(docker: Docker, pid: number | undefined): Promise<Docker.ContainerInfo[]> {
-  return await docker.listContainers({ filters: { label: [`${LABEL.pid}=${pid}`] } });
+/** The containers of this test file and its programs, also those that have stopped. */
+export function ownContainers(docker: Docker): Promise<Docker.ContainerInfo[]> {
+  return docker.listContainers({ all: true, filters: inScope() });
 }
 
-function isOfAnother(labels: Readonly<Record<string, string>>): boolean {
-  const owner = ownerOf(labels);
-  return owner !== undefined && owner.pid !== process.pid && !isDead(owner);
+/** The container with this node's server, in the only cluster that the test file has. */
+export async function containerOf(docker: Docker, node: string): Promise<Docker.Container> {
+  const server = (await ownContainers(docker)).find(({ Names }) => Names[0]?.endsWith(`-${node}`));
+  return docker.getContainer(server?.Id ?? `there is no ${node}`);
 }
 
 /** Removes the images that Assay built for a system. */
 export async function removeImagesOf(docker: Docker, system: string): Promise<void> {
-  const images = await docker.listImages({ filters: { label: [`${IMAGE_LABEL}=${system}`] } });
-  for (const { Id } of images) await docker.getImage(Id).remove({ force: true });
+  const list = () => docker.listImages({ filters: { label: [`${IMAGE_LABEL}=${system}`] } });
+  const remove = ({ Id }: Docker.ImageInfo) => docker.getImage(Id).remove({ force: true });
+  // An image stays while another one extends it, and the list is sorted only by whole seconds.
+  for (const image of await list()) await remove(image).catch(() => undefined);
+  for (const image of await list()) await remove(image);
 }
 
 /** Gets the image for a system with this name and `image` setting. Also returns Assay's progress messages. */

@@ -1,16 +1,23 @@
+import { basename } from 'node:path';
 import { expect } from 'vitest';
 import type { Cluster, ClusterOptions } from '../../src/backends/cluster.js';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { ensureBuilt } from '../../src/backends/docker/containers/image-build.js';
 import { baseImage } from '../../src/backends/docker/containers/images.js';
+import { thisScope } from '../../src/backends/docker/containers/labels.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { ContainerNode, System } from '../../src/core/contracts/system.js';
 import { Random } from '../../src/core/kernel/random.js';
 import type { Fault } from '../../src/core/ports/faults.js';
 import fragileServer from '../scenarios/plugins/fragile-server.js';
+import { removeImagesOf } from './docker.js';
 
-/** The system name to pass to `removeImagesOf` for the images built here. */
-export const THEIRS = 'theirs';
+/** Each test file has a name of its own for the images built here, so that it removes no other's. */
+const theirs = () => `theirs-${basename(thisScope(), '.test.ts')}`;
+
+export function removeTheirImages(): Promise<void> {
+  return removeImagesOf(new Engine().docker, theirs());
+}
 
 /** Builds an image as its authors would, without Assay's tools. The Dockerfile may begin with `FROM $BASE`, a Debian with Node. */
 export async function theirImage(dockerfile: string, files: Readonly<Record<string, string>> = {}): Promise<string> {
@@ -18,7 +25,7 @@ export async function theirImage(dockerfile: string, files: Readonly<Record<stri
   const { name: BASE } = await baseImage(engine);
   const context = Object.entries({ ...files, Dockerfile: `ARG BASE\n${dockerfile}` });
   const build = { files: context.map(([name, content]) => ({ name, content, mode: 0o755 })), arguments: { BASE } };
-  return await ensureBuilt(engine, { name: THEIRS, basis: [BASE], ...build }, () => undefined);
+  return await ensureBuilt(engine, { name: theirs(), basis: [BASE], ...build }, () => undefined);
 }
 
 /** A system of one node that runs the image's own command, answers HTTP on port 8080 and keeps its data in `/data`. */
@@ -26,7 +33,7 @@ export function systemOf(name: string, more: Partial<ContainerNode> = {}): Syste
   const node = { kind: 'container', image: { name }, clientPort: 8080, peerPorts: [], immune: {} } as const;
   return {
     ...fragileServer,
-    name: THEIRS,
+    name: 'theirs',
     leaderless: true,
     defaultNodes: 1,
     node: { ...node, command: () => ({ command: [] }), dataFolder: '/data', ...more },

@@ -3,19 +3,17 @@ import type { Cluster } from '../../../src/backends/cluster.js';
 import { dockerBackend } from '../../../src/backends/docker/backend.js';
 import { NodeContainer } from '../../../src/backends/docker/containers/node-container.js';
 import { Sidecars } from '../../../src/backends/docker/faults/sidecars.js';
+import { PATIENCE_MS } from '../../../src/backends/patience.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import { EXAMPLES } from '../../contract/examples.js';
 import { startWitnesses } from '../../contract/promises.js';
 import { witnessServer } from '../../contract/witness/systems.js';
 import { lacksDocker } from '../../support/requirements.js';
 
-// Do not retry probes: one that can never confirm its fault would be retried for 10 s.
-vi.mock(import('../../../src/backends/patience.js'), async (original) => {
-  const patience = await original();
-  return { ...patience, PATIENCE_MS: { ...patience.PATIENCE_MS, probe: 0 } };
-});
-
 type Mutation = () => unknown;
+
+/** Does not retry probes: one that can never confirm its fault would be retried for 10 s. */
+const impatient = () => vi.spyOn(PATIENCE_MS, 'probe', 'get').mockReturnValue(0);
 
 const keepsRules: Mutation = () =>
   vi.spyOn(NodeContainer.prototype, 'executeInNetwork').mockResolvedValue({ exitCode: 0, output: '' });
@@ -53,6 +51,7 @@ describe.skipIf(await lacksDocker())('the probes in Docker notice', () => {
     ['a kill that kills nothing', EXAMPLES.kill, holdsNothing, /n1 is running/],
     ['a pause that pauses nothing', EXAMPLES.pause, holdsNothing, /n2 is running/],
   ])('%s', async (_, fault, mutate, detail) => {
+    impatient();
     mutate();
     const injected = await cluster.faults.inject(fault);
     const healed = await injected.undo();
@@ -63,6 +62,7 @@ describe.skipIf(await lacksDocker())('the probes in Docker notice', () => {
   it('a heal that does not heal', async () => {
     const injected = await cluster.faults.inject({ kind: 'cut', links: [{ from: 'n3', to: 'n1' }] });
     expect(injected.probe.confirmed).toBe(true);
+    impatient();
     keepsRules();
     expect(await injected.undo()).toMatchObject({ confirmed: false, detail: expect.stringContaining(' 0 of 20') });
   });

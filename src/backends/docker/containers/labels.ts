@@ -15,7 +15,14 @@ export const LABEL = {
   /** The container of this engine in which the harness runs, if any. */
   container: 'assay.container',
   created: 'assay.created',
+  /** The value of `ASSAY_SCOPE`, by which jobs that share an engine tell their objects apart. */
+  scope: 'assay.scope',
 } as const;
+
+/** Empty if there is none. */
+export function thisScope(): string {
+  return process.env.ASSAY_SCOPE ?? '';
+}
 
 /** The harness process that created an object and will remove it. */
 export interface Owner {
@@ -43,6 +50,7 @@ export function labelsOf(run: string, owner: Owner, createdAt: Date): Record<str
     ...(owner.machine !== undefined && { [LABEL.machine]: owner.machine }),
     ...(owner.container !== undefined && { [LABEL.container]: owner.container }),
     [LABEL.created]: createdAt.toISOString(),
+    [LABEL.scope]: thisScope(),
   };
 }
 

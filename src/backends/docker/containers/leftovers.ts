@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { Engine, hasStatus } from '../engine/engine.js';
 import { inspectContainer } from './harness-container.js';
-import { isDead, isOfThisMachine, LABEL, type Owner, ownerOf } from './labels.js';
+import { isDead, isOfThisMachine, LABEL, type Owner, ownerOf, thisScope } from './labels.js';
 
 interface DockerObject {
   readonly kind: 'container' | 'network';
@@ -13,13 +13,13 @@ interface DockerObject {
 
 /**
  * Removes the containers and networks of harnesses that died without cleaning up. Objects without our labels, and those
- * of running harnesses, stay.
+ * of running harnesses or of another scope, stay.
  *
  * @returns the names of the removed objects
  * @throws AssayError `no-engine` if no engine answers
  */
 export async function removeLeftovers(engine = new Engine()): Promise<string[]> {
-  return (await cleanUpLeftovers(engine)).removed;
+  return (await cleanUpLeftovers(engine, (scope) => scope === thisScope())).removed;
 }
 
 export interface Leftovers {
@@ -28,14 +28,20 @@ export interface Leftovers {
   readonly foreign: ReadonlyMap<string, Owner>;
 }
 
-/** Like {@link removeLeftovers}; also returns the runs that stay because they belong to other machines. */
-export async function cleanUpLeftovers(engine = new Engine()): Promise<Leftovers> {
+/**
+ * Like {@link removeLeftovers}, but in all scopes unless this process has one. Also returns the runs that stay because
+ * they belong to other machines.
+ */
+export async function cleanUpLeftovers(
+  engine = new Engine(),
+  covers = (scope: string) => ['', scope].includes(thisScope()),
+): Promise<Leftovers> {
   await engine.mustAnswer();
   const dead: DockerObject[] = [];
   const foreign = new Map<string, Owner>();
   for (const object of await labelled(engine, LABEL.run)) {
     const owner = ownerOf(object.labels);
-    if (owner === undefined) continue;
+    if (owner === undefined || !covers(object.labels[LABEL.scope] ?? '')) continue;
     if (isDead(owner) || (await isInDeadContainer(engine, owner))) dead.push(object);
     else if (!isOfThisMachine(owner)) foreign.set(object.labels[LABEL.run] ?? '', owner);
   }
