@@ -65,14 +65,14 @@ function counter(image: ContainerNode['image'], more: Partial<System>): System {
   });
 }
 
-async function start(system: System) {
+async function start(system: System, nodes = 1) {
   const notes: string[] = [];
   const crashes: unknown[] = [];
   const folder = temporaryFolder();
   const cluster = await dockerBackend.start({
     system,
     systemOptions: {},
-    nodes: nodeIds(2),
+    nodes: nodeIds(nodes),
     random: new Random(1),
     folder,
     onNote: (note) => notes.push(note),
@@ -132,7 +132,7 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
         },
       },
     );
-    const { cluster, notes, crashes, log, config } = await start(system);
+    const { cluster, notes, crashes, log, config } = await start(system, 2);
     try {
       expect(seen).toEqual([
         ['n1', 'n2'],

@@ -30,7 +30,7 @@ async function start(
   const cluster = await dockerBackend.start({
     system,
     systemOptions: fragileServer.options.parse(systemOptions),
-    nodes: ['n1', 'n2', 'n3'],
+    nodes: ['n1', 'n2'],
     random: new Random(1),
     onCrash: (crash) => crashes.push(crash),
     onNote: () => {},
@@ -48,7 +48,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
       system: fragileServer.name,
       systemOptions: { failure: 'throw', after: '4s' },
       backend: 'docker',
-      nodes: 3,
+      nodes: 2,
       timeLimitMs: 8000,
     });
     const record = await executeRun(options, {
@@ -145,7 +145,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     await cluster.run(async () => {
       for (let round = 0; round < sized(1, 12); round++) {
         const kinds = (['kill', 'pause', 'kill'] as const).slice(round % 3);
-        const faults = await Promise.all(kinds.map((kind) => cluster.faults.inject({ kind, nodes: ['n2', 'n3'] })));
+        const faults = await Promise.all(kinds.map((kind) => cluster.faults.inject({ kind, nodes: ['n1', 'n2'] })));
         const undone = await Promise.all(faults.map((fault) => fault.undo()));
         expect(undone.filter(({ confirmed }) => !confirmed)).toEqual([]);
       }

@@ -28,6 +28,9 @@ import { lacksDocker } from '../support/requirements.js';
 
 const SECOND_US = 1_000_000;
 
+/** Most tests need only one node, which is the cheapest. */
+const ALONE = { nodes: ['n1'] };
+
 function optionsFor(system: System, more: Partial<ClusterOptions> = {}): ClusterOptions {
   return {
     system,
@@ -82,7 +85,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     if (etcd.node.kind !== 'container') throw new Error('etcd runs in containers');
     const named: System = { ...etcd, name: 'named', node: { ...etcd.node, image: { name } } };
     expect((await dockerBackend.abilities(named))['clock-jump']).toMatchObject({ able: false });
-    await using cluster = await dockerBackend.start(optionsFor(named));
+    await using cluster = await dockerBackend.start(optionsFor(named, { nodes: nodeIds(2) }));
     expect(await write(cluster, named, 1)).toBe('ok');
     for (const kind of ['cut', 'delay'] as const) {
       const links = [{ from: 'n1', to: 'n2' }];
@@ -115,7 +118,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
 
   it('runs servers without privileges, and publishes ports only on the loopback address', async () => {
     // Ask for no disk faults: with them, the container's first process would have the right to mount.
-    await using _ = await dockerBackend.start(optionsFor(raft, { kinds: ['kill', 'cut'] }));
+    await using _ = await dockerBackend.start(optionsFor(raft, { ...ALONE, kinds: ['kill', 'cut'] }));
     const containers = await ownContainers(docker);
     const { output } = await new Engine().execute((await containerOf(docker, 'n1')).id, '10001', [
       'grep',
@@ -173,11 +176,11 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
   });
 
   it('allows overlapping kill and pause of a node, which runs again once both are undone', async () => {
-    await using cluster = await dockerBackend.start(optionsFor(raft));
+    await using cluster = await dockerBackend.start(optionsFor(raft, ALONE));
     await cluster.run(async () => {
-      const isUp = async () => (await raft.status(cluster.requests, 'n2', cluster.nodes, cluster.address)).up;
-      const pause = await cluster.faults.inject({ kind: 'pause', nodes: ['n2'] });
-      const kill = await cluster.faults.inject({ kind: 'kill', nodes: ['n2'] });
+      const isUp = async () => (await raft.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).up;
+      const pause = await cluster.faults.inject({ kind: 'pause', ...ALONE });
+      const kill = await cluster.faults.inject({ kind: 'kill', ...ALONE });
       expect([pause.probe.confirmed, kill.probe.confirmed]).toEqual([true, true]);
       expect((await kill.undo()).detail).toContain('another fault still holds it');
       expect(await isUp()).toBe(false);
@@ -192,7 +195,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     let endUs = 0;
     try {
       const onTrace = (event: TraceEvent) => trace.push(event);
-      await using cluster = await dockerBackend.start(optionsFor(raft, { folder, onTrace }));
+      await using cluster = await dockerBackend.start(optionsFor(raft, { nodes: nodeIds(2), folder, onTrace }));
       await cluster.run(async () => {
         const kill = await cluster.faults.inject({ kind: 'kill', nodes: ['n1'] });
         await kill.undo();
@@ -200,14 +203,14 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       });
       endUs = cluster.clock.nowUs();
       await cluster[Symbol.asyncDispose]();
-      expect(readFileSync(join(folder, 'nodes', 'n3.log'), 'utf8')).toContain('ready');
-      expect(readFileSync(join(folder, 'nodes', 'n3.times'), 'utf8')).toMatch(/^(-?\d+\n)+$/);
+      expect(readFileSync(join(folder, 'nodes', 'n2.log'), 'utf8')).toContain('ready');
+      expect(readFileSync(join(folder, 'nodes', 'n2.times'), 'utf8')).toMatch(/^(-?\d+\n)+$/);
     } finally {
       rmSync(folder, { recursive: true });
     }
     const boots = trace.filter(({ name }) => name === 'InitState').map(({ node }) => node);
-    expect(boots.sort()).toEqual(['n1', 'n1', 'n2', 'n3']);
-    for (const node of ['n1', 'n2', 'n3']) {
+    expect(boots.sort()).toEqual(['n1', 'n1', 'n2']);
+    for (const node of ['n1', 'n2']) {
       const times = trace.filter((event) => event.node === node).map(({ timeUs }) => timeUs);
       expect(times).toEqual([...times].sort((a, b) => a - b));
       // Traces begin before the cluster is ready, and end when it is stopped.
@@ -250,11 +253,13 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
 
   it('reports a server that another program killed, and sends it no more requests', async () => {
     const crashes: CrashEvent[] = [];
-    await using cluster = await dockerBackend.start(optionsFor(etcd, { onCrash: (crash) => crashes.push(crash) }));
-    await (await containerOf(docker, 'n2')).kill();
+    await using cluster = await dockerBackend.start(
+      optionsFor(etcd, { ...ALONE, onCrash: (crash) => crashes.push(crash) }),
+    );
+    await (await containerOf(docker, 'n1')).kill();
     await until(() => crashes.length > 0);
-    expect(crashes).toMatchObject([{ node: 'n2', cause: 'killed', exitCode: 137 }]);
-    expect(await cluster.requests.request('n2', { method: 'GET', path: '/', timeoutMs: 100 })).toMatchObject({
+    expect(crashes).toMatchObject([{ node: 'n1', cause: 'killed', exitCode: 137 }]);
+    expect(await cluster.requests.request('n1', { method: 'GET', path: '/', timeoutMs: 100 })).toMatchObject({
       kind: 'refused',
     });
   });
@@ -264,7 +269,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     const { node } = etcd;
     if (node.kind !== 'container') throw new Error('etcd runs in containers');
     const broken: System = { ...etcd, node: { ...node, command } };
-    await expect(dockerBackend.start(optionsFor(broken))).rejects.toMatchObject({
+    await expect(dockerBackend.start(optionsFor(broken, ALONE))).rejects.toMatchObject({
       code: 'not-ready',
       message: expect.stringContaining('no-such-flag'),
     });
@@ -298,16 +303,16 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     it('by SIGKILL, the next run or `assay clean` removes its containers, and no others', async () => {
       const child = harness('wait');
       await until(() => new Promise((resolve) => child.stdout.once('data', () => resolve(true))), 60_000);
-      expect(await ownContainers(docker)).toHaveLength(6);
+      expect(await ownContainers(docker)).toHaveLength(2);
       await removeLeftovers();
-      expect(await ownContainers(docker)).toHaveLength(6);
+      expect(await ownContainers(docker)).toHaveLength(2);
       child.kill('SIGKILL');
       await child;
       const theirs = await docker.createNetwork({ Name: `not-assays-${process.pid}` });
       try {
         const { exitCode, stdout } = await assay(temporaryFolder(), ['clean', '--json']);
         expect(exitCode).toBe(0);
-        expect(JSON.parse(stdout).removed).toHaveLength(7);
+        expect(JSON.parse(stdout).removed).toHaveLength(3);
         expect(await listOwn(docker)).toEqual([]);
         expect(await theirs.inspect()).toMatchObject({ Id: theirs.id });
       } finally {
@@ -350,7 +355,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       process.env.DOCKER_HOST = `unix://${socketPath}`;
       let cluster: Cluster;
       try {
-        cluster = await dockerBackend.start(optionsFor(etcd));
+        cluster = await dockerBackend.start(optionsFor(etcd, ALONE));
       } finally {
         if (usual === undefined) delete process.env.DOCKER_HOST;
         else process.env.DOCKER_HOST = usual;
@@ -371,7 +376,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
         code: 'engine-lost',
       });
       await expect(cluster[Symbol.asyncDispose]()).rejects.toMatchObject({ code: 'engine-lost' });
-      expect(await removeRun(new Engine(), run)).toHaveLength(7);
+      expect(await removeRun(new Engine(), run)).toHaveLength(3);
     });
   });
 });

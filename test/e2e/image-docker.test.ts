@@ -15,20 +15,67 @@ const RUN = [
   ...['--nemesis', 'kill:target=all,interval=1s,duration=0.2s,rounds=1', '--time-limit', '3s', '--json'],
 ];
 
+/** A folder with the adapter, and commands that run there with an empty cache of images. */
+async function project() {
+  const folder = temporaryFolder();
+  cpSync(join(PACKAGE_ROOT, 'test/guests/image'), folder, { recursive: true });
+  const machine = { TMPDIR: await emptyCache(), SETTINGS: temporaryFolder() };
+  writeFileSync(join(machine.SETTINGS, 'greeting'), 'hello');
+  const command = (args: string[], env = {}, where = folder) => assay(where, args, { ...machine, ...env });
+  const run = async (flags: string[], env = {}): Promise<RunRecord> => {
+    const { stdout, stderr } = await command([...RUN, ...flags], env);
+    expect(stdout, stderr).not.toBe('');
+    return JSON.parse(stdout);
+  };
+  return { folder, command, run };
+}
+
 describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter of containers in the simulator', () => {
   afterAll(() => removeImagesOf(new Engine().docker, 'forgetful'));
 
-  it('runs from its image, replays without an engine and in Docker, and needs no image if the machine has its program', async () => {
-    const folder = temporaryFolder();
-    cpSync(join(PACKAGE_ROOT, 'test/guests/image'), folder, { recursive: true });
-    const machine = { TMPDIR: await emptyCache(), SETTINGS: temporaryFolder() };
-    writeFileSync(join(machine.SETTINGS, 'greeting'), 'hello');
-    const run = async (flags: string[], env = {}): Promise<RunRecord> => {
-      const { stdout, stderr } = await assay(folder, [...RUN, ...flags], { ...machine, ...env });
-      expect(stdout, stderr).not.toBe('');
-      return JSON.parse(stdout);
-    };
+  it('replays in Docker', async () => {
+    const { command, run } = await project();
+    const real = await command(['replay', (await run([])).id, '--backend', 'docker', '--times', '1', '--json']);
+    const { options, cameBack, counts } = JSON.parse(real.stdout);
+    expect([options.backend, cameBack.runs, Object.keys(counts.faults)]).toEqual(['docker', 1, ['kill']]);
+    expect(real.stderr).not.toContain('With --backend sim');
+  });
 
+  it('is suggested by a run in Docker', async () => {
+    const { command } = await project();
+    const { stderr } = await command(['run', 'forgetful', '--nemesis', 'none', '--time-limit', '1s']);
+    expect(stderr).toContain('With --backend sim, forgetful runs from the same image');
+  });
+
+  it('ends a hunt early if its server never starts', async () => {
+    const hunt = ['hunt', 'forgetful', '--backend', 'sim', '--trouble', 'crash', '--runs=50', '--jobs=1', '--seed=1'];
+    const { command } = await project();
+    const { all } = await command(hunt);
+    // A fourth run may already have started when the third is counted.
+    expect(all).toMatch(/^unknown: no violation in [34] runs/m);
+    expect(all).toMatch(/n\d ended before the cluster was up/);
+  });
+
+  it('has no verdict if its server writes where it may not', async () => {
+    const { run } = await project();
+    const wrote = await run(['--trouble', 'write']);
+    expect([wrote.verdict, wrote.error?.message]).toEqual(['unknown', expect.stringMatching(/read-only in the sim/)]);
+  });
+
+  it('needs no image if the machine has its program', async () => {
+    const { run } = await project();
+    const bare = await run([], NO_ENGINE);
+    expect([bare.verdict, bare.facts.program]).toEqual(['invalid', expect.stringContaining("this machine's files")]);
+  });
+
+  it('needs an engine once for a named image', async () => {
+    const { command } = await project();
+    const named = await command(['run', 'etcd', '--backend', 'sim', '--image', 'etcd:0'], NO_ENGINE);
+    expect(named.stderr).toMatch(/the image of etcd needs a Docker engine once/);
+  });
+
+  it('runs from its image, and replays without an engine from a copy, which `assay clean` removes', async () => {
+    const { folder, command, run } = await project();
     const { id, verdict, facts, streamHash } = await run([]);
     expect([verdict, facts.program]).toEqual(['invalid', expect.stringMatching(/^assay-forgetful:\w+ \(an image/)]);
     const log = readFileSync(join(folder, 'results', id, 'nodes/n1.log'), 'utf8');
@@ -38,33 +85,9 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter 
     // run.
     const elsewhere = join(temporaryFolder(), 'a/longer/path');
     cpSync(folder, elsewhere, { recursive: true });
-    const again = await assay(elsewhere, ['replay', id, '--json'], { ...machine, ...NO_ENGINE });
+    const again = await command(['replay', id, '--json'], NO_ENGINE, elsewhere);
     expect(JSON.parse(again.stdout).streamHash).toBe(streamHash);
 
-    const real = await assay(folder, ['replay', id, '--backend', 'docker', '--times', '1', '--json'], machine);
-    const { options, cameBack, counts } = JSON.parse(real.stdout);
-    expect([options.backend, cameBack.runs, Object.keys(counts.faults)]).toEqual(['docker', 1, ['kill']]);
-
-    expect(real.stderr).not.toContain('With --backend sim');
-    const hinted = await assay(folder, ['run', 'forgetful', '--nemesis', 'none', '--time-limit', '1s'], machine);
-    expect(hinted.stderr).toContain('With --backend sim, forgetful runs from the same image');
-
-    const hunt = ['hunt', 'forgetful', '--backend', 'sim', '--trouble', 'crash', '--runs=50', '--jobs=1', '--seed=1'];
-    const { all } = await assay(folder, hunt, machine);
-    // A fourth run may already have started when the third is counted.
-    expect(all).toMatch(/^unknown: no violation in [34] runs/m);
-    expect(all).toMatch(/n\d ended before the cluster was up/);
-    const wrote = await run(['--trouble', 'write']);
-    expect([wrote.verdict, wrote.error?.message]).toEqual(['unknown', expect.stringMatching(/read-only in the sim/)]);
-
-    const cleaned = await assay(folder, ['clean', '--images'], machine);
-    expect(cleaned.stdout).toMatch(/^Removed 1:\n {2}assay-forgetful:/);
-    const bare = await run([], NO_ENGINE);
-    expect([bare.verdict, bare.facts.program]).toEqual(['invalid', expect.stringContaining("this machine's files")]);
-    const named = await assay(folder, ['run', 'etcd', '--backend', 'sim', '--image', 'etcd:0'], {
-      ...machine,
-      ...NO_ENGINE,
-    });
-    expect(named.stderr).toMatch(/the image of etcd needs a Docker engine once/);
-  }, 300_000);
+    expect((await command(['clean', '--images'])).stdout).toMatch(/^Removed 1:\n {2}assay-forgetful:/);
+  });
 });

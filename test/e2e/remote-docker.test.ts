@@ -135,7 +135,7 @@ describe.skipIf(await lacksSecondEngine())('an engine on another machine', () =>
       expect([removed, [...foreign.values()].map(({ host }) => host)]).toEqual([[], ['jenkins']]);
       await there.getContainer('harness').kill();
       expect(await ended).toBe(137);
-      expect((await cleanUpLeftovers(here)).removed).toHaveLength(7);
+      expect((await cleanUpLeftovers(here)).removed).toHaveLength(3);
       expect(await listOwn(there)).toEqual([]);
     },
   );

@@ -1,7 +1,5 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
-import { imagesOf } from '../../src/backends/docker/containers/images.js';
-import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { System } from '../../src/core/contracts/system.js';
 import { nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
@@ -20,15 +18,12 @@ const noSupervisor = await lacksSupervisor();
 /** MariaDB has the largest image and the slowest start. */
 const STEADY = [...sized([], [mariadb]), pysyncobj, redis] as System[];
 
-describe.skipIf(await lacksDocker())('a real server', () => {
-  // Build all images in parallel, because a build mostly waits for downloads.
-  beforeAll(async () => {
-    const systems = [...STEADY, nats, zookeeper] as System[];
-    await Promise.all(systems.map((system) => imagesOf(new Engine(), system, () => undefined)));
-  }, 900_000);
-
+// A test may first have to download its server.
+describe.skipIf(await lacksDocker())('a real server', { timeout: 900_000 }, () => {
   it.each(STEADY)('$name is valid while nothing fails', async ({ name }) => {
-    const args = [name, '--nodes', '3', '--nemesis', 'none', '--rate', '30', '--time-limit', '2'];
+    // If a busy machine starts the master a second late, Sentinel makes a second one, and Redis does lose writes.
+    const steady = name === redis.name ? ['--failover', 'none'] : [];
+    const args = [name, ...steady, '--nodes', '3', '--nemesis', 'none', '--rate', '30', '--time-limit', '2'];
     const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args));
     expect(verdict, narrative.join(' ')).toBe('valid');
   });
@@ -87,6 +82,5 @@ describe.skipIf(await lacksDocker())('a real server', () => {
         .toMatchObject({ type: 'ok', value: 4 });
       await client.close?.();
     },
-    300_000,
   );
 });

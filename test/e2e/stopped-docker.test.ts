@@ -21,9 +21,9 @@ const containers = () => ownContainers(new Engine().docker);
 
 describe.skipIf(await lacksDocker())('a run in containers', () => {
   it.each(STOPS.slice(0, sized(1, undefined)))('exits with 255 on %s, and leaves no container', async (_, signals) => {
-    const running = assay(temporaryFolder(), ['run', 'raft', '--backend', 'docker', '--nodes', '3']);
+    const running = assay(temporaryFolder(), ['run', 'raft', '--backend', 'docker', '--nodes', '2']);
     await untilOutput(running, /load \d+ s/);
-    expect(await containers()).toHaveLength(6);
+    expect(await containers()).toHaveLength(4);
     for (const signal of signals) {
       sendSignal(running, signal);
       await untilOutput(running, /Stop/);

@@ -1,4 +1,4 @@
-// A harness that does not clean up. It starts three etcd members with the built program and prints "ready". Then it
+// A harness that does not clean up. It starts one etcd member with the built program and prints "ready". Then it
 // waits until it is killed (argument `wait`), or exits in the middle of the run (`exit`).
 import { dockerBackend } from '../../dist/src/backends/docker/backend.js';
 import { Random } from '../../dist/src/core/kernel/random.js';
@@ -8,7 +8,7 @@ const [what] = process.argv.slice(2);
 await dockerBackend.start({
   system: etcd,
   systemOptions: etcd.options.parse({}),
-  nodes: ['n1', 'n2', 'n3'],
+  nodes: ['n1'],
   random: new Random(1),
   onNote: () => {},
   onProgress: () => {},
