@@ -1,14 +1,17 @@
 import { setImmediate } from 'node:timers/promises';
+import type { Backend } from '../../src/backends/cluster.js';
 import { performRequest, type RequestEnvironment } from '../../src/campaign/perform-request.js';
 import type { Pool } from '../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../src/campaign/run-request.js';
 import { notPerformed, type RunSummary } from '../../src/campaign/run-summary.js';
+import { SIMULATED_TRAITS } from '../../src/core/contracts/traits.js';
 import { hash32 } from '../../src/core/kernel/hash.js';
+import { simBackend } from '../../src/guests/sim-backend.js';
 import type { Doubt } from '../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import type { RunOptions } from '../../src/results/store/run-record.js';
 import type { Failure } from '../../src/results/verdict/failure.js';
-import type { Catalogue } from '../../src/run/catalogue/catalogue.js';
+import { type Catalogue, find } from '../../src/run/catalogue/catalogue.js';
 
 /** The environment for a run that writes no files. */
 export function inMemory(catalogue: Catalogue): RequestEnvironment {
@@ -52,6 +55,20 @@ export function imaginaryPool(
     },
     async close() {},
   };
+}
+
+/** The catalogue with a simulator that takes any server for a Linux program, and loads none. Its runs must be imaginary. */
+export function withImaginaryServers(catalogue: Catalogue): Catalogue {
+  const abilities = () => simBackend.abilities(find('system', 'raft', catalogue.systems));
+  const sim: Backend = {
+    name: 'sim',
+    traits: SIMULATED_TRAITS,
+    abilities: async () => ({ ...(await abilities()), pause: { able: true, ofThreads: true } }),
+    unavailable: async () => undefined,
+    programHash: async () => 'imagined',
+    start: () => Promise.reject(new Error('an imaginary server cannot start')),
+  };
+  return { ...catalogue, backends: new Map([['sim', sim]]) };
 }
 
 function imagined(request: RunRequest, hash: number, ending: Ending): RunSummary {

@@ -5,7 +5,7 @@ import { longEnough } from '../calibration/calibrate.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
 import type { Family } from './families.js';
 import type { Drawn } from './fresh-run.js';
-import { acceptedBy, asMs, between, within } from './option-space.js';
+import { acceptedBy, asMs, between, msOf, within } from './option-space.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { electionMsOf, SERVER_TEMPOS } from './scales.js';
 import type { Wishes } from './schedules/notation.js';
@@ -51,15 +51,21 @@ const DENSE = { share: 0.1, longEvery: 4, elections: 10 } as const;
  */
 const CHAPTER = { episodes: 5, shares: [0, 0.2, 0.5] } as const;
 
+/** The run of which a drawn one is a later episode. Its cluster is given. */
+export interface Within {
+  readonly run: RunOptions;
+  readonly grants: (wishes: Wishes) => boolean;
+}
+
 interface Source {
   readonly families: readonly Family[];
   /** Draws a whole run from these families. Its nemeses are then cut down to an episode. */
-  readonly drawEpisode: (among: readonly Family[], random: Random) => Promise<Drawn>;
+  readonly fresh: (random: Random, wanted: { families: readonly Family[]; within: Within }) => Promise<Drawn>;
   readonly possible: PossibleRuns;
 }
 
 /** Turns a drawn run into one with many episodes. Its own faults become the first. */
-export async function inEpisodes(first: Drawn, { families, drawEpisode, possible }: Source): Promise<Drawn> {
+export async function inEpisodes(first: Drawn, { families, fresh, possible }: Source): Promise<Drawn> {
   const { target } = possible;
   const run = { ...first.run, timeLimitMs: Math.round(target.scale.runMs.least) };
   const random = new Random(run.seed).fork('episodes');
@@ -68,13 +74,15 @@ export async function inEpisodes(first: Drawn, { families, drawEpisode, possible
   const fewKeys = withFewKeys(run, target.workloadOf(run), target.quarry.workload?.options);
   // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
   const isDense = !fewKeys || random.fork('dense').chance(DENSE.share);
+  const cluster = { run: first.run, grants: await grantsOf(first, possible) };
   let among = families;
   const episodes: Nemeses[] = [];
   const used = new Set<string>();
   for (let place = 0; place < DRAWN_EPISODES; place++) {
     const own = random.fork(`episode ${place + 1}`);
     const beginsChapter = place % CHAPTER.episodes === 0;
-    const drawn = place === 0 ? first : await drawEpisode(beginsChapter ? families : among, own);
+    const drawn =
+      place === 0 ? first : await fresh(own, { families: beginsChapter ? families : among, within: cluster });
     if (beginsChapter) among = familiesAfter(drawn, families, place === 0 ? random : own);
     const { nemeses, timeLimitMs } = withRoomForFaults({ ...drawn.run, nodes: run.nodes });
     const isLong = isDense && place % DENSE.longEvery === 1;
@@ -106,10 +114,7 @@ function familiesAfter(first: Drawn, families: readonly Family[], random: Random
 }
 
 /** Tells whether a run has what an episode wishes for, as far as any run of the target can have that. */
-export async function grantsOf(
-  { run, hasTinyLimits }: Drawn,
-  possible: PossibleRuns,
-): Promise<(wishes: Wishes) => boolean> {
+async function grantsOf({ run, hasTinyLimits }: Drawn, possible: PossibleRuns): Promise<Within['grants']> {
   const { target } = possible;
   const waiting = await possible.tolerable({ ...run, heal: 'majority-first' });
   const couldWait = target.judgesHeals && waiting?.heal !== undefined;
@@ -153,7 +158,6 @@ function fitted(
   { options, ...nemesis }: Nemeses[number],
   { lengthMs, faultMs, pauseMs }: Record<'lengthMs' | 'faultMs' | 'pauseMs', number>,
 ): Nemeses[number] {
-  const msOf = (text: unknown) => Number.parseInt(String(text), 10);
   // These keep the cluster busy for as long as they last, or are the background for other faults.
   const staysNew =
     nemesis.name === 'packet' || options.kind === 'slow' || options.shape === 'funnel' || 'follow' in options;

@@ -1,13 +1,12 @@
-import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { Random } from '../../core/kernel/random.js';
 import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
-import { grantsOf, inEpisodes } from './draw-episodes.js';
-import { exposed, exposingOutline } from './exposure.js';
-import { type Cluster, FAMILIES, type Family, type Need, onlyFamily } from './families.js';
-import { again, changed, type Drawn, drawsTinyLimits, drawWorkload, freshRun, wishesOf } from './fresh-run.js';
+import { type ClusterKind, kindOf, MANNERS } from './cluster-kinds.js';
+import type { Within } from './draw-episodes.js';
+import { type Cluster, FAMILIES, type Family, type Need, onlyFamily, schedulesOf } from './families.js';
+import { again, changed, type Drawn, drawWorkload, freshRun, wishesOf } from './fresh-run.js';
 import { type Drawing, PossibleRuns } from './possible-runs.js';
-import type { DirectedSchedule, Wishes } from './schedules/notation.js';
+import type { DirectedSchedule } from './schedules/notation.js';
 import { drawSwarm } from './swarm.js';
 import { type Quarry, Target } from './target.js';
 
@@ -15,16 +14,16 @@ import { type Quarry, Target } from './target.js';
 interface Wanted {
   /** Whether the system's options keep their defaults. Default: false. */
   readonly hasDefaults?: boolean;
-  /** The run of which this is a later episode. Its cluster is given. */
-  readonly within?: { readonly run: RunOptions; readonly grants: (wishes: Wishes) => boolean };
+  readonly within?: Within;
   /** Default: the drawer's. */
   readonly families?: readonly Family[];
   /** Where in the table the first family lies, from 0 to 1. */
   readonly first?: number | undefined;
 }
 
-/** Draws the runs of a hunt. The same seed gives the same run whatever was drawn before, until the target is measured. */
+/** Draws the runs of a campaign. The same seed gives the same run whatever was drawn before, until the target is measured. */
 export class RunDrawer {
+  readonly kind: ClusterKind;
   readonly target: Target;
   private surveyed: Promise<PossibleRuns> | undefined;
 
@@ -33,7 +32,8 @@ export class RunDrawer {
     catalogue: Catalogue,
     readonly families = FAMILIES,
   ) {
-    this.target = new Target(quarry, catalogue);
+    this.kind = kindOf(quarry, catalogue);
+    this.target = new Target(quarry, catalogue, MANNERS[this.kind].scaleFor);
   }
 
   possible(): Promise<PossibleRuns> {
@@ -48,17 +48,17 @@ export class RunDrawer {
 
   /** Like {@link draw}, and names the families that it took. */
   async drawNamed(seed: number, { families = this.families, first }: Wanted = {}): Promise<Drawn> {
-    const drawn = await this.whole(seed, { families, first });
-    if (!this.target.quarry.episodes) return drawn;
-    const possible = await this.possible();
-    const within = { run: drawn.run, grants: await grantsOf(drawn, possible) };
-    const drawEpisode = (among: readonly Family[], random: Random) => this.fresh(random, { families: among, within });
-    return inEpisodes(drawn, { families, drawEpisode, possible });
+    const drawn = await this.firstPossible(seed, { families, first });
+    const source = { families, fresh: this.fresh.bind(this), possible: await this.possible() };
+    return MANNERS[this.kind].extend?.(drawn, source) ?? drawn;
   }
 
-  /** @throws AssayError if no run is possible */
-  async requirePossible(seed: number): Promise<void> {
-    await this.whole(seed, {});
+  /** The schedules of the table that a certification of this cluster plays one after the other. */
+  async certified(seed: number): Promise<DirectedSchedule[]> {
+    const cluster = await this.clusterOf(this.target.plain(seed));
+    return this.families
+      .filter(({ isCertified, needs }) => isCertified && needs.every(cluster.has))
+      .flatMap((family) => schedulesOf(family, cluster, new Random(seed)));
   }
 
   /** A run with this schedule. If that is impossible, a run with any other. */
@@ -86,48 +86,39 @@ export class RunDrawer {
     const { target } = this;
     const nodes = within?.run.nodes ?? random.fork('nodes').pick(target.sizes());
     const workload = drawWorkload(target, random.fork('workload'));
-    const possible = await this.possible();
-    const suits = (schedule: DirectedSchedule) => within?.grants(wishesOf(schedule)) ?? true;
-    const cluster = { ...clusterOf(possible, nodes, workload.name), suits };
+    const cluster = await this.clusterOf({ nodes, workload: workload.name }, within);
     const { schedule, families: names } = await drawSwarm(families, cluster, random.fork('families'), first);
-    const hasTinyLimits = target.isVariable && !hasDefaults && drawsTinyLimits(target, schedule, random);
+    const wantsTiny = wishesOf(schedule).outrunsLog ?? random.fork('tiny').chance(target.scale.shares.tinyLimits);
+    const hasTinyLimits = target.isVariable && !hasDefaults && wantsTiny;
     const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits, systemOptions: within?.run.systemOptions };
-    const run = freshRun(target, target.isBlind ? exposingOutline(outline, target, random) : outline, random);
+    const run = freshRun(target, MANNERS[this.kind].outline?.(outline, target, random) ?? outline, random);
     return { run, families: names, hasTinyLimits };
   }
 
-  private async whole(seed: number, given: Wanted): Promise<Drawn> {
+  /** A fresh run without later episodes. @throws AssayError if no run is possible */
+  async firstPossible(seed: number, given: Wanted = {}): Promise<Drawn> {
     const possible = await this.possible();
+    const { finish } = MANNERS[this.kind];
     let wanted = given;
     return possible.firstTelling(seed, async (random, isLast) => {
       const fresh = await this.fresh(random, isLast ? { hasDefaults: true } : wanted);
       // If this run is impossible, its first family may be the reason.
       wanted = { ...wanted, first: undefined };
-      if (isLast || !this.target.isBlind) return fresh;
-      return changed(fresh, exposed(fresh.run, possible, random.fork('exposure')));
+      return isLast || !finish ? fresh : changed(fresh, await finish(fresh.run, possible, random.fork('exposure')));
     });
   }
-}
 
-function clusterOf(possible: PossibleRuns, nodes: number, workload: string): Omit<Cluster, 'suits'> {
-  const { target } = possible;
-  const { adapts, hasGuests, system, scale } = target;
-  const hasLeader = !target.hasNoLeader({ workload });
-  const hasDisk = hasGuests && possible.supports('power');
-  const facts: Readonly<Record<Need, boolean>> = {
-    leader: hasLeader,
-    successor: hasLeader && nodes >= 3,
-    'cheap-runs': target.traits.virtualTime || adapts,
-    program: adapts,
-    'no-disk': adapts && !hasDisk && !target.quarry.episodes,
-    messages: hasDisk && nodeTraitsOf(system).program !== undefined,
-    servers: scale.highestRate !== undefined,
-    'no-traces': target.isBlind,
-    traitors: possible.supports('byzantine'),
-    'no-traitors': !possible.supports('byzantine'),
-    'promised-service': !adapts || (hasGuests && system.steadiness !== undefined),
-  };
-  return { has: (need) => facts[need], possible };
+  private async clusterOf(run: Pick<RunOptions, 'nodes' | 'workload'>, within?: Within): Promise<Cluster> {
+    const possible = await this.possible();
+    const hasLeader = !this.target.hasNoLeader(run);
+    const met: readonly (Need | false)[] = [
+      ...MANNERS[this.kind].meets(possible),
+      hasLeader && 'leader',
+      hasLeader && run.nodes >= 3 && 'successor',
+      (await possible.allows('byzantine')) ? 'traitors' : 'no-traitors',
+    ];
+    return { has: (need) => met.includes(need), possible, suits: (each) => within?.grants(wishesOf(each)) ?? true };
+  }
 }
 
 /** The groups of options that depend on each other, and so change together. */

@@ -1,11 +1,11 @@
 import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { again, type Outline } from './fresh-run.js';
+import type { Outline } from './fresh-run.js';
 import { acceptedBy, tempoOf } from './option-space.js';
 import type { PossibleRuns } from './possible-runs.js';
-import { drawNemesis } from './schedules/notation.js';
-import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
+import { EXPOSING_FAULTS, EXPOSING_TREASON } from './schedules/second-faults.js';
 import type { Target } from './target.js';
+import { NEVER } from './telling-runs.js';
 
 // A hunt without traces changes its runs so that damage inside the nodes reaches the clients.
 
@@ -18,9 +18,6 @@ const LISTS = 'append';
 /** Limits on the runs with silent traitors. Beyond them, showing that a cluster stays stuck costs too much. */
 const SILENT = { leastTempo: 0.4, mostClients: 6 } as const;
 
-/** An interval that outlasts any run, for a nemesis that should play only its last round. */
-const NEVER = '600m';
-
 export function exposingOutline(outline: Outline, { workloads }: Target, random: Random): Outline {
   // Treason leaves a broken cluster stuck, and proving that takes minutes however short the timeouts are.
   const keepsTempo = EXPOSING_TREASON.includes(outline.schedule);
@@ -30,37 +27,12 @@ export function exposingOutline(outline: Outline, { workloads }: Target, random:
   return { ...outline, keepsTempo, ...(hasLists && { workload: lists }) };
 }
 
-export function exposed(run: RunOptions, possible: PossibleRuns, random: Random): RunOptions {
+export async function exposed(run: RunOptions, possible: PossibleRuns, random: Random): Promise<RunOptions> {
   const { target } = possible;
-  if (!possible.supports('byzantine')) return random.chance(SHARES.nodeClients) ? { ...run, nodeClients: 2 } : run;
+  if (!(await possible.allows('byzantine')))
+    return random.chance(SHARES.nodeClients) ? { ...run, nodeClients: 2 } : run;
   const isCheap = tempoOf(target.system.options, run.systemOptions) >= SILENT.leastTempo;
   return isCheap && random.chance(SHARES.silence) ? withSilence(run, target) : run;
-}
-
-/** Repeats an earlier run until the given order of messages occurs, and then injects a second fault. */
-export async function aim(
-  possible: PossibleRuns,
-  earlier: RunOptions,
-  order: string,
-  seed: number,
-): Promise<RunOptions> {
-  const { run } = await possible.firstTelling(seed, (random, isLast) =>
-    again(isLast ? earlier : withSecondFault(earlier, order, possible, random)),
-  );
-  return { ...run, seed: earlier.seed };
-}
-
-/** Appends nemeses that wait for this order of messages. With the same seed, the run is unchanged until they strike. */
-function withSecondFault(run: RunOptions, order: string, possible: PossibleRuns, random: Random): RunOptions {
-  const tempo = tempoOf(possible.target.system.options, run.systemOptions);
-  // With a longer interval, the order could occur while the nemesis waits between rounds.
-  const waiting = { order, interval: '1ms', rounds: '2' };
-  const added = random
-    .pick(SECOND_FAULTS.filter((each) => each.every(({ options }) => options.cue)))
-    .filter(({ name }) => possible.supports(name))
-    .map((nemesis) => drawNemesis(nemesis, random, { tempo }))
-    .map(({ name, options }) => ({ name, options: { ...options, ...waiting }, ifPossible: true }));
-  return { ...run, nemeses: [...run.nemeses, ...added] };
 }
 
 /**

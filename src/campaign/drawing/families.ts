@@ -22,8 +22,9 @@ import {
 } from './schedules/mixing.js';
 import type { DirectedSchedule } from './schedules/notation.js';
 import { OUTAGES } from './schedules/outages.js';
+import { HELD_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
 import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
-import { someSequences } from './schedules/server-sequences.js';
+import { sequencesFor, someSequences } from './schedules/sequences.js';
 import { TRAITORS } from './schedules/traitors.js';
 
 /** What a family may need, beside the faults of its schedules. */
@@ -34,6 +35,8 @@ export type Need =
   | 'successor'
   /** The nodes are simulated or child processes, so that a hunt plays many schedules. */
   | 'cheap-runs'
+  /** Assay's own host runs the nodes in the simulator. */
+  | 'reference'
   /** The nodes are a user's program or a simulated server, and their timing is measured. */
   | 'program'
   /** Such a program is no server, and loses nothing in a power failure or cannot be given one. */
@@ -52,11 +55,14 @@ export type Need =
 export interface Family {
   readonly name: string;
   readonly needs: readonly Need[];
+  /** How often it is drawn. */
   readonly weight: number;
   /** A run takes one of those whose faults are all possible. */
   readonly schedules: readonly DirectedSchedule[] | ((cluster: Cluster, random: Random) => DirectedSchedule[]);
   /** Whether further faults would spoil what the schedules set up. Default: false. */
   readonly isAlone?: true;
+  /** Whether a certification plays each of its schedules, beside the runs that it draws. Default: false. */
+  readonly isCertified?: true;
 }
 
 /** The cluster of one run. */
@@ -67,7 +73,7 @@ export interface Cluster {
   readonly suits: (schedule: DirectedSchedule) => boolean;
 }
 
-/** Everything that a hunt does to a cluster. The README says why each family is here. */
+/** Everything that is drawn for a cluster. The README says why each family is here. */
 // biome-ignore format: a table
 export const FAMILIES: readonly Family[] = [
   // Faults that a run mixes.
@@ -103,7 +109,15 @@ export const FAMILIES: readonly Family[] = [
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },
   { name: 'exposed treason',    weight: 300, needs: ['no-traces', 'traitors'],   schedules: EXPOSING_TREASON, isAlone: true },
+  // Faults that only a certification plays.
+  { name: 'held changes',       weight: 0,   needs: ['reference'],               schedules: HELD_CHANGES,      isCertified: true },
+  { name: 'one-way followers',  weight: 0,   needs: ['reference'],               schedules: ONE_WAY_FOLLOWERS, isCertified: true },
+  { name: 'timed elections',    weight: 0,   needs: ['reference'],               schedules: timedElections,    isCertified: true },
 ];
+
+export function schedulesOf({ schedules }: Family, cluster: Cluster, random: Random): readonly DirectedSchedule[] {
+  return typeof schedules === 'function' ? schedules(cluster, random) : schedules;
+}
 
 /** A table in which every run takes one of these schedules. */
 export function onlyFamily(schedules: readonly DirectedSchedule[]): readonly Family[] {
@@ -119,5 +133,5 @@ function nemeses(which: 'built-in' | 'other'): Family['schedules'] {
 }
 
 function sequences({ possible, has }: Cluster, random: Random): DirectedSchedule[] {
-  return someSequences({ kinds: possible.kinds, hasNoSuccessor: !has('successor') }, possible.target.catalogue, random);
+  return someSequences(sequencesFor(possible.kinds, !has('successor'), possible.target.catalogue), random);
 }

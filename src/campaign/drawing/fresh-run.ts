@@ -4,10 +4,17 @@ import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { damageChoices } from './left-out.js';
-import { acceptedBy, asMs, between, drawable, drawOptions, NEAR_DEFAULT, type Spread } from './option-space.js';
+import { acceptedBy, asMs, between, drawable, drawOptions, msOf, NEAR_DEFAULT, type Spread } from './option-space.js';
+import type { Scale } from './scales.js';
 import { sparseLoad } from './schedules/contested.js';
-import { type DirectedNemesis, type DirectedSchedule, drawNemesis, type Wishes } from './schedules/notation.js';
-import type { Quarry, Target } from './target.js';
+import {
+  type DirectedNemesis,
+  type DirectedSchedule,
+  drawNemesis,
+  type Range,
+  type Wishes,
+} from './schedules/notation.js';
+import type { Target } from './target.js';
 
 /** The spread of a system's numbers, such as limits on logs and batches. A run reaches small limits soonest. */
 const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
@@ -16,30 +23,14 @@ const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
 const SHARES = {
   /** The register workload finds most bugs, and its histories are the fastest to check. */
   register: 0.4,
-  /** All of the system's numbers are tiny at once, although the schedule does not ask for that. */
-  tinyLimits: 0.3,
   /** The system has the options that the schedule favours. */
   favoured: 0.75,
   /** The workload uses boundary values, if the system accepts any JSON. */
   boundaryValues: 0.35,
-  /** Each heal waits until a bare majority has converged. In the other runs, faults follow each other at once. */
-  majorityFirst: 0.35,
 } as const;
-
-/** Only the first episode of a run can wish for these, so the others need them more often by chance. */
-const WITH_EPISODES = { tinyLimits: 0.55, majorityFirst: 0.5 } as const;
 
 /** A rate so low that parts of a system fall idle, in operations per second. */
 const QUIET_RATE = 6;
-
-/** The largest clock jump for measured nodes. One that takes its timeouts from the wall clock stalls for as long. */
-const JUMP_MS = 2000;
-
-/** The longest delay that the nemesis `packet` takes. */
-const LONGEST_DELAY_MS = 10_000;
-
-/** An fsync blocks a guest, and one vote may take eight. With the references' delays, no election would finish. */
-const BLOCKING_SYNC_MS = [4, 16] as const;
 
 /** A run, and what it was drawn from. */
 export interface Drawn {
@@ -82,14 +73,6 @@ export function wishesOf(schedule: DirectedSchedule): Wishes {
   return Object.assign({}, ...schedule.toReversed());
 }
 
-export function drawsTinyLimits({ quarry }: Target, schedule: DirectedSchedule, random: Random): boolean {
-  return wishesOf(schedule).outrunsLog ?? random.fork('tiny').chance(sharesOf(quarry).tinyLimits);
-}
-
-function sharesOf({ episodes }: Quarry): Record<keyof typeof WITH_EPISODES, number> {
-  return episodes ? WITH_EPISODES : SHARES;
-}
-
 /** Draws the rest of a run: the times of its faults, the options of its system and workload, and its load. */
 export function freshRun(target: Target, outline: Outline, random: Random): RunOptions {
   const { system, quarry, scale } = target;
@@ -112,9 +95,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
   const rate = Math.max(scale.rates.from, Math.round(wishedRate * Math.min(1, usualMs / timeLimitMs)));
   const timeoutMs = wishes.isWaitedOut ? Math.min(...scale.operationTimeoutsMs) : load.pick(scale.operationTimeoutsMs);
   const waits =
-    target.judgesHeals &&
-    !hasDefaults &&
-    (wishes.mayStick || random.fork('heal').chance(sharesOf(quarry).majorityFirst));
+    target.judgesHeals && !hasDefaults && (wishes.mayStick || random.fork('heal').chance(scale.shares.majorityFirst));
   const isBusy = wishes.isBusy && takesHighestRate(workload);
   const hasBoundaries = system.takesAnyJson && !hasDefaults && random.fork('values').chance(SHARES.boundaryValues);
   const variety = { share: scale.workloadShare, durations: NEAR_DEFAULT, numbers: NEAR_DEFAULT };
@@ -137,7 +118,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
     ...(waits && { heal: 'majority-first' }),
     concurrency: Math.round(between(load, scale.clients)),
     rate: wishes.isQuiet ? QUIET_RATE : isBusy ? (scale.highestRate ?? rate) : rate,
-    operationTimeoutMs: Math.max(timeoutMs, target.adapts ? timeoutUnder(nemeses) : 0),
+    operationTimeoutMs: Math.max(timeoutMs, timeoutUnder(nemeses, scale)),
     ...(wishes.sparse && sparseLoad(random.fork('sparse'), wishes.sparse, faultTempo)),
     checkBudgetMs: target.hasOwnSpecification ? RUN_DEFAULTS.checkBudgetMs : scale.checkBudgetMs,
     ...scale.limits,
@@ -153,27 +134,23 @@ function drawFaults(
   tempo: number,
   random: Random,
 ): { nemeses: RunOptions['nemeses']; neededMs: number | undefined } {
-  const { adapts, hasGuests, scale } = target;
-  const stretch = { tempo, outageFactor: scale.outageFactor, ...(adapts && { longestMs: LONGEST_DELAY_MS }) };
+  const { outageFactor, longestDelayMs = Infinity, jumpMs, slowSyncMs, damagesFiles } = target.scale;
+  const stretch = { tempo, outageFactor, longestMs: longestDelayMs };
   let neededMs: number | undefined;
   const nemeses = schedule.map((nemesis) => {
-    const { name, options, durationMs, intervalMs } = drawNemesis(
-      hasGuests ? forGuests(nemesis) : nemesis,
-      random,
-      stretch,
-    );
+    const { name, options, durationMs, intervalMs } = drawNemesis(withSlowSync(nemesis, slowSyncMs), random, stretch);
     if (nemesis.rounds !== undefined) neededMs ??= nemesis.rounds * (intervalMs + durationMs);
-    const jump = adapts && name === 'clock' && { jump: asMs(JUMP_MS * Math.min(2, tempo)) };
-    const damage = hasGuests && drawDamage(target, name, options.damage, random.fork('damage'));
+    const jump = jumpMs && name === 'clock' && { jump: asMs(jumpMs * Math.min(2, tempo)) };
+    const damage = damagesFiles && drawDamage(target, name, options.damage, random.fork('damage'));
     return { name, options: { ...options, ...jump, ...damage }, ifPossible: true };
   });
   return { nemeses, neededMs };
 }
 
-function forGuests(nemesis: DirectedNemesis): DirectedNemesis {
+function withSlowSync(nemesis: DirectedNemesis, delay: Range | undefined): DirectedNemesis {
   const { name, options } = nemesis;
   const isSlowEverywhere = name === 'disk' && options.kind === 'slow' && options.target === 'all';
-  return isSlowEverywhere ? { ...nemesis, options: { ...options, delay: BLOCKING_SYNC_MS } } : nemesis;
+  return delay && isSlowEverywhere ? { ...nemesis, options: { ...options, delay } } : nemesis;
 }
 
 /** @param wished the damage that the schedule names */
@@ -213,10 +190,8 @@ function takesHighestRate(workload: Workload): boolean {
   return workload.name === RUN_DEFAULTS.workload || hasOnlyTransactions(workload);
 }
 
-/** The operation timeout that clients need on a slow network. Forwarding and replicating a request take four delays. */
-function timeoutUnder(nemeses: RunOptions['nemeses']): number {
-  const delaysMs = nemeses.map(({ options }) =>
-    options.kind === 'delay' ? Number.parseInt(String(options.delay ?? 0), 10) : 0,
-  );
-  return Math.min(RUN_DEFAULTS.operationTimeoutMs, 6 * Math.max(0, ...delaysMs));
+/** The operation timeout that clients need on a slow network. */
+function timeoutUnder(nemeses: RunOptions['nemeses'], { timeoutDelays = 0 }: Scale): number {
+  const delaysMs = nemeses.map(({ options }) => (options.kind === 'delay' && msOf(options.delay)) || 0);
+  return Math.min(RUN_DEFAULTS.operationTimeoutMs, timeoutDelays * Math.max(0, ...delaysMs));
 }

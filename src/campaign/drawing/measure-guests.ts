@@ -2,13 +2,15 @@ import { msFromUs } from '../../core/kernel/units.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isOnlySlow } from '../../results/verdict/slow-service.js';
+import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import type { Progress } from '../../run/record/progress.js';
 import { performTrial } from '../../run/trial.js';
 import { longEnough } from '../calibration/calibrate.js';
 import type { CampaignEnvironment } from '../environment.js';
 import { TimingMeter } from '../observers/timing.js';
 import type { RunDrawer } from './draw-run.js';
-import { measuringRun } from './measuring-run.js';
+import { changed } from './fresh-run.js';
+import type { Drawing } from './possible-runs.js';
 
 /**
  * The first measuring run is `haste` times as fast as usual, so it can measure only elections below `belowMs`. Slower
@@ -37,6 +39,23 @@ export interface Measurement {
   readonly cost: Cost;
   /** A measuring run that was invalid, or that the harness could not finish. The campaign must make it again, and count it. */
   readonly failing: RunOptions | undefined;
+}
+
+/** A run that cuts off one leader after another, to measure elections. `haste` speeds up everything in it. */
+export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): Promise<RunOptions> {
+  const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
+  const measuring = {
+    nemeses: [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }],
+    timeLimitMs: 20_000 / haste,
+    rate: 25 * haste,
+    // Enough clients that one is free even while all the others wait for the former leader.
+    concurrency: 135,
+    operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs / haste,
+  };
+  const drawing: Drawing = async (random) =>
+    changed(await drawer.fresh(random, { families: [], hasDefaults: true }), measuring);
+  // Only a partition shows how long an election takes, so this run has one even if the user excluded partitions.
+  return (await (await drawer.possible()).first(seed, drawing, [])).run;
 }
 
 /** The figures by which a hunt scales its runs. Undefined if the nodes never served a client. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import type { Random } from '../../core/kernel/random.js';
+import { parseDurationMs } from '../../core/kernel/units.js';
 
 /** Values of an option from which a run draws one. */
 type Range =
@@ -102,6 +103,11 @@ export function tempoOf(schema: OptionsSchema, options: Readonly<Record<string, 
 
 export function asMs(milliseconds: number): string {
   return `${Math.max(1, Math.round(milliseconds))}ms`;
+}
+
+/** The milliseconds of an option that is a duration, as the run will read it. NaN if it is none. */
+export function msOf(option: unknown): number {
+  return typeof option === 'number' ? option : (parseDurationMs(String(option)) ?? Number.NaN);
 }
 
 function drawValue(

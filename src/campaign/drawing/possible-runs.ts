@@ -12,7 +12,7 @@ import type { Target } from './target.js';
 import { withLastResort, withRoomForFaults } from './telling-runs.js';
 import { withoutLeader } from './without-leader.js';
 
-type Nemeses = RunOptions['nemeses'];
+type Nemesis = RunOptions['nemeses'][number];
 
 /** One try at a run. The last one has the system's defaults, so that it is possible if any run is. */
 export type Drawing = (random: Random, isLast: boolean) => Drawn | Promise<Drawn>;
@@ -30,9 +30,7 @@ export class PossibleRuns {
 
   private constructor(
     readonly target: Target,
-    /** The names of the nemeses that have a fault for this system. */
-    private readonly nemeses: ReadonlySet<string>,
-    /** The kinds of fault that they inject. */
+    /** The kinds of fault that the nemeses have for this system. */
     readonly kinds: readonly FaultKind[],
     /** Runs without faults, to which a nemesis is added to ask about it. */
     private readonly bases: readonly RunOptions[],
@@ -42,13 +40,10 @@ export class PossibleRuns {
     const { catalogue, quarry } = target;
     const { without = [] } = quarry;
     const planned = (run: RunOptions) => planRun(run, catalogue).catch(() => undefined);
-    const nemeses = new Set<string>();
     const kinds: FaultKind[] = [];
     for (const name of catalogue.nemeses.keys()) {
-      // If the run is impossible for another reason, that says nothing about the nemesis. The first draw reports it.
+      if (without.includes(name)) continue;
       const plan = await planned({ ...target.plain(0), nemeses: [{ name, options: {}, ifPossible: true }] });
-      if (plan?.nemeses.length === 0 || without.includes(name)) continue;
-      nemeses.add(name);
       kinds.push(...(plan?.nemeses[0]?.kinds ?? []).filter((kind) => !without.includes(kind)));
     }
     const bases: RunOptions[] = [];
@@ -57,11 +52,17 @@ export class PossibleRuns {
       const base = { ...target.plain(0), nemeses: [], systemOptions: { ...drawn, ...quarry.systemOptions } };
       if (await planned(base)) bases.push(base);
     }
-    return new PossibleRuns(target, nemeses, kinds, bases);
+    return new PossibleRuns(target, kinds, bases);
   }
 
-  supports(nemesis: string): boolean {
-    return this.nemeses.has(nemesis);
+  /** Whether some run can have this nemesis with these options. */
+  allows(name: string, all: DirectedNemesis['options'] = {}): Promise<boolean> {
+    // Numbers and times do not decide whether a fault is possible.
+    const options = Object.fromEntries(Object.entries(all).filter(([, value]) => /^[a-z]/.test(String(value))));
+    const key = JSON.stringify([name, options]);
+    const answer = this.answers.get(key) ?? this.ask({ name, options, ifPossible: true });
+    this.answers.set(key, answer);
+    return answer;
   }
 
   /** One of the schedules whose faults are all possible: the one that is `due`, or else a random one. */
@@ -71,7 +72,7 @@ export class PossibleRuns {
     due: DirectedSchedule = [],
   ): Promise<DirectedSchedule | undefined> {
     for (const schedule of [due, ...random.shuffle(schedules)]) {
-      const answers = await Promise.all(schedule.map((nemesis) => this.allows(nemesis)));
+      const answers = await Promise.all(schedule.map(({ name, options }) => this.allows(name, options)));
       if (schedule.length > 0 && answers.every(Boolean)) return schedule;
     }
     return undefined;
@@ -135,32 +136,25 @@ export class PossibleRuns {
 
   /** Adds the last resort of a simulated run, if the system and the user allow partitions. */
   async withEvidence(run: RunOptions): Promise<RunOptions> {
-    if (!this.supports('partition') || !isBuiltInNemesis('partition', this.target.catalogue)) return run;
+    if (!isBuiltInNemesis('partition', this.target.catalogue) || !(await this.allows('partition'))) return run;
     return (await this.tolerable(withLastResort(run, this.target.hasNoLeader(run)))) ?? run;
   }
 
   /** Whether the run has a leader that others can replace, and the user and the system allow partitions. */
   async mayCutLeader(run: RunOptions): Promise<boolean> {
     if (run.nodes < 3 || this.target.hasNoLeader(run)) return false;
-    return this.keeps(run, [{ name: 'partition', options: {}, ifPossible: true }]);
+    return this.keeps(run, { name: 'partition', options: {}, ifPossible: true });
   }
 
-  private allows({ name, options: all }: DirectedNemesis): Promise<boolean> {
-    // Numbers and times do not decide whether a fault is possible.
-    const options = Object.fromEntries(Object.entries(all).filter(([, value]) => /^[a-z]/.test(String(value))));
-    const key = JSON.stringify([name, options]);
-    const answer = this.answers.get(key) ?? this.ask([{ name, options, ifPossible: true }]);
-    this.answers.set(key, answer);
-    return answer;
+  private async ask(nemesis: Nemesis): Promise<boolean> {
+    for (const base of this.bases) if (await this.keeps(base, nemesis)) return true;
+    // If the plain run is impossible for another reason, that says nothing about the nemesis. The first draw reports it.
+    const { catalogue, quarry } = this.target;
+    return this.bases.length === 0 && catalogue.nemeses.has(nemesis.name) && !quarry.without?.includes(nemesis.name);
   }
 
-  private async ask(nemeses: Nemeses): Promise<boolean> {
-    for (const base of this.bases) if (await this.keeps(base, nemeses)) return true;
-    return this.bases.length === 0 && nemeses.every(({ name }) => this.supports(name));
-  }
-
-  private async keeps(run: RunOptions, nemeses: Nemeses): Promise<boolean> {
-    return (await this.tolerable({ ...run, nemeses }))?.nemeses.length === nemeses.length;
+  private async keeps(run: RunOptions, nemesis: Nemesis): Promise<boolean> {
+    return (await this.tolerable({ ...run, nemeses: [nemesis] }))?.nemeses.length === 1;
   }
 
   /**

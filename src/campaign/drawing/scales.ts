@@ -13,16 +13,23 @@ interface Tempo {
   readonly faults: number;
 }
 
-/** The ranges from which a hunt draws its runs on one kind of backend. */
+/** The ranges from which a hunt draws its runs on one kind of cluster. */
 export interface Scale {
   /** Cluster sizes. A size is repeated to make it more likely. */
   readonly sizes: readonly number[];
   /** Like `sizes`, for systems that need three nodes or more: the number of nodes above that minimum. */
   readonly moreNodes: readonly number[];
+  /** Whether sizes are drawn. Default: if the system's options are. */
+  readonly takesAnySize?: true;
   /** How far timeouts and intervals of a system go from their default. */
   readonly systemDurations: Spread;
   /** Each run draws one of these shares of the system's options. The others keep their defaults. */
   readonly optionShares: readonly number[];
+  /**
+   * The share of the runs in which all of the system's numbers are tiny although no schedule asks for that, and in which
+   * each heal waits until a bare majority has converged. In the other runs, faults follow each other at once.
+   */
+  readonly shares: Readonly<Record<'tinyLimits' | 'majorityFirst', number>>;
   /** Share of a workload's options that are drawn. */
   readonly workloadShare: number;
   /** Options for the workloads that have them. Default: none. */
@@ -31,6 +38,15 @@ export interface Scale {
   readonly runMs: Bounds & { readonly least: number };
   /** Stretches the faults that must last until an outage counts. */
   readonly outageFactor: number;
+  /** Whether faults stretch with the timeouts that a run has drawn, because `tempo` suits only the measured ones. */
+  readonly followsOptions?: true;
+  /** Limits on the options of faults. Default: those of the schedule. */
+  readonly longestDelayMs?: number;
+  readonly jumpMs?: number;
+  /** The delay of a sync while the disks of all nodes are slow. Default: that of the schedule. */
+  readonly slowSyncMs?: readonly [from: number, to: number];
+  /** Whether a run draws how power failures damage files. */
+  readonly damagesFiles?: true;
   /** Operations a second. */
   readonly rates: Bounds;
   /** The rate for some runs of calibrated servers. Default: no run exceeds `rates`. */
@@ -41,6 +57,8 @@ export interface Scale {
   readonly mostOperations: number;
   readonly clients: Bounds;
   readonly operationTimeoutsMs: readonly number[];
+  /** Clients wait for at least this many delays of a slow network. Default: 0. */
+  readonly timeoutDelays?: number;
   /**
    * The time for recovery. It is longer than outside hunts, because with some drawn timeouts a correct system recovers
    * slowly.
@@ -59,6 +77,7 @@ export const SIMULATED: Scale = {
   moreNodes: [0, 0, 0, 0, 0, 1, 2, 3],
   systemDurations: { shorter: 2, longer: 1 },
   optionShares: [0, 0.3, 0.6, 0.9, 0.9],
+  shares: { tinyLimits: 0.3, majorityFirst: 0.35 },
   workloadShare: 0.3,
   runMs: { least: 600, from: 1500, to: 12_000 },
   outageFactor: 1,
@@ -82,11 +101,12 @@ export const SIMULATED: Scale = {
  * The scale for real clusters. They take seconds to start, so runs are longer. Timeouts are never shorter and the load
  * never higher than the defaults, because a busy machine would then look like a bug.
  */
-export const REAL: Scale = {
+const REAL: Scale = {
   sizes: [3, 3, 3, 5, 4],
   moreNodes: [0, 0, 0, 1],
   systemDurations: { shorter: 0, longer: 1 },
   optionShares: SIMULATED.optionShares,
+  shares: SIMULATED.shares,
   // Do not vary workload options. Workloads for servers have options that are safe only in combination, such as how
   // long a client holds a lock and when the lock expires.
   workloadShare: 0,
@@ -105,9 +125,10 @@ export const REAL: Scale = {
 };
 
 /**
- * The scale for a calibrated server. Its options may be drawn, so it gets at least as much time as an uncalibrated one.
+ * The scale for a real server. Its options may be drawn, so once calibrated it gets at least as much time as before.
  */
-export function serverScale(calibration: Calibration): Scale {
+export function serverScale(calibration?: Calibration): Scale {
+  if (!calibration) return REAL;
   const { tempo, rate, highestRate, operationTimeoutMs, recoveryMs, startTimeoutMs, nodeClients } = paceOf(calibration);
   return {
     ...REAL,
@@ -134,11 +155,25 @@ export function electionMsOf({ electionMs = UNMEASURED.electionMs, leaderless }:
   return leaderless ? UNMEASURED.electionMs : electionMs;
 }
 
+/** What the scales of other people's programs have in common. */
+const PROGRAMS = {
+  takesAnySize: true,
+  // Retire keys early: no checker can decide a key with hundreds of timed-out operations, and a lost write stays
+  // visible on a retired key.
+  workloadOptions: { uses: '60' },
+  // The longest delay that the nemesis `packet` takes.
+  longestDelayMs: 10_000,
+  // A node that takes its timeouts from the wall clock stalls for as long as the clock jumps.
+  jumpMs: 2000,
+  // Forwarding and replicating a request take four delays.
+  timeoutDelays: 6,
+} as const;
+
 /**
  * The scale for programs that mostly wait and do not declare their timeouts. All times are derived from their measured
  * timing.
  */
-export function waitingScale(timing: Calibration): Scale {
+export function waitingScale(timing: Calibration = {}): Scale {
   const { answerMs = UNMEASURED.answerMs } = timing;
   const tempo = within(TEMPOS, electionMsOf(timing) / WRITTEN_FOR_MS);
   const timeoutMs = Math.round(within({ from: 1000, to: RUN_DEFAULTS.operationTimeoutMs }, 5 * answerMs));
@@ -146,13 +181,11 @@ export function waitingScale(timing: Calibration): Scale {
   const rate = within({ from: 15, to: 60 }, 40 / Math.sqrt(tempo));
   return {
     ...REAL,
+    ...PROGRAMS,
     // Five nodes are common, because some bugs need a minority of two.
     sizes: [3, 3, 3, 3, 5, 5, 5, 5, 4],
     runMs: { least: 4000 + 3000 * tempo, from: 4000 + 4000 * tempo, to: Math.min(70_000, 8000 + 10_000 * tempo) },
     outageFactor: Math.max(1, tempo / 2),
-    // Retire keys early: no checker can decide a key with hundreds of timed-out operations, and a lost write stays
-    // visible on a retired key.
-    workloadOptions: { uses: '60' },
     // The lowest rate is so low that leaders come and go without appending an entry of their own.
     rates: { from: Math.round(rate / 3), to: Math.round(2.5 * rate) },
     // Enough clients that some are free for the other nodes while the rest wait for a node that is cut off.
@@ -177,7 +210,7 @@ export const SERVER_TEMPOS: Bounds = { from: 0.2, to: 24 };
  * The scale for guests of the simulator. A run's cost grows with its messages, so each run gets about the same number
  * of elections and operations, however fast the nodes are.
  */
-export function guestScale(timing: Calibration, tempos = GUEST_TEMPOS): Scale {
+export function guestScale(timing: Calibration = {}, tempos = GUEST_TEMPOS): Scale {
   const { answerMs = UNMEASURED.answerMs, followersRefuse } = timing;
   // Refusals cost little and test nothing. The leader of three nodes then gets as many operations as it otherwise would.
   const load = followersRefuse ? 3 : 1;
@@ -185,12 +218,16 @@ export function guestScale(timing: Calibration, tempos = GUEST_TEMPOS): Scale {
   const timeoutMs = Math.round(within({ from: 1000, to: 20_000 }, Math.max(5 * answerMs, 1000 * tempo)));
   return {
     ...SIMULATED,
+    ...PROGRAMS,
     sizes: [3, 3, 3, 3, 3, 3, 5, 5, 4],
     // With only a hundred runs, few could otherwise reach a bug that needs two options.
     optionShares: [0.5, 1, 1, 1],
     runMs: { least: 5000 * tempo, from: 6000 * tempo, to: 14_000 * tempo },
     outageFactor: Math.max(1, tempo),
-    workloadOptions: { uses: '60' },
+    followsOptions: true,
+    // An fsync blocks a guest, and one vote may take eight. With the references' delays, no election would finish.
+    slowSyncMs: [4, 16],
+    damagesFiles: true,
     rates: { from: Math.ceil((12 * load) / tempo), to: Math.ceil((45 * load) / tempo) },
     mostOperations: 250 * load,
     // Enough clients that some are free for the other nodes while the rest wait for a node that is cut off.
@@ -200,4 +237,9 @@ export function guestScale(timing: Calibration, tempos = GUEST_TEMPOS): Scale {
     // Mostly stretch the faults, because the measured election is one of the faster ones.
     tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.9, to: 1.8 }) }),
   };
+}
+
+/** The scale for guests with episodes. Only the first episode can wish for the `shares`, so the others need more by chance. */
+export function episodeScale(timing?: Calibration): Scale {
+  return { ...guestScale(timing, SERVER_TEMPOS), shares: { tinyLimits: 0.55, majorityFirst: 0.5 } };
 }

@@ -1,5 +1,5 @@
 import { Random } from '../../core/kernel/random.js';
-import type { Cluster, Family } from './families.js';
+import { type Cluster, type Family, schedulesOf } from './families.js';
 import { within } from './option-space.js';
 import type { DirectedSchedule } from './schedules/notation.js';
 
@@ -24,14 +24,13 @@ export async function drawSwarm(
   first = random.float(),
 ): Promise<Swarm> {
   const wanted = random.pick(FAMILIES_IN_A_RUN);
-  let left = families.filter(({ needs }) => needs.every(cluster.has));
+  let left = families.filter(({ weight, needs }) => weight > 0 && needs.every(cluster.has));
   let swarm: Swarm = { families: [], schedule: [] };
   for (let place = first; left.length > 0 && swarm.families.length < wanted; place = random.float()) {
     const { family, inFamily } = familyAt(place, left);
-    const { name, schedules, isAlone } = family;
+    const { name, isAlone } = family;
     const own = random.fork(name);
-    const all = typeof schedules === 'function' ? schedules(cluster, own) : schedules;
-    const suitable = all.filter(cluster.suits);
+    const suitable = schedulesOf(family, cluster, own).filter(cluster.suits);
     // A hunt may have too few runs to leave it to chance whether each schedule has its turn.
     const due = suitable[Math.floor(inFamily * suitable.length)];
     const schedule = await cluster.possible.oneOf(suitable, own, due);

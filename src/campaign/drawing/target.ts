@@ -1,53 +1,37 @@
-import { areGuests, defaultBackendOf, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { defaultBackendOf, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { keepsSize, type System } from '../../core/contracts/system.js';
 import { variesOptions } from '../../core/contracts/system-groups.js';
-import { type BackendTraits, mostlyWaits } from '../../core/contracts/traits.js';
+import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { Workload } from '../../core/contracts/workload.js';
-import { nodeIds } from '../../core/kernel/ids.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { ChosenWorkload } from '../../results/store/strategy-states.js';
 import { type Catalogue, findSystem, findWorkload, traitsOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../run/plan/defaults.js';
 import { isLeaderless, workloadsFor } from '../../run/plan/plan-run.js';
-import { guestScale, REAL, type Scale, SERVER_TEMPOS, SIMULATED, serverScale, waitingScale } from './scales.js';
+import type { SearchOptions } from '../search.js';
+import type { Scale } from './scales.js';
 
-/** What all runs of a hunt have in common. */
-export interface Quarry {
-  readonly system: string;
-  /** Options that the user gave. They are the same in every run. */
-  readonly systemOptions: Readonly<Record<string, unknown>>;
-  /** Nodes of each cluster. Undefined: each run draws a number. */
-  readonly nodes?: number | undefined;
-  /** Undefined: each run draws one. */
-  readonly workload?: ChosenWorkload | undefined;
-  /** Default: the simulator if the system runs there, otherwise Docker. */
-  readonly backend?: string | undefined;
+/** What all drawn runs have in common. A run draws what is not given, such as its number of nodes. */
+export interface Quarry extends Omit<SearchOptions, 'seed' | 'calibration' | 'startTimeoutMs'> {
   /** Whether each run has many episodes, because its start is costly. Default: false. */
   readonly episodes?: boolean;
-  /** False: no checker reads the nodes' traces. Default: true. */
-  readonly traces?: boolean | undefined;
-  /** Nemeses, kinds of fault and kinds of damage to exclude from all runs. */
-  readonly without?: readonly string[] | undefined;
-  /** Whether power failures may damage files in every way that POSIX allows. Default: only as Linux's file systems do. */
-  readonly posixDisk?: boolean | undefined;
 }
 
-/** What a hunt knows of its system and backend, and what it has measured. */
+export function placeOf(quarry: Quarry, catalogue: Catalogue): Pick<Target, 'system' | 'backend' | 'traits'> {
+  const system = findSystem(quarry, catalogue);
+  const backend = quarry.backend ?? defaultBackendOf(system, quarry.systemOptions);
+  return { system, backend, traits: traitsOf(backend, catalogue) };
+}
+
+/** What a campaign knows of its system and backend, and what it has measured. */
 export class Target {
   readonly system: System;
   readonly backend: string;
   readonly traits: BackendTraits;
   readonly workloads: readonly Workload[];
-  /** Whether the nodes are guests of the simulator. They are measured before the first draw: see `measureGuests`. */
-  readonly hasGuests: boolean;
-  /** Whether faults are scaled to the nodes' measured timing. */
-  readonly adapts: boolean;
   /** Whether the system's options are drawn. Only an adapter with `varies` declares which are safe on a real machine. */
   readonly isVariable: boolean;
-  /** Whether the nodes are built in and simulated, and no checker reads their traces. */
-  readonly isBlind: boolean;
   /** Whether a user's specification judges the traces. Its evaluator may be far slower than our checkers. */
   readonly hasOwnSpecification: boolean;
   scale: Scale;
@@ -56,19 +40,16 @@ export class Target {
   constructor(
     readonly quarry: Quarry,
     readonly catalogue: Catalogue,
+    private readonly scaleFor: (timing?: Calibration) => Scale,
   ) {
-    const system = findSystem(quarry, catalogue);
+    const { system, backend, traits } = placeOf(quarry, catalogue);
     this.system = system;
-    this.backend = quarry.backend ?? defaultBackendOf(system, quarry.systemOptions);
-    this.traits = traitsOf(this.backend, catalogue);
-    const { virtualTime, seesMessages } = this.traits;
-    this.hasGuests = areGuests(system, this.traits);
-    this.adapts = this.hasGuests || mostlyWaits(this.traits);
-    this.scale = this.adapts ? this.scaleFor({}) : virtualTime ? SIMULATED : REAL;
+    this.backend = backend;
+    this.traits = traits;
+    this.scale = scaleFor();
     // A program's options describe what it is and what it claims, and a server's options are safe only as given.
     const { program, image } = nodeTraitsOf(system);
-    this.isVariable = variesOptions(system) ?? (virtualTime && !program && !image);
-    this.isBlind = seesMessages && !this.adapts && (quarry.traces === false || !this.hasTraceCheckers());
+    this.isVariable = variesOptions(system) ?? (traits.virtualTime && !program && !image);
     this.hasOwnSpecification = Boolean(system.hasSpecification && system.ownSteps?.(this.chosenOptions()));
     this.workloads = quarry.workload
       ? [findWorkload(system, quarry.workload.name, catalogue)]
@@ -76,7 +57,7 @@ export class Target {
   }
 
   /**
-   * Scales all further runs to the nodes' timing. Call it only if {@link adapts} is true.
+   * Scales all further runs to the nodes' timing.
    *
    * @param given figures that override the measured ones
    */
@@ -85,13 +66,13 @@ export class Target {
     const declaredMs = this.electionMs() ?? Number.POSITIVE_INFINITY;
     const isTooLong = (measured.electionMs ?? 0) > declaredMs;
     this.timing = { ...measured, ...(isTooLong && { electionMs: declaredMs }), ...given };
-    this.scale = this.scaleFor(this.timing);
+    this.calibrate(this.timing);
     return this.timing;
   }
 
-  /** Scales all further runs to a server's calibration. */
+  /** Scales all further runs to these figures as they are. */
   calibrate(calibration: Calibration): void {
-    this.scale = serverScale(calibration);
+    this.scale = this.scaleFor(calibration);
   }
 
   /** A run without faults, with the defaults of the system and its main workload. */
@@ -128,7 +109,7 @@ export class Target {
 
   /** The factor by which these options make elections longer than the measured ones. 1 if that is unknown. */
   slowdownWith(systemOptions: RunOptions['systemOptions']): number {
-    const parsed = this.hasGuests ? this.system.options.safeParse(systemOptions).data : undefined;
+    const parsed = this.scale.followsOptions ? this.system.options.safeParse(systemOptions).data : undefined;
     const [usualMs, ownMs] = parsed ? [this.electionMs(), this.electionMs(parsed)] : [];
     return usualMs && ownMs ? ownMs / usualMs : 1;
   }
@@ -140,7 +121,8 @@ export class Target {
   }
 
   get drawsSizes(): boolean {
-    return this.quarry.nodes === undefined && (this.isVariable || this.adapts) && !keepsSize(this.system);
+    const { takesAnySize = this.isVariable } = this.scale;
+    return this.quarry.nodes === undefined && takesAnySize && !keepsSize(this.system);
   }
 
   /** The sizes of clusters. One is repeated to make it more likely. */
@@ -149,16 +131,5 @@ export class Target {
     if (!this.drawsSizes) return [this.quarry.nodes ?? defaultNodes];
     const sizes = leastNodes <= 2 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
     return sizes.map((size) => Math.min(size, mostNodes));
-  }
-
-  private hasTraceCheckers(): boolean {
-    if (this.system.traceSpecification) return true;
-    const nodes = nodeIds(this.quarry.nodes ?? this.system.defaultNodes);
-    const run = { nodes, options: this.chosenOptions(), inOrder: true, steadyClocks: true };
-    return this.system.traceCheckers(run).length > 0;
-  }
-
-  private scaleFor(timing: Calibration): Scale {
-    return this.hasGuests ? guestScale(timing, this.quarry.episodes ? SERVER_TEMPOS : undefined) : waitingScale(timing);
   }
 }

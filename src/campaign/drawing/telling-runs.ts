@@ -1,4 +1,5 @@
 import type { RunOptions } from '../../results/store/run-record.js';
+import { asMs, msOf } from './option-space.js';
 
 type Spec = RunOptions['nemeses'][number];
 
@@ -7,6 +8,9 @@ const LEAST_NODES = 3;
 
 /** A nemesis begins its first round within three quarters of its interval. This is that share, rounded up. */
 const FIRST_ROUND = 0.8;
+
+/** An interval that outlasts any run, for a nemesis that should play only its last round. */
+export const NEVER = '600m';
 
 /**
  * Drops or adjusts the nemeses that would inject nothing for lack of nodes or time. That happens because variations mix
@@ -17,8 +21,8 @@ export function withRoomForFaults(run: RunOptions): RunOptions {
   const nemeses = run.nemeses
     .filter((each) => !isLastResort(each) && (nodes >= LEAST_NODES || each.name !== 'membership'))
     .map((each) =>
-      FIRST_ROUND * Number.parseInt(String(each.options.interval), 10) > timeLimitMs
-        ? { ...each, options: { ...each.options, interval: `${Math.round(timeLimitMs / 2)}ms` } }
+      each.options.interval !== NEVER && FIRST_ROUND * msOf(each.options.interval) > timeLimitMs
+        ? { ...each, options: { ...each.options, interval: asMs(timeLimitMs / 2) } }
         : each,
     );
   return { ...run, nemeses };

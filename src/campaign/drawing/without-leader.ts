@@ -1,6 +1,5 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
-import type { DirectedSchedule } from './schedules/notation.js';
 
 /** Maps each option value that targets the leader to the value that targets any one node. */
 const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
@@ -11,20 +10,6 @@ const AT_ONE_NODE: ReadonlyMap<unknown, string> = new Map([
 
 /** The option that moves a cut to each new leader. */
 const FOLLOWS_LEADER = 'follow';
-
-/** The fixed wait that replaces a failover: about two election times. */
-const FAILOVER_MS = 1500;
-
-/** Adapts a sequence to a cluster in which no node may take over: it waits for a fixed time instead of a failover. */
-export function withoutSuccessor(sequence: DirectedSchedule): DirectedSchedule {
-  return sequence
-    .filter(({ options }) => options.after !== 'election')
-    .map((step) => {
-      const { until, ...options } = step.options;
-      const [from, to] = step.lastsMs;
-      return until === 'served' ? { ...step, options, lastsMs: [from + FAILOVER_MS, to + FAILOVER_MS] } : step;
-    });
-}
 
 /**
  * Adapts a run to a leaderless system by aiming its nemeses at any one node. A nemesis that waited for a leader would

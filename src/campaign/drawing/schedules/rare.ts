@@ -1,5 +1,5 @@
 import { smallCluster } from '../../../core/contracts/system.js';
-import type { Target } from '../target.js';
+import type { PossibleRuns } from '../possible-runs.js';
 import { type DirectedSchedule, kill, membership, partition, power, WAITED_OUT } from './notation.js';
 import { STEADY } from './outages.js';
 
@@ -35,12 +35,12 @@ const MEANWHILE: readonly DirectedSchedule[] = [
 ];
 
 /** States of the members that normally last only a moment. */
-const HELD_CHANGES: readonly DirectedSchedule[] = [LEARNER, ...JOINT].flatMap((held) =>
+export const HELD_CHANGES: readonly DirectedSchedule[] = [LEARNER, ...JOINT].flatMap((held) =>
   MEANWHILE.map((faults) => [held, ...faults]),
 );
 
 /** A follower hears nobody, or nobody hears it. */
-const ONE_WAY_FOLLOWERS: readonly DirectedSchedule[] = [
+export const ONE_WAY_FOLLOWERS: readonly DirectedSchedule[] = [
   [partition({ shape: 'one-way-follower' }, { lastsMs: [1200, 3000], pausesMs: [50, 500], rounds: 5 })],
   [
     partition({ shape: 'one-way-follower' }, { lastsMs: [2000, 5000], pausesMs: [1, 100], rounds: 3, nodes: 5 }),
@@ -53,7 +53,7 @@ const ONE_WAY_FOLLOWERS: readonly DirectedSchedule[] = [
 const ELECTIONS = 60;
 
 /** Kills one leader after the other, to time the elections. Empty unless the system promises that few of them are slow. */
-function timedElections(target: Target): DirectedSchedule[] {
+export function timedElections({ possible: { target } }: { readonly possible: PossibleRuns }): DirectedSchedule[] {
   const { system, quarry } = target;
   // The fewer nodes there are, the longer until one times out.
   const nodes = quarry.nodes ?? smallCluster(system);
@@ -63,9 +63,4 @@ function timedElections(target: Target): DirectedSchedule[] {
   const killedMs = electionMs + 500;
   const fixes = { nodes, timeLimitMs: ELECTIONS * (killedMs + electionMs), rate: 3, concurrency: 3 };
   return [[kill({ target: 'leader' }, { lastsMs: [killedMs, killedMs], pausesMs: [electionMs, electionMs], fixes })]];
-}
-
-/** The schedules that a certification of a reference plays one after the other, beside those that it draws. */
-export function rareSchedules(target: Target): DirectedSchedule[] {
-  return [...HELD_CHANGES, ...ONE_WAY_FOLLOWERS, ...timedElections(target)];
 }

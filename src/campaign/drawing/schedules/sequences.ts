@@ -1,6 +1,59 @@
+import type { Random } from '../../../core/kernel/random.js';
 import { type FaultKind, TAKES_AWAY } from '../../../core/ports/faults.js';
 import { type Catalogue, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { type DirectedNemesis, type DirectedSchedule, kill, partition, pause, power } from './notation.js';
+
+/** The sequences for one cluster of servers. Hunts and certifications take theirs from here. */
+export interface Sequences {
+  /** The kinds of fault that they can aim at a node. */
+  readonly kinds: readonly FaultKind[];
+  readonly classics: readonly DirectedSchedule[];
+  /** One for each fault that takes the leader away. */
+  readonly onLeader: readonly DirectedSchedule[];
+  /** One in which each of these kinds meets every other. `isShort` saves most restarts. */
+  meeting(among: readonly FaultKind[], isShort?: boolean): DirectedSchedule;
+}
+
+/** @param hasNoSuccessor whether the system has no leader, or no other node can take over from it */
+export function sequencesFor(able: readonly FaultKind[], hasNoSuccessor: boolean, catalogue: Catalogue): Sequences {
+  const kinds = aimable(able, catalogue);
+  const fitted = (sequence: DirectedSchedule) => (hasNoSuccessor ? withoutSuccessor(sequence) : sequence);
+  return {
+    kinds,
+    classics: classicSequences(kinds).map(fitted),
+    onLeader: onLostLeader(kinds).map(fitted),
+    meeting: (among, isShort) => fitted(allMeeting(aimable(among, catalogue), isShort)),
+  };
+}
+
+/** Sequences per run. They share one cluster, because starting a cluster takes as long as a sequence. */
+const SEQUENCES = 4;
+
+/** How many kinds of fault the last sequence combines. */
+const MEETING = 3;
+
+/** A sample of the sequences that a certification plays: once at the usual rate, and once at the highest. */
+export function someSequences({ kinds, classics, onLeader, meeting }: Sequences, random: Random): DirectedSchedule[] {
+  const last = meeting(random.shuffle(kinds).slice(0, MEETING));
+  const steps = [...random.shuffle([...classics, ...onLeader]).slice(0, SEQUENCES - 1), last].flat();
+  // The run needs no time for rounds: it lasts until its sequences have ended.
+  const usual = steps.map((step) => ({ ...step, rounds: 0 }));
+  return [usual, usual.map((step) => ({ ...step, isBusy: true }))];
+}
+
+/** The fixed wait that replaces a failover: about two election times. */
+const FAILOVER_MS = 1500;
+
+/** Adapts a sequence to a cluster in which no node may take over: it waits for a fixed time instead of a failover. */
+function withoutSuccessor(sequence: DirectedSchedule): DirectedSchedule {
+  return sequence
+    .filter(({ options }) => options.after !== 'election')
+    .map((step) => {
+      const { until, ...options } = step.options;
+      const [from, to] = step.lastsMs;
+      return until === 'served' ? { ...step, options, lastsMs: [from + FAILOVER_MS, to + FAILOVER_MS] } : step;
+    });
+}
 
 const AT_ONCE = [1, 2] as const;
 const SOON = [50, 100] as const;
@@ -69,14 +122,14 @@ const AIMS: ReadonlyMap<FaultKind, Aim> = new Map([
 ]);
 
 /** Filters `kinds` to those that a sequence can aim at a node, in the order of `AIMS`. */
-export function aimable(kinds: readonly FaultKind[], catalogue: Catalogue): FaultKind[] {
+function aimable(kinds: readonly FaultKind[], catalogue: Catalogue): FaultKind[] {
   return [...AIMS]
     .filter(([kind, { name }]) => kinds.includes(kind) && isBuiltInNemesis(name, catalogue))
     .map(([kind]) => kind);
 }
 
 /** The classic sequences, reduced to the steps that these kinds of fault can perform. */
-export function classicSequences(kinds: readonly FaultKind[]): DirectedSchedule[] {
+function classicSequences(kinds: readonly FaultKind[]): DirectedSchedule[] {
   const supports = (name: string) => kinds.some((kind) => AIMS.get(kind)?.name === name);
   // After a kill, a node still forgets everything that it has not written.
   const orKill = (each: DirectedNemesis) =>
@@ -95,7 +148,7 @@ const BRIEF = { lastsMs: [60, 120], pausesMs: [1, 20] } as const;
  * The sequence "pause, cut off, resume", and the same with each other fault that takes a node down. Those other faults
  * hit a leader whose disk is slow.
  */
-export function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
+function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
   const cut = kinds.includes('cut') ? [CUT_OFF] : [];
   return kinds
     .filter((kind) => TAKES_AWAY[kind])
@@ -136,7 +189,7 @@ const IN_A_ROW = 3;
  * @param isShort whether each fault that takes the node down comes only once, and only a kill comes while the stacked
  * faults are active. That saves most restarts.
  */
-export function allMeeting(kinds: readonly FaultKind[], isShort = false): DirectedSchedule {
+function allMeeting(kinds: readonly FaultKind[], isShort = false): DirectedSchedule {
   const lasting = (kind: FaultKind) => step(kind, { after: 'fault', until: 'end' }, { ...BRIEF, lastsMs: [1, 2] });
   const onLeader = (kind: FaultKind) => step(kind, { after: 'fault' }, BRIEF);
   const onSameNode = (kind: FaultKind) =>

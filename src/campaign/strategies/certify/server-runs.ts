@@ -2,7 +2,7 @@ import type { Abilities, System } from '../../../core/contracts/system.js';
 import type { Workload } from '../../../core/contracts/workload.js';
 import { hasOnlyTransactions } from '../../../core/contracts/workload.js';
 import type { Random } from '../../../core/kernel/random.js';
-import { FAULT_KINDS, type FaultKind } from '../../../core/ports/faults.js';
+import { FAULT_KINDS } from '../../../core/ports/faults.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, originOf } from '../../../run/catalogue/catalogue.js';
@@ -11,9 +11,10 @@ import { supportOf } from '../../../run/plan/unsupported-faults.js';
 import { paceOf, WRITTEN_FOR_MS } from '../../calibration/pace.js';
 import { asMs, within } from '../../drawing/option-space.js';
 import { type DirectedSchedule, drawNemesis } from '../../drawing/schedules/notation.js';
-import { aimable, allMeeting, classicSequences, onLostLeader } from '../../drawing/schedules/sequences.js';
-import { withoutSuccessor } from '../../drawing/without-leader.js';
+import { sequencesFor } from '../../drawing/schedules/sequences.js';
 import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
+
+type Faults = Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
 
 /** A run of a certification on servers. Its fault times are derived from the calibration. */
 export interface ServerRun {
@@ -26,7 +27,7 @@ export interface ServerRun {
   readonly workloadOptions?: Workload['atHighestRate'];
   /** True if the system has no leader, or if no other node can take over from the leader. */
   readonly hasNoSuccessor: boolean;
-  faults(calibration: Calibration, random: Random): Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
+  faults(calibration: Calibration, random: Random): Faults;
 }
 
 interface Servers {
@@ -52,12 +53,9 @@ export function restartsTooSlowly(profile: ProfileName, { restartMs = 0 }: Calib
 }
 
 /** The nemeses for the simulator's run that combines every fault with every other. */
-export function simulatedMeetings(
-  abilities: Abilities,
-  catalogue: Catalogue,
-  random: Random,
-): ReturnType<ServerRun['faults']> {
-  return drawSteps(allMeeting(aimable(ableKinds(abilities), catalogue)), 2, random);
+export function simulatedMeetings(abilities: Abilities, catalogue: Catalogue, random: Random): Faults {
+  const { kinds, meeting } = sequencesOf({ abilities, catalogue });
+  return drawSteps(meeting(kinds), 2, random);
 }
 
 /** The minimum duration of the load. */
@@ -93,19 +91,16 @@ function runsOfWorkload(
 ): Omit<ServerRun, 'repetition'>[] {
   const { system, nodes, abilities, catalogue, isSimulated } = servers;
   const effort = SERVER_EFFORTS[profile];
-  const kinds = aimable(ableKinds(abilities), catalogue);
   const hasNoSuccessor = isLeaderless({ system, workload }) || nodes < 3;
   const hasTransactions = hasOnlyTransactions(workload);
-  const onLeader = onLostLeader(kinds);
-  const deposing = onLeader[0] ?? allMeeting(kinds.filter((kind) => kind === 'cut'));
+  const { kinds, onLeader, meeting, classics: all } = sequencesOf(servers, hasNoSuccessor);
+  const deposing = onLeader[0] ?? meeting(kinds.filter((kind) => kind === 'cut'));
   // Skip the sequence "pause, cut off, resume": it is already the first one in `onLeader`.
-  const classics = classicSequences(kinds).filter(([first]) => first?.name !== 'pause');
+  const classics = all.filter(([first]) => first?.name !== 'pause');
 
   const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
-  const played = (sequences: readonly DirectedSchedule[], calibration: Calibration, random: Random, calmMs = 0) => {
-    const steps = sequences.flatMap((each) => (hasNoSuccessor ? withoutSuccessor(each) : each));
-    return drawSteps(steps, paceOf(calibration).tempo, random, calmMs);
-  };
+  const played = (sequences: readonly DirectedSchedule[], calibration: Calibration, random: Random, calmMs = 0) =>
+    drawSteps(sequences.flat(), paceOf(calibration).tempo, random, calmMs);
   const inSequence = (label: string, of: (calibration: Calibration) => readonly DirectedSchedule[]) =>
     kinds.length === 0
       ? []
@@ -141,7 +136,7 @@ function runsOfWorkload(
     fast,
     ...inSequence('classic sequences', () => [...onLeader, ...classics]),
     ...inSequence(isSimulated ? 'faults pile up on the leader' : MEETINGS, (calibration) => [
-      allMeeting(kinds, isSimulated || restartsTooSlowly(profile, calibration)),
+      meeting(kinds, isSimulated || restartsTooSlowly(profile, calibration)),
     ]),
     ...combinations
       .map((combination) => combination.map(({ nemesis }) => nemesis.name))
@@ -158,16 +153,12 @@ function calmMsOf(hasTransactions: boolean, { rate = 0 }: Calibration): number {
   return within(CALM.transactionsMs, rate > 0 ? (1000 * CALM.transactions) / rate : 0);
 }
 
-function ableKinds(abilities: Abilities): FaultKind[] {
-  return FAULT_KINDS.filter((kind) => abilities[kind].able);
+function sequencesOf({ abilities, catalogue }: Pick<Servers, 'abilities' | 'catalogue'>, hasNoSuccessor = false) {
+  const able = FAULT_KINDS.filter((kind) => abilities[kind].able);
+  return sequencesFor(able, hasNoSuccessor, catalogue);
 }
 
-function drawSteps(
-  steps: DirectedSchedule,
-  tempo: number,
-  random: Random,
-  calmMs = 0,
-): ReturnType<ServerRun['faults']> {
+function drawSteps(steps: DirectedSchedule, tempo: number, random: Random, calmMs = 0): Faults {
   const drawn = steps.map((step) => drawNemesis(step, random, { tempo }));
   const sumMs = drawn.reduce((sum, { durationMs, intervalMs }) => sum + durationMs + intervalMs, calmMs);
   return {
@@ -189,7 +180,7 @@ export function timeForRounds(tempo: number, leastMs: number): number {
   return Math.max(leastMs, 1000 * Math.ceil((24 * WRITTEN_FOR_MS * tempo) / 1000));
 }
 
-function atRandom(names: readonly string[], tempo: number, leastMs: number): ReturnType<ServerRun['faults']> {
+function atRandom(names: readonly string[], tempo: number, leastMs: number): Faults {
   return {
     nemeses: names.map((name) => ({ name, options: longRounds(tempo) })),
     timeLimitMs: timeForRounds(tempo, leastMs),

@@ -13,7 +13,6 @@ import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { type MeasuringEnvironment, measureGuests } from '../../drawing/measure-guests.js';
 import type { DirectedSchedule } from '../../drawing/schedules/notation.js';
-import { rareSchedules } from '../../drawing/schedules/rare.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 
@@ -76,7 +75,7 @@ export async function planVariedRuns(
     return undefined;
   };
   const steps: CampaignStep[] = [];
-  const { failing } = drawer.target.hasGuests
+  const { failing } = areGuests(system, traits)
     ? await measureGuests(drawer, options.seed, { ...measuring, catalogue })
     : {};
   if (failing)
@@ -87,7 +86,7 @@ export async function planVariedRuns(
       keeps: 'failed',
       endsEarly: true,
     });
-  const rare = traits.virtualTime && !adapts ? rareSchedules(drawer.target) : [];
+  const rare = await drawer.certified(options.seed);
   for (let number = steps.length + 1; number <= options.variedRuns; number++) {
     const step = await draw(
       `varied run ${number} (${backend})`,

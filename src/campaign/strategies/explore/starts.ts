@@ -50,7 +50,7 @@ export async function startsOf(
   const { name, needs } = find('workload', RUN_DEFAULTS.workload, catalogue.workloads);
   const isOffered = !system.ownWorkloads && needs.every((f) => system.offers.includes(f));
   const workload = isOffered ? name : (await drawer.draw(seed)).workload;
-  const guests = drawer.target.hasGuests ? await measureGuests(drawer, seed, { ...measuring, catalogue }) : undefined;
+  const guests = drawer.kind === 'guests' ? await measureGuests(drawer, seed, { ...measuring, catalogue }) : undefined;
   const { options: named } = guests ? await planRun(runOptions({ ...quarry, workload }), catalogue) : {};
   // Keep the planned node numbering, which may start at n0, because moves refer to nodes by name.
   const names = named?.firstNode === 0 ? ({ firstNode: 0 } as const) : {};

@@ -1,7 +1,7 @@
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 
-export type Culprit = NonNullable<HuntState['culprits']>[number];
+type Culprit = NonNullable<HuntState['culprits']>[number];
 
 /** How many runs with the same failure are compared. Fewer than `least` have too much in common by chance. */
 export const CULPRITS = { least: 3, most: 8 } as const;

@@ -1,13 +1,10 @@
 import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
-import type { Catalogue } from '../../../../run/catalogue/catalogue.js';
 import { longEnough } from '../../../calibration/calibrate.js';
 import { withEpisodes, withFewKeys } from '../../../drawing/draw-episodes.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { drawNemesis } from '../../../drawing/schedules/notation.js';
-import { aimable, classicSequences, onLostLeader } from '../../../drawing/schedules/sequences.js';
-import type { Servers } from '../../../drawing/schedules/server-sequences.js';
-import { withoutSuccessor } from '../../../drawing/without-leader.js';
+import { type Sequences, sequencesFor } from '../../../drawing/schedules/sequences.js';
 import { MEASURED_FAULTS } from '../../../observers/timing.js';
 
 // The first run of a server has no pace to go by, so its faults wait for events instead of fixed times. Its first
@@ -30,17 +27,17 @@ export function firstRun(possible: PossibleRuns, seed: number | undefined): Prom
   const { catalogue } = target;
   const plain = longEnough({ ...target.plain(0), ...FIRST_RUN }, catalogue);
   const run = { ...plain, ...withFewKeys(plain, target.workloadOf(plain), target.quarry.workload?.options) };
-  const servers = { kinds, hasNoSuccessor: run.nodes < 3 || target.declaresNoLeader(run) };
-  const later = seed === undefined ? [] : laterEpisodes(servers, catalogue, new Random(seed).fork('first run'));
-  return withEpisodes(run, [...measuringEpisodes(servers, catalogue), ...later], possible);
+  const hasNoSuccessor = run.nodes < 3 || target.declaresNoLeader(run);
+  const sequences = sequencesFor(kinds, hasNoSuccessor, catalogue);
+  const later = seed === undefined ? [] : laterEpisodes(sequences, new Random(seed).fork('first run'));
+  return withEpisodes(run, [...measuringEpisodes(sequences, hasNoSuccessor), ...later], possible);
 }
 
 /** Takes the leader away until another node serves, as often as the meter needs. Empty if no such fault is allowed. */
-function measuringEpisodes({ kinds, hasNoSuccessor }: Servers, catalogue: Catalogue): Nemeses[] {
-  const possible = aimable(kinds, catalogue);
-  const fault = possible.includes('cut')
+function measuringEpisodes({ kinds }: Sequences, hasNoSuccessor: boolean): Nemeses[] {
+  const fault = kinds.includes('cut')
     ? { name: 'partition', options: { shape: 'isolate-leader' } }
-    : possible.includes('pause') && { name: 'pause', options: { target: 'leader' } };
+    : kinds.includes('pause') && { name: 'pause', options: { target: 'leader' } };
   if (!fault) return [];
   const hold = hasNoSuccessor ? { duration: '1000ms' } : { until: 'served', duration: '500ms' };
   return Array.from({ length: MEASURED_FAULTS }, (_, place) => [
@@ -49,16 +46,14 @@ function measuringEpisodes({ kinds, hasNoSuccessor }: Servers, catalogue: Catalo
 }
 
 /** The episodes after the measuring ones: the sequences that a certification plays, in an order that the seed gives. */
-function laterEpisodes({ kinds, hasNoSuccessor }: Servers, catalogue: Catalogue, random: Random): Nemeses[] {
-  const possible = aimable(kinds, catalogue);
-  const all = random.shuffle([...classicSequences(possible), ...onLostLeader(possible)]);
+function laterEpisodes({ classics, onLeader }: Sequences, random: Random): Nemeses[] {
+  const all = random.shuffle([...classics, ...onLeader]);
   // Restarts come first, because the measuring episodes have none, and the run may have time for few more.
   const onlyRestarts = all.filter((steps) => steps.every(({ name }) => name === 'kill' || name === 'power'));
   const sequences = [...new Set([...onlyRestarts, ...all])];
-  return Array.from({ length: sequences.length > 0 ? LATER_EPISODES : 0 }, (_, place) => {
-    const sequence = sequences[place % sequences.length] ?? [];
-    return (hasNoSuccessor ? withoutSuccessor(sequence) : sequence)
+  return Array.from({ length: sequences.length > 0 ? LATER_EPISODES : 0 }, (_, place) =>
+    (sequences[place % sequences.length] ?? [])
       .map((step) => drawNemesis(step, random, { tempo: TEMPO }))
-      .map(({ name, options }) => ({ name, options }));
-  });
+      .map(({ name, options }) => ({ name, options })),
+  );
 }

@@ -1,7 +1,7 @@
 import type { Calibration } from '../../../../results/store/calibration.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { Cost } from '../../../drawing/measure-guests.js';
-import { asMs, within } from '../../../drawing/option-space.js';
+import { asMs, msOf, within } from '../../../drawing/option-space.js';
 import type { TimeBudget } from '../../../time-budget.js';
 
 /**
@@ -61,8 +61,8 @@ export function shortened(run: RunOptions, limitMs: number, electionMs = Number.
   const share = limitMs / run.timeLimitMs;
   if (share >= 1) return run;
   const scaled = (name: string, text: unknown, leastMs: number) => {
-    const ms = /^\d+ms$/.test(String(text)) ? Number.parseInt(String(text), 10) : undefined;
-    return ms !== undefined && { [name]: asMs(Math.max(share * ms, Math.min(ms, leastMs))) };
+    const ms = msOf(text);
+    return !Number.isNaN(ms) && { [name]: asMs(Math.max(share * ms, Math.min(ms, leastMs))) };
   };
   const nemeses = run.nemeses.map(({ options, ...nemesis }) => ({
     ...nemesis,

@@ -1,4 +1,5 @@
 import { hash32 } from '../../../../core/kernel/hash.js';
+import type { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
@@ -10,6 +11,9 @@ import { type RunSummary, suspicionsOf } from '../../../run-summary.js';
 type Suspects = NonNullable<HuntState['suspects']>;
 
 const MOST = { alike: 3, all: 16 } as const;
+
+/** The share of the runs that follows up a warning, and of those, the share that cuts off each leader at once. */
+const SHARES = { followUps: 0.4, pursued: 0.6 } as const;
 
 /**
  * Updates the list of runs to follow up. A warning proves nothing, but similar runs may expose a violation. Only the
@@ -23,8 +27,20 @@ export function suspectsAfter(run: RunSummary, suspects: Suspects = []): Suspect
   return [...suspects.filter((each) => each !== oldest), { sign, options: run.options }].slice(-MOST.all);
 }
 
-/** Follows up a warning: keeps the run's size and network, and cuts off each leader before it can repair its mistake. */
-export async function pursue(drawer: RunDrawer, earlier: RunOptions, seed: number): Promise<RunOptions> {
+/** Varies or pursues one of the suspects. Undefined in the runs that do not. */
+export function followSuspect(
+  drawer: RunDrawer,
+  suspects: Suspects,
+  random: Random,
+  seed: number,
+): Promise<RunOptions> | undefined {
+  if (suspects.length === 0 || !random.chance(SHARES.followUps)) return undefined;
+  const { options } = random.pick(suspects);
+  return random.chance(SHARES.pursued) ? pursue(drawer, options, seed) : drawer.vary(options, seed);
+}
+
+/** Keeps the run's size and network, and cuts off each leader before it can repair its mistake. */
+async function pursue(drawer: RunDrawer, earlier: RunOptions, seed: number): Promise<RunOptions> {
   const possible = await drawer.possible();
   const pursuit = await possible.first(seed, async (random, isLast) => {
     if (isLast) return again(earlier);

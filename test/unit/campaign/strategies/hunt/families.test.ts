@@ -7,14 +7,14 @@ import { drawNemesis } from '../../../../../src/campaign/drawing/schedules/notat
 import { drawSwarm, placeInTable, weighted } from '../../../../../src/campaign/drawing/swarm.js';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
 import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/clusters/workload-tour.js';
+import { ofFewRuns, ofManyRuns } from '../../../../../src/campaign/strategies/hunt/horizon.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
-import { paceOf } from '../../../../../src/campaign/strategies/hunt/hunt-strategy.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { parseOptions } from '../../../../../src/run/catalogue/parse-options.js';
 import { ROUND_OPTIONS } from '../../../../../src/run/faults/round-options.js';
-import { imaginaryPool } from '../../../../support/campaign-runs.js';
+import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('.');
@@ -90,12 +90,14 @@ describe('the table of families', () => {
 
 describe('the runs of a server', () => {
   it('change their families as they go on, and have only the episodes that their cluster suits', async () => {
-    const drawer = new RunDrawer({ ...RAFT, episodes: true }, catalogue);
+    const quarry = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
+    const drawer = new RunDrawer(quarry, withImaginaryServers(catalogue));
     const drawn = await Promise.all(Array.from({ length: 12 }, (_, seed) => drawer.drawNamed(seed)));
     expect(Math.min(...drawn.map(({ families }) => families.length))).toBeGreaterThan(5);
     const withMeetings = drawn.filter(({ families }) => families.includes('meetings'));
     expect(withMeetings.length).toBeGreaterThan(1);
-    for (const { run } of withMeetings) expect(Number(run.systemOptions.snapshotEntries)).toBeLessThanOrEqual(16);
+    // A tiny limit is at most 16 times its least value.
+    for (const { run } of withMeetings) expect(Number(run.systemOptions.snapshotCount)).toBeLessThanOrEqual(2 * 16);
   });
 
   it('soon try each workload without keys, those that race first', async () => {
@@ -122,10 +124,9 @@ it('faults follow the declared election if the measured one is longer, unless th
 });
 
 it('a hunt of guests learns from all its runs, and its shards divide them as any others do', () => {
-  const { target } = new RunDrawer({ system: 'etcd-raft', systemOptions: {} }, catalogue);
-  expect(paceOf(target, 3)).toMatchObject({ lanes: 1, shares: 8 });
-  expect(paceOf(target, 16).ahead / 16).toBeGreaterThanOrEqual(8);
-  expect(paceOf(new RunDrawer(RAFT, catalogue).target, 3)).toMatchObject({ lanes: 8, shares: 8 });
+  expect(ofFewRuns(3)).toMatchObject({ lanes: 1, shares: 8 });
+  expect(ofFewRuns(16).ahead / 16).toBeGreaterThanOrEqual(8);
+  expect(ofManyRuns(3)).toMatchObject({ lanes: 8, shares: 8 });
 });
 
 it('a system that needs two nodes mostly gets enough for a failover', () => {

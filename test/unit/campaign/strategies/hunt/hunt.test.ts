@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
-import { aim } from '../../../../../src/campaign/drawing/exposure.js';
 import { SIMULATED } from '../../../../../src/campaign/drawing/scales.js';
 import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
 import { notPerformed } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
+import { aim } from '../../../../../src/campaign/strategies/hunt/follow-ups/second-fault.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { huntFileOf } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
 import type { Checker } from '../../../../../src/core/contracts/checker.js';
@@ -133,7 +133,7 @@ describe('the runs of a hunt', () => {
       });
       return { all, faults };
     };
-    const aimed = await sends(await aim(await drawer.possible(), earlier, 'RequestVote/AppendEntries', 1));
+    const aimed = await sends(await aim(drawer, earlier, 'RequestVote/AppendEntries', 1));
     const [faultUs = 0] = aimed.faults;
     const before = (all: string[]) => all.filter((each) => Number.parseInt(each, 10) < faultUs);
     expect(before(aimed.all)).toEqual(before((await sends(earlier)).all));

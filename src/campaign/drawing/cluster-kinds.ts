@@ -1,0 +1,68 @@
+import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { mostlyWaits, runsServers } from '../../core/contracts/traits.js';
+import { nodeIds } from '../../core/kernel/ids.js';
+import type { Calibration } from '../../results/store/calibration.js';
+import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { parseOptions } from '../../run/catalogue/parse-options.js';
+import { inEpisodes } from './draw-episodes.js';
+import { exposed, exposingOutline } from './exposure.js';
+import type { Need } from './families.js';
+import type { PossibleRuns } from './possible-runs.js';
+import { episodeScale, guestScale, type Scale, SIMULATED, serverScale, waitingScale } from './scales.js';
+import { placeOf, type Quarry } from './target.js';
+
+export type ClusterKind = 'references' | 'untraced' | 'processes' | 'guests' | 'simulatedServers' | 'realServers';
+
+/** How runs are drawn for one kind of cluster. No other file of this folder tells the kinds apart. */
+interface Manner {
+  scaleFor(timing?: Calibration): Scale;
+  /** The needs of families that it meets, beside those for leaders and traitors. */
+  meets(possible: PossibleRuns): readonly (Need | false)[];
+  /** Changes what is chosen first in a fresh run. */
+  readonly outline?: typeof exposingOutline;
+  /** Changes a fresh run before it is checked. */
+  readonly finish?: typeof exposed;
+  /** Adds to a run that is known to be possible. */
+  readonly extend?: typeof inEpisodes;
+}
+
+const REFERENCE = ['reference', 'cheap-runs', 'promised-service'] as const;
+
+export const MANNERS: Readonly<Record<ClusterKind, Manner>> = {
+  // Protocols that Assay's own host runs in the simulator, and the same if no checker reads their traces.
+  references: { scaleFor: () => SIMULATED, meets: () => REFERENCE },
+  untraced: {
+    scaleFor: () => SIMULATED,
+    meets: () => [...REFERENCE, 'no-traces'],
+    outline: exposingOutline,
+    finish: exposed,
+  },
+  // Other people's programs: as child processes, in the simulator, and there with a start so costly that runs have episodes.
+  processes: { scaleFor: waitingScale, meets: () => ['program', 'cheap-runs', 'no-disk'] },
+  guests: { scaleFor: guestScale, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
+  simulatedServers: { scaleFor: episodeScale, meets: ofGuests, extend: inEpisodes },
+  // Servers in real time, as in Docker.
+  realServers: {
+    scaleFor: serverScale,
+    meets: ({ target }) => ['promised-service', target.scale.highestRate !== undefined && 'servers'],
+  },
+};
+
+function ofGuests({ target }: PossibleRuns): (Need | false)[] {
+  return ['program', 'cheap-runs', target.system.steadiness !== undefined && 'promised-service'];
+}
+
+function ofDisk({ target, kinds }: PossibleRuns): Need | false {
+  return kinds.includes('power') ? nodeTraitsOf(target.system).program !== undefined && 'messages' : 'no-disk';
+}
+
+export function kindOf(quarry: Quarry, catalogue: Catalogue): ClusterKind {
+  const { system, traits } = placeOf(quarry, catalogue);
+  if (runsServers(traits)) return 'realServers';
+  if (mostlyWaits(traits)) return 'processes';
+  if (areGuests(system, traits)) return quarry.episodes ? 'simulatedServers' : 'guests';
+  if (quarry.traces === false) return 'untraced';
+  const options = parseOptions(`system ${system.name}`, system.options, quarry.systemOptions);
+  const run = { nodes: nodeIds(quarry.nodes ?? system.defaultNodes), options, inOrder: true, steadyClocks: true };
+  return system.traceSpecification || system.traceCheckers(run).length > 0 ? 'references' : 'untraced';
+}

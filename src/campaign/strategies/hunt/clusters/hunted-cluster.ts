@@ -1,0 +1,59 @@
+import type { Random } from '../../../../core/kernel/random.js';
+import type { Calibration } from '../../../../results/store/calibration.js';
+import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import type { HuntState } from '../../../../results/store/strategy-states.js';
+import type { RunDrawer } from '../../../drawing/draw-run.js';
+import type { RunRequest } from '../../../run-request.js';
+import type { RunSummary } from '../../../run-summary.js';
+import type { SearchEnvironment, SearchOptions } from '../../../search.js';
+import type { Peek, Strategy } from '../../../strategy.js';
+import type { TimeBudget } from '../../../time-budget.js';
+import type { Horizon } from '../horizon.js';
+
+/** What a hunt asks its cluster. Each kind of cluster answers in a file of this folder, and measures its pace there. */
+export interface HuntedCluster {
+  readonly horizon: Horizon;
+  readonly strategy?: Pick<Strategy, 'runsPerTurn' | 'measuredMs'>;
+  /** The drawn run, fitted to the cluster and the budget, or one that the cluster needs first, such as to measure. */
+  request(next: NextRun): Promise<Pick<RunRequest, 'options'> & Partial<RunRequest>>;
+  learn?(run: RunSummary, record: CampaignRecord): void;
+  /** Whether the run with this number must wait for all earlier runs, and then for {@link measure}. */
+  awaitsPace?(number: number): boolean;
+  /** Measures the pace if the earlier runs have not. Returns false if that was interrupted. */
+  measure?(peek: Peek): Promise<boolean>;
+  /** A run that follows up an earlier warning. Undefined: the hunt draws as usual. */
+  followUp?(random: Random, seed: number): Promise<RunOptions> | undefined;
+  /** A run that goes on from what was new in an earlier run. Undefined: the hunt varies that run. */
+  aimAt?(lead: HuntState['leads'][number], random: Random, seed: number): Promise<RunOptions> | undefined;
+}
+
+export interface NextRun {
+  readonly number: number;
+  readonly seed: number;
+  readonly record: CampaignRecord;
+  /** Draws the run that the hunt would like to make. */
+  draw(): Promise<RunOptions>;
+}
+
+/** A hunt that is about to begin. */
+export interface Hunt {
+  readonly options: SearchOptions;
+  readonly environment: SearchEnvironment & { readonly budget: TimeBudget };
+  readonly drawer: RunDrawer;
+  readonly state: HuntState;
+  readonly shards: number;
+}
+
+/** Scales all further runs to this timing, if there is one. The figures that the user gave override it. */
+export function adapt({ state, drawer, options }: Hunt, timing: Calibration | undefined): void {
+  state.timing = timing && drawer.target.adapt(timing, options.calibration);
+}
+
+/** Records the hash of the guests' program. Returns whether a resumed hunt has tested another one so far. */
+export function noteProgram({ state }: Hunt, programHash: string | undefined): boolean {
+  const hasChanged = state.programHash !== undefined && programHash !== undefined && programHash !== state.programHash;
+  if (hasChanged) state.changedAfter = state.lastRun;
+  state.programHash = programHash ?? state.programHash;
+  return hasChanged;
+}

@@ -1,0 +1,29 @@
+import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import { Calibrator } from '../../../calibration/calibrate.js';
+import { UNREPEATABLE } from '../horizon.js';
+import type { Hunt, HuntedCluster } from './hunted-cluster.js';
+
+/** The first run is the calibration of a certification. */
+export function realServers({ options, drawer: { target } }: Hunt): HuntedCluster {
+  const { calibration, startTimeoutMs } = options;
+  const calibrator = (record: CampaignRecord) =>
+    new Calibrator(record, { calibration, startTimeoutMs }, target.catalogue);
+  /** Runs whose slow service may be due to an overloaded machine. They are repeated alone, where that is no excuse. */
+  const excused: RunOptions[] = [];
+  return {
+    horizon: UNREPEATABLE,
+    async request({ seed, record, draw }) {
+      const measuring = record.calibration ? undefined : await calibrator(record).request(target.plain(seed));
+      if (measuring) return measuring;
+      const again = excused.shift();
+      if (again) return { options: again, alone: true };
+      target.calibrate(record.calibration ?? {});
+      return { options: { ...(await draw()), ...(startTimeoutMs && { startTimeoutMs }) } };
+    },
+    learn(run, record) {
+      if (run.doubt?.reason === 'overloaded') excused.push(run.options);
+      if (run.calibration) calibrator(record).learn(run);
+    },
+  };
+}
