@@ -17,6 +17,7 @@ import { countKnown, enterKnown } from './ledgers/known-ledger.js';
 import type { Ledger } from './ledgers/ledger.js';
 import { ListingLedger } from './ledgers/listing-ledger.js';
 import { SearchLedger } from './ledgers/search-ledger.js';
+import { ANY_TIME, outlookOf, type TimeRange } from './outlook.js';
 import { type Pool, type PoolEnvironment, RunPool } from './pool/run-pool.js';
 import { SpotChecks } from './repeats.js';
 import type { RunRequest } from './run-request.js';
@@ -102,7 +103,6 @@ class Loop {
   private hasViolation = false;
   private dueMs = 0;
   private outlookDueMs = 0;
-  private runsMade = 0;
 
   constructor(
     private readonly folder: RunFolder,
@@ -352,7 +352,6 @@ class Loop {
           if (code === 'no-space') this.errors.push(new AssayError(code, message, wayOut));
         }
         this.runsLeft -= runs.length;
-        this.runsMade += runs.length;
         turn.learn(runs);
         const neverTaken = neverTakenInAll([record.neverTaken, ...runs.map((run) => run.neverTaken)]);
         if (neverTaken) record.neverTaken = neverTaken;
@@ -369,16 +368,19 @@ class Loop {
   }
 
   private tellOutlook(): void {
-    const { budget, record, strategy, environment, runsMade } = this;
+    const { budget, environment } = this;
     if (!environment.onOutlook || Date.now() < this.outlookDueMs) return;
     this.outlookDueMs = Date.now() + OUTLOOK_MS;
-    const spentMs = budget.spentMs();
-    const runsLeft = record.progress ? record.progress.of - record.progress.done : this.runsLeft;
-    const byRuns = runsMade > 0 ? (spentMs * runsLeft) / runsMade : undefined;
-    const neededMs = (strategy.forecast ? strategy.forecast.leftMs(spentMs) : byRuns) ?? Number.POSITIVE_INFINITY;
-    const leftMs = Math.max(0, Math.min(neededMs, budget.limitMs - spentMs));
-    if (!Number.isFinite(leftMs)) return;
-    environment.onOutlook({ spentMs, leftMs, isSettled: strategy.forecast?.isSettled() ?? false });
+    environment.onOutlook(outlookOf(budget.spentMs(), budget.capped(this.needed())));
+  }
+
+  /** The time that the campaign would still take without a budget. */
+  private needed(): TimeRange {
+    const { budget, record, strategy, environment } = this;
+    if (environment.failFast || environment.signal.aborted) return ANY_TIME;
+    const isEndless = record.search && environment.runs === undefined && record.exploration?.faults === undefined;
+    if (isEndless) return { ...ANY_TIME, leastMs: Number.POSITIVE_INFINITY };
+    return strategy.forecast?.left(budget.spentMs()) ?? ANY_TIME;
   }
 
   /** Waits until the condition holds. Checks it whenever a turn ends, and every `pollMs`. */

@@ -6,17 +6,11 @@ import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import type { Progress } from '../run/record/progress.js';
 import type { CampaignInProgress } from './campaign-files.js';
+import type { Outlook } from './outlook.js';
 import type { Pool } from './pool/run-pool.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary, Violation } from './run-summary.js';
 import type { BudgetOptions, TimeBudget } from './time-budget.js';
-
-export interface Outlook {
-  readonly spentMs: number;
-  readonly leftMs: number;
-  /** Whether the estimate is reliable: every backend of the certification has been measured. */
-  readonly isSettled: boolean;
-}
 
 export interface CampaignEnvironment extends BudgetOptions {
   readonly catalogue: Catalogue;
@@ -54,8 +48,8 @@ export interface CampaignEnvironment extends BudgetOptions {
     progress: Progress,
     position: { readonly number: number; readonly of: number; readonly title: string },
   ) => void;
-  /** Reports, about twice a second, how long the campaign will still take, as soon as there is an estimate. */
-  readonly onOutlook?: (outlook: Outlook) => void;
+  /** Reports, about twice a second, how long the campaign will still take, or that nobody can tell. */
+  readonly onOutlook?: (outlook: Outlook | undefined) => void;
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
   readonly onRun?: (record: RunRecord, title: string) => void;
   /** Called as soon as a run of a search has a violation, before the run is repeated or counted. */

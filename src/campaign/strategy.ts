@@ -1,5 +1,6 @@
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import type { Standard } from '../results/verdict/judge.js';
+import type { TimeRange } from './outlook.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary } from './run-summary.js';
 
@@ -20,10 +21,7 @@ export interface Strategy {
   readonly isUnordered?: boolean;
   /** The maximum number of runs in one turn. Default: 1. */
   readonly runsPerTurn?: number;
-  /**
-   * Estimates the remaining time. Without it, the remaining runs are assumed to take as long on average as the earlier
-   * ones.
-   */
+  /** Estimates the remaining time. Without it, only a search that lasts until its budget ends tells that time. */
   readonly forecast?: Forecast;
   /** The real time that measuring the nodes took before the first turn. Default: 0. */
   readonly measuredMs?: number;
@@ -34,9 +32,7 @@ export interface Forecast {
   began(request: RunRequest, nowMs: number): void;
   /** @param wallMs undefined if the run was not made in full */
   end(request: RunRequest, wallMs: number | undefined): void;
-  /** The estimated remaining time. Undefined until there is enough data. */
-  leftMs(nowMs: number): number | undefined;
-  isSettled(): boolean;
+  left(nowMs: number): TimeRange;
 }
 
 /** Performs a run early, to see what happens in it. The run is counted only when its turn comes. */

@@ -20,12 +20,9 @@ import { limitsOf } from './flags/campaign-limits.js';
 import { CampaignSummary } from './output/campaign-summary.js';
 import { printCampaign, reportLine } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
-import { describeLeft } from './output/progress.js';
 import { suggestSimulator } from './output/suggest-simulator.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
-
-const WORTH_A_FORECAST_MS = 5000;
 
 /**
  * Runs a campaign with a progress line. It announces each new cause of failure as it is found, then prints the result
@@ -76,7 +73,6 @@ export async function performCampaign(
         ...(steps.length > 0 ? [renderAbridgedStory(steps)] : []),
       );
     };
-    let hasForecast = false;
     let search: CampaignRecord | undefined;
     return perform({
       catalogue,
@@ -105,12 +101,7 @@ export async function performCampaign(
           progress,
           `${search ? `${describeSearch(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${title} · `,
         ),
-      onOutlook(outlook) {
-        view.expect(outlook);
-        if (hasForecast || !outlook.isSettled || outlook.leftMs < WORTH_A_FORECAST_MS) return;
-        hasForecast = true;
-        tell(`The remaining runs will take about ${describeLeft(outlook.leftMs)}.`);
-      },
+      onOutlook: view.expect,
       onFound({ failures, headline, steps }, { number, title }) {
         for (const failure of failures)
           tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${title}`, headline, steps);

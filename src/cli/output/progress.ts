@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import type { Outlook } from '../../campaign/outlook.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import type { Progress } from '../../run/record/progress.js';
 
@@ -8,15 +9,10 @@ export interface ProgressView {
   update(progress: Progress, label?: string): void;
   /** Shows any text in the same way. */
   show(text: string): void;
-  /** From now on, each line begins with the time left, and on a terminal with a bar. Without time left, it does not. */
-  expect(outlook: TimeLeft): void;
+  /** From now on, each line begins with the time left, and on a terminal with a bar. Undefined ends that. */
+  expect(outlook: Outlook | undefined): void;
   /** Removes the line. The next update draws it again. */
   clear(): void;
-}
-
-interface TimeLeft {
-  readonly spentMs: number;
-  readonly leftMs: number;
 }
 
 /** The stream that a view writes to: `process.stderr`, except in tests. */
@@ -36,6 +32,9 @@ const PLAIN_LINE_MS = 4000;
 export const ERASE_LINE = '\r\u001b[2K';
 
 const BAR_COLUMNS = 16;
+
+/** The share of an estimate for which it is counted down. */
+const FRESH_SHARE = 0.1;
 
 /** One redrawn line on a terminal; a plain line every four seconds elsewhere. */
 export function progressView(stream: ProgressStream, time: ProgressTime): ProgressView {
@@ -84,23 +83,32 @@ function plainLines(stream: ProgressStream, time: ProgressTime): ProgressView {
   };
 }
 
-/** Counts an estimate down until the next one comes. None comes while a failure is shrunk, which may outlast it. */
-function countdown({ spentMs, leftMs }: TimeLeft, time: ProgressTime, show: (left: TimeLeft) => string): () => string {
+/**
+ * Counts an estimate down until the next one comes. None may come for long, as while a failure is shrunk. The error of
+ * an estimate then grows against what is left of it, so it is dropped.
+ */
+function countdown(outlook: Outlook | undefined, time: ProgressTime, show: (left: Outlook) => string): () => string {
+  const { spentMs = 0, leftMs = 0 } = outlook ?? {};
   const fromMs = time.nowMs();
   return () => {
     const passedMs = time.nowMs() - fromMs;
-    return passedMs < leftMs ? show({ spentMs: spentMs + passedMs, leftMs: leftMs - passedMs }) : '';
+    return passedMs < leftMs * FRESH_SHARE ? show({ spentMs: spentMs + passedMs, leftMs: leftMs - passedMs }) : '';
   };
 }
 
-function bar({ spentMs, leftMs }: TimeLeft): string {
+/** A line that may be repeated later, when its time left would be out of date. */
+export function withoutTimeLeft(line: string): string {
+  return line.replace(/([█░]+ )?(\d+ (s|min|h) )+left · /, '');
+}
+
+function bar({ spentMs, leftMs }: Outlook): string {
   const full = Math.floor((BAR_COLUMNS * spentMs) / Math.max(1, spentMs + leftMs));
   return `${'█'.repeat(full)}${'░'.repeat(BAR_COLUMNS - full)}`;
 }
 
 /** Formats the time left, rounded because it is an estimate: "40 s", "7 min", "2 h 10 min". */
-export function describeLeft(ms: number): string {
-  if (ms < 100_000) return `${ms < 20_000 ? Math.ceil(ms / 1000) : 5 * Math.ceil(ms / 5000)} s`;
+function describeLeft(ms: number): string {
+  if (ms < 100_000) return `${ms < 20_000 ? Math.ceil(ms / 1000) : 5 * Math.round(ms / 5000)} s`;
   const minutes = Math.round(ms / 60_000);
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }

@@ -1,6 +1,6 @@
 import type { Session } from '../session.js';
 import { Heartbeat } from './heartbeat.js';
-import { ERASE_LINE, isLive, type ProgressView, progressView } from './progress.js';
+import { ERASE_LINE, isLive, type ProgressView, progressView, withoutTimeLeft } from './progress.js';
 
 /**
  * The longest time without output before the heartbeat prints a line. `first` applies before a command's first output,
@@ -42,7 +42,7 @@ export async function showingProgress<T>(
       return (stderr.columns || 80) - ADDED_COLUMNS;
     },
     write(text: string) {
-      if (text !== ERASE_LINE) heartbeat.beat(text.trimEnd(), quietMs);
+      if (text !== ERASE_LINE) heartbeat.beat(withoutTimeLeft(text.trimEnd()), quietMs);
       stderr.write(text);
     },
   };

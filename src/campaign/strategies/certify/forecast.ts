@@ -1,8 +1,10 @@
 import { runsServers, traitsByName } from '../../../core/contracts/traits.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import { hasSequences, type RunOptions } from '../../../results/store/run-record.js';
+import { ANY_TIME, type TimeRange } from '../../outlook.js';
 import type { RunRequest } from '../../run-request.js';
 import type { Forecast } from '../../strategy.js';
+import { isVaried } from './plan-campaign.js';
 
 /** The figures assumed for a server that has not been measured. */
 const USUAL = { startMs: 3000, restartMs: 1500, electionMs: 1500 } as const;
@@ -18,14 +20,17 @@ const RESTARTING: readonly string[] = ['kill', 'power', 'disk', 'upgrade', 'memb
 /** One idle second of a simulated node takes as much CPU time as this many operations. */
 const IDLE_OPERATIONS = 20;
 
-/** How many simulated runs a settled estimate needs. The first ones are slower, because they also compile the code. */
-const LEAST_SIMULATED = 10;
+/** How many simulated runs of a kind an estimate needs, for each thread. The first ones also compile the code. */
+const LEAST_SIMULATED = 4;
+
+/** The factor by which runs may take more or less time than estimated. */
+const SPREAD = { virtual: 1.3, real: 1.5 } as const;
 
 /**
  * Estimates the duration of a real-time run. The time limit alone is a poor estimate, because fault sequences also wait
  * for elections and restarts.
  */
-export function expectedMs(options: RunOptions, calibration: Calibration = {}): number {
+function expectedMs(options: RunOptions, calibration: Calibration = {}): number {
   const { startMs, restartMs, electionMs } = { ...USUAL, ...calibration } as Record<keyof typeof USUAL, number>;
   const waitsMs = (hasSequences(options) ? options.nemeses : []).map(({ name, options: step }) => {
     const elects = step.until === 'served' || step.after === 'election' || step.after === 'calm';
@@ -35,21 +40,21 @@ export function expectedMs(options: RunOptions, calibration: Calibration = {}): 
   return waitsMs.reduce((sum, ms) => sum + ms, startMs + options.timeLimitMs + OVERHEAD_MS.run);
 }
 
-/** Totals over the finished runs of one backend. */
-interface Seen {
-  runs: number;
-  work: number;
-  wallMs: number;
+/** A run that has begun. `width` counts the runs of its kind that were in progress then, itself included. */
+interface Sample {
+  readonly startMs: number;
+  readonly width: number;
+  readonly work: number;
+  readonly wallMs?: number;
 }
 
 /** Estimates how long the planned runs of a certification will take, from the calibration and from the runs so far. */
 export class CertificationForecast implements Forecast {
-  private readonly seen = new Map<string, Seen>();
-  /** When each run started, by title. */
-  private readonly startsMs = new Map<string, number>();
+  /** The runs in progress, by kind and title. */
+  private readonly running = new Map<string, Map<string, Sample>>();
+  /** The runs that were made in full, by kind. */
+  private readonly made = new Map<string, Sample[]>();
   private readonly ended = new Set<string>();
-  /** The highest number of concurrent runs so far, by backend. */
-  private readonly widths = new Map<string, number>();
 
   /** @param planned returns the runs that were still to do at the start, with the current calibration */
   constructor(
@@ -58,51 +63,82 @@ export class CertificationForecast implements Forecast {
     private readonly jobs: number,
   ) {}
 
-  began({ title, options: { backend } }: RunRequest, nowMs: number): void {
-    this.startsMs.set(title, nowMs);
-    const width = this.open().filter((run) => run.options.backend === backend && this.startsMs.has(run.title)).length;
-    this.widths.set(backend, Math.max(width, this.widths.get(backend) ?? 1));
+  began(request: RunRequest, startMs: number): void {
+    const alike = this.running.get(kindOf(request)) ?? new Map<string, Sample>();
+    alike.set(request.title, { startMs, width: alike.size + 1, work: this.workOf(request) });
+    this.running.set(kindOf(request), alike);
   }
 
-  end({ title, options }: RunRequest, wallMs: number | undefined): void {
-    this.ended.add(title);
-    if (wallMs === undefined || !this.planned().some((run) => run.title === title)) return;
-    const { runs = 0, work = 0, wallMs: before = 0 } = this.seen.get(options.backend) ?? {};
-    this.seen.set(options.backend, { runs: runs + 1, work: work + this.workOf(options), wallMs: before + wallMs });
+  end(request: RunRequest, wallMs: number | undefined): void {
+    const kind = kindOf(request);
+    const sample = this.running.get(kind)?.get(request.title);
+    this.running.get(kind)?.delete(request.title);
+    this.ended.add(request.title);
+    if (sample === undefined || wallMs === undefined || request.observes) return;
+    this.made.set(kind, [...(this.made.get(kind) ?? []), { ...sample, wallMs }]);
   }
 
-  isSettled(): boolean {
-    return this.open().every(({ options: { backend } }) => {
-      const traits = traitsByName(backend);
-      if (runsServers(traits)) return this.record.calibration !== undefined;
-      return (this.seen.get(backend)?.runs ?? 0) >= (traits.virtualTime ? LEAST_SIMULATED : 1);
-    });
-  }
-
-  leftMs(nowMs: number): number | undefined {
-    let sumMs = 0;
-    let longestMs = 0;
-    for (const { title, options, alone } of this.open()) {
-      const { virtualTime } = traitsByName(options.backend);
-      const seen = this.seen.get(options.backend);
-      if (virtualTime && !seen) return undefined;
-      const wholeMs = this.workOf(options) * (seen ? seen.wallMs / seen.work : 1);
-      // Assume that at least a twentieth of a run remains, even if it has already exceeded its estimate.
-      const ownMs = Math.max(wholeMs / 20, wholeMs - (nowMs - (this.startsMs.get(title) ?? nowMs)));
-      sumMs += ownMs / (virtualTime ? this.jobs : alone ? 1 : (this.widths.get(options.backend) ?? 1));
-      longestMs = Math.max(longestMs, ownMs);
+  left(nowMs: number): TimeRange {
+    const kinds = new Map<string, RunRequest[]>();
+    for (const run of this.planned().filter(({ title }) => !this.ended.has(title))) {
+      if (!kinds.get(kindOf(run))?.push(run)) kinds.set(kindOf(run), [run]);
     }
-    return Math.max(sumMs, longestMs);
+    const leastMs = { virtual: 0, real: 0 };
+    let mostMs = 0;
+    for (const runs of kinds.values()) {
+      const range = this.timeOf(runs as [RunRequest], nowMs);
+      leastMs[paceOf(runs[0] as RunRequest)] += range.leastMs;
+      mostMs += range.mostMs;
+    }
+    // At best, the simulator does all its work while the runs in real time wait.
+    return { leastMs: Math.max(leastMs.virtual, leastMs.real), mostMs };
   }
 
-  private open(): RunRequest[] {
-    return this.planned().filter(({ title }) => !this.ended.has(title));
+  /** The time that these runs of one kind will still take. */
+  private timeOf(runs: readonly [RunRequest, ...RunRequest[]], nowMs: number): TimeRange {
+    const [first] = runs;
+    const pace = paceOf(first);
+    const made = this.made.get(kindOf(first)) ?? [];
+    // The calibration tells how long a run on servers takes, but not how many of them the machine can take at once.
+    const isCalibrated = runsServers(traitsByName(first.options.backend)) && this.record.calibration !== undefined;
+    const isKnown = isCalibrated && (first.alone || runs.length === 1);
+    const running = this.running.get(kindOf(first));
+    // Of runs that began together, the first to end are the fastest.
+    const leastMade = pace === 'virtual' ? LEAST_SIMULATED * this.jobs : Math.max(1, running?.size ?? 0);
+    if (!isKnown && made.length < leastMade) return ANY_TIME;
+    const latest = made.slice(Math.floor(made.length / 2));
+    const sum = (of: (sample: Sample) => number) => latest.reduce((total, sample) => total + of(sample), 0);
+    const msPerWork = latest.length > 0 ? sum(({ wallMs = 0 }) => wallMs) / sum(({ work }) => work) : 1;
+    const usualWidth = sum(({ width }) => width) / Math.max(1, latest.length);
+    const width = pace === 'virtual' ? this.jobs : Math.max(1, usualWidth, running?.size ?? 0);
+    const timesWith = (factor: number) => {
+      const eachMs = runs.map((run) => {
+        const startMs = running?.get(run.title)?.startMs ?? nowMs;
+        return Math.max(0, factor * msPerWork * this.workOf(run) - (nowMs - startMs));
+      });
+      const longestMs = eachMs.reduce((longest, ms) => Math.max(longest, ms));
+      return { longestMs, sharedMs: eachMs.reduce((total, ms) => total + ms) / width };
+    };
+    const [fast, slow] = [timesWith(1 / SPREAD[pace]), timesWith(SPREAD[pace])];
+    // At worst, the longest run begins last, and has the machine to itself.
+    const mostMs = slow.sharedMs + slow.longestMs * (1 - 1 / width);
+    return { leastMs: Math.max(fast.longestMs, fast.sharedMs), mostMs };
   }
 
-  /** A run's cost, comparable within one backend. For a real-time run, it is the expected milliseconds. */
-  private workOf(options: RunOptions): number {
-    const { backend, nodes, rate, timeLimitMs } = options;
-    if (!traitsByName(backend).virtualTime) return expectedMs(options, this.record.calibration);
-    return nodes * (rate + IDLE_OPERATIONS) * timeLimitMs;
+  /** A run's cost, comparable within its kind. For a real-time run, it is the expected milliseconds. */
+  private workOf(request: RunRequest): number {
+    const { options } = request;
+    if (paceOf(request) === 'real') return expectedMs(options, this.record.calibration);
+    // The drawn timeouts and faults decide what a varied run costs, more than its length does.
+    return isVaried(request) ? 1 : options.nodes * (options.rate + IDLE_OPERATIONS) * options.timeLimitMs;
   }
+}
+
+function paceOf({ options }: RunRequest): keyof typeof SPREAD {
+  return traitsByName(options.backend).virtualTime ? 'virtual' : 'real';
+}
+
+/** Runs of one kind say how long each other take. A short varied run says little about a long one. */
+function kindOf(request: RunRequest): string {
+  return `${request.options.backend} ${isVaried(request)} ${request.alone === true}`;
 }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { describe as describeProgress, progressView } from '../../../../src/cli/output/progress.js';
+import { describe as describeProgress, progressView, withoutTimeLeft } from '../../../../src/cli/output/progress.js';
 import type { Progress } from '../../../../src/run/record/progress.js';
 
 const PROGRESS: Progress = {
@@ -24,11 +24,18 @@ beforeEach(() => vi.stubEnv('CI', undefined));
 afterEach(() => vi.unstubAllEnvs());
 
 describe('progress', () => {
-  it('counts the time left down, and shows none once it is over', () => {
+  it('counts the time left down, and shows none once the estimate is old or withdrawn', () => {
     const { written, time, view } = screen({ isTTY: false });
-    view.expect({ spentMs: 0, leftMs: 8000 });
+    view.expect({ spentMs: 0, leftMs: 60_000 });
     for (time.ms = 0; time.ms <= 8000; time.ms += 4000) view.show('shrinking');
-    expect(written).toEqual(['8 s left · shrinking\n', '4 s left · shrinking\n', 'shrinking\n']);
+    view.expect({ spentMs: 0, leftMs: 60_000 });
+    view.expect(undefined);
+    view.show('run 3');
+    expect(written).toEqual(['60 s left · shrinking\n', '55 s left · shrinking\n', 'shrinking\n', 'run 3\n']);
+  });
+
+  it.each(['40 s left · ', '██░░ 2 h 10 min left · '])('is repeated without its "%s"', (start) => {
+    expect(withoutTimeLeft(`${start}3 of 9 · load 2 s`)).toBe('3 of 9 · load 2 s');
   });
 
   it('is one line of text', () => {

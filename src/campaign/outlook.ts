@@ -1,0 +1,24 @@
+/** The shortest and the longest time that a campaign may still take. */
+export interface TimeRange {
+  readonly leastMs: number;
+  readonly mostMs: number;
+}
+
+export const ANY_TIME: TimeRange = { leastMs: 0, mostMs: Number.POSITIVE_INFINITY };
+
+export interface Outlook {
+  readonly spentMs: number;
+  readonly leftMs: number;
+}
+
+/** The middle of a range this wide is wrong by a factor of 1.7 at most. That leaves room for rounding. */
+const WIDEST = 3;
+
+/** The last run and the report may take a few seconds more than expected, which would double a shorter time. */
+const SHORTEST_MS = 10_000;
+
+/** The time left to show. Undefined if it may be wrong by more than a factor of two. */
+export function outlookOf(spentMs: number, { leastMs, mostMs }: TimeRange): Outlook | undefined {
+  const isClose = leastMs >= SHORTEST_MS && Number.isFinite(mostMs) && mostMs <= WIDEST * leastMs;
+  return isClose ? { spentMs, leftMs: Math.sqrt(leastMs * mostMs) } : undefined;
+}
