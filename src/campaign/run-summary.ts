@@ -77,6 +77,7 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
   const cause = causeNameOf(run);
   const failure = firstFailureOf(run);
   const doubt = doubtOf(run);
+  const judgedSteps = Math.max(0, ...run.checks.map(({ facts }) => Number(facts.consumed) || 0));
   const has = (reason: DoubtReason): boolean => run.checks.some((check) => check.reason === reason);
   return {
     runId: run.id,
@@ -98,6 +99,7 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
     durationUs: run.durationUs,
     wallMs: run.wallMs,
     counts: run.counts,
+    ...(judgedSteps > 0 && { judgedSteps }),
     ...(has('node-not-back') && { nodesNotBack: true }),
     ...((has('node-not-back') || has('probe-failed')) && { probeFailed: true }),
     ...(run.error && { stoppedBy: stopped ? 'user' : 'harness' }),

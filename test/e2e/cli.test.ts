@@ -409,8 +409,9 @@ describe('assay certify', () => {
   nightly(it)('runs a matrix, gives one verdict, and writes JSON, HTML and JUnit XML', async () => {
     const folder = temporaryFolder();
     const { exitCode, stdout } = await assay(folder, [...CERTIFY, '--rate', '25', '--verbose']);
-    const [, valid, all] =
-      /valid: (\d+) of (\d+) runs of raft were valid \(sim; profile quick, seed 7\)/.exec(stdout) ?? [];
+    const all = Number(/valid: no violation in (\d+) runs of raft \(sim; profile quick, seed 7\)/.exec(stdout)?.[1]);
+    const unknown = Number(/^(\d+) of them w\w+ unknown/m.exec(stdout)?.[1] ?? 0);
+    expect(stdout).toMatch(/^Tested: [\d,]+ operations, .* The specification judged [\d,]+ steps of the nodes\.$/m);
     expect(stdout).toMatch(/^The runs reached \d+ of \d+ actions, outcomes and states/m);
     expect(stdout).toContain('4 short varied runs found nothing');
     const report = /^Report: (.*)$/m.exec(stdout)?.[1] ?? 'no report';
@@ -418,7 +419,7 @@ describe('assay certify', () => {
       expect(existsSync(join(folder, dirname(report), file)), file).toBe(true);
     }
     const { totals } = JSON.parse(readFileSync(join(folder, dirname(report), 'certificate.json'), 'utf8'));
-    expect(totals).toMatchObject({ runs: Number(all), valid: Number(valid), invalid: 0 });
+    expect(totals).toMatchObject({ runs: all, valid: all - unknown, invalid: 0 });
     expect(exitCode).toBe(0);
   });
 

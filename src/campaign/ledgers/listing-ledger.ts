@@ -18,7 +18,7 @@ export class ListingLedger implements Ledger {
 
   count(run: RunSummary): void {
     const { record } = this;
-    const { runId, record: stored, options, title, verdict, judgesService, doubt, replay } = run;
+    const { runId, record: stored, options, title, verdict, judgesService, doubt, replay, counts, judgedSteps } = run;
     if (runId === undefined && isInterrupted(run)) return;
     const place = record.runs.findIndex((each) => each.title === title);
     const [earlier] = place < 0 ? [] : record.runs.splice(place, 1);
@@ -26,7 +26,8 @@ export class ListingLedger implements Ledger {
     if (runId === undefined) {
       if (verdict === 'invalid') throw new BrokenInvariant(`${title} found a violation, but has no folder`);
       record.varied ??= [];
-      record.varied.push({ title, verdict, options, judgesService, ...(doubt && { doubt: { ...doubt, replay } }) });
+      const more = { ...(judgedSteps && { judgedSteps }), ...(doubt && { doubt: { ...doubt, replay } }) };
+      record.varied.push({ title, verdict, options, judgesService, counts, ...more });
     } else record.runs.push(entryOf(run));
     if (stored && runId !== undefined) this.environment.onRun?.(stored, title);
   }

@@ -24,17 +24,11 @@ import { decisiveVerdict, describeKnown, describeKnownRuns } from '../../results
 import { caveatsOf } from '../../results/verdict/marks.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
-import {
-  byVerdict,
-  describeOthers,
-  describeStop,
-  describeUnknown,
-  runsIn,
-  tallyOf,
-} from '../../results/verdict/tally.js';
+import { byVerdict, describeStop, describeUnknown, runsIn, tallyOf } from '../../results/verdict/tally.js';
 import { describeAlsoFound } from '../../results/words/describe-also-found.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { byReason } from '../../results/words/describe-left-out.js';
+import { describeTested } from '../../results/words/describe-tested.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
@@ -66,7 +60,6 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const { shard, evidence } = record;
   const results = dirname(folder);
   const place = { results, verbose };
-  const tally = tallyOf(record);
   const verdict = decisiveVerdict(record);
   const offer = `${folder}/${KNOWN_FILE}`;
   const profile = record.search ? record.profile : `profile ${record.profile}`;
@@ -83,7 +76,8 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
   const lines = [
     `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
-    record.search ? describeUnknown(tally) : describeOthers(tally),
+    unknownLine(record),
+    !record.search && describeTested(record),
     !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
     describeKnownRuns(record),
     describeReadings(record),
@@ -185,16 +179,20 @@ function isUsual(results: string): boolean {
 
 function headlineOf(record: CampaignRecord): string {
   const { system, search, failures = [] } = record;
-  if (!search) {
-    const all = runsIn(tallyOf(record));
-    return `${grouped(byVerdict(tallyOf(record)).valid)} of ${count(all, 'run')} of ${system} ${all === 1 ? 'was' : 'were'} valid`;
-  }
   const knownRuns = record.known?.runs ?? 0;
   const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
   const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}`;
-  return invalid > 0
-    ? `${count(failures.length, 'violation', 'different violations')} in ${grouped(invalid)} of ${runs}`
-    : `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;
+  if (invalid <= 0) return `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;
+  const found = search ? count(failures.length, 'violation', 'different violations') : 'a violation';
+  return `${found} in ${grouped(invalid)} of ${runs}`;
+}
+
+/** Counts the unknown runs, and says why they leave a certification or a proof valid. */
+function unknownLine(record: CampaignRecord): Line {
+  const tally = tallyOf(record);
+  const unknown = describeUnknown(tally);
+  if (unknown === undefined || record.search || record.verdict !== 'valid') return unknown;
+  return `${unknown} The verdict rests on the other ${grouped(byVerdict(tally).valid)}.`;
 }
 
 /** The failures of a search, the most frequent first. */

@@ -133,6 +133,8 @@ export const campaignRunSchema = z.object({
   durationUs: z.number(),
   wallMs: z.number(),
   counts: runRecordSchema.shape.counts,
+  /** The number of the nodes' steps that a specification judged. Absent if none did, and in records of older versions. */
+  judgedSteps: z.number().optional(),
   /** Whether a node was not back in service after its fault was healed. */
   nodesNotBack: z.boolean().optional(),
   /** Whether a probe did not confirm that a fault took effect or was healed. */
@@ -149,6 +151,9 @@ const variedRunSchema = z.object({
   verdict: z.enum(['valid', 'unknown']),
   options: runOptionsSchema,
   judgesService: campaignRunSchema.shape.judgesService,
+  /** Absent in records of older versions. */
+  counts: campaignRunSchema.shape.counts.optional(),
+  judgedSteps: campaignRunSchema.shape.judgedSteps,
   /** In records of older versions, `reason` is missing, and a run with too little evidence has no `doubt`. */
   doubt: doubtSchema.partial({ reason: true }).extend({ replay: z.string() }).optional(),
 });
@@ -193,6 +198,8 @@ export const campaignPlanSchema = z.object({
   ),
   /** Kinds of fault that the runs on each backend inject. */
   faults: z.array(z.object({ backend: z.string(), kinds: z.array(z.enum(FAULT_KINDS)) })),
+  /** Whether `quick` has fewer and lighter long runs. Absent in records of older versions, which resume with all. */
+  trimmed: z.boolean().optional(),
 });
 
 /** A part of a campaign: the third of eight is `{ index: 3, of: 8 }`. */

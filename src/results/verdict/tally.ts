@@ -120,17 +120,6 @@ export function describeTally(tally: Tally): string {
   );
 }
 
-/**
- * Completes a headline that gives the number of valid runs: "The others: 1 invalid, 2 unknown (2 with too little
- * evidence)."
- */
-export function describeOthers(tally: Tally): string | undefined {
-  const { invalid, unknown } = byVerdict(tally);
-  if (unknown === 0) return undefined;
-  const others = `${invalid > 0 ? `${grouped(invalid)} invalid, ` : ''}${grouped(unknown)} unknown (${describeReasons(tally)})`;
-  return `The ${invalid + unknown === 1 ? 'other' : 'others'}: ${others}.${describeRepeated(tally)}`;
-}
-
 /** Completes a headline that gives the number of all runs: "2 of them were unknown (2 with too little evidence)." */
 export function describeUnknown(tally: Tally): string | undefined {
   const { unknown } = byVerdict(tally);

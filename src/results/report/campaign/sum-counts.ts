@@ -1,7 +1,7 @@
 import type { CampaignRun } from '../../store/campaign-record.js';
 
 /** The operations, faults and leader changes of these runs together. */
-export function sumCounts(runs: readonly CampaignRun[]) {
+export function sumCounts(runs: readonly Pick<CampaignRun, 'counts'>[]) {
   const total = (figure: (counts: CampaignRun['counts']) => number) =>
     runs.reduce((sum, { counts }) => sum + figure(counts), 0);
   const kinds = [...new Set(runs.flatMap(({ counts }) => Object.keys(counts.faults)))].sort();

@@ -7,6 +7,7 @@ import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../../src/cli/session.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
+import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { sampleCampaign } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
 
@@ -34,12 +35,29 @@ function screenOf(record: CampaignRecord, verbose = false, folder = resolve('res
 }
 
 describe('the end of a campaign on the terminal', () => {
-  it('has only the verdict and the report if there is nothing to do', () => {
+  it('has only the verdict, what was tested and the report if there is nothing to do', () => {
     writeFileSync(join(root, 'campaign.html'), '');
     expect(screenOf(VALID, false, root)).toEqual([
-      'valid: 2 of 2 runs of raft were valid (sim; profile quick, seed 7), in 5.30 s.',
+      'valid: no violation in 2 runs of raft (sim; profile quick, seed 7), in 5.30 s.',
+      expect.stringMatching(/^Tested: \d+ operations/),
       expect.stringMatching(/^Report: \S+\/campaign\.html$/),
       '  It lists 2 things that this campaign could not test.',
+    ]);
+  });
+
+  it('counts the unknown runs, and adds up what the others tested, also the varied ones', () => {
+    const faults = { kill: { injected: 4, confirmed: 3 }, cut: { injected: 1, confirmed: 0 } };
+    const counts = { ...run.counts, ok: 900, fail: 90, info: 10, leaderChanges: 2, faults };
+    const tested = { counts, judgedSteps: 5000 };
+    const short = { ...tested, title: 'varied run', options: runOptions({ system: 'raft' }) };
+    const varied = [
+      { ...short, verdict: 'valid' as const },
+      { ...short, verdict: 'unknown' as const },
+    ];
+    expect(screenOf({ ...VALID, runs: [{ ...run, ...tested }], varied }).slice(0, 3)).toEqual([
+      'valid: no violation in 3 runs of raft (sim; profile quick, seed 7), in 5.30 s.',
+      '1 of them was unknown (1 with too little evidence). The verdict rests on the other 2.',
+      'Tested: 2,000 operations, 6 faults of 1 kind and 4 leader changes. The specification judged 10,000 steps of the nodes.',
     ]);
   });
 

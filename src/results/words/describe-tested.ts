@@ -1,0 +1,21 @@
+import { LEADER_WORDS } from '../../core/contracts/node-words.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import { sumCounts } from '../report/campaign/sum-counts.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+
+/** Says what the runs of a certification or a proof did. Unknown runs do not count. Undefined if no other is left. */
+export function describeTested({ runs, varied = [], words = LEADER_WORDS }: CampaignRecord): string | undefined {
+  const judged = [...runs, ...varied].flatMap(({ verdict, counts, judgedSteps = 0 }) =>
+    verdict !== 'unknown' && counts ? [{ counts, judgedSteps }] : [],
+  );
+  if (judged.length === 0) return undefined;
+  const { operations, confirmed, faults, leaderChanges } = sumCounts(judged);
+  const kinds = faults.filter((each) => each.confirmed > 0).length;
+  const steps = judged.reduce((sum, { judgedSteps }) => sum + judgedSteps, 0);
+  const parts = [
+    count(operations, 'operation'),
+    confirmed > 0 ? `${count(confirmed, 'fault')} of ${count(kinds, 'kind')}` : 'no fault',
+    ...(leaderChanges > 0 ? [count(leaderChanges, words.change)] : []),
+  ];
+  return `Tested: ${enumerated(parts)}.${steps > 0 ? ` The specification judged ${count(steps, 'step')} of the nodes.` : ''}`;
+}
