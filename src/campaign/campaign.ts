@@ -76,7 +76,7 @@ interface Begun {
   isOver: boolean;
   hasNewViolation?: boolean;
   /**
-   * Whether the turn is counted as soon as it ends, without waiting for earlier turns. Set for runs on servers: one may
+   * Whether the turn is counted as soon as it ends, and no other turn waits for it. Set for runs on servers: one may
    * last for minutes, and must not delay the report of a violation that a later run has found.
    */
   readonly isUnordered?: boolean;
@@ -226,9 +226,10 @@ class Loop {
     const traits = traitsOf(request.options.backend, this.environment.catalogue);
     const { virtualTime } = traits;
     const hasRoom = () => running.size < this.pool.width(request);
-    // Poll for real-time runs: the machine's load may drop even though no other run ends.
+    // Poll for real-time runs and beside them: there may be more room even though no other run ends.
+    const polls = !virtualTime || this.begun.some((each) => each.turn.isInBackground);
     const untilRoom = () =>
-      virtualTime ? this.until(hasRoom) : this.until(() => this.isEnding() || hasRoom(), HEADROOM_POLL_MS);
+      polls ? this.until(() => this.isEnding() || hasRoom(), HEADROOM_POLL_MS) : this.until(hasRoom);
     await untilRoom();
     // Wait until earlier failures are shrunk, because shrinking needs the whole machine.
     if (runsServers(traits)) await this.ledger.settled();
@@ -248,7 +249,7 @@ class Loop {
         this.learn();
       });
     running.add(performing);
-    await untilRoom();
+    if (!turn.isInBackground) await untilRoom();
     return true;
   }
 
@@ -336,8 +337,8 @@ class Loop {
   /** Counts the finished turns and passes them to the strategy, in their original order if the strategy needs that. */
   private learn(): void {
     const { begun, ledger, record, environment } = this;
-    const isDue = ({ isOver, isUnordered }: Begun, place: number) =>
-      isOver && (place === 0 || isUnordered || this.strategy.isUnordered);
+    const isDue = (each: Begun) =>
+      each.isOver && (each.isUnordered || this.strategy.isUnordered || each === begun.find((one) => !one.isUnordered));
     for (let place = begun.findIndex(isDue); place >= 0; place = begun.findIndex(isDue)) {
       const [{ turn, runs }] = begun.splice(place, 1) as [Begun];
       try {

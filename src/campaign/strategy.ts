@@ -54,6 +54,8 @@ export interface Turn {
    * Without this callback, the campaign ends instead.
    */
   readonly leaveOut?: () => void;
+  /** Whether the next turn is of another kind, and so need not wait for room for a second run like this. Default: false. */
+  readonly isInBackground?: boolean;
 }
 
 /** The rules for concluding and merging one kind of campaign. They need only the record, and no plugin. */

@@ -40,6 +40,9 @@ const SUSPECT_RUN_MS = 60_000;
 /** How long an idle thread is kept for reuse. Starting a thread costs as much CPU time as a real-time run. */
 const IDLE_MS = 120_000;
 
+/** The cores that the simulator leaves to the runs in real time beside it. It keeps one in any case. */
+const SPARED_CORES = 2;
+
 type Threads = ThreadsOf<Job, RunSummary | undefined>;
 
 /**
@@ -54,7 +57,8 @@ type Threads = ThreadsOf<Job, RunSummary | undefined>;
 export class RunPool implements Pool {
   private computing: Threads | undefined;
   private waiting: Threads | undefined;
-  /** How many real-time runs are in progress. */
+  /** How many runs are in progress that take real time, and how many of those share the machine with others. */
+  private real = 0;
   private admitted = 0;
   /** How each backend shares the machine. An entry is added at the backend's first run. */
   private readonly shared = new Map<string, Sharing & { readonly headroom: Headroom }>();
@@ -66,19 +70,26 @@ export class RunPool implements Pool {
   ) {}
 
   width(request: RunRequest): number {
-    if (!this.filesOf(request)) return 1;
+    if (!this.filesOf(request) || this.real > this.admitted) return 1;
     const headroom = this.headroomOf(request);
     if (headroom) return this.admitted + (headroom.hasRoom() ? 1 : 0);
+    if (this.admitted > 0) return Math.min(this.threads, this.admitted + Math.max(1, this.threads - SPARED_CORES));
     // Queue a second short run per thread, so that no thread is idle while the next run is drawn.
     return this.threads * (request.observes && episodesIn(request.options) === 0 ? 2 : 1);
   }
 
   async perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary> {
-    await this.share(request.options.backend);
-    const headroom = this.headroomOf(request);
-    if (!headroom) return await this.performNow(request, environment);
-    this.admitted++;
-    return await headroom.perform(() => this.performNow(request, environment)).finally(() => this.admitted--);
+    const real = traitsOf(request.options.backend, this.catalogue).virtualTime ? 0 : 1;
+    this.real += real;
+    try {
+      await this.share(request.options.backend);
+      const headroom = this.headroomOf(request);
+      if (!headroom) return await this.performNow(request, environment);
+      this.admitted++;
+      return await headroom.perform(() => this.performNow(request, environment)).finally(() => this.admitted--);
+    } finally {
+      this.real -= real;
+    }
   }
 
   async close(): Promise<void> {

@@ -28,12 +28,14 @@ export class CertifyStrategy implements Strategy {
   private readonly steps: readonly CampaignStep[];
   private readonly calibrator: Calibrator;
   private hasMeasured = false;
+  /** Whether a run on servers is in progress in the background. */
+  private isOnServers = false;
   readonly forecast: CertificationForecast;
 
   constructor(
     private readonly record: CampaignRecord,
     private readonly planned: PlannedCampaign,
-    private readonly environment: Pick<CampaignEnvironment, 'store' | 'budgetMs' | 'jobs'>,
+    private readonly environment: Pick<CampaignEnvironment, 'store' | 'budgetMs' | 'jobs' | 'failFast'>,
   ) {
     const { budgetMs } = environment;
     this.steps = planned.steps.filter((_, index) => isOfShard(index, record.shard));
@@ -65,8 +67,8 @@ export class CertifyStrategy implements Strategy {
     // Varied runs go first, because they find the most bugs soonest. With a budget, only some go first, so that time
     // remains to try each combination of workload and nemesis.
     const first = noTime ? varied.slice(0, VARIED_RUNS.quick) : varied;
-    for (const step of new Set([...first, ...(noTime ? broadFirst(steps, record.seed) : steps)])) {
-      if (made.has(step.title)) continue;
+    const all = new Set([...first, ...(noTime ? broadFirst(steps, record.seed) : steps)]);
+    for (const [step, isInBackground] of this.inLanes([...all].filter(({ title }) => !made.has(title)))) {
       if (step.paced) yield* this.calibration(step);
       if (step.paced && record.calibration === undefined) {
         // Skip runs on a server that was not calibrated. If it did not start for the calibration, every run would fail
@@ -75,12 +77,40 @@ export class CertifyStrategy implements Strategy {
         continue;
       }
       if (step.paced?.label === MEETINGS) this.notePairsLeftOut(step);
-      yield this.turnOf(this.paced(step), () => noTime?.push(step.title));
+      const turn = this.turnOf(this.paced(step), () => noTime?.push(step.title));
+      yield isInBackground ? this.inBackground(turn) : turn;
       // With a budget, repeat an inconclusive run right away. After the last planned run, no time may be left.
       if (noTime) yield* this.forEvidence(false);
     }
     yield 'wait';
     yield* this.forEvidence(!noTime?.length);
+  }
+
+  /**
+   * Keeps one run on servers going in the background while the simulator works. Not with `--fail-fast` or a budget: a
+   * run on servers that has begun takes its time, and the simulator finds more in it.
+   */
+  private *inLanes(steps: readonly CampaignStep[]): Generator<[step: CampaignStep, isInBackground: boolean]> {
+    const { jobs = 1, failFast, budgetMs } = this.environment;
+    const overlaps = jobs > 1 && !failFast && budgetMs === undefined;
+    const waiting = overlaps ? steps.filter(({ paced, alone }) => paced && !alone) : [];
+    const begun = new Set<CampaignStep>();
+    for (const step of steps) {
+      const isSimulated = traitsOf(step.options.backend, this.planned.catalogue).virtualTime;
+      const next = isSimulated && !this.isOnServers ? waiting.find((each) => !begun.has(each)) : undefined;
+      if (next) yield [next, true];
+      if (!begun.has(step)) yield [step, false];
+      begun.add(next ?? step).add(step);
+    }
+  }
+
+  private inBackground(turn: Turn): Turn {
+    this.isOnServers = true;
+    const learn: Turn['learn'] = (runs) => {
+      this.isOnServers = false;
+      turn.learn(runs);
+    };
+    return { ...turn, learn, isInBackground: true };
   }
 
   /** Measures the server before its first run. A resumed campaign keeps its figures. */
