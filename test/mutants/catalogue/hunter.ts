@@ -6,11 +6,15 @@ import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import { notPerformed, type RunSummary } from '../../../src/campaign/run-summary.js';
 import { shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
+import type { CampaignStep } from '../../../src/campaign/strategies/certify/campaign-step.js';
+import { isVaried, planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
+import type { ProfileName } from '../../../src/campaign/strategies/certify/profiles.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
-import { runOptions } from '../../../src/run/plan/defaults.js';
+import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { huntedRequest, inMemory } from '../../support/campaign-runs.js';
 import type { Simulated } from './rows.js';
@@ -23,6 +27,8 @@ export interface Search extends Omit<Simulated, 'kind'> {
   readonly mostRuns?: number;
   /** The names of the families that the hunt leaves out. Default: none. */
   readonly withoutFamilies?: readonly string[];
+  /** Makes the simulated runs of a certification with this profile, in place of a hunt. */
+  readonly profile?: ProfileName;
 }
 
 /** The first invalid run of a search. */
@@ -77,10 +83,8 @@ export class Hunter {
     this.pool = new RunPool(threads, catalogue);
   }
 
-  async search(
-    { system, options, seed, traces, budgetS, mostRuns = Number.MAX_SAFE_INTEGER, withoutFamilies = [] }: Search,
-    onRun?: (run: RunSummary, effort: Effort) => void,
-  ): Promise<Effort> {
+  async search(search: Search, onRun?: (run: RunSummary, effort: Effort) => void): Promise<Effort> {
+    const { system, options, seed, traces, budgetS, mostRuns = Number.MAX_SAFE_INTEGER, withoutFamilies = [] } = search;
     await this.warmUp(system);
     const beganS = cpuSeconds();
     let effort: Effort = { runs: 0, cpuS: 0 };
@@ -102,6 +106,11 @@ export class Hunter {
       if (effort.kill || effort.cpuS >= budgetS) stop.abort();
       return run;
     };
+    if (search.profile) {
+      for (const step of (await this.stepsOf(search, search.profile)).slice(0, mostRuns))
+        if (!stop.signal.aborted) await perform({ ...step, traces });
+      return effort;
+    }
     const pool = { width: () => 1, perform, async close() {} };
     const environment = { catalogue: this.catalogue, signal: stop.signal, pool, runs: mostRuns };
     const families = FAMILIES.filter(({ name }) => !withoutFamilies.includes(name));
@@ -126,6 +135,15 @@ export class Hunter {
 
   close(): Promise<void> {
     return this.pool.close();
+  }
+
+  /** The runs of `assay certify --backend sim`, in its order. */
+  private async stepsOf({ system, options, seed }: Search, profile: ProfileName): Promise<CampaignStep[]> {
+    const { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs } = RUN_DEFAULTS;
+    const load = { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs, drawnLoad: LOAD_OPTIONS };
+    const given = { ...load, system, systemOptions: options, seed, profile, backends: ['sim'] };
+    const { steps } = await planCampaign(given, this.catalogue);
+    return [...new Set([...steps.filter(isVaried), ...steps])];
   }
 
   /** Repeats an invalid run twice: once without traces, and once without the options that enable the bug. */

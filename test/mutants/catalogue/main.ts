@@ -35,6 +35,7 @@ interface Flags {
 const program = new Command('npm run mutants --')
   .description('Hunts each documented bug without a hint, and the correct systems. Exits with 1 after a false alarm.')
   .option('--generated', 'hunt generated mutants instead; with --help, shows the options for that')
+  .option('--profile <name>', 'certify each mutant of Raft instead; with --help, shows the options for that')
   .option('--rows <names>', 'beginnings of ids, difficulties, none or none-SYSTEM, with commas (default: all)')
   .option('--seeds <number>', 'hunts for each row', positive, 5)
   .option('--first-seed <number>', 'seed of the first hunt; the others count up from it', positive, 1)

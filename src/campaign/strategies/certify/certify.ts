@@ -101,12 +101,12 @@ function fixedPartOf({ runs, faults }: CampaignPlan): string {
 }
 
 /** Builds the plan and passes it through the schema, so that it equals the same plan read from a file. */
-function planOf({ options, steps, faults }: PlannedCampaign): CampaignPlan {
+function planOf({ options, steps, faults, trimmed }: PlannedCampaign): CampaignPlan {
   const runs = steps.map((step) => ({
     ...cellOf(step.options, step.title),
     ...(isVaried(step) && { varied: true }),
     // Use the label, not the calibrated nemeses: each shard calibrates separately, but all must have the same plan.
     ...(step.paced && { nemesis: step.paced.label, calibrated: true }),
   }));
-  return campaignPlanSchema.parse({ options, runs, faults });
+  return campaignPlanSchema.parse({ options, runs, faults, ...(trimmed && { trimmed }) });
 }

@@ -20,6 +20,7 @@ import type { CertifyOptions } from './options.js';
 import { variedRunsOf, varyingBackend } from './profiles.js';
 import { matrixOf, type PlannedRun } from './run-matrix.js';
 import { olderRunsOf, serverSteps, simulatedSteps, steadySteps } from './server-steps.js';
+import { isTrimmed, trim } from './trim-quick.js';
 import { planVariedRuns } from './varied-runs.js';
 
 /** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
@@ -38,6 +39,7 @@ export interface PlannedCampaign {
   readonly usersPlugins: readonly UsersPlugin[];
   readonly steps: readonly CampaignStep[];
   readonly faults: CampaignPlan['faults'];
+  readonly trimmed: boolean;
   /** What is not tested, each with the reason. */
   readonly leftOut: readonly string[];
 }
@@ -64,6 +66,7 @@ export async function planCampaign(
   const options = { ...given, plugins, variedRuns, systemOptions: asWritten(system.options, given.systemOptions) };
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const chosen = given.onlyWorkload && findWorkload(system, given.onlyWorkload.name, catalogue);
+  const trimmed = earlier ? earlier.trimmed === true : isTrimmed(options, { system, catalogue });
   const steps: CampaignStep[] = [];
   const faults: CampaignPlan['faults'] = [];
   for (const name of options.backends) {
@@ -82,11 +85,13 @@ export async function planCampaign(
     const stepOf = (planned: PlannedRun) => stepFor(options, system, name, planned);
     const older = runsServers(traits) && earlier ? olderRunsOf(earlier, name) : undefined;
     const place = { system, abilities: wanted, catalogue, chosen };
-    const own =
+    const whole =
       runsServers(traits) && !older
         ? serverSteps(options, name, place)
         : [...(older ?? matrix.runs).map(stepOf), ...simulatedSteps(options, name, place, earlier)];
-    own.push(...steadySteps(options, name, { ...place, systemOptions }, earlier));
+    whole.push(...steadySteps(options, name, { ...place, systemOptions }, earlier));
+    const { steps: own, leftOut: dropped } = trimmed ? trim(whole, options, place) : { steps: whole, leftOut: [] };
+    leftOut.push(...dropped);
     for (const step of own.filter(wasPlanned)) {
       validateRunOptions(system, systemOptions, step.options, traits);
       steps.push(step);
@@ -117,7 +122,8 @@ export async function planCampaign(
   const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
   const named = isNarrowed && plugins.length === 0 ? ['none'] : plugins;
   const command = certifyCommand({ ...options, plugins: named }, system);
-  return { options, command, words: wordsOf(system, systemOptions), catalogue, usersPlugins, steps, faults, leftOut };
+  const words = wordsOf(system, systemOptions);
+  return { options, command, words, catalogue, usersPlugins, steps, faults, trimmed, leftOut };
 }
 
 /** Filters `kinds` to those that some step may inject. Evidence is required only for these. */

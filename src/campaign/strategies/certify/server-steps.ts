@@ -17,7 +17,7 @@ import { offeredWorkloads, type PlannedRun } from './run-matrix.js';
 import { MEETINGS, type ServerRun, serverRunsOf, simulatedMeetings } from './server-runs.js';
 
 /** The system on one backend. */
-interface Place {
+export interface Place {
   readonly system: System;
   /** The faults to inject. */
   readonly abilities: Abilities;
@@ -96,7 +96,7 @@ export function steadySteps(
  * Whether the simulator takes over the other workloads and the run with the most restarts. It does in a quick
  * certification that includes the simulator.
  */
-function sharesWithSimulator(
+export function sharesWithSimulator(
   { profile, backends, nodes }: CertifyOptions,
   { system, catalogue, chosen }: Place,
 ): boolean {

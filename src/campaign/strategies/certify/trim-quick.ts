@@ -1,0 +1,57 @@
+import { areGuests } from '../../../core/contracts/node-traits.js';
+import { type Catalogue, namesOf, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import type { CampaignStep } from './campaign-step.js';
+import type { CertifyOptions } from './options.js';
+import { type Place, sharesWithSimulator } from './server-steps.js';
+
+// The varied runs find nearly all known bugs of the references. So `quick` keeps of the other runs only what brings a
+// workload or a fault in. `npm run mutants -- --profile quick` measures what it finds.
+
+/** Operations a second in the long runs. They keep their length, and so their faults, at a quarter of the cost. */
+const RATE = 40;
+
+/** Runs on servers that add little: the calibration has the highest rate, and another run has every kind of fault. */
+const REPEATING: readonly unknown[] = ['highest rate', 'classic sequences'];
+
+/** Whether a campaign is trimmed. One of guests is not: nobody has measured which runs their bugs need. */
+export function isTrimmed(
+  { profile, backends }: CertifyOptions,
+  { system, catalogue }: Omit<Place, 'abilities' | 'chosen'>,
+): boolean {
+  const traits = backends.map((name) => traitsOf(name, catalogue));
+  return profile === 'quick' && traits.some((each) => each.virtualTime && !areGuests(system, each));
+}
+
+/** Trims the planned runs on one backend. A run with a user's plugin stays as it is, because no varied run has one. */
+export function trim(
+  steps: readonly CampaignStep[],
+  options: CertifyOptions,
+  place: Place,
+): { readonly steps: CampaignStep[]; readonly leftOut: string[] } {
+  const { catalogue } = place;
+  const main = steps[0]?.options.workload;
+  const leftOut = new Set<string>();
+  const trimmed = steps.flatMap((step): CampaignStep[] => {
+    const { backend, workload, rate } = step.options;
+    if (!isBuiltIn(step, catalogue)) return [step];
+    if (!traitsOf(backend, catalogue).virtualTime) {
+      if (!REPEATING.includes(step.paced?.label) || !sharesWithSimulator(options, place)) return [step];
+      leftOut.add(`${step.paced?.label} on ${backend} (--backend ${backend} alone has that run)`);
+      return [];
+    }
+    // The last run of a workload has all nemeses.
+    if (workload !== main && step !== steps.findLast((each) => each.options.workload === workload)) return [];
+    if (!options.drawnLoad?.includes('rate')) return [step];
+    return [{ ...step, options: { ...step.options, rate: Math.min(rate, RATE) } }];
+  });
+  return { steps: trimmed, leftOut: [...leftOut] };
+}
+
+function isBuiltIn({ options }: CampaignStep, { workloads, nemeses }: Catalogue): boolean {
+  const names = namesOf(options);
+  const plugins = [
+    ...names.workloads.map((name) => workloads.get(name)),
+    ...names.nemeses.map((name) => nemeses.get(name)),
+  ];
+  return plugins.every((plugin) => plugin && originOf(plugin) === 'assay');
+}

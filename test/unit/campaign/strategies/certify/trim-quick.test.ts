@@ -1,0 +1,60 @@
+import { describe, expect, it } from 'vitest';
+import { cellOf } from '../../../../../src/campaign/run-summary.js';
+import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
+import { planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
+import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
+import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { workloadsFor } from '../../../../../src/run/plan/plan-run.js';
+import { DURABLE_RAFT } from '../../../../support/durable-raft.js';
+import { SMALL } from '../../../../support/small-campaign.js';
+import { unreliable } from '../../../../support/unreliable-backend.js';
+
+const own = await loadCatalogue('.');
+const catalogue = { ...own, backends: new Map([...own.backends, ['real', unreliable(() => false)]]) };
+const QUICK: CertifyOptions = { ...SMALL, rate: 200, drawnLoad: LOAD_OPTIONS };
+
+async function plan(given: Partial<CertifyOptions>, earlier?: CampaignPlan) {
+  const planned = await planCampaign({ ...QUICK, ...given }, catalogue, earlier);
+  const runsOf = (name: string) => planned.steps.filter(({ options }) => options.workload === name);
+  return { ...planned, runsOf, rates: new Set(planned.steps.map(({ options }) => options.rate)) };
+}
+
+describe('the profile quick', () => {
+  it('gives each nemesis a run with the main workload, and each other workload one with all, at a low rate', async () => {
+    const { runsOf, rates } = await plan({});
+    const main = 'register';
+    const others = workloadsFor(find('system', 'raft', own.systems), own).filter(({ name }) => name !== main);
+    const all = Math.max(...runsOf(main).map(({ options }) => options.nemeses.length));
+    expect(runsOf(main).filter(({ title }) => title.includes('duration=any'))).toHaveLength(all);
+    for (const { name } of others) expect(runsOf(name)).toMatchObject([{ options: { nemeses: { length: all } } }]);
+    expect(rates).toEqual(new Set([40]));
+  });
+
+  it('keeps the rate that the user gave', async () => {
+    expect((await plan({ drawnLoad: [] })).rates).toEqual(new Set([200]));
+  });
+
+  it('has every kind of fault in one run on servers beside the simulator, and names the runs that it leaves out', async () => {
+    const [both, alone] = [await plan({ backends: ['sim', 'real'] }), await plan({ backends: ['real'] })];
+    expect(both.steps.filter(({ paced }) => paced)).toHaveLength(1);
+    expect(both.faults[1]).toEqual(alone.faults[0]);
+    expect(both.leftOut).toEqual(
+      expect.arrayContaining(
+        ['highest rate', 'classic sequences'].map((run) => `${run} on real (--backend real alone has that run)`),
+      ),
+    );
+  });
+
+  it("keeps all runs of a user's program", async () => {
+    const { trimmed, rates } = await plan({ system: 'maelstrom', systemOptions: { bin: DURABLE_RAFT } });
+    expect([trimmed, rates]).toEqual([false, new Set([200])]);
+  });
+
+  it('keeps all runs of a campaign that an older version has planned', async () => {
+    const { steps, faults } = await plan({ profile: 'standard' });
+    const runs = steps.filter(({ repetition }) => repetition === 0).map(({ options, title }) => cellOf(options, title));
+    const resumed = await plan({}, { options: QUICK, runs, faults } as CampaignPlan);
+    expect(resumed.steps.map(({ options, title }) => cellOf(options, title))).toEqual(runs);
+    expect(resumed.rates).toEqual(new Set([200]));
+  });
+});
