@@ -1,6 +1,5 @@
 // Builds `dist/`, apart from the types: the package's modules, and what must be one self-contained file. That is the scripts of
-// the report's pages; the node process, which runs in containers that have nothing but Node;
-// and dockerode, whose dependencies would compile native code on a user's machine.
+// the report's pages, and the node process, which runs in containers that have nothing but Node.
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -14,20 +13,7 @@ const precompiled = gzipSync(JSON.stringify(patches));
 mkdirSync('dist/src/consensus/patches', { recursive: true });
 writeFileSync('dist/src/consensus/patches/precompiled.json.gz', precompiled);
 
-/**
- * Packages that dockerode uses only for its own SSH connections and for sessions of BuildKit. Assay needs neither: it
- * reaches an engine behind SSH through the `ssh` command, and sends BuildKit its files in the request.
- */
-const UNUSED = /^(ssh2|@grpc\/grpc-js|@grpc\/proto-loader|protobufjs)$/;
-const withoutUnused = {
-  name: 'without-unused',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: UNUSED }, ({ path }) => ({ path, namespace: 'unused' }));
-    onLoad({ filter: /.*/, namespace: 'unused' }, () => ({ contents: 'module.exports = {};' }));
-  },
-};
-
-const [, , dockerode] = await Promise.all([
+await Promise.all([
   build({
     entryPoints: ['src/results/report/app/report.ts', 'src/results/report/app/list.ts'],
     outdir: 'dist/src/results/report/app',
@@ -51,21 +37,7 @@ const [, , dockerode] = await Promise.all([
     alias: { 'assay/plugin': './src/systems/plugin/index.ts', 'assay/spec': './src/conformance/spec/index.ts' },
     legalComments: 'none',
   }),
-  build({
-    entryPoints: ['node_modules/dockerode/lib/docker.js'],
-    outfile: 'dist/src/backends/docker/engine/dockerode.cjs',
-    bundle: true,
-    minifySyntax: true,
-    minifyWhitespace: true,
-    platform: 'node',
-    format: 'cjs',
-    target: 'node20',
-    legalComments: 'none',
-    metafile: true,
-    plugins: [withoutUnused],
-  }),
 ]);
-writeFileSync('dist/src/backends/docker/engine/dockerode.LICENSES.txt', licencesOf(dockerode.metafile.inputs));
 // The nodes in Go are compiled on the user's machine.
 cpSync('src/systems/libraries', 'dist/src/systems/libraries', {
   recursive: true,

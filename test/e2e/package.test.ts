@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { IS_NIGHTLY, nightly, sized } from '../support/nightly.js';
@@ -24,18 +24,19 @@ const installed = Object.entries(lock.packages).flatMap(([path, { dev, peer, dev
 );
 
 describe('installing Assay', () => {
-  it('runs no install script, so it compiles nothing', () => {
-    expect(installed.filter((path) => lock.packages[path]?.hasInstallScript)).toEqual([]);
+  it("runs no install script but those of dockerode's dependencies, which need no compiler", () => {
+    const scripted = installed.filter((path) => lock.packages[path]?.hasInstallScript);
+    expect(scripted.map((path) => basename(path))).toEqual(['cpu-features', 'protobufjs', 'ssh2']);
     const { scripts } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
     // npm warns about these scripts when a package is installed from a file.
     expect(Object.keys(scripts).filter((name) => /^((pre|post)?install|prepare)$/.test(name))).toEqual([]);
   });
 
-  it('adds fewer than 60 packages', () => {
+  it('adds fewer than 110 packages', () => {
     expect(installed).toContain('node_modules/zod');
     // The lock file lists a binary for each platform. Count only the one that npm installed here.
     const here = installed.filter((path) => !lock.packages[path]?.os || existsSync(join(PACKAGE_ROOT, path)));
-    expect(here.length).toBeLessThan(60);
+    expect(here.length).toBeLessThan(110);
   });
 
   it('leads to a verdict on a first node with one command, and runs a known bug without its source', async () => {
@@ -66,13 +67,13 @@ describe('installing Assay', () => {
     expect(node.stdout).toContain('init_ok');
   });
 
-  nightly(it)('adds less than 40 MB', async () => {
+  nightly(it)('adds less than 65 MB', async () => {
     const { stdout } = await execa('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { cwd: PACKAGE_ROOT });
     const [packed] = Object.values(JSON.parse(stdout)) as { readonly files: { readonly size: number }[] }[];
     const own = (packed?.files ?? []).map(({ size }) => onDisk(size));
     const others = installed.map((path) => sizeOf(join(PACKAGE_ROOT, path)));
     expect(own.length).toBeGreaterThan(100);
-    expect([...own, ...others].reduce((sum, size) => sum + size, 0)).toBeLessThan(40e6);
+    expect([...own, ...others].reduce((sum, size) => sum + size, 0)).toBeLessThan(65e6);
   });
 });
 

@@ -89,7 +89,7 @@ export async function buildOnEngine(engine: Engine, build: ImageBuild, tag: stri
       t: tag,
       ...(build.dockerfile !== undefined && { dockerfile: build.dockerfile }),
       ...(build.target !== undefined && { target: build.target }),
-      // Passed as a number: given the string '2', dockerode would open a session, and that code is not bundled.
+      // Passed as a number: given the string '2', dockerode would open a session, which has credentials for only one registry.
       ...(build.withBuildKit && { version: 2 as unknown as '2' }),
       buildargs: { ...build.arguments },
       labels: { [IMAGE_LABEL]: build.name },

@@ -1,8 +1,12 @@
-import { Agent } from 'node:https';
-import { createRequire } from 'node:module';
+import { get, type IncomingMessage } from 'node:http';
+import { Agent, get as getSecurely } from 'node:https';
+import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { EngineChoice } from './choice.js';
+import { loadDockerode } from './load-dockerode.js';
+
+const PING_TIMEOUT_MS = 5000;
 
 /** The endpoint of an engine's API, in the options of Node's `http.request` and `https.request`. */
 export type EngineEndpoint = { readonly socketPath: string } | TcpPlace;
@@ -40,8 +44,17 @@ export function endpointOf({ address, chosenBy, tls }: EngineChoice): EngineEndp
   return { protocol: 'https:', host, port, ...files, rejectUnauthorized: verify };
 }
 
-/** Loads a package lazily. A static import of dockerode would take a third of the start-up time of every command. */
-const load = createRequire(import.meta.url);
+/** Throws unless an engine answers. It does without dockerode, because many commands only look for an engine. */
+export async function ping(endpoint: EngineEndpoint): Promise<void> {
+  const send = 'protocol' in endpoint && endpoint.protocol === 'https:' ? getSecurely : get;
+  const request = send({ ...endpoint, path: '/_ping', timeout: PING_TIMEOUT_MS });
+  request.on('timeout', () => request.destroy(new Error(`no answer within ${PING_TIMEOUT_MS} ms`)));
+  const response = await new Promise<IncomingMessage>((resolve, reject) =>
+    request.on('response', resolve).on('error', reject),
+  );
+  const said = await text(response);
+  if (response.statusCode !== 200) throw new Error(`(HTTP code ${response.statusCode}) ${said}`);
+}
 
 export function clientAt(endpoint: EngineEndpoint): Docker {
   if ('socketPath' in endpoint) return createWithoutEnvironment({ socketPath: endpoint.socketPath });
@@ -57,9 +70,7 @@ export function clientAt(endpoint: EngineEndpoint): Docker {
  * Without `DOCKER_HOST` it ignores both variables.
  */
 function createWithoutEnvironment(options: Docker.DockerOptions & { readonly agent?: Agent }): Docker {
-  // From source, load the package. A build loads its bundled copy of dockerode, which has no native dependencies
-  // (`.tooling/bundle.mjs`).
-  const Client: typeof Docker = load(import.meta.url.endsWith('.ts') ? 'dockerode' : './dockerode.cjs');
+  const Client = loadDockerode();
   const { DOCKER_HOST } = process.env;
   delete process.env.DOCKER_HOST;
   try {

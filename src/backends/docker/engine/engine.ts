@@ -4,13 +4,12 @@ import type { Executed } from '../../../core/contracts/system-groups.js';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { apiVersionFor } from './api-version.js';
 import { chooseEngine, type EngineChoice } from './choice.js';
-import { clientAt, type EngineEndpoint, endpointOf } from './endpoint.js';
+import { clientAt, type EngineEndpoint, endpointOf, ping } from './endpoint.js';
 import { adviceForNoAnswer } from './no-answer.js';
 import { connectionOf, type SshConnection } from './ssh.js';
 
 /** Timeout of a request: only an engine that hangs takes this long. */
 const REQUEST_TIMEOUT_MS = 60_000;
-const PING_TIMEOUT_MS = 5000;
 
 /** Node's error codes if nobody listens at the other end of the socket, or the connection broke. */
 const CONNECTION_ERRORS = new Set(['ECONNREFUSED', 'ECONNRESET', 'ENOENT', 'EPIPE', 'ETIMEDOUT', 'ENOTFOUND']);
@@ -27,15 +26,19 @@ const apiVersions = new Map<string, string>();
 export class Engine {
   /** The endpoint of its API; for an engine behind SSH, the local end of the tunnel. */
   readonly endpoint: EngineEndpoint;
-  readonly docker: Docker;
   /** The connection to the engine's machine if the engine was named by `ssh://`. */
   readonly ssh: SshConnection | undefined;
+  private client: Docker | undefined;
 
   /** @throws AssayError `no-engine` if a variable or a context names something that cannot be an engine */
   constructor(readonly choice: EngineChoice = chooseEngine()) {
     this.ssh = choice.address.startsWith('ssh:') ? connectionOf(choice.address) : undefined;
     this.endpoint = this.ssh ? { socketPath: this.ssh.engineSocket } : endpointOf(choice);
-    this.docker = clientAt(this.endpoint);
+  }
+
+  get docker(): Docker {
+    this.client ??= clientAt(this.endpoint);
+    return this.client;
   }
 
   /** The engine in words: "tcp://docker:2376 (DOCKER_HOST)". */
@@ -106,7 +109,7 @@ export class Engine {
   async problem(): Promise<EngineProblem | undefined> {
     try {
       await this.ssh?.open();
-      await this.ping();
+      await ping(this.endpoint);
       return undefined;
     } catch (error) {
       const complaint = this.explain(messageOf(error).trim());
@@ -121,18 +124,6 @@ export class Engine {
   private explain(message: string): string {
     const complaint = this.ssh?.complaint;
     return complaint === undefined || message.includes(complaint) ? message : `${message} (ssh: ${complaint})`;
-  }
-
-  private async ping(): Promise<void> {
-    let deadline: NodeJS.Timeout | undefined;
-    const late = new Promise<never>((_, reject) => {
-      deadline = setTimeout(() => reject(new Error(`no answer within ${PING_TIMEOUT_MS} ms`)), PING_TIMEOUT_MS);
-    });
-    try {
-      await Promise.race([this.docker.ping(), late]);
-    } finally {
-      clearTimeout(deadline);
-    }
   }
 
   /** @throws AssayError `no-engine` unless the engine answers */
