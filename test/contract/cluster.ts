@@ -10,16 +10,20 @@ import { nightly } from '../support/nightly.js';
 import { EXAMPLES } from './examples.js';
 
 const SECOND_US = 1_000_000;
+const OF_BAD_DISKS: readonly FaultKind[] = ['disk-full', 'disk-unreadable', 'bit-flip'];
 
 /**
  * Tests what every backend promises with a real cluster: the cluster serves clients, each supported fault and its undo
  * are confirmed by a probe, and nothing is left behind.
+ *
+ * @param costly defines the tests of bad disks and of overlapping faults
  */
 export function describeClusterContract(
   backend: Backend,
   system: System,
   leftovers: () => Promise<readonly string[]>,
   kinds: readonly FaultKind[] = FAULT_KINDS,
+  costly = it,
 ): void {
   describe(`a cluster of ${system.name} on ${backend.name}`, () => {
     let cluster: Cluster;
@@ -104,7 +108,8 @@ export function describeClusterContract(
     });
 
     for (const kind of kinds) {
-      it(`confirms ${kind} and its undo and serves clients again, or refuses it`, async (context) => {
+      const define = OF_BAD_DISKS.includes(kind) ? costly : it;
+      define(`confirms ${kind} and its undo and serves clients again, or refuses it`, async (context) => {
         const ability = abilities[kind];
         if (!ability.able) {
           const attempt = cluster.run(() => cluster.faults.inject(EXAMPLES[kind]));
@@ -120,11 +125,11 @@ export function describeClusterContract(
           await eventually({ f: 'write', key: 'contract', value: kind });
           expect(await eventually({ f: 'read', key: 'contract' })).toBe(kind);
         });
-      }, 120_000);
+      });
     }
 
     // These do not depend on the system, so one system for each backend is enough.
-    const itOfLinks = kinds.includes('cut') ? it : nightly(it);
+    const itOfLinks = kinds.includes('cut') ? costly : nightly(it);
 
     itOfLinks(
       'opens a link with two cuts only when both are undone',

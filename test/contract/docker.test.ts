@@ -1,4 +1,4 @@
-import { describe } from 'vitest';
+import { describe, it } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import etcd from '../../src/systems/etcd.js';
@@ -7,6 +7,7 @@ import raft from '../../src/systems/raft.js';
 import { listOwn } from '../support/docker.js';
 import { sized } from '../support/nightly.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 import { describeClusterContract } from './cluster.js';
 import { describeCrashes, puppetServer } from './crashes.js';
 import { describePromises } from './promises.js';
@@ -17,9 +18,13 @@ const OF_THE_SERVER = ['power', 'bit-flip', 'clock-jump', 'transfer-leadership',
 
 describe.skipIf(await lacksDocker())('with a Docker engine', () => {
   const leftovers = () => listOwn(new Engine().docker);
-  describeClusterContract(dockerBackend, raft, leftovers);
-  describeClusterContract(dockerBackend, pbft, leftovers, sized(['byzantine'], undefined));
-  describeClusterContract(dockerBackend, etcd, leftovers, sized(OF_THE_SERVER, undefined));
-  describePromises(dockerBackend, witnessServer);
-  describeCrashes('a container', dockerBackend, puppetServer);
+  describeClusterContract(dockerBackend, raft, leftovers, undefined, inTurn(it));
+  inTurn(describe)('and a traitor', () => {
+    describeClusterContract(dockerBackend, pbft, leftovers, sized(['byzantine'], undefined));
+  });
+  inTurn(describe)("and another project's server", () => {
+    describeClusterContract(dockerBackend, etcd, leftovers, sized(OF_THE_SERVER, undefined));
+  });
+  inTurn(describe)('and witnesses', () => describePromises(dockerBackend, witnessServer));
+  inTurn(describe)('and a server that crashes', () => describeCrashes('a container', dockerBackend, puppetServer));
 });

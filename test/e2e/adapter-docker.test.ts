@@ -12,6 +12,7 @@ import { defineSystem } from '../../src/systems/plugin/define-system.js';
 import { removeImagesOf } from '../support/docker.js';
 import { temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 /** Counts its starts in its own configuration file, leads once it is told to, and reports its clock. */
 const SERVER = `
@@ -91,7 +92,7 @@ async function start(system: System, nodes = 1) {
 describe.skipIf(await lacksDocker())('an adapter for a server in a container', () => {
   afterAll(() => removeImagesOf(new Engine().docker, 'counter'));
 
-  it('counts as down while its client library waits for an answer that never comes', async () => {
+  inTurn(it)('counts as down while its client library waits for an answer that never comes', async () => {
     const answering = counter({ files: { '/app/server.js': SERVER } }, { leaderless: true });
     let hangs = false;
     const status: System['status'] = (...context) => (hangs ? new Promise(() => {}) : answering.status(...context));
@@ -105,7 +106,7 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     }
   });
 
-  it('reaches a named port, also if its node has a program for the simulator', async () => {
+  inTurn(it)('reaches a named port, also if its node has a program for the simulator', async () => {
     const server = `${SERVER}require('node:http').createServer((_, response) => response.end('admin')).listen(9000);`;
     const plain = counter({ files: { '/app/server.js': server } }, { leaderless: true });
     const node = { ...(plain.node as ContainerNode), program: 'server.js', ports: { admin: 9000 } };
@@ -157,7 +158,7 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     expect(crashes).toEqual([]);
   });
 
-  it('starts a leaderless system, also with an image that Assay did not build', async () => {
+  inTurn(it)('starts a leaderless system, also with an image that Assay did not build', async () => {
     const { tag: name } = await ensureImage(new Engine(), 'node', () => undefined);
     const { cluster, log, config } = await start(counter({ name }, { leaderless: true }));
     try {
@@ -168,7 +169,7 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     expect(log('n1')).toContain('watcher: watches n1\n');
   });
 
-  it('starts no run if its set-up fails, and reports the reason', async () => {
+  inTurn(it)('starts no run if its set-up fails, and reports the reason', async () => {
     const setUp = () => Promise.reject(new Error('no quorum of hats'));
     const attempt = start(counter({ target: 'tools' }, { setUp }));
     await expect(attempt).rejects.toThrow(

@@ -9,6 +9,7 @@ import { type AnswerProxy, PLANTED_BUGS } from '../support/coordination/planted-
 import { nightly } from '../support/nightly.js';
 import { repeatIfUnlucky, searchFor } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 /** etcd behind a proxy that changes some of its answers. */
 function behind(proxy: AnswerProxy): System {
@@ -31,11 +32,14 @@ async function run(system: System, workload: string, seed: number): Promise<RunR
   });
 }
 
+async function expectValid(workload: string): Promise<void> {
+  const record = await repeatIfUnlucky((seed) => run(etcd as System, workload, seed));
+  expect(record.verdict, record.narrative.join(' ')).toBe('valid');
+}
+
 describe.skipIf(await lacksDocker())('a real etcd behind a proxy', () => {
-  it.each(['watch', 'lock'])('that changes nothing is valid: %s', async (workload) => {
-    const record = await repeatIfUnlucky((seed) => run(etcd as System, workload, seed));
-    expect(record.verdict, record.narrative.join(' ')).toBe('valid');
-  });
+  it('that changes nothing is valid: lock', () => expectValid('lock'));
+  inTurn(it)('that changes nothing is valid: watch', () => expectValid('watch'));
 
   nightly(it.each(['skips an event', 'lets two clients hold a lock']))('that %s is found out', async (bug) => {
     const { workload, kind, proxy } = PLANTED_BUGS[bug] as (typeof PLANTED_BUGS)[string];

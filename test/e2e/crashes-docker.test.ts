@@ -18,6 +18,7 @@ import { until } from '../support/net.js';
 import { nightly, sized } from '../support/nightly.js';
 import { temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 const SECOND_US = 1_000_000;
 
@@ -41,7 +42,7 @@ async function start(
 }
 
 describe.skipIf(await lacksDocker())('a server in a container that ends by itself', () => {
-  it("makes the run invalid, although no client noticed, and the report quotes the server's log", async () => {
+  inTurn(it)("makes the run invalid, although no client noticed, and the report quotes the server's log", async () => {
     const store = new ResultsStore(join(temporaryFolder(), 'results'));
     const ours = await loadCatalogue('test');
     const options = runOptions({
@@ -82,13 +83,13 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'exit', exitCode: 3 }]);
   });
 
-  it('is reported if it panics when it is asked to stop', async () => {
+  inTurn(it)('is reported if it panics when it is asked to stop', async () => {
     const { cluster, crashes } = await start({ failure: 'last-words' });
     await cluster[Symbol.asyncDispose]();
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'panic', reason: 'RangeError: commit index 7 is beyond 5' }]);
   });
 
-  it('is reported if it cannot start again after a kill', async () => {
+  inTurn(it)('is reported if it cannot start again after a kill', async () => {
     const { cluster, crashes } = await start({ failure: 'stillborn' });
     await cluster.run(async () => {
       const kill = await cluster.faults.inject({ kind: 'kill', nodes: ['n2'] });
@@ -98,7 +99,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'exit', exitCode: 4 }]);
   });
 
-  it('is not reported if it returns empty and refuses to join', async () => {
+  inTurn(it)('is not reported if it returns empty and refuses to join', async () => {
     // The server takes this file for the sign of a second start.
     const changeMembership = async () => ({ confirmed: true, detail: 'agreed', files: { '/assay/data/started': '' } });
     const { cluster, crashes } = await start({ failure: 'stillborn' }, { ...fragileServer, changeMembership });
@@ -131,7 +132,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     },
   );
 
-  it('is distinguished from one that the kernel killed because memory ran out', async () => {
+  inTurn(it)('is distinguished from one that the kernel killed because memory ran out', async () => {
     const { cluster, crashes } = await start({ failure: 'hungry' });
     const bytes = 100_000_000;
     await (await containerOf(new Engine().docker, 'n2')).update({ Memory: bytes, MemorySwap: bytes });
@@ -140,7 +141,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
     expect(crashes).toMatchObject([{ node: 'n2', cause: 'no-memory', exitCode: 137 }]);
   });
 
-  it('is not reported if faults ended the server, even repeated and overlapping ones', async () => {
+  inTurn(it)('is not reported if faults ended the server, even repeated and overlapping ones', async () => {
     const { cluster, crashes } = await start({});
     await cluster.run(async () => {
       for (let round = 0; round < sized(1, 12); round++) {

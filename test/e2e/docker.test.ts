@@ -25,11 +25,12 @@ import { until } from '../support/net.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 const SECOND_US = 1_000_000;
 
-/** Most tests need only one node, which is the cheapest. */
-const ALONE = { nodes: ['n1'] };
+/** The cheapest cluster: one node, which needs no disk of its own. */
+const PLAIN = { nodes: ['n1'], kinds: ['kill', 'pause'] } as const;
 
 function optionsFor(system: System, more: Partial<ClusterOptions> = {}): ClusterOptions {
   return {
@@ -80,7 +81,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     expect(await listOwn(docker)).toEqual([]);
   });
 
-  it('runs a server from any image, with the faults that need nothing inside the image', async () => {
+  inTurn(it)('runs a server from any image, with the faults that need nothing inside the image', async () => {
     const name = (await imagesOf(new Engine(), etcd, () => undefined)).server.tag;
     if (etcd.node.kind !== 'container') throw new Error('etcd runs in containers');
     const named: System = { ...etcd, name: 'named', node: { ...etcd.node, image: { name } } };
@@ -118,7 +119,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
 
   it('runs servers without privileges, and publishes ports only on the loopback address', async () => {
     // Ask for no disk faults: with them, the container's first process would have the right to mount.
-    await using _ = await dockerBackend.start(optionsFor(raft, { ...ALONE, kinds: ['kill', 'cut'] }));
+    await using _ = await dockerBackend.start(optionsFor(raft, PLAIN));
     const containers = await ownContainers(docker);
     const { output } = await new Engine().execute((await containerOf(docker, 'n1')).id, '10001', [
       'grep',
@@ -175,12 +176,12 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     });
   });
 
-  it('allows overlapping kill and pause of a node, which runs again once both are undone', async () => {
-    await using cluster = await dockerBackend.start(optionsFor(raft, ALONE));
+  inTurn(it)('allows overlapping kill and pause of a node, which runs again once both are undone', async () => {
+    await using cluster = await dockerBackend.start(optionsFor(raft, PLAIN));
     await cluster.run(async () => {
       const isUp = async () => (await raft.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).up;
-      const pause = await cluster.faults.inject({ kind: 'pause', ...ALONE });
-      const kill = await cluster.faults.inject({ kind: 'kill', ...ALONE });
+      const pause = await cluster.faults.inject({ kind: 'pause', nodes: ['n1'] });
+      const kill = await cluster.faults.inject({ kind: 'kill', nodes: ['n1'] });
       expect([pause.probe.confirmed, kill.probe.confirmed]).toEqual([true, true]);
       expect((await kill.undo()).detail).toContain('another fault still holds it');
       expect(await isUp()).toBe(false);
@@ -195,7 +196,9 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     let endUs = 0;
     try {
       const onTrace = (event: TraceEvent) => trace.push(event);
-      await using cluster = await dockerBackend.start(optionsFor(raft, { nodes: nodeIds(2), folder, onTrace }));
+      await using cluster = await dockerBackend.start(
+        optionsFor(raft, { ...PLAIN, nodes: nodeIds(2), folder, onTrace }),
+      );
       await cluster.run(async () => {
         const kill = await cluster.faults.inject({ kind: 'kill', nodes: ['n1'] });
         await kill.undo();
@@ -254,7 +257,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
   it('reports a server that another program killed, and sends it no more requests', async () => {
     const crashes: CrashEvent[] = [];
     await using cluster = await dockerBackend.start(
-      optionsFor(etcd, { ...ALONE, onCrash: (crash) => crashes.push(crash) }),
+      optionsFor(etcd, { ...PLAIN, onCrash: (crash) => crashes.push(crash) }),
     );
     await (await containerOf(docker, 'n1')).kill();
     await until(() => crashes.length > 0);
@@ -269,13 +272,13 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     const { node } = etcd;
     if (node.kind !== 'container') throw new Error('etcd runs in containers');
     const broken: System = { ...etcd, node: { ...node, command } };
-    await expect(dockerBackend.start(optionsFor(broken, ALONE))).rejects.toMatchObject({
+    await expect(dockerBackend.start(optionsFor(broken, PLAIN))).rejects.toMatchObject({
       code: 'not-ready',
       message: expect.stringContaining('no-such-flag'),
     });
   });
 
-  it('removes everything if it is interrupted while it starts a cluster', async () => {
+  inTurn(it)('removes everything if it is interrupted while it starts a cluster', async () => {
     const stop = new AbortController();
     const started = dockerBackend.start(
       optionsFor(etcd, {
@@ -355,7 +358,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       process.env.DOCKER_HOST = `unix://${socketPath}`;
       let cluster: Cluster;
       try {
-        cluster = await dockerBackend.start(optionsFor(etcd, ALONE));
+        cluster = await dockerBackend.start(optionsFor(etcd, PLAIN));
       } finally {
         if (usual === undefined) delete process.env.DOCKER_HOST;
         else process.env.DOCKER_HOST = usual;

@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { huntFileSchema } from '../../src/campaign/strategies/hunt/hunt-file.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 describe.skipIf(await lacksDocker())('a hunt of a server', () => {
-  it('runs in Docker without being told, and finishes the run that has begun when its time is up', async () => {
+  inTurn(it)('runs in Docker without being told, and finishes the run that has begun when its time is up', async () => {
     const { stdout, stderr, exitCode } = await assay(temporaryFolder(), [
       'hunt',
       'etcd',

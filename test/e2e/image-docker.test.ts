@@ -8,6 +8,7 @@ import { emptyCache } from '../support/empty-cache.js';
 import { lacksSupervisor } from '../support/native.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 const NO_ENGINE = { DOCKER_HOST: 'unix:///no/docker.sock' };
 const RUN = [
@@ -33,7 +34,7 @@ async function project() {
 describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter of containers in the simulator', () => {
   afterAll(() => removeImagesOf(new Engine().docker, 'forgetful'));
 
-  it('replays in Docker', async () => {
+  inTurn(it)('replays in Docker', async () => {
     const { command, run } = await project();
     const real = await command(['replay', (await run([])).id, '--backend', 'docker', '--times', '1', '--json']);
     const { options, cameBack, counts } = JSON.parse(real.stdout);
@@ -41,13 +42,13 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter 
     expect(real.stderr).not.toContain('With --backend sim');
   });
 
-  it('is suggested by a run in Docker', async () => {
+  inTurn(it)('is suggested by a run in Docker', async () => {
     const { command } = await project();
     const { stderr } = await command(['run', 'forgetful', '--nemesis', 'none', '--time-limit', '1s']);
     expect(stderr).toContain('With --backend sim, forgetful runs from the same image');
   });
 
-  it('ends a hunt early if its server never starts', async () => {
+  inTurn(it)('ends a hunt early if its server never starts', async () => {
     const hunt = ['hunt', 'forgetful', '--backend', 'sim', '--trouble', 'crash', '--runs=50', '--jobs=1', '--seed=1'];
     const { command } = await project();
     const { all } = await command(hunt);
@@ -56,19 +57,19 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter 
     expect(all).toMatch(/n\d ended before the cluster was up/);
   });
 
-  it('has no verdict if its server writes where it may not', async () => {
+  inTurn(it)('has no verdict if its server writes where it may not', async () => {
     const { run } = await project();
     const wrote = await run(['--trouble', 'write']);
     expect([wrote.verdict, wrote.error?.message]).toEqual(['unknown', expect.stringMatching(/read-only in the sim/)]);
   });
 
-  it('needs no image if the machine has its program', async () => {
+  inTurn(it)('needs no image if the machine has its program', async () => {
     const { run } = await project();
     const bare = await run([], NO_ENGINE);
     expect([bare.verdict, bare.facts.program]).toEqual(['invalid', expect.stringContaining("this machine's files")]);
   });
 
-  it('needs an engine once for a named image', async () => {
+  inTurn(it)('needs an engine once for a named image', async () => {
     const { command } = await project();
     const named = await command(['run', 'etcd', '--backend', 'sim', '--image', 'etcd:0'], NO_ENGINE);
     expect(named.stderr).toMatch(/the image of etcd needs a Docker engine once/);

@@ -10,6 +10,7 @@ import { answerOf, removeTheirImages, startWith, systemOf, theirImage, under } f
 import { lacksSupervisor } from '../support/native.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runInSimulator } from '../support/run-in-docker.js';
+import { inTurn } from '../support/turns.js';
 
 /** `/synced` and `/unsynced` append their name to a file. Other paths describe the server. */
 const SERVER = `
@@ -110,7 +111,7 @@ describe.skipIf(await lacksDocker())('an unmodified image that an adapter names'
     expect((await engine.docker.listVolumes()).Volumes.filter(({ Name }) => volumes.has(Name))).toEqual([]);
   });
 
-  it.skipIf(noSupervisor)('runs in the simulator, although its entry point changes the user', async () => {
+  inTurn(it.skipIf(noSupervisor))('runs in the simulator, although its entry point changes the user', async () => {
     const name = await theirImage(DATABASE, { 'server.js': SERVER, entrypoint: ENTRYPOINT });
     await using cluster = await startWith(systemOf(name), {}, simBackend);
     await cluster.run(async () => {
@@ -120,14 +121,14 @@ describe.skipIf(await lacksDocker())('an unmodified image that an adapter names'
     });
   });
 
-  it.skipIf(noSupervisor)('needs no shell in the simulator, where etcd gets a new member', async () => {
+  inTurn(it.skipIf(noSupervisor))('needs no shell in the simulator, where etcd gets a new member', async () => {
     const faults = ['--nemesis', 'membership:interval=1s,rounds=1', '--time-limit', '8s', '--rate', '10'];
     const { counts, checks } = await runInSimulator(['etcd', '--image', await theirImage(DISTROLESS), ...faults]);
     expect(Object.values(counts.faults)).toContainEqual(expect.objectContaining({ confirmed: 1 }));
     expect(checks.find(({ checker }) => checker === 'linearizability')?.verdict).toBe('valid');
   });
 
-  it('needs no shell, keeps its user, and gets no clock jump that its server would not see', async () => {
+  inTurn(it)('needs no shell, keeps its user, and gets no clock jump that its server would not see', async () => {
     const systemOptions = etcd.options.parse({ image: await theirImage(DISTROLESS), election: '500ms' });
     const system = { ...etcd, defaultNodes: 1, node: { ...etcd.node, immune: {} } } as System;
     const abilities = await dockerBackend.abilities(system, ['clock-jump', 'power'], systemOptions);

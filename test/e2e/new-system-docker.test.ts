@@ -9,37 +9,42 @@ import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runInDocker } from '../support/run-in-docker.js';
+import { inTurn } from '../support/turns.js';
 
 describe.skipIf(await lacksDocker())('assay new system', () => {
   afterAll(() => removeImagesOf(new Engine().docker, 'my-own'));
 
-  it('writes an adapter and its test that pass the type checker and work at once', async () => {
-    const folder = temporaryFolder();
-    const { stdout } = await assay(folder, ['new', 'system', 'my-own', '--json']);
-    const { written, tryIt } = JSON.parse(stdout);
-    expect(written).toEqual(['systems/my-own.mts', 'test/my-own.test.mts']);
+  inTurn(it)(
+    'writes an adapter and its test that pass the type checker and work at once',
+    async () => {
+      const folder = temporaryFolder();
+      const { stdout } = await assay(folder, ['new', 'system', 'my-own', '--json']);
+      const { written, tryIt } = JSON.parse(stdout);
+      expect(written).toEqual(['systems/my-own.mts', 'test/my-own.test.mts']);
 
-    mkdirSync(join(folder, 'node_modules/@types'), { recursive: true });
-    symlinkSync(PACKAGE_ROOT, join(folder, 'node_modules/assay'));
-    symlinkSync(join(PACKAGE_ROOT, 'node_modules/@types/node'), join(folder, 'node_modules/@types/node'));
-    const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
-    const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--types', 'node'];
-    const types = await execa(process.execPath, [tsc, ...flags, ...written], { cwd: folder, reject: false });
-    expect(types.stdout).toBe('');
+      mkdirSync(join(folder, 'node_modules/@types'), { recursive: true });
+      symlinkSync(PACKAGE_ROOT, join(folder, 'node_modules/assay'));
+      symlinkSync(join(PACKAGE_ROOT, 'node_modules/@types/node'), join(folder, 'node_modules/@types/node'));
+      const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
+      const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--types', 'node'];
+      const types = await execa(process.execPath, [tsc, ...flags, ...written], { cwd: folder, reject: false });
+      expect(types.stdout).toBe('');
 
-    const args = [
-      ...tryIt.split(' ').slice(3),
-      ...sized(['--nemesis', 'none', '--time-limit', '2'], ['--time-limit', '15']),
-    ];
-    const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args, folder));
-    expect(verdict, narrative.join(' ')).toBe('valid');
+      const args = [
+        ...tryIt.split(' ').slice(3),
+        ...sized(['--nemesis', 'none', '--time-limit', '2'], ['--time-limit', '15']),
+      ];
+      const { verdict, narrative } = await repeatIfUnlucky((seed) => runInDocker(seed, args, folder));
+      expect(verdict, narrative.join(' ')).toBe('valid');
 
-    // Run the generated test only at night, because it performs a whole run under faults.
-    if (!IS_NIGHTLY) return;
-    const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
-      cwd: folder,
-      reject: false,
-    });
-    expect(test.stdout).toMatch(/# pass 1\n# fail 0/);
-  }, 240_000);
+      // Run the generated test only at night, because it performs a whole run under faults.
+      if (!IS_NIGHTLY) return;
+      const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
+        cwd: folder,
+        reject: false,
+      });
+      expect(test.stdout).toMatch(/# pass 1\n# fail 0/);
+    },
+    240_000,
+  );
 });

@@ -8,6 +8,7 @@ import { sleep } from '../../src/core/ports/clock.js';
 import fragileServer from '../scenarios/plugins/fragile-server.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 /**
  * A server whose main thread is nearly always inside an fsync, where no signal reaches it. Another thread panics if a
@@ -70,7 +71,7 @@ function startWith(command: string[], startTimeoutMs?: number) {
 describe.skipIf(await lacksDocker())('a server whose power fails', () => {
   afterAll(() => removeImagesOf(new Engine().docker, syncing.name));
 
-  it('sees no error of its disk, even if its main thread is within a sync', async () => {
+  inTurn(it)('sees no error of its disk, even if its main thread is within a sync', async () => {
     const lines: string[] = [];
     const crashes: CrashEvent[] = [];
     {
@@ -96,14 +97,14 @@ describe.skipIf(await lacksDocker())('a server whose power fails', () => {
     expect({ lines: lines.slice(0, 1), crashes }).toEqual({ lines: [], crashes: [] });
   });
 
-  it('keeps what its start script has written without a sync', async () => {
+  inTurn(it)('keeps what its start script has written without a sync', async () => {
     const install = `cd /assay/data; [ -e made ] || { touch made; sync made; echo "require('http').createServer((_, r) => r.end()).listen(8080)" >conf.cjs; }`;
     await using cluster = await startWith(['sh', '-c', `${install}; exec node conf.cjs`]);
     const failure = await cluster.faults.inject({ kind: 'power', nodes: ['n1'] });
     expect(await failure.undo()).toMatchObject({ confirmed: true });
   });
 
-  it('has as long to start as the run says, and the error names the option', async () => {
+  inTurn(it)('has as long to start as the run says, and the error names the option', async () => {
     await expect(startWith(['sleep', '60'], 500)).rejects.toMatchObject({
       message: expect.stringContaining('n1 did not answer within 0.5 s'),
       wayOut: expect.stringContaining('--start-timeout'),

@@ -6,6 +6,7 @@ import { OWN_DISK_SETTINGS } from '../../src/backends/docker/containers/own-disk
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { sized } from '../support/nightly.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 /** The first start is killed before every nth of its commands: every seventh, or at night each one. */
 const STRIDE = sized(7, 1);
@@ -35,7 +36,7 @@ async function run(script: string) {
 }
 
 describe.skipIf(await lacksDocker())("a server's own disk", () => {
-  it('is whole at the next start, before whichever command its first start was killed', async () => {
+  inTurn(it)('is whole at the next start, before whichever command its first start was killed', async () => {
     const { exitCode, output } = await run(`
       killed='set -T; trap "((++commands != $0)) || kill -KILL $$" DEBUG; . /assay/own-disk start /assay/data true'
       for ((step = 1; ; step += ${STRIDE})); do

@@ -7,6 +7,7 @@ import type { ContainerNode } from '../../src/core/contracts/system.js';
 import { imageFor, outputIn, removeImagesOf } from '../support/docker.js';
 import { temporaryFolder } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 describe.skipIf(await lacksDocker())('an image that an adapter describes', () => {
   const engine = new Engine();
@@ -17,24 +18,28 @@ describe.skipIf(await lacksDocker())('an image that an adapter describes', () =>
   const build = (image: ContainerNode['image']) => imageFor(engine, name, image);
   const output = (tag: string, command: string) => outputIn(engine, tag, command);
 
-  it('has the packages, files and commands of its recipe, and is built once', async () => {
-    const recipe = {
-      packages: ['netcat-openbsd'],
-      files: { '/app/hello': '#!/bin/sh\necho "hello from $(id -u), $(id -un):$(id -gn)"\ntouch ~/mine && echo ~\n' },
-      copy: { '/app/copied': new URL('../../docker', import.meta.url), '/app/LICENSE': 'LICENSE' },
-      run: [
-        'command -v nc >/app/where',
-        'test -f /app/copied/own-disk -a -x /app/LICENSE',
-        'cat /assay/wall-clock.so >/dev/null',
-      ],
-    };
-    const { tag, progress } = await build(recipe);
-    expect(progress).toContain(`building the image ${tag}`);
-    expect(await output(tag, '/app/hello; cat /app/where')).toBe(
-      'hello from 10001, assay:assay\n/home/assay\n/usr/bin/nc\n',
-    );
-    expect(await build(recipe)).toEqual({ tag, progress: [] });
-  }, 240_000);
+  inTurn(it)(
+    'has the packages, files and commands of its recipe, and is built once',
+    async () => {
+      const recipe = {
+        packages: ['netcat-openbsd'],
+        files: { '/app/hello': '#!/bin/sh\necho "hello from $(id -u), $(id -un):$(id -gn)"\ntouch ~/mine && echo ~\n' },
+        copy: { '/app/copied': new URL('../../docker', import.meta.url), '/app/LICENSE': 'LICENSE' },
+        run: [
+          'command -v nc >/app/where',
+          'test -f /app/copied/own-disk -a -x /app/LICENSE',
+          'cat /assay/wall-clock.so >/dev/null',
+        ],
+      };
+      const { tag, progress } = await build(recipe);
+      expect(progress).toContain(`building the image ${tag}`);
+      expect(await output(tag, '/app/hello; cat /app/where')).toBe(
+        'hello from 10001, assay:assay\n/home/assay\n/usr/bin/nc\n',
+      );
+      expect(await build(recipe)).toEqual({ tag, progress: [] });
+    },
+    240_000,
+  );
 
   it('may come from a Dockerfile, which copies files of its folder', async () => {
     const folder = join(temporaryFolder(), 'image');

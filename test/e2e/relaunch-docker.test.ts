@@ -15,6 +15,7 @@ import { folderWith } from '../support/plugin-folder.js';
 import { assay, PACKAGE_ROOT, temporaryFolder, untilOutput } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
 import { REGISTERS } from '../support/short-adapters.js';
+import { inTurn } from '../support/turns.js';
 
 const [MAIN = '', TRIAL = ''] = ['main.js', 'container/main.js'].map((file) =>
   join(PACKAGE_ROOT, 'dist/src/cli', file),
@@ -37,7 +38,7 @@ function assayWithoutNamespaces(cwd: string, args: readonly string[], { env = {}
 }
 
 describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user namespaces are forbidden', () => {
-  it('a run of a Linux program starts again in a container, and has the same events', async () => {
+  inTurn(it)('a run of a Linux program starts again in a container, and has the same events', async () => {
     const folder = temporaryFolder();
     const hash = () => JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')).streamHash;
     const args = [...ECHO, ...NODE, '--time-limit', '1s'];
@@ -50,7 +51,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
     expect(hash()).toBe(inside);
   });
 
-  it("results arrive in a new folder among the container's own", async () => {
+  inTurn(it)("results arrive in a new folder among the container's own", async () => {
     const results = `/dev/shm/assay-test-${randomUUID()}`;
     onTestFinished(() => rmSync(results, { recursive: true, force: true }));
     const args = [...ECHO, ...NODE, '--time-limit', '1s', '--results', results];
@@ -58,7 +59,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
     expect(readdirSync(join(results, 'latest'))).toContain('run.json');
   });
 
-  it('a named image is unpacked first, and its user can change its own files', async () => {
+  inTurn(it)('a named image is unpacked first, and its user can change its own files', async () => {
     const image = await theirImage(
       `FROM $BASE
       COPY server.cjs /
@@ -95,7 +96,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
     expect([exitCode, readdirSync(folder)]).toEqual([254, []]);
   });
 
-  it('the container ends when Assay is killed', async () => {
+  inTurn(it)('the container ends when Assay is killed', async () => {
     const running = assayWithoutNamespaces(temporaryFolder(), [...ECHO, ...NODE, '--time-limit', '1h']);
     const containers = () => ownContainers(new Engine().docker);
     await untilOutput(running, /Running maelstrom/);

@@ -17,13 +17,14 @@ import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { type RemoteEngine, startRemoteEngine } from '../support/remote-engine.js';
 import { wasUnlucky } from '../support/repeat-run.js';
 import { lacksSecondEngine } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 /** Even a short run has a fault: the first round begins within 0.75 intervals. */
 const NEMESIS = 'kill:interval=1s,duration=1s';
 const SYSTEMS = sized([raft], [raft, etcd]);
 const RUN = ['--backend', 'docker', '--nodes', '3', '--nemesis', NEMESIS, '--time-limit', '3', '--json'];
 
-describe.skipIf(await lacksSecondEngine())('an engine on another machine', () => {
+inTurn(describe.skipIf(await lacksSecondEngine()))('an engine on another machine', () => {
   let engine: RemoteEngine;
   let there: Docker;
 

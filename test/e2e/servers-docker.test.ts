@@ -13,6 +13,7 @@ import { sized } from '../support/nightly.js';
 import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runInDocker, runInSimulator } from '../support/run-in-docker.js';
+import { inTurn } from '../support/turns.js';
 
 const noSupervisor = await lacksSupervisor();
 /** MariaDB has the largest image and the slowest start. */
@@ -20,7 +21,7 @@ const STEADY = [...sized([], [mariadb]), pysyncobj, redis] as System[];
 
 // A test may first have to download its server.
 describe.skipIf(await lacksDocker())('a real server', { timeout: 900_000 }, () => {
-  it.each(STEADY)('$name is valid while nothing fails', async ({ name }) => {
+  inTurn(it).each(STEADY)('$name is valid while nothing fails', async ({ name }) => {
     // If a busy machine starts the master a second late, Sentinel makes a second one, and Redis does lose writes.
     const steady = name === redis.name ? ['--failover', 'none'] : [];
     const args = [name, ...steady, '--nodes', '3', '--nemesis', 'none', '--rate', '30', '--time-limit', '2'];
@@ -28,14 +29,14 @@ describe.skipIf(await lacksDocker())('a real server', { timeout: 900_000 }, () =
     expect(verdict, narrative.join(' ')).toBe('valid');
   });
 
-  it.skipIf(noSupervisor)('redis fails over in the first seconds of a simulated run', async () => {
+  inTurn(it.skipIf(noSupervisor))('redis fails over early in a simulated run', async () => {
     const kill = ['--nemesis', 'kill:target=leader,interval=0s,duration=5s,rounds=1'];
     const { counts } = await runInSimulator(['redis', ...kill, '--time-limit', '5s', '--rate', '20']);
     expect(counts.leaderChanges).toBeGreaterThan(0);
     expect(counts.okDuringFaults).toBeGreaterThan(0);
   });
 
-  it.skipIf(noSupervisor)(
+  inTurn(it.skipIf(noSupervisor))(
     'pysyncobj removes its leader, which returns empty and catches up from a snapshot',
     async () => {
       const change = ['--nemesis', 'membership:change=leader,interval=2s,duration=2s,rounds=1'];
@@ -50,7 +51,7 @@ describe.skipIf(await lacksDocker())('a real server', { timeout: 900_000 }, () =
     },
   );
 
-  it.each([nats, zookeeper] as System[])(
+  inTurn(it).each([nats, zookeeper] as System[])(
     '$name keeps a value over a compare-and-set that fails and a restart',
     async (system) => {
       const systemOptions = system.options.parse({});

@@ -8,6 +8,7 @@ import { temporaryFolder } from '../support/program.js';
 import { repeatIfUnlucky, searchFor } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runInDocker } from '../support/run-in-docker.js';
+import { inTurn } from '../support/turns.js';
 
 /** Runs a system with a bug until a checker finds something. */
 const untilFound = (checker: string, args: readonly string[], folder?: string) =>
@@ -37,9 +38,9 @@ describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
     expect(readFileSync(join(folder, 'results', record.id, 'report.html'), 'utf8')).toContain('stale-read');
   });
 
-  it('detects acknowledgements before fsync in the traces, without any fault', async () => {
+  inTurn(it)('detects acknowledgements before fsync in the traces, without any fault', async () => {
     const args = ['raft', '--mutant', 'persist-ack-before-fsync', '--nodes', '3', '--nemesis', 'none'];
-    expect(violated(await runInDocker(1, [...args, '--time-limit', '2']))).toContain('raft-safety');
+    expect(violated(await runInDocker(1, [...args, '--time-limit', '2', '--rate', '20']))).toContain('raft-safety');
   });
 
   nightly(it)('detects acknowledgements before fsync under power failures', async () => {
@@ -49,7 +50,7 @@ describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
     expect(violated(record)).toContain('raft-safety');
   });
 
-  it('finds etcd valid, a server from another project', async () => {
+  inTurn(it)('finds etcd valid, a server from another project', async () => {
     const folder = temporaryFolder();
     const faults = sized('kill:target=leader,interval=1s,duration=4s,rounds=1', 'partition,kill,pause');
     const args = ['etcd', '--nodes', '3', '--nemesis', faults, '--time-limit', sized('7', '25')];

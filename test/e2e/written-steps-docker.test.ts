@@ -1,20 +1,22 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import { compileTo } from '../support/compile.js';
 import { removeImagesOf } from '../support/docker.js';
-import { IS_NIGHTLY } from '../support/nightly.js';
+import { nightly } from '../support/nightly.js';
 import { assay, PACKAGE_ROOT } from '../support/program.js';
 import { repeatIfUnlucky, searchFor } from '../support/repeat-run.js';
 import { lacksDocker, lacksGo } from '../support/requirements.js';
 import { runInDocker } from '../support/run-in-docker.js';
+import { inTurn } from '../support/turns.js';
 
 const SOURCES = join(PACKAGE_ROOT, 'test/guests/go/raft');
 
-describe.skipIf((await lacksDocker()) || (await lacksGo()))('a Raft in Go that writes its steps in containers', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'assay-test-'));
+const lacksTools = (await lacksDocker()) || (await lacksGo());
+
+inTurn(describe.skipIf(lacksTools))('a Raft in Go that writes its steps in containers', () => {
+  const folder = mkdtempSync(join(inject('sharedFolder'), 'go-raft-'));
   const system = ['go-raft', '--bin', join(folder, 'raft'), '--rate', '20'];
 
   beforeAll(async () => {
@@ -25,7 +27,6 @@ describe.skipIf((await lacksDocker()) || (await lacksGo()))('a Raft in Go that w
     );
     await compileTo(join(folder, 'raft'), { compiler: 'go', args: [], folder: 'go/raft', env: { CGO_ENABLED: '0' } });
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
   afterAll(() => removeImagesOf(new Engine().docker, 'go-raft'));
 
   it('is judged by the executed specification, over a kill of its leader', async () => {
@@ -37,7 +38,7 @@ describe.skipIf((await lacksDocker()) || (await lacksGo()))('a Raft in Go that w
     expect(narrative.join(' ')).toMatch(/All [\d,]+ events of 3 nodes are steps of the specification/);
   });
 
-  it.runIf(IS_NIGHTLY)('is refused at the vote for a stale candidate, also by raft.qnt', async () => {
+  nightly(it)('is refused at the vote for a stale candidate, also by raft.qnt', async () => {
     const faults = ['--nemesis', 'partition:shape=isolate-one,interval=2s,duration=2s', '--time-limit', '20'];
     const args = [...system, '--rate', '5', '--bug', 'stale-candidate', ...faults];
     const { checks } = await searchFor(

@@ -9,6 +9,7 @@ await dockerBackend.start({
   system: etcd,
   systemOptions: etcd.options.parse({}),
   nodes: ['n1'],
+  kinds: [],
   random: new Random(1),
   onNote: () => {},
   onProgress: () => {},

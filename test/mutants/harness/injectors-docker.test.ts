@@ -9,6 +9,7 @@ import { EXAMPLES } from '../../contract/examples.js';
 import { startWitnesses } from '../../contract/promises.js';
 import { witnessServer } from '../../contract/witness/systems.js';
 import { lacksDocker } from '../../support/requirements.js';
+import { inTurn } from '../../support/turns.js';
 
 type Mutation = () => unknown;
 
@@ -35,7 +36,7 @@ const relaysAtOnce: Mutation = () =>
  * injectors.test.ts shows that an unconfirmed fault makes a run unknown. The relay that reorders a stream needs no container:
  * see test/unit/docker/relay.test.ts.
  */
-describe.skipIf(await lacksDocker())('the probes in Docker notice', () => {
+inTurn(describe.skipIf(await lacksDocker()))('the probes in Docker notice', () => {
   let cluster: Cluster;
 
   beforeAll(async () => {

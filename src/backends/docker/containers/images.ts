@@ -149,15 +149,19 @@ export async function serverImageOf(
   return { tag: await ensureAdapterImage(engine, { system, image, tools: tools.tag }, onProgress), base: tools.base };
 }
 
+let bundled: Uint8Array | undefined;
+
 async function contextFor(target: string): Promise<TarFile[]> {
   const folder = join(packageFolder(), 'docker');
   const read = async (name: string) => ({ name, content: await readFile(join(folder, name)) });
   const files = await Promise.all(CONTEXT.map(read));
-  return target === 'node' ? [...files, { name: 'assay-node.mjs', content: await nodeBundle() }] : files;
+  if (target !== 'node') return files;
+  bundled ??= await nodeBundle();
+  return [...files, { name: 'assay-node.mjs', content: bundled }];
 }
 
 /**
- * `src/cli/node/main.ts` and all its imports as one file. A checkout bundles it each time, so that it is never outdated.
+ * `src/cli/node/main.ts` and all its imports as one file. From source, each process bundles it, so that it is never outdated.
  */
 async function nodeBundle(): Promise<Uint8Array> {
   const folder = packageFolder();
