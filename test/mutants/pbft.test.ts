@@ -1,25 +1,12 @@
-import { loadCatalogue } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
-import { checkerOf, oneForEachHint, rulesBroken, runHint, sampleOf, violated } from '../support/mutants.js';
+import { oneForEachHint, rulesBroken, runHint, violated } from '../support/mutants.js';
 import { sized } from '../support/nightly.js';
-
-const SEEDS = 5;
-
-const catalogue = await loadCatalogue(process.cwd());
+import { inTurn } from '../support/turns.js';
+import { catalogue, expectNoErrors, itNoticesEach } from './known-bugs.js';
 
 describe('known bugs of PBFT in the simulator', () => {
-  it.for(sampleOf(PBFT_MUTANTS))('$name is noticed by the $kill.noticedBy', async (mutant) => {
-    const { seeds = SEEDS, noticedBy } = mutant.kill;
-    const checker = checkerOf('pbft', noticedBy);
-    const found = new Set<string>();
-    for (let seed = 1; seed <= seeds && !found.has(checker); seed++) {
-      const record = await runHint(catalogue, 'pbft', mutant, seed);
-      expect(record.error).toBeUndefined();
-      for (const each of violated(record)) found.add(each);
-    }
-    expect([...found]).toContain(checker);
-  });
+  itNoticesEach('$name is noticed by the $kill.noticedBy', 'pbft', PBFT_MUTANTS, { expectOf: expectNoErrors });
 });
 
 it('a timeout that does not grow shows in the trace, even if the cluster recovers', async () => {
@@ -34,7 +21,7 @@ it('a timeout that does not grow shows in the trace, even if the cluster recover
   expect(rulesBroken(await runHint(catalogue, 'pbft', { ...mutant, kill }, 1), 'pbft-steps')).toEqual(['BackOff']);
 });
 
-it('a replayed first request is executed again only if its dropped session can be opened again', async () => {
+inTurn(it)('a replayed first request is executed again only if its dropped session can be opened again', async () => {
   const mutant = PBFT_MUTANTS.find(({ name }) => name === 'pbft-dropped-session-reopened');
   if (mutant === undefined) throw new Error('no such mutant');
   expect(rulesBroken(await runHint(catalogue, 'pbft', mutant, 1), 'pbft-safety')).toEqual(['ExactlyOnce']);
@@ -42,7 +29,7 @@ it('a replayed first request is executed again only if its dropped session can b
 });
 
 describe('the reference PBFT under the same faults', () => {
-  it.for(oneForEachHint(PBFT_MUTANTS).slice(0, sized(1, undefined)))(
+  inTurn(it).each(oneForEachHint(PBFT_MUTANTS).slice(0, sized(1, undefined)))(
     'passes every check under the faults for $name',
     async (mutant) => {
       const record = await runHint(catalogue, 'pbft', mutant, 1, 'correct');

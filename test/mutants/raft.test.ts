@@ -1,13 +1,11 @@
-import { loadCatalogue, type RunRecord } from 'assay';
+import type { RunRecord } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { tracedRaft } from '../../spec/raft/traced.js';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
-import { checkerOf, effectsOf, oneForEachHint, rulesBroken, runHint, sampleOf, violated } from '../support/mutants.js';
-import { nightly, sized } from '../support/nightly.js';
-
-const SEEDS = 5;
-/** Smallest number of runs in which step conformance is tested. */
-const SEEDS_AT_LEAST = sized(1, 3);
+import { effectsOf, oneForEachHint, rulesBroken, runHint, violated } from '../support/mutants.js';
+import { sized } from '../support/nightly.js';
+import { inTurn } from '../support/turns.js';
+import { catalogue, itNoticesEach } from './known-bugs.js';
 
 const SNAPSHOT_LOOP = 'snap-compacts-during-transfer';
 
@@ -21,8 +19,6 @@ const EXCUSED = ['repl-reply-from-old-leadership-counted', SNAPSHOT_LOOP, 'lease
  * Names of the invariants. Step checks ignore them, because an invariant may notice a bug whose steps are all allowed.
  */
 const INVARIANTS = tracedRaft({ servers: 1, preVote: true }).invariants.map(({ name }) => name);
-
-const catalogue = await loadCatalogue(process.cwd());
 
 /** Expects that step conformance reports the mutant's rule if the bug took effect, and nothing otherwise. */
 function expectSteps({ kill: { steps } }: RaftMutant, record: RunRecord): void {
@@ -41,29 +37,25 @@ const expected = RAFT_MUTANTS.filter(({ kill }) => kill.notYet === undefined);
 const excused = RAFT_MUTANTS.filter(({ kill }) => kill.notYet !== undefined);
 
 describe('known bugs of Raft in the simulator', () => {
-  it.for(sampleOf(expected))(
+  itNoticesEach(
     '$name is noticed by the $kill.noticedBy, and by step conformance in every run in which it took effect',
-    async (mutant) => {
-      const { kill } = mutant;
-      const checker = checkerOf('raft', kill.noticedBy);
-      const found = new Set<string>();
-      let effects = 0;
-      for (let seed = 1; seed <= (kill.seeds ?? SEEDS); seed++) {
-        if (seed > SEEDS_AT_LEAST && found.has(checker)) break;
-        const record = await runHint(catalogue, 'raft', mutant, seed);
-        for (const each of violated(record)) found.add(each);
-        effects += effectsOf(record);
-        expect(record.narrative).toContainEqual(
-          expect.stringMatching(/^The known bug (took effect [\d,]+ times?|never took effect)/),
-        );
-        expectSteps(mutant, record);
-      }
-      expect([...found]).toContain(checker);
-      expect(effects).toBeGreaterThan(0);
+    'raft',
+    expected,
+    {
+      leastSeeds: 3,
+      expectOf(mutant, records) {
+        for (const record of records) {
+          expect(record.narrative).toContainEqual(
+            expect.stringMatching(/^The known bug (took effect [\d,]+ times?|never took effect)/),
+          );
+          expectSteps(mutant, record);
+        }
+        expect(Math.max(...records.map(effectsOf))).toBeGreaterThan(0);
+      },
     },
   );
 
-  nightly(it.for(excused.filter(({ name }) => name !== SNAPSHOT_LOOP)))(
+  inTurn(it).each(excused.filter(({ name }) => name !== SNAPSHOT_LOOP))(
     '$name violates no step in runs in which it has no effect',
     async (mutant) => {
       expectSteps(mutant, await runHint(catalogue, 'raft', mutant, 1));
@@ -83,7 +75,7 @@ describe('a replaced node whose snapshot takes longer than the leader needs for 
     expect((await runHint(catalogue, 'raft', mutant, 1, 'correct')).verdict).toBe('valid');
   });
 
-  nightly(it)('does not come back if the leader drops the entries that follow the snapshot', async () => {
+  inTurn(it)('does not come back if the leader drops the entries that follow the snapshot', async () => {
     const record = await runHint(catalogue, 'raft', mutant, 1);
     expect(record.checks.map(({ reason }) => reason)).toContain('node-not-back');
     expectSteps(mutant, record);

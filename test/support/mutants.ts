@@ -3,6 +3,9 @@ import { parsePluginSpec, parsePluginSpecs } from '../../src/cli/flags/parse-plu
 import type { KillHint, Mutant } from '../../src/core/contracts/mutant.js';
 import { sized } from './nightly.js';
 
+/** How long the load lasts if a hint does not say. */
+export const HINT_LOAD_MS = 30_000;
+
 /** The checker of `system` that `noticedBy` means. */
 export function checkerOf(system: string, noticedBy: KillHint['noticedBy']): string {
   switch (noticedBy) {
@@ -37,7 +40,7 @@ export function runHint(
     workload: workload.name,
     workloadOptions: workload.options,
     nemeses: parsePluginSpecs('nemesis', kill.nemesis),
-    timeLimitMs: 30_000,
+    timeLimitMs: HINT_LOAD_MS,
     recoveryMs: 10_000,
     operationTimeoutMs: 2000,
     checkBudgetMs: 5000,
@@ -47,7 +50,7 @@ export function runHint(
   return executeRun(options, { catalogue, signal: new AbortController().signal, onProgress: () => {} });
 }
 
-/** The mutants to test: all of them at night. Otherwise the first that each checker must notice. */
+/** The mutants to test at every commit: the first that each checker must notice. At night, all of them. */
 export function sampleOf<M extends Mutant>(mutants: readonly M[]): readonly M[] {
   const isFirst = (mutant: M) => mutant === mutants.find(({ kill }) => kill.noticedBy === mutant.kill.noticedBy);
   return sized(mutants.filter(isFirst), mutants);

@@ -1,0 +1,92 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { loadCatalogue, type RunRecord } from 'assay';
+import { expect, it } from 'vitest';
+import type { Mutant } from '../../src/core/contracts/mutant.js';
+import { checkerOf, HINT_LOAD_MS, runHint, sampleOf, violated } from '../support/mutants.js';
+import { IS_NIGHTLY } from '../support/nightly.js';
+import { inTurn } from '../support/turns.js';
+
+/** A seed, and how long the load lasts. */
+type Attempt = readonly [seed: number, loadMs: number];
+
+const SEEDS = 5;
+
+/** What `UPDATE=1` tries, before the runs of a bug's hint. A load must outlast PBFT's timeout of a second. */
+const SHORT_ATTEMPTS = [1100, 3000, 9000].flatMap((loadMs) => [1, 2, 3].map((seed): Attempt => [seed, loadMs]));
+
+export const catalogue = await loadCatalogue(process.cwd());
+
+interface Expectations<M> {
+  /** The number of runs at night, also if the first shows the bug. Default: 1. */
+  readonly leastSeeds?: number;
+  /** Further expectations of the runs that were performed. */
+  readonly expectOf?: (mutant: M, records: readonly RunRecord[]) => void;
+}
+
+/**
+ * Defines a test for each bug: the checker that its hint names must notice it. One bug for each checker is tried at every
+ * commit, and the others take turns.
+ *
+ * Except at night, the first run is the short one from `short-runs/`, which is known to show the bug. If it no longer
+ * does, the runs of the hint follow. `UPDATE=1` searches for the short runs again.
+ */
+export function itNoticesEach<M extends Mutant>(
+  title: string,
+  system: string,
+  mutants: readonly M[],
+  { leastSeeds = 1, expectOf }: Expectations<M> = {},
+): void {
+  const file = new URL(`short-runs/${system}.json`, import.meta.url);
+  const shortRuns: Record<string, Attempt> = JSON.parse(readFileSync(file, 'utf8'));
+
+  function perform(mutant: M, [seed, timeLimitMs]: Attempt): Promise<RunRecord> {
+    const kill = { ...mutant.kill, load: { ...mutant.kill.load, timeLimitMs } };
+    return runHint(catalogue, system, { ...mutant, kill }, seed);
+  }
+
+  async function update(mutant: M, isNoticed: (record: RunRecord) => boolean): Promise<void> {
+    const ofHint = attemptsOf(mutant);
+    for (const attempt of [...SHORT_ATTEMPTS.filter(([, loadMs]) => loadMs < loadMsOf(mutant)), ...ofHint]) {
+      const record = await perform(mutant, attempt);
+      if (!isNoticed(record)) continue;
+      expectOf?.(mutant, [record]);
+      shortRuns[mutant.name] = attempt;
+      const lines = mutants.flatMap(({ name }) =>
+        shortRuns[name] ? `  "${name}": [${shortRuns[name].join(', ')}]` : [],
+      );
+      return writeFileSync(file, `{\n${lines.join(',\n')}\n}\n`);
+    }
+    expect.fail('no run shows the bug');
+  }
+
+  async function test(mutant: M): Promise<void> {
+    const checker = checkerOf(system, mutant.kill.noticedBy);
+    const isNoticed = (record: RunRecord) => violated(record).includes(checker);
+    if (process.env.UPDATE === '1') return await update(mutant, isNoticed);
+    const known = IS_NIGHTLY ? undefined : shortRuns[mutant.name];
+    const records: RunRecord[] = [];
+    for (const attempt of [...(known ? [known] : []), ...attemptsOf(mutant)]) {
+      if (records.some(isNoticed) && (!IS_NIGHTLY || records.length >= leastSeeds)) break;
+      records.push(await perform(mutant, attempt));
+    }
+    expect(records.flatMap(violated)).toContain(checker);
+    expectOf?.(mutant, records);
+  }
+
+  const always = sampleOf(mutants);
+  it.each(always)(title, test);
+  inTurn(it).each(mutants.filter((mutant) => !always.includes(mutant)))(title, test);
+}
+
+/** Expects that no run ended with an error of the harness. */
+export function expectNoErrors(_mutant: Mutant, records: readonly RunRecord[]): void {
+  expect(records.flatMap(({ error }) => error ?? [])).toEqual([]);
+}
+
+function loadMsOf({ kill }: Mutant): number {
+  return kill.load?.timeLimitMs ?? HINT_LOAD_MS;
+}
+
+function attemptsOf(mutant: Mutant): Attempt[] {
+  return Array.from({ length: mutant.kill.seeds ?? SEEDS }, (_, index) => [index + 1, loadMsOf(mutant)]);
+}
