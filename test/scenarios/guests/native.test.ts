@@ -15,6 +15,7 @@ import { buildFolder, lacksSupervisor } from '../../support/native.js';
 import { ETCD_NEMESES, etcdRun, NATIVE_GUESTS, THREADED_RAFT } from '../../support/native-systems.js';
 import { sized } from '../../support/nightly.js';
 import { lack } from '../../support/requirements.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(NATIVE_GUESTS);
 const environment = { catalogue, signal: new AbortController().signal };
@@ -54,7 +55,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     },
   );
 
-  it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`'))(
+  inTurn(it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`')))(
     "etcd's logs are judged after three of four members have elected a leader, and the fourth has returned empty; bbolt's functions count",
     async () => {
       const nemeses = [{ name: 'membership', options: { change: 'leader', rounds: '1', interval: '1s' } }];
@@ -76,30 +77,28 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     },
   );
 
-  it('the stored schedule of a run with stalls repeats the calls of its load', async () => {
+  it('the stored schedule of a run with stalls repeats its calls', async () => {
     const options = runOptions({
       system: 'maelstrom',
       systemOptions: { bin: THREADED_RAFT },
       backend: 'sim',
       nodes: 3,
       workload: 'lin-kv',
-      nemeses: [{ name: 'stall', options: { duration: '300ms', interval: '300ms' } }],
+      // The rounds end before the load. A nemesis that is still busy then takes more microtasks to end than a schedule,
+      // so the heal would begin an event later (TURNS in world.ts).
+      nemeses: [{ name: 'stall', options: { duration: '300ms', interval: '300ms', rounds: 3 } }],
       timeLimitMs: 3000,
+      rate: sized(20, 200),
       seed: 1,
     });
     const recorder = new ScheduleRecorder();
-    const [original, repeated]: [string[], string[]] = [[], []];
-    // The recovery may begin an event later after a nemesis than after a schedule; see TURNS in world.ts.
-    const into = (calls: string[]) => (timeUs: number, node: string, text: string) => {
-      if (timeUs < 1000 * options.timeLimitMs) calls.push(`${timeUs} ${node} ${text}`);
-    };
-    await performTrial(options, { ...environment, onEvent: recorder.observe, onCall: into(original) });
+    const original = await performTrial(options, { ...environment, onEvent: recorder.observe });
     const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
     const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
-    await performTrial({ ...scheduled, schedule }, { ...environment, onCall: into(repeated) });
+    const repeated = await performTrial({ ...scheduled, schedule }, environment);
     expect(schedule.faults.length).toBeGreaterThan(1);
-    expect(original.length).toBeGreaterThan(5000);
-    expect(repeated).toEqual(original);
+    expect(original.facts.systemCalls).toMatch(/^\d{4,}, with the hash/);
+    expect(repeated.facts.systemCalls).toBe(original.facts.systemCalls);
   });
 
   it('two runs that differ only in their calls are told apart, by the first of them', async () => {
