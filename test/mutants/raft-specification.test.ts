@@ -14,6 +14,7 @@ import { nodeIds } from '../../src/core/kernel/ids.js';
 import { breakagesOf, isNoticed, judged } from '../support/broken-specifications.js';
 import { sized } from '../support/nightly.js';
 import { type Simulated, simulatedTrace } from '../support/simulated-trace.js';
+import { restInTurn } from '../support/turns.js';
 
 interface Recorded {
   readonly events: readonly TraceEvent[];
@@ -137,9 +138,9 @@ describe('correct runs of Raft', () => {
  * the nightly run.
  */
 const MATCHES: readonly (readonly [mutant: string, defect: Defect])[] = [
+  ['read-leader-local', 'reads-leader-locally'],
   ['elect-no-uptodate-check', 'no-up-to-date-check'],
   ['commit-self-majority-odd', 'half-is-a-quorum'],
-  ['read-leader-local', 'reads-leader-locally'],
   ['member-changes-overlap', 'changes-overlap'],
   ['persist-ack-before-fsync', 'acknowledges-before-sync'],
   ['elect-double-vote', 'double-vote'],
@@ -186,7 +187,7 @@ async function refusedRun(mutant: string): Promise<Recorded | undefined> {
 }
 
 describe('the step of a mutant is refused, unless the specification has the same defect', () => {
-  it.for(MATCHES.slice(0, sized(5, undefined)))('%s', async ([mutant, defect]) => {
+  restInTurn(it).each(MATCHES.slice(0, sized(5, undefined)))('%s', async (mutant, defect) => {
     const run = await refusedRun(mutant);
     expect(run).toBeDefined();
     const { events, context } = run as Recorded;

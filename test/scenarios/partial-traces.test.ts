@@ -4,6 +4,7 @@ import { asEtcd } from '../support/etcd-trace.js';
 import { sized } from '../support/nightly.js';
 import { brokenRules, judgePartial, levels } from '../support/partial-traces.js';
 import { type Simulated, simulatedTrace } from '../support/simulated-trace.js';
+import { inTurn } from '../support/turns.js';
 
 /** Functions that leave out parts of a trace, or convert it to what etcd-io/raft would have recorded. */
 const STRIPPED = Object.entries({ ...levels, 'as etcd-io/raft records': asEtcd });
@@ -75,9 +76,9 @@ describe('partial traces of the reference Raft', () => {
 });
 
 describe('partial traces of known bugs', () => {
-  it.for(Object.entries(SEEN).slice(0, sized(1, undefined)))(
+  inTurn(it).each(Object.entries(SEEN).slice(0, sized(1, undefined)))(
     'are invalid if they have enough to show %s',
-    async ([name, seen]) => {
+    async (name, seen) => {
       const { kill } = RAFT_MUTANTS.find((mutant) => mutant.name === name) ?? {};
       const { nemesis = '', nodes, options, workload, load } = kill ?? {};
       const trace = await simulatedTrace({

@@ -1,4 +1,4 @@
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -100,6 +100,10 @@ export async function compiled(file: string, source: string, flags: readonly str
 export function ownTemporaryFolder(): string {
   const before = tmpdir();
   const folder = realpathSync(mkdtempSync(join(before, 'assay-test-')));
+  // tsx keeps its cache there. With an empty one, each process that runs Assay's sources would compile them again.
+  const cache = `tsx-${process.geteuid?.()}`;
+  mkdirSync(join(before, cache), { recursive: true });
+  symlinkSync(join(before, cache), join(folder, cache));
   beforeAll(() => {
     process.env.TMPDIR = folder;
   });

@@ -30,6 +30,17 @@ export function inTurn<Given extends Definer>(define: Given, now = TURN): Given 
   return Object.assign(one, { each }) as unknown as Given;
 }
 
+/** For variants of one test: `restInTurn(it).each(cases)` runs the first `always` cases at every commit, and the rest in turn. */
+export function restInTurn<Given extends Definer>(define: Given, always = 1, now = TURN): Pick<Given, 'each'> {
+  const each =
+    (cases: readonly never[]): Define =>
+    (...given) => {
+      define.each(cases.slice(0, always))(...given);
+      inTurn(define, now).each(cases.slice(always))(...given);
+    };
+  return { each } as Pick<Given, 'each'>;
+}
+
 function turnOf(title: string): number {
   return createHash('sha1').update(title).digest().readUInt32BE() % TURNS;
 }

@@ -10,6 +10,7 @@ import { planRun } from '../../../src/run/plan/plan-run.js';
 import { PLANTED_BUGS } from '../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../support/coordination/simulated-run.js';
 import { sized } from '../../support/nightly.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(process.cwd());
 const raft = find('system', 'raft', catalogue.systems);
@@ -170,7 +171,11 @@ async function expectContract(
 describe('a checker accepts a correct cluster and rejects a broken one, and none of its mutants does', () => {
   const offered = [...catalogue.workloads.values()].filter(({ needs }) => needs.every((f) => raft.offers.includes(f)));
 
-  it.each(offered)('those of the workload $name', ({ name }) =>
+  // A search of the broken cluster's history takes long for these.
+  const costly = offered.filter(({ name }) => ['queue', 'transfer'].includes(name));
+  const cheap = offered.filter((each) => !costly.includes(each));
+
+  restInTurn(it, cheap.length).each([...cheap, ...costly])('those of the workload $name', ({ name }) =>
     expectContract({ workload: name, rate: sized(35, 70) }, splitBrain),
   );
 
@@ -197,19 +202,21 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
   );
 
   // The mutant's quorum, four of seven replicas, is too small for any certificate.
-  it('those of the traces of PBFT', () =>
+  inTurn(it)('those of the traces of PBFT', () =>
     expectContract(
       { system: 'pbft', nodes: 7, rate: 5 },
       withMutant(find('system', 'pbft', catalogue.systems), 'pbft-simple-majority-quorum'),
       ['pbft-safety', 'pbft-steps'],
-    ));
+    ),
+  );
 
-  it('that of moving ranges', () =>
+  inTurn(it)('that of moving ranges', () =>
     expectContract(
       { system: 'multiraft', systemOptions: { groups: 1, rebalanceMs: 200 }, rate: 10, recoveryMs: 3000 },
       withMutant(find('system', 'multiraft', catalogue.systems), 'multi-finishes-before-taken'),
       ['multiraft-safety'],
-    ));
+    ),
+  );
 
   it('that of steady service', () =>
     expectContract({ timeLimitMs: 8000, rate: 20, operationTimeoutMs: 1000, recoveryMs: 3000 }, readOnly, [

@@ -19,10 +19,12 @@ import { describeGaps } from '../../../src/results/words/describe-gaps.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { compileTo } from '../../support/compile.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../support/native.js';
 import { buildRaces, NATIVE_GUESTS } from '../../support/native-systems.js';
 import { sized } from '../../support/nightly.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(NATIVE_GUESTS);
 const environment = { catalogue, signal: new AbortController().signal, hashed: true };
@@ -36,7 +38,7 @@ function runOf(bin: string, nemeses: Record<string, Record<string, string>>, rac
     seed: 1,
     nemeses: Object.entries(nemeses).map(([name, options]) => ({ name, options })),
     workloadOptions: { keys: '1' },
-    timeLimitMs: 1500,
+    timeLimitMs: race === 'none' ? sized(700, 1500) : 1500,
     rate: 200,
   });
 }
@@ -73,9 +75,9 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
 
   it('are seen through a script, a fork and a library, and that changes no event', async () => {
     const [script, parent] = [join(folder, 'start.sh'), join(folder, 'parent')];
-    const source = resolve(NATIVE_GUESTS, 'races/races.c');
     const input = 'int fork(), wait(), run(); int main(int n, char **a) { return fork() ? wait(0) : run(n, a); }';
-    await execa('cc', ['-g', '-pthread', '-shared', '-fPIC', '-Dmain=run', '-o', join(folder, 'libkv.so'), source]);
+    const args = ['-g', '-pthread', '-shared', '-fPIC', '-Dmain=run', 'races.c'];
+    await compileTo(join(folder, 'libkv.so'), { compiler: 'cc', args, folder: 'native/races' });
     await execa('cc', ['-std=gnu11', '-xc', '-', '-o', parent, `-L${folder}`, '-lkv', `-Wl,-rpath,${folder}`], {
       input,
     });
@@ -99,19 +101,25 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
   });
 
   for (const tool of sized<readonly ('cc' | 'go' | 'rustc')[]>(['cc', 'go'], ['cc', 'go', 'rustc'])) {
-    it.skipIf(lacksTool(tool))(`a hold exposes a race, spares its fixed twin, and replays: ${tool}`, async () => {
-      const file = await buildRaces(tool, folder);
-      const options = runOf(file, holds, 'cas');
-      const { record, recorder, story } = await observed(options);
-      expect(record.verdict).toBe('invalid');
-      expect(story[0]).toMatch(/^n1 is held for 30\.0 ms as it enters `(main\.|races::)?put` \(\w+\.\w+:\d+\)$/);
-      expect((await observed(runOf(file, holds))).record.verdict).toBe('valid');
-      const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
-      const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
-      expect(schedule.faults[0]?.at?.function).toMatch(/put$/);
-      const repeated = await performTrial({ ...scheduled, schedule }, environment);
-      expect(repeated.facts.systemCalls).toBe(record.facts.systemCalls);
-    });
+    const test = it.skipIf(lacksTool(tool));
+    (tool === 'cc' ? test : inTurn(test))(
+      `a hold exposes a race, spares its fixed twin, and replays: ${tool}`,
+      async () => {
+        const file = await buildRaces(tool, folder);
+        const options = runOf(file, holds, 'cas');
+        const { record, recorder, story } = await observed(options);
+        expect(record.verdict).toBe('invalid');
+        expect(story[0]).toMatch(/^n1 is held for 30\.0 ms as it enters `(main\.|races::)?put` \(\w+\.\w+:\d+\)$/);
+        expect((await observed({ ...options, systemOptions: { bin: file, race: 'none' } })).record.verdict).toBe(
+          'valid',
+        );
+        const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+        const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
+        expect(schedule.faults[0]?.at?.function).toMatch(/put$/);
+        const repeated = await performTrial({ ...scheduled, schedule }, environment);
+        expect(repeated.facts.systemCalls).toBe(record.facts.systemCalls);
+      },
+    );
   }
 
   it('any fault can wait for the k-th entry', async () => {

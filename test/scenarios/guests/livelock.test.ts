@@ -4,6 +4,7 @@ import { performRequest } from '../../../src/campaign/perform-request.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 
@@ -34,8 +35,11 @@ it('a livelock ends the run long before the time for recovery, tells its loop, a
   expect(durationUs).toBeLessThan(9e6);
 });
 
-it.each(['advance', 'heartbeats'])('nodes that serve nobody for long have no livelock with %s', async (mode) => {
-  const { checks, durationUs } = await performed(mode);
-  expect(durationUs).toBeGreaterThan(14e6);
-  expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
-});
+inTurn(it).each(['advance', 'heartbeats'])(
+  'nodes that serve nobody for long have no livelock with %s',
+  async (mode) => {
+    const { checks, durationUs } = await performed(mode);
+    expect(durationUs).toBeGreaterThan(14e6);
+    expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+  },
+);

@@ -13,6 +13,7 @@ import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { temporaryFolder } from '../../support/program.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue('.');
 const refusing: System = {
@@ -48,7 +49,7 @@ it('a standstill ends a run of guests after its episode and its final reads, unl
   expect((await run(other, { catalogue })).cutOff).toBeUndefined();
 });
 
-it('so does a healed majority that is stuck', async () => {
+inTurn(it)('so does a healed majority that is stuck', async () => {
   const bin = join(temporaryFolder(), 'node.cjs');
   const muteN2 = "$&\n  if (me === 'n2' && dest.startsWith('n')) return;";
   writeFileSync(bin, readFileSync(DURABLE_RAFT, 'utf8').replace(/^function send.*/m, muteN2), { mode: 0o755 });

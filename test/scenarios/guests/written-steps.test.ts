@@ -17,6 +17,7 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import goRaft from '../../guests/go/raft/adapter.js';
 import { temporaryFolder } from '../../support/program.js';
 import { lacksGo } from '../../support/requirements.js';
+import { inTurn } from '../../support/turns.js';
 
 const ours = await loadCatalogue(undefined);
 
@@ -189,7 +190,7 @@ describe.skipIf(await lacksGo())('a Raft in Go', () => {
     }
   });
 
-  it('is refused at the vote for a stale candidate, by both specifications', async () => {
+  inTurn(it)('is refused at the vote for a stale candidate, by both specifications', async () => {
     const buggy = (spec: string, seed: number) =>
       runOf(goRaft, {
         ...isolating,

@@ -10,11 +10,12 @@ import { performTrial } from '../../../src/run/trial.js';
 import { lacksRaftLibraries } from '../../support/libraries.js';
 import { nightly, sized } from '../../support/nightly.js';
 import { lacksGo } from '../../support/requirements.js';
+import { inTurn } from '../../support/turns.js';
 
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };
 const LACKS = { go: await lacksGo(), libraries: await lacksRaftLibraries() };
 
-describe.skipIf(LACKS.libraries).each(['hashicorp-raft', 'etcd-raft'])('%s', (system) => {
+inTurn(describe.skipIf(LACKS.libraries)).each(['hashicorp-raft', 'etcd-raft'])('%s', (system) => {
   it.each(sized([1], [1, 2, 3]))('replaces its leader, takes snapshots and survives kills (seed %i)', async (seed) => {
     const once = { rounds: '1', duration: '3s' };
     const nemeses = [
@@ -105,7 +106,7 @@ describe.skipIf(LACKS.libraries)('a checkout', () => {
       environment,
     );
 
-  it('takes the place of the library, so that a bug in it is found', async () => {
+  inTurn(it)('takes the place of the library, so that a bug in it is found', async () => {
     vi.stubEnv('GO111MODULE', 'off');
     const source = mkdtempSync(join(tmpdir(), 'assay-test-checkout-'));
     onTestFinished(() => rmSync(source, { recursive: true }));

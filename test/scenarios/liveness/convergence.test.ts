@@ -13,6 +13,7 @@ import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { withChange } from '../../support/changed-raft.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 import { checkOf, dropping, only, runOf, undeclared } from './runs.js';
 
 const beside = (name: string) => fileURLToPath(new URL(name, import.meta.url));
@@ -116,7 +117,7 @@ describe('servers that never joined the cluster', () => {
       },
     });
 
-  it.for<NodeStatus>([{ up: true }, { up: true, role: 'follower' }, { up: true, role: 'candidate' }])(
+  restInTurn(it).each<NodeStatus>([{ up: true }, { up: true, role: 'follower' }, { up: true, role: 'candidate' }])(
     'are named if they report %j',
     async (status) => {
       const record = await runOf(
@@ -128,7 +129,7 @@ describe('servers that never joined the cluster', () => {
     },
   );
 
-  it.for<readonly [string, Parameters<typeof unjoined>]>([
+  inTurn(it).each<readonly [string, Parameters<typeof unjoined>]>([
     [
       'have formed a cluster of their own',
       [(node) => ({ up: true, leader: 'n2', role: node === 'n2' ? 'leader' : 'follower' })],
@@ -138,7 +139,7 @@ describe('servers that never joined the cluster', () => {
       [() => ({ up: true, role: 'candidate' }), { up: true, role: 'leader' }],
     ],
     ['know no leader, and the status has no roles', [() => ({ up: true }), { up: true, leader: 'n1' }]],
-  ])('are named if they %s', async ([, statuses]) => {
+  ])('are named if they %s', async (_, statuses) => {
     const record = await runOf(unjoined(...statuses), { rate: 20 });
     expect(record.verdict).toBe('unknown');
     expect(record.narrative.join(' ')).toContain('n2 and n3 had shown no sign of having joined the cluster of n1');

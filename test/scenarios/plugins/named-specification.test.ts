@@ -14,6 +14,7 @@ import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { RecordedWords } from '../../../src/systems/plugin/recorded-words.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
+import { restInTurn } from '../../support/turns.js';
 import { passing, relay } from '../../unit/conformance/spec/relay.js';
 import smallRaft from './small-raft.js';
 
@@ -48,7 +49,7 @@ const namesOf = (system: System) =>
 describe("a user's Raft that names raft", () => {
   const KINDS = ['all', 'no-messages', 'few-fields', 'elections', 'states', 'own-answers', 'own-steps'];
 
-  it.each(KINDS)('is valid under faults if it records %s', async (records) => {
+  restInTurn(it).each(KINDS)('is valid under faults if it records %s', async (records) => {
     for (let seed = 1; seed <= sized(1, 20); seed++) {
       const record = await runOf(smallRaft, { systemOptions: { records }, nemeses: FAULTS, timeLimitMs: 6000, seed });
       expect(record.counts.leaderChanges).toBeGreaterThan(0);
@@ -80,7 +81,7 @@ describe("a user's Raft that names raft", () => {
     expect(record.narrative).toContain('The trace is empty, so no step was checked.');
   });
 
-  it.each(['all', 'few-fields'])(
+  restInTurn(it).each(['few-fields', 'all'])(
     'is refused for a second vote, also in the stored run, if it records %s',
     async (records) => {
       const systemOptions = { records, bug: 'votes-twice' };

@@ -10,6 +10,7 @@ import { type Catalogue, find, loadCatalogue, withPlugins } from '../../../src/r
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { restInTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('test');
 const raft = find('system', 'raft', catalogue.systems);
@@ -52,7 +53,7 @@ describe('an adapter whose commit index restarts with each term', () => {
     expect(narrative.slice(0, 2)).toEqual([expect.stringContaining('n2 went back from commit index'), STATUS_ALONE]);
   });
 
-  it.each<[string, (node: NodeId) => boolean, RegExp]>([
+  restInTurn(it).each<[string, (node: NodeId) => boolean, RegExp]>([
     ['the warning', () => true, /Warning of reported-status in 2 of 3 runs.*Not judged, or only in part: catch-up/s],
     ['that the violation rests on the status', (node) => node === 'n2', /Violations in 1 run: This rests on the nodes/],
   ])('has a certificate that says %s', async (_, countsByTerm, caveat) => {

@@ -20,6 +20,7 @@ import {
 } from '../../../src/systems/plugin/index.js';
 import careless from '../../guests/javascript/systems/careless.js';
 import { lacksSupervisor } from '../../support/native.js';
+import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 import { catalogueOf, pathOf, REGISTERS, SEALED, SINGLE, whenReady } from '../../support/short-adapters.js';
 
@@ -72,7 +73,7 @@ it.each([
     await catalogueOf({ ...REGISTERS, ...fields }),
   );
   const drawn = new Set<number>();
-  for (let seed = 1; seed <= 30; seed++) drawn.add((await drawer.draw(seed)).nodes);
+  for (let seed = 1; seed <= sized(10, 30); seed++) drawn.add((await drawer.draw(seed)).nodes);
   expect([...drawn].sort()).toEqual(sizes);
 });
 

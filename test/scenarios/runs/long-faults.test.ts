@@ -5,6 +5,7 @@ import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { allLinks, type Fault } from '../../../src/core/ports/faults.js';
 import { violated } from '../../support/mutants.js';
+import { inTurn } from '../../support/turns.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const REPLACE = { kind: 'remove-member', nodes: ['n3'], wipe: true } as const satisfies Fault;
@@ -56,7 +57,7 @@ describe('a fault that outlasts the time limits of the harness', () => {
     expect(last?.timeUs).toBeGreaterThan(AFTER_THE_LIMIT * 1e6);
   });
 
-  it('counts from its injection on, although its probe takes long', async () => {
+  inTurn(it)('counts from its injection on, although its probe takes long', async () => {
     const slow: Fault = { kind: 'disk-slow', nodes: NODES, byMs: PATIENCE_MS.transfer };
     const record = await played([
       [1, 2, slow],

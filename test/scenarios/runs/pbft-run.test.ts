@@ -4,6 +4,7 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { sized } from '../../support/nightly.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const FAULTS = ['partition', 'kill', 'pause', 'power', 'clock', 'packet'];
 
@@ -26,7 +27,7 @@ async function run(given: Partial<RunOptions>): Promise<RunRecord> {
   });
 }
 
-it.each<[string, Partial<RunOptions>]>([
+restInTurn(it, 2).each<[string, Partial<RunOptions>]>([
   ['with signatures', {}],
   ['with MAC vectors and reads from a quorum', { systemOptions: { authentication: 'macs', reads: 'read-only' } }],
   ['of seven replicas, with appends to lists', { nodes: 7, workload: 'append' }],
@@ -39,7 +40,7 @@ it.each<[string, Partial<RunOptions>]>([
   expect(record.checks.map(({ checker }) => checker)).toContain('pbft-safety');
 });
 
-it('the seed replays a run of PBFT exactly, including the keys', async () => {
+inTurn(it)('the seed replays a run of PBFT exactly, including the keys', async () => {
   const short = sized({ timeLimitMs: 4000 }, {});
   const [first, again, other] = [await run(short), await run(short), await run({ ...short, seed: 2 })];
   expect(again.streamHash).toBe(first.streamHash);

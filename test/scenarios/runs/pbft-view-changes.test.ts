@@ -2,6 +2,7 @@ import { run } from 'assay';
 import { expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { nightly } from '../../support/nightly.js';
+import { inTurn } from '../../support/turns.js';
 
 const FAULTS = [
   'pause:duration=260ms,interval=108ms',
@@ -27,7 +28,7 @@ nightly(it)('a VIEW-CHANGE may wait for a slow disk while the others go through 
   expect(verdict, narrative.join(' ')).toBe('valid');
 });
 
-it('a replica executes a decided batch as soon as a new primary proposes the same requests again', async () => {
+inTurn(it)('a replica executes a decided batch as soon as a new primary proposes the same requests again', async () => {
   const faults =
     'partition:shape=isolate-one,duration=2236ms,interval=457ms,kill:target=leader,duration=2594ms,interval=1914ms';
   const { checks } = await run({
@@ -44,7 +45,7 @@ it('a replica executes a decided batch as soon as a new primary proposes the sam
   expect(checks.find(({ checker }) => checker === 'pbft-steps')).toMatchObject({ verdict: 'valid' });
 });
 
-it('a replica may execute a batch that a traitor also proposed below its stable checkpoint', async () => {
+inTurn(it)('a replica may execute a batch that a traitor also proposed below its stable checkpoint', async () => {
   const faults =
     'byzantine:behaviour=fuzz,duration=3812ms,interval=2ms,partition:shape=isolate-leader,duration=304ms,interval=47ms';
   const { verdict, narrative } = await run({

@@ -13,6 +13,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import type { Progress } from '../../../src/run/record/progress.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { sized } from '../../support/nightly.js';
+import { inTurn } from '../../support/turns.js';
 
 let folder: string;
 beforeEach(() => {
@@ -28,7 +29,7 @@ async function run(
   onProgress: (progress: Progress) => void = () => {},
 ): Promise<RunRecord> {
   const nemeses = ['partition', 'kill'].map((name) => ({ name, options: {} }));
-  const load = { timeLimitMs: 20_000, ...sized({ rate: 15 }, {}) };
+  const load = sized({ timeLimitMs: 10_000, rate: 15 }, { timeLimitMs: 20_000 });
   return executeRun(runOptions({ system: 'raft', nemeses, ...load, seed: 3, ...given }), {
     catalogue: await loadCatalogue(folder),
     store: new ResultsStore(folder),
@@ -100,8 +101,8 @@ describe('a run in the simulator', () => {
     expect(checks.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind))).toContain('AckImpliesDurable');
   });
 
-  it('takes little room: its history and trace are compressed', async () => {
-    const { id } = await run({ rate: runOptions({ system: 'raft' }).rate });
+  inTurn(it)('takes little room: its history and trace are compressed', async () => {
+    const { id } = await run({ timeLimitMs: 20_000, rate: runOptions({ system: 'raft' }).rate });
     const names = readdirSync(join(folder, id)).sort();
     expect(names).toEqual(['history.ndjson.gz', 'liveness.ndjson', 'report.html', 'run.json', 'trace.ndjson.gz']);
     const bytes = names.map((name) => statSync(join(folder, id, name)).size).reduce((sum, size) => sum + size, 0);

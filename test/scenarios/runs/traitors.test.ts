@@ -1,7 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { BEHAVIOURS } from '../../../src/core/ports/traitors.js';
 import { renderVerdict } from '../../../src/results/report/terminal.js';
@@ -11,46 +8,37 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { nightly, sized } from '../../support/nightly.js';
-import { readRecorded } from '../../support/read-recorded.js';
+import { temporaryFolder } from '../../support/program.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
-let folder: string;
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'assay-traitors-'));
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
+const catalogue = await loadCatalogue(undefined);
 
-async function run(given: Partial<RunOptions>): Promise<RunRecord> {
+async function run(given: Partial<RunOptions>, store?: ResultsStore): Promise<RunRecord & { history: RunEvent[] }> {
   const options = runOptions({ system: 'pbft', nodes: 4, rate: sized(15, 50), timeLimitMs: 15_000, seed: 1, ...given });
-  return executeRun(options, {
-    catalogue: await loadCatalogue(folder),
-    store: new ResultsStore(folder),
+  const history: RunEvent[] = [];
+  const record = await executeRun(options, {
+    catalogue,
+    ...(store && { store }),
     signal: new AbortController().signal,
     onProgress: () => {},
+    onEvent: (event) => event.kind !== 'trace' && history.push(event),
+    hashed: true,
   });
-}
-
-/** The run's history file. */
-function historyOf({ id }: RunRecord): RunEvent[] {
-  const lines = readRecorded(join(folder, id, 'history.ndjson'))
-    .trim()
-    .split('\n');
-  return lines.map((line) => JSON.parse(line) as RunEvent);
+  return { ...record, history };
 }
 
 const byzantine = (options: Record<string, unknown> = {}) => ({ name: 'byzantine', options });
 
 describe('f traitors', () => {
   // Every behaviour also has tests without a whole run, in `unit/consensus/pbft`.
-  it.each(sized<readonly string[]>(['equivocate', 'bad-new-view'], BEHAVIOURS))(
+  restInTurn(it).each(sized<readonly string[]>(['equivocate', 'bad-new-view'], BEHAVIOURS))(
     '%s: violate the protocol, but no property is violated',
     async (behaviour) => {
       // Kill the leader too, because some behaviours only act during a view change.
       const kill = { name: 'kill', options: { target: 'leader', duration: '2s', interval: '2s' } };
       const record = await run({ nemeses: [byzantine({ behaviour }), kill] });
       expect(record.verdict, record.narrative.join(' ')).toBe('valid');
-      const misdeeds = historyOf(record).map((event) => (event.kind === 'status' && event.status.misdeeds) || 0);
+      const misdeeds = record.history.map((event) => (event.kind === 'status' && event.status.misdeeds) || 0);
       expect(Math.max(...misdeeds)).toBeGreaterThan(0);
     },
   );
@@ -61,11 +49,11 @@ describe('f traitors', () => {
     expect(record.verdict, record.narrative.join(' ')).toBe('valid');
   });
 
-  it('that stay to the end do not prevent recovery', async () => {
+  inTurn(it)('that stay to the end do not prevent recovery', async () => {
     const others = ['kill', 'partition'].map((name) => ({ name, options: {} }));
     const record = await run({ nemeses: [byzantine({ behaviour: 'silent', nodes: 'n1', stay: true }), ...others] });
     expect(record.verdict, record.narrative.join(' ')).toBe('valid');
-    const faults = historyOf(record).flatMap((event) =>
+    const faults = record.history.flatMap((event) =>
       event.kind === 'fault' && event.fault.kind === 'byzantine' ? [event] : [],
     );
     const healed = new Set(faults.filter(({ phase }) => phase === 'heal').map(({ id }) => id));
@@ -83,7 +71,7 @@ describe('f+1 traitors', () => {
   });
 });
 
-it('the seed replays a run with traitors exactly', async () => {
+inTurn(it)('the seed replays a run with traitors exactly', async () => {
   const given = { nemeses: [byzantine()], rate: sized(10, 50) };
   const [first, again] = [await run(given), await run(given)];
   expect(again.streamHash).toBe(first.streamHash);
@@ -97,13 +85,14 @@ it('a run of Raft with traitors is refused, with the reason', async () => {
 });
 
 it('reports an answer that a checker cannot read, beside the violation that another checker found', async () => {
-  const record = await run({
+  const options = {
     systemOptions: { mutant: 'pbft-client-request-not-verified' },
     workload: 'set',
     nemeses: [byzantine({ behaviour: 'tamper-request', nodes: 'n1' })],
     rate: 200,
     timeLimitMs: 3000,
-  });
+  };
+  const record = await run(options, new ResultsStore(temporaryFolder()));
   const printed = renderVerdict(record, { color: false, columns: 200 });
   expect(printed).toMatch(/^INVALID +\d+ acknowledged elements of the cluster were lost/);
   expect(printed).toMatch(/The harness stopped: .* a read of a set must return a list/);

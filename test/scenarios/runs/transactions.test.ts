@@ -9,6 +9,7 @@ import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
 import pbft from '../../../src/systems/pbft.js';
 import raft from '../../../src/systems/raft.js';
 import { sized } from '../../support/nightly.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const WORKLOADS = ['list-append', 'rw-register', 'long-fork', 'monotonic'] as const;
 
@@ -166,7 +167,7 @@ describe.each(WORKLOADS)('workload %s', (workload) => {
     expect(bad.verdict, judged(bad)).toBe('invalid');
   });
 
-  it.each(sized([raft], [raft, pbft]) as System[])(
+  inTurn(it).each(sized([raft], [raft, pbft]) as System[])(
     'raises no false alarm under faults: $name',
     async (system) => {
       // Set SEEDS=200 in the environment to try more seeds.
@@ -183,11 +184,11 @@ describe.each(WORKLOADS)('workload %s', (workload) => {
 });
 
 describe('a planted bug', () => {
-  it.each([
+  restInTurn(it, 2).each([
     ['list-append', 'transactions that others interrupt', inSteps, 'G-single'],
+    ['rw-register', 'stale snapshots', stale, 'G-single-realtime'],
     ['rw-register', 'transactions that others interrupt', inSteps, 'G-single'],
     ['list-append', 'stale snapshots', stale, 'G-single-realtime'],
-    ['rw-register', 'stale snapshots', stale, 'G-single-realtime'],
     ['long-fork', 'stale snapshots', stale, 'G-single-realtime'],
     ['monotonic', 'stale snapshots', stale, 'not-monotonic'],
     ['monotonic', 'lost increments', losesUpdates, 'impossible-sum'],

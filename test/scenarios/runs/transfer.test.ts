@@ -2,6 +2,7 @@ import { executeRun, loadCatalogue, type RunOptions, type RunRecord, runOptions 
 import { describe, expect, it } from 'vitest';
 import { effectsOf, violated } from '../../support/mutants.js';
 import { nightly, sized } from '../../support/nightly.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(process.cwd());
 
@@ -39,7 +40,7 @@ function expectSound(record: RunRecord): void {
 }
 
 describe('transfers between accounts, under all nemeses at once,', () => {
-  it.for(SEEDS)('Raft executes each exactly once: seed %i', async (seed) => {
+  inTurn(it).each(SEEDS)('Raft executes each exactly once: seed %i', async (seed) => {
     expectSound(await run(seed, { nodes: 5, systemOptions: { retries: seed % 2 === 0 } }));
   });
 

@@ -8,6 +8,7 @@ import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import raft from '../../../src/systems/raft.js';
 import { sized } from '../../support/nightly.js';
+import { restInTurn } from '../../support/turns.js';
 
 const STORE = [...raft.offers, 'add', 'enqueue', 'dequeue', 'increment', 'generate'];
 const NEW_WORKLOADS = ['set', 'queue', 'counter', 'unique-ids'];
@@ -68,9 +69,10 @@ const judged = ({ checks, error }: RunRecord) =>
   (error ? `${error.message}\n` : '') +
   checks.map(({ checker, verdict, summary }) => `${checker}: ${verdict}: ${summary}`).join('\n');
 
-describe.each([...NEW_WORKLOADS, 'register', 'append'])('workload %s', (workload) => {
-  it.each(['linearizable', 'sequential', 'eventual'] as const)(
-    'is valid on a correct cluster that promises to be %s, and invalid if updates are forgotten',
+describe.each([...NEW_WORKLOADS, 'register', 'append'])('a workload', (workload) => {
+  // mutants/harness/checkers.test.ts has the checkers of `linearizable` at every commit.
+  restInTurn(it, 2).each(['sequential', 'eventual', 'linearizable'] as const)(
+    `${workload} is valid on a correct cluster that promises to be %s, and invalid if updates are forgotten`,
     async (promises) => {
       const good = await run(correct, { workload, promises });
       expect(good.verdict, judged(good)).toBe('valid');
@@ -118,15 +120,14 @@ describe('a register that promises less than linearizability', () => {
 });
 
 describe('reads from any follower', () => {
-  it.each(sized(['register', 'append', 'transfer'], ['register', 'append', 'set', 'counter', 'transfer']))(
-    'violate linearizability, but not eventual consistency: %s',
-    async (workload) => {
-      const strict = await run(correct, { workload, reads: 'follower' });
-      expect(strict.verdict, judged(strict)).toBe('invalid');
-      const lax = await run(correct, { workload, reads: 'follower', promises: 'eventual' });
-      expect(lax.verdict, judged(lax)).toBe('valid');
-    },
-  );
+  restInTurn(it, 2).each(
+    sized(['register', 'append', 'transfer'], ['register', 'append', 'set', 'counter', 'transfer']),
+  )('violate linearizability, but not eventual consistency: %s', async (workload) => {
+    const strict = await run(correct, { workload, reads: 'follower' });
+    expect(strict.verdict, judged(strict)).toBe('invalid');
+    const lax = await run(correct, { workload, reads: 'follower', promises: 'eventual' });
+    expect(lax.verdict, judged(lax)).toBe('valid');
+  });
 
   it('violate sequential consistency, because a client does not see its own write', async () => {
     const record = await run(correct, { workload: 'register', reads: 'follower', promises: 'sequential' });

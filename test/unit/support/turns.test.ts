@@ -3,18 +3,23 @@ import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { turnOfCommit } from '../../../.tooling/turn.mjs';
 import { temporaryFolder } from '../../support/program.js';
-import { inTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 
 const TURNS = [...'0123456789'];
 
 /** The titles of the tests that run, and of those that are skipped, if it is this turn. */
-function defined(turn: string): { run: string[]; skipped: string[] } {
+function defined(turn: string, always?: number): { run: string[]; skipped: string[] } {
   const [run, skipped]: [string[], string[]] = [[], []];
   const into = (titles: string[]) =>
     Object.assign((title: string) => void titles.push(title), {
       each: (cases: readonly number[]) => (title: string) => void titles.push(title.replace('%d', `${cases}`)),
     });
-  const test = inTurn(Object.assign(into(run), { skip: into(skipped) }), turn);
+  const plain = Object.assign(into(run), { skip: into(skipped) });
+  if (always !== undefined) {
+    restInTurn(plain, always, turn).each(TURNS.map(Number))('case %d');
+    return { run, skipped };
+  }
+  const test = inTurn(plain, turn);
   for (const title of ['one', 'two', 'three']) test(title);
   test.each(Array.from({ length: 20 }, (_, index) => index))('case %d');
   return { run, skipped };
@@ -31,6 +36,13 @@ describe('tests that take turns', () => {
       expect(run.filter((title) => title.startsWith('case'))).toHaveLength(2);
       expect(run).toEqual(all.filter((title) => title.endsWith(`[turn ${turn}]`)));
     }
+  });
+
+  it('may follow cases that run at every commit', () => {
+    const runs = TURNS.map((turn) => defined(turn, 2).run);
+    for (const run of runs) expect(run.slice(0, 2)).toEqual(['case 0', 'case 1']);
+    expect(runs.flatMap((run) => run.slice(2)).sort()).toEqual(defined('all', 2).run.slice(2));
+    expect(defined('all', 2).run).toHaveLength(10);
   });
 
   it('have all turns in ten commits, and in a shallow clone the turn of the hash', () => {
