@@ -7,6 +7,7 @@ import { build } from 'esbuild';
 import { register } from 'tsx/esm/api';
 import { compileModules } from './modules.mjs';
 
+const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 const [modules, patches] = await Promise.all([compileModules(), precompiledPatches()]);
 writeFileSync('dist/src/chunks/LICENSES.txt', licencesOf(modules.inputs));
 const precompiled = gzipSync(JSON.stringify(patches));
@@ -33,6 +34,8 @@ await Promise.all([
     format: 'esm',
     target: 'node20',
     define: { PRECOMPILED: JSON.stringify(precompiled.toString('base64')) },
+    // Only the clients of other systems use these, and each start of a node would parse them.
+    external: Object.keys(manifest.peerDependencies),
     // Without the alias, the bundle would import dist as well, and so have two copies of some modules.
     alias: { 'assay/plugin': './src/systems/plugin/index.ts', 'assay/spec': './src/conformance/spec/index.ts' },
     legalComments: 'none',
@@ -55,7 +58,7 @@ cpSync('src/guests/go/example', 'src/backends/sim/guests/go/example', { recursiv
 // Users' scripts and stored replay commands name `assay-raft-node` by this path.
 mkdirSync('dist/src/node/maelstrom', { recursive: true });
 writeFileSync('dist/src/node/maelstrom/main.js', "#!/usr/bin/env node\nimport '../../cli/raft-node/main.js';\n");
-for (const program of Object.values(JSON.parse(readFileSync('package.json', 'utf8')).bin)) chmodSync(program, 0o755);
+for (const program of Object.values(manifest.bin)) chmodSync(program, 0o755);
 
 /** The known bugs of the reference protocols, ready to load without the sources (src/consensus/patches/README.md). */
 async function precompiledPatches() {

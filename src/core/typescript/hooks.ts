@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { LoadFnOutput, LoadHook, ResolveFnOutput, ResolveHook, ResolveHookContext } from 'node:module';
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { transformSync } from '@swc/wasm-typescript';
+import type * as swc from '@swc/wasm-typescript';
 
 /**
  * Hooks that let Node import users' TypeScript: a plugin, its test, or a model. Such a file is always an ES module,
@@ -66,12 +67,7 @@ function loadTypeScript(url: string): LoadFnOutput | undefined {
   const [file = ''] = url.split(/[?#]/);
   if (!/^file:.*\.m?ts$/.test(file) || file.includes('/node_modules/')) return undefined;
   const path = fileURLToPath(file);
-  return { format: 'module', source: toJavaScript(readFileSync(path, 'utf8'), path), shortCircuit: true };
-}
-
-/** @throws SyntaxError */
-export function toJavaScript(source: string, filename: string): string {
-  return compileTypeScript(source, filename).code;
+  return { format: 'module', source: compileTypeScript(readFileSync(path, 'utf8'), path).code, shortCircuit: true };
 }
 
 /**
@@ -79,6 +75,8 @@ export function toJavaScript(source: string, filename: string): string {
  * @throws SyntaxError
  */
 export function compileTypeScript(source: string, filename: string): { code: string; map?: string } {
+  // The compiler is slow to load, so only a thread that compiles loads it.
+  const { transformSync }: typeof swc = createRequire(import.meta.url)('@swc/wasm-typescript');
   const options = { filename, module: true } as const;
   try {
     // First try to only replace the types by spaces, so that errors name the right line and column.
