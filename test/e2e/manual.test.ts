@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 import { followTutorial } from '../support/tutorial.js';
 
 const FOLDER = join(PACKAGE_ROOT, 'src/manual');
@@ -18,7 +19,7 @@ const others = readdirSync(FOLDER)
   .filter((file) => ![...FOLLOWED_ELSEWHERE, HISTORY].includes(file));
 
 describe('the manual, followed with the installed package', () => {
-  it('leads from a history to a failure, and past it', async () => {
+  inTurn(it)('leads from a history to a failure, and past it', async () => {
     expect((await followTutorial(chapter(HISTORY))).verdicts).toEqual(['invalid', 'valid']);
   });
 

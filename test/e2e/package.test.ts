@@ -1,11 +1,12 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { IS_NIGHTLY, nightly, sized } from '../support/nightly.js';
-import { packInto } from '../support/packed-assay.js';
+import { installCopy, listedFiles, packInto } from '../support/packed-assay.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
-import { linkInstalled, shell } from '../support/tutorial.js';
+import { inTurn } from '../support/turns.js';
+import { shell } from '../support/tutorial.js';
 
 interface Locked {
   readonly dev?: boolean;
@@ -13,6 +14,11 @@ interface Locked {
   readonly devOptional?: boolean;
   readonly hasInstallScript?: boolean;
   readonly os?: readonly string[];
+}
+
+interface PackedFile {
+  readonly path: string;
+  readonly size: number;
 }
 
 const lock = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package-lock.json'), 'utf8')) as {
@@ -67,10 +73,27 @@ describe('installing Assay', () => {
     expect(node.stdout).toContain('init_ok');
   });
 
+  it('keeps the paths that the manual has told users to copy, and the weaker models that they import', async () => {
+    const folder = temporaryFolder();
+    await install(folder);
+    const filesOf = (path: string) => readdirSync(join(folder, 'node_modules/assay', path), { recursive: true }).sort();
+    expect(filesOf('src/guests/go/example')).toEqual(expect.arrayContaining(['go.mod', 'cmd/server/main.go']));
+    expect(filesOf('src/backends/sim/guests/go/example')).toEqual(filesOf('src/guests/go/example'));
+    const examples = ['paxos/paxos.ts', 'paxos/Paxos.tla', 'traced-raft.mjs'];
+    expect(filesOf('src/manual/examples')).toEqual(expect.arrayContaining(examples));
+
+    const script = `import { describeWeakerModels, weakerModels } from 'assay/linearizability-checker';
+      console.log(typeof weakerModels, typeof describeWeakerModels);`;
+    const { stdout } = await execa('node', ['--input-type=module', '--eval', script], { cwd: folder });
+    expect(stdout).toBe('function function');
+  });
+
+  inTurn(it)('adds the same files with npm as with the copy that tests use', async () => {
+    expect((await packedFiles()).map(({ path }) => path).sort()).toEqual(listedFiles().sort());
+  });
+
   nightly(it)('adds less than 65 MB', async () => {
-    const { stdout } = await execa('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { cwd: PACKAGE_ROOT });
-    const [packed] = Object.values(JSON.parse(stdout)) as { readonly files: { readonly size: number }[] }[];
-    const own = (packed?.files ?? []).map(({ size }) => onDisk(size));
+    const own = (await packedFiles()).map(({ size }) => onDisk(size));
     const others = installed.map((path) => sizeOf(join(PACKAGE_ROOT, path)));
     expect(own.length).toBeGreaterThan(100);
     expect([...own, ...others].reduce((sum, size) => sum + size, 0)).toBeLessThan(65e6);
@@ -95,27 +118,23 @@ describe('the CI templates and workflows', () => {
     expect(job).not.toMatch(/^ +(backoffLimit|maxFailedIndexes):/m);
   });
 
-  it('start Assay in a form that passes on its flags', async () => {
+  inTurn(it)('start Assay in a form that passes on its flags', async () => {
     const { stdout } = await execa('npx', ['--no', 'assay', 'verify', '--help'], { cwd: PACKAGE_ROOT });
     expect(stdout).toContain('Usage: assay verify');
   });
 });
 
-/**
- * Installs Assay into the folder. Packing takes seconds, so except at night the package's folders are copied instead.
- */
+/** Installs Assay into the folder: at night with npm, and otherwise as a copy. */
 async function install(folder: string): Promise<void> {
-  if (IS_NIGHTLY) {
-    await packInto(folder);
-    await shell(folder, 'npm init -y && npm install ./assay-*.tgz');
-    return;
-  }
-  const { files } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as { files: string[] };
-  const copy = join(folder, 'node_modules/assay');
-  mkdirSync(copy, { recursive: true });
-  const folders = files.filter((name) => /^[\w/]+$/.test(name));
-  await execa('cp', ['-R', '--parents', 'package.json', ...folders, copy], { cwd: PACKAGE_ROOT });
-  linkInstalled(folder);
+  if (!IS_NIGHTLY) return installCopy(folder);
+  await packInto(folder);
+  await shell(folder, 'npm init -y && npm install ./assay-*.tgz');
+}
+
+async function packedFiles(): Promise<readonly PackedFile[]> {
+  const { stdout } = await execa('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { cwd: PACKAGE_ROOT });
+  const [packed] = Object.values(JSON.parse(stdout)) as { readonly files: readonly PackedFile[] }[];
+  return packed?.files ?? [];
 }
 
 /** Disk space that a file takes: file systems allocate blocks of 4 KiB. */

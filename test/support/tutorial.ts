@@ -1,11 +1,11 @@
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
 import { COMPILER_FLAGS } from './compiler-flags.js';
 import { IS_NIGHTLY } from './nightly.js';
-import { packInto } from './packed-assay.js';
-import { PACKAGE_ROOT, temporaryFolder } from './program.js';
+import { installCopy, packInto } from './packed-assay.js';
+import { temporaryFolder } from './program.js';
 
 /** Matches a tutorial's code blocks, the names of files to save or change, and the verdicts that it announces. */
 const STEPS =
@@ -19,7 +19,7 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
   const parent = temporaryFolder();
   const folder = join(parent, 'mine');
   for (const name of ['assay', 'mine']) mkdirSync(join(parent, name));
-  await packInto(join(parent, 'assay'));
+  if (IS_NIGHTLY) await packInto(join(parent, 'assay'));
 
   let file = '';
   let output = '';
@@ -33,7 +33,7 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
     } else if (language === 'diff') {
       writeFileSync(file, applyDiff(readFileSync(file, 'utf8'), code));
     } else if (language === 'sh' && /^npm install \S+$/.test(code.trim()) && !IS_NIGHTLY) {
-      await unpack(folder, code.slice('npm install '.length).trim());
+      installCopy(folder);
     } else if (language === 'sh') {
       output = await commands(folder, code);
     } else if (language === 'text') {
@@ -68,26 +68,6 @@ function applyDiff(text: string, diff: string): string {
   const before = linesWithout('+').join('');
   expect(text.split(before), `the file has these lines once:\n${before}`).toHaveLength(2);
   return text.replace(before, () => linesWithout('-').join(''));
-}
-
-/** Installs the package without a registry. */
-async function unpack(folder: string, tarball: string): Promise<void> {
-  mkdirSync(join(folder, 'node_modules/assay'), { recursive: true });
-  await execa('sh', ['-c', `tar -xzf ${tarball} -C node_modules/assay --strip-components 1`], { cwd: folder });
-  linkInstalled(folder);
-}
-
-/** Gives the copy in `node_modules/assay` its command and its dependencies, which are links to those of this checkout. */
-export function linkInstalled(folder: string): void {
-  const installed = join(folder, 'node_modules/assay');
-  mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
-  const { bin, dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
-  symlinkSync(join(installed, bin.assay), join(folder, 'node_modules/.bin/assay'));
-  for (const name of Object.keys(dependencies)) {
-    const link = join(folder, 'node_modules', name);
-    mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(PACKAGE_ROOT, 'node_modules', name), link);
-  }
 }
 
 /** Runs the commands as a user would. npm prefers its cache to the network. For speed, `npx assay` goes through `npx` only at night. */
