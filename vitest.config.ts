@@ -83,6 +83,7 @@ export default defineConfig({
         ...sources,
         test: {
           ...common,
+          ...sharedModules,
           name: 'program',
           execArgv,
           include: ['test/e2e/**/*.test.ts'],

@@ -4,18 +4,21 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, installAssay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
-import { quickAssay } from '../support/quick-assay.js';
+import { quickAssay, sharedAssay } from '../support/quick-assay.js';
 import { readRecorded } from '../support/read-recorded.js';
+import { inTurn } from '../support/turns.js';
 
 const SHORT = ['--nodes', '3', '--time-limit', '10s', '--seed', '1', ...sized(['--rate', '40'], [])];
 /** About 24 runs of a minute each. */
@@ -26,13 +29,17 @@ async function untilFirstRun(results: string): Promise<void> {
   const hasRun = (file: string) => existsSync(file) && JSON.parse(readFileSync(file, 'utf8')).runs.length > 0;
   const recorded = () =>
     existsSync(results) && readdirSync(results).some((name) => hasRun(join(results, name, 'campaign.json')));
-  while (!recorded()) await new Promise((resolve) => setTimeout(resolve, 50));
+  while (!recorded()) await setTimeout(50);
 }
 
 async function recordedRun(folder: string, ...flags: string[]) {
   const { stdout } = await quickAssay(folder, ['run', 'raft', ...SHORT, '--json', ...flags]);
   return runRecordSchema.parse(JSON.parse(stdout));
 }
+
+const validRun = sharedAssay(['run', 'raft', ...SHORT, '--json']);
+const staleRun = sharedAssay(['run', 'raft', ...SHORT, '--reads', 'follower']);
+const latestId = (folder: string) => basename(realpathSync(join(folder, 'results/latest')));
 
 describe('assay run', () => {
   it('exits with 0 for a correct cluster, with a verdict, a report and a replay command', async () => {
@@ -47,7 +54,7 @@ describe('assay run', () => {
   });
 
   it('exits with 1 and explains the stale read if followers answer reads', async () => {
-    const { exitCode, stdout } = await quickAssay(temporaryFolder(), ['run', 'raft', ...SHORT, '--reads', 'follower']);
+    const { exitCode, stdout } = await staleRun();
     expect(stdout).toMatch(/^INVALID {2}/);
     expect(stdout).toMatch(/stale|read/);
     expect(exitCode).toBe(1);
@@ -60,7 +67,7 @@ describe('assay run', () => {
   });
 
   it('prints one JSON document with --json, and everything else on stderr', async () => {
-    const { stdout, stderr } = await quickAssay(temporaryFolder(), ['run', 'raft', ...SHORT, '--json']);
+    const { stdout, stderr } = await validRun();
     const record = runRecordSchema.parse(JSON.parse(stdout));
     expect(record).toMatchObject({ verdict: 'valid', finished: true, options: { seed: 1, nodes: 3 } });
     expect(stderr).toContain('seed 1');
@@ -100,7 +107,20 @@ describe('assay run', () => {
   it('stops on Ctrl-C, keeps what was recorded, and is not valid', async () => {
     const folder = temporaryFolder();
     const running = assay(folder, ['run', 'raft', '--time-limit', '100h', '--seed', '1']);
-    await untilOutput(running, /\d+ ok/);
+    let hasCounted = false;
+    const counted = untilOutput(running, /[1-9]\d* ok/).finally(() => {
+      hasCounted = true;
+    });
+    await untilOutput(running, /^Running/m);
+    // A line of progress is due every four seconds. Let them pass without work.
+    await setTimeout(500);
+    while (!hasCounted) {
+      sendSignal(running, 'SIGSTOP');
+      await setTimeout(4000);
+      sendSignal(running, 'SIGCONT');
+      await Promise.race([counted, setTimeout(2000)]);
+    }
+    await counted;
     running.kill('SIGINT');
     const { exitCode, stderr } = await running;
     expect(stderr).toContain('Stopping and cleaning up');
@@ -140,7 +160,7 @@ describe('a plugin that throws during a run', () => {
         '(() => { throw new Error("bang"); })(',
       );
       writeFileSync(file, broken);
-      const { exitCode, stdout } = await assay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
+      const { exitCode, stdout } = await quickAssay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
       // Match any whitespace, because the output may be wrapped between any two words.
       expect(stdout).toMatch(/The\s+harness\s+stopped:\s+bang/);
       expect(exitCode).toBe(255);
@@ -217,7 +237,7 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
   });
 
   it('the error is JSON with --json, and has a stack with ASSAY_DEBUG=1', async () => {
-    const { stdout, stderr } = await assay(temporaryFolder(), ['run', 'rfat', '--json'], { ASSAY_DEBUG: '1' });
+    const { stdout, stderr } = await quickAssay(temporaryFolder(), ['run', 'rfat', '--json'], { ASSAY_DEBUG: '1' });
     expect(JSON.parse(stdout)).toEqual({
       error: { code: 'unknown-name', message: 'there is no system "rfat"', wayOut: 'Did you mean "raft"?' },
     });
@@ -228,7 +248,7 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
     const folder = temporaryFolder();
     await quickAssay(folder, ['new', 'nemesis', 'broken']);
     writeFileSync(join(folder, 'nemeses/broken.mts'), 'export default 42;\n');
-    const { exitCode, stderr } = await assay(folder, ['run', 'raft', '--nemesis', 'broken']);
+    const { exitCode, stderr } = await quickAssay(folder, ['run', 'raft', '--nemesis', 'broken']);
     expect(stderr).toMatch(/error: .*nemeses\/broken\.mts has no default export created with defineNemesis/);
     expect(exitCode).toBe(254);
   });
@@ -236,8 +256,7 @@ describe('bad arguments: exit code 254, one message, and advice', () => {
 
 describe('commands over recorded runs', () => {
   it('replay produces the same events, byte for byte', async () => {
-    const folder = temporaryFolder();
-    await recordedRun(folder);
+    const { folder } = await validRun();
     const { exitCode, stdout } = await quickAssay(folder, ['replay', 'latest']);
     expect(stdout).toMatch(/The events are the same as in .*, to the byte/);
     expect(exitCode).toBe(0);
@@ -256,8 +275,7 @@ describe('commands over recorded runs', () => {
   });
 
   it('check gives the folder of a run, and its history alone, the verdict of the run', async () => {
-    const folder = temporaryFolder();
-    await recordedRun(folder, '--reads', 'follower');
+    const { folder } = await staleRun();
     for (const target of ['results/latest', 'results/latest/history.ndjson']) {
       const { exitCode, stdout } = await quickAssay(folder, ['check', target]);
       expect(stdout).toMatch(/^invalid: [\d,]+ operations/);
@@ -266,8 +284,7 @@ describe('commands over recorded runs', () => {
   });
 
   it('check accepts a history whose harness was killed while it wrote a line', async () => {
-    const folder = temporaryFolder();
-    await recordedRun(folder);
+    const { folder } = await validRun();
     // Store the history uncompressed, as it is while a run is in progress.
     const history = join(folder, 'results/latest/history.ndjson');
     writeFileSync(history, readRecorded(history).slice(0, -20));
@@ -288,20 +305,18 @@ describe('commands over recorded runs', () => {
   });
 
   it('report prints the verdict again, and writes the report and, on request, JUnit XML', async () => {
-    const folder = temporaryFolder();
-    const { id } = await recordedRun(folder, '--reads', 'follower');
-    const { exitCode, stdout } = await quickAssay(folder, ['report', id, '--junit', 'junit.xml']);
+    const { folder } = await staleRun();
+    const { exitCode, stdout } = await quickAssay(folder, ['report', latestId(folder), '--junit', 'junit.xml']);
     expect(stdout).toMatch(/^INVALID {2}/);
     expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toMatch(/<failure type="invalid"/);
     expect(exitCode).toBe(1);
   });
 
   it('serve lists runs and opens their reports on 127.0.0.1, until Ctrl-C', async () => {
-    const folder = temporaryFolder();
-    const { id } = await recordedRun(folder);
+    const { folder } = await validRun();
     const serving = assay(folder, ['serve', '--port', '0']);
     const url = /http:\/\/127\.0\.0\.1:\d+\/?/.exec(await untilOutput(serving, /http:\S+/))?.[0] ?? 'no address';
-    expect(await (await fetch(url)).text()).toContain(id);
+    expect(await (await fetch(url)).text()).toContain(latestId(folder));
     const taken = await quickAssay(folder, ['serve', '--port', new URL(url).port]);
     expect(String(taken.stderr)).toMatch(/port \d+/);
     expect(taken.exitCode).toBe(255);
@@ -349,7 +364,7 @@ describe('the help of run and certify', () => {
       join(folder, 'systems/careless-primary.ts'),
       plugin.replace('options: z.object({})', "options: z.object({ hurry: z.string().default('great') })"),
     );
-    const { exitCode, stdout } = await assay(folder, ['run', 'careless-primary', '--help']);
+    const { exitCode, stdout } = await quickAssay(folder, ['run', 'careless-primary', '--help']);
     expect(stdout).toMatch(/^Options of careless-primary:\s+--hurry <text> +\(default: great\)/m);
     expect(stdout).not.toMatch(/Options of (raft|pbft|etcd)/);
     expect(exitCode).toBe(0);
@@ -427,7 +442,12 @@ describe('assay certify', () => {
     'exits with 255 on %s, reports the number of finished runs, and keeps their results',
     async (signal) => {
       const folder = temporaryFolder();
-      const running = assay(folder, [...CERTIFY, '--rate', sized('10', '25'), ...sized(['--nodes', '3'], [])]);
+      const running = assay(folder, [
+        ...CERTIFY,
+        '--rate',
+        sized('10', '25'),
+        ...sized(['--nodes', '3', '--jobs', '1'], []),
+      ]);
       await untilFirstRun(join(folder, 'results'));
       sendSignal(running, signal);
       const { exitCode, stdout } = await running;
@@ -450,7 +470,7 @@ describe('assay certify', () => {
 
   it('exits with 1 if a run found a violation, and prints that run and its replay command', async () => {
     const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower', '--shard', sized('1/40', '1/6')];
-    const { exitCode, stdout } = await assay(temporaryFolder(), [
+    const { exitCode, stdout } = await quickAssay(temporaryFolder(), [
       ...args,
       ...sized(['--fail-fast', '--jobs', '1'], []),
     ]);
@@ -460,34 +480,37 @@ describe('assay certify', () => {
 });
 
 describe('assay new', () => {
-  it.each(sized(['workload'], ['workload', 'nemesis']))(
-    'writes a %s and its test, which work without changes',
-    async (kind) => {
-      const folder = temporaryFolder();
-      const { stdout } = await quickAssay(folder, ['new', kind, 'my-own', '--json']);
-      const { written, tryIt } = JSON.parse(stdout);
-      expect(written).toEqual([`${kind === 'workload' ? 'workloads' : 'nemeses'}/my-own.mts`, 'test/my-own.test.mts']);
+  const KINDS = sized(['workload'], ['workload', 'nemesis']);
 
-      const run = await assay(folder, [
-        ...tryIt.split(' ').slice(2),
-        '--time-limit',
-        '20',
-        ...sized(['--rate', '30'], []),
-        '--seed',
-        '1',
-      ]);
-      expect(String(run.stdout)).toMatch(/^VALID {2}.*my-own/s);
-      expect(run.exitCode).toBe(0);
+  it.each(KINDS)('writes a %s that works without changes, and its test', async (kind) => {
+    const folder = temporaryFolder();
+    const { stdout } = await quickAssay(folder, ['new', kind, 'my-own', '--json']);
+    const { written, tryIt } = JSON.parse(stdout);
+    expect(written).toEqual([`${kind === 'workload' ? 'workloads' : 'nemeses'}/my-own.mts`, 'test/my-own.test.mts']);
 
-      installAssay(folder);
-      const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', written[1]], {
-        cwd: folder,
-        reject: false,
-      });
-      expect(test.stdout).toMatch(/# fail 0/);
-      expect(test.exitCode).toBe(0);
-    },
-  );
+    const run = await quickAssay(folder, [
+      ...tryIt.split(' ').slice(2),
+      '--time-limit',
+      '20',
+      ...sized(['--rate', '30'], []),
+      '--seed',
+      '1',
+    ]);
+    expect(String(run.stdout)).toMatch(/^VALID {2}.*my-own/s);
+    expect(run.exitCode).toBe(0);
+  });
+
+  inTurn(it).each(KINDS)('writes a test of the %s that passes', async (kind) => {
+    const folder = temporaryFolder();
+    await quickAssay(folder, ['new', kind, 'my-own']);
+    installAssay(folder);
+    const test = await execa(process.execPath, ['--import', 'assay/typescript', '--test', 'test/my-own.test.mts'], {
+      cwd: folder,
+      reject: false,
+    });
+    expect(test.stdout).toMatch(/# fail 0/);
+    expect(test.exitCode).toBe(0);
+  });
 
   nightly(it)(
     'writes a protocol for the simulator and its test, which pass the type checker and work at once',

@@ -20,6 +20,7 @@ it('a hunt stores a run that shows the bug, and its replay has the same events',
     '3',
     '--mutant',
     'persist-nothing',
+    ...sized(['--fail-fast'], []),
   ]);
   const { failures } = huntFileSchema.parse(JSON.parse(stdout));
   expect(exitCode).toBe(1);
@@ -67,7 +68,7 @@ it('a hunt in which most runs are inconclusive is unknown, says why, and how to 
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'workloads'));
   writeFileSync(join(folder, 'workloads/thin.ts'), THIN_WORKLOAD);
-  const { stdout, exitCode } = await assay(
+  const { stdout, exitCode } = await quickAssay(
     folder,
     'hunt raft --runs 2 --seed 3 --nodes 3 --workload thin --jobs 1 --verbose'.split(' '),
   );

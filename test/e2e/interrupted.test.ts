@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { assay, sendSignal, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const GUEST = 'maelstrom --bin ./node.py --lock-step --workload unique-ids --nodes 1 --seed 1'.split(' ');
 const HANG = { timeout: 60_000, interval: 20 };
@@ -53,16 +54,20 @@ function isAlive(pid: string): boolean {
   }
 }
 
-it.each([
-  ['repeats', '*-sim-*/run.json'],
-  ['shrinks', '*-sim-*/report.html'],
-])('Ctrl-C ends a hunt that %s its find, and the summary has the find', async (_, pattern) => {
+async function expectFindInSummary(pattern: string): Promise<void> {
   const args = ['hunt', ...GUEST, '--runs', '1', '--jobs', '1'];
   const { exitCode, stdout } = await interrupted(folderWithNode(pattern), args);
   expect(stdout).toMatch(/^invalid: 1 violation in 1 of 1 run.* Report: results\/\S+-sim-/s);
   expect(stdout).not.toContain('only one of two runs');
   expect(exitCode).toBe(1);
-});
+}
+
+it('Ctrl-C ends a hunt that repeats its find, and the summary has the find', () =>
+  expectFindInSummary('*-sim-*/run.json'));
+
+inTurn(it)('Ctrl-C ends a hunt that shrinks its find, and the summary has the find', () =>
+  expectFindInSummary('*-sim-*/report.html'),
+);
 
 it('Ctrl-C keeps the smallest schedule in a file if its run is still being stored', async () => {
   const folder = folderWithNode('*-sim-*/run.json', 2);

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { PYTHON_RAFT } from '../support/python-raft.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 /** A node whose ids collide: each process counts from 1 by itself. */
 const COUNTER = `#!/usr/bin/env python3
@@ -29,7 +30,7 @@ const words = (line: string) => line.split(' ');
 
 async function failedRun(flags: string) {
   const folder = folderWith(COUNTER);
-  const run = await assay(
+  const run = await quickAssay(
     folder,
     words(`run maelstrom --bin ./node.py --workload unique-ids --nodes 2 --operation-timeout 60s ${flags}`),
   );
@@ -40,12 +41,12 @@ async function failedRun(flags: string) {
 it('a failed run is replayed from another folder, and says how often it failed, or which file is missing', async () => {
   const { folder, results } = await failedRun('--nemesis none --time-limit 1');
   const replay = words(`replay latest --times 2 ${results}`);
-  expect(await assay(temporaryFolder(), replay)).toMatchObject({
+  expect(await quickAssay(temporaryFolder(), replay)).toMatchObject({
     exitCode: 1,
     stdout: expect.stringContaining('The failure came back in 2 of 2 repetitions.'),
   });
   rmSync(join(folder, 'node.py'));
-  expect(await assay(temporaryFolder(), replay)).toMatchObject({
+  expect(await quickAssay(temporaryFolder(), replay)).toMatchObject({
     exitCode: 254,
     stderr: expect.stringContaining(`there is no file ${join(folder, 'node.py')}`),
   });

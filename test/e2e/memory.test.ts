@@ -1,8 +1,15 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { sized } from '../support/nightly.js';
-import { assay, temporaryFolder } from '../support/program.js';
+import { MAIN, temporaryFolder } from '../support/program.js';
+
+/** Starts the program without the tests' compiler flags, with which a nearly full heap takes several times as long. */
+function withHeap(megabytes: number, folder: string, line: string) {
+  const env = { NODE_OPTIONS: `--max-old-space-size=${megabytes}` };
+  return execa(process.execPath, [MAIN, ...line.split(' ')], { cwd: folder, env, reject: false });
+}
 
 /** Concurrent enqueues of repeated, long values, and one dequeue too many: only a search through all orders refutes it. */
 function hardQueue(key: string, firstProcess: number): object[] {
@@ -31,13 +38,7 @@ describe('assay check with a small heap', () => {
     async (_, records) => {
       const folder = temporaryFolder();
       writeFileSync(join(folder, 'queue.json'), records.map((record) => JSON.stringify(record)).join('\n'));
-      const { exitCode, stdout } = await assay(
-        folder,
-        ['check', 'queue.json', '--model', 'fifo-queue', '--timeout', '10m'],
-        {
-          NODE_OPTIONS: '--max-old-space-size=64',
-        },
-      );
+      const { exitCode, stdout } = await withHeap(64, folder, 'check queue.json --model fifo-queue --timeout 10m');
       expect(stdout).toMatch(/within the memory limit: .* Node may use 64 MB\. .*--max-old-space-size=128/);
       expect(exitCode).toBe(2);
     },
@@ -54,9 +55,7 @@ describe('assay spec trace with a small heap', () => {
       JSON.stringify({ kind: 'trace', node: 'a', name: 'Apply', from: 1000 * at + 1, entries }),
     );
     writeFileSync(join(folder, 'trace.ndjson'), lines.join('\n'));
-    const { exitCode, stderr } = await assay(folder, ['spec', 'trace', 'trace.ndjson'], {
-      NODE_OPTIONS: `--max-old-space-size=${megabytes}`,
-    });
+    const { exitCode, stderr } = await withHeap(megabytes, folder, 'spec trace trace.ndjson');
     expect(stderr).toContain(`trace.ndjson is too large for the ${megabytes} MB of memory that Node may use`);
     expect(exitCode).toBe(254);
   });

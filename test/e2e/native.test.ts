@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { lacksSupervisor } from '../support/native.js';
 import { folderWith } from '../support/plugin-folder.js';
-import { assay, PACKAGE_ROOT } from '../support/program.js';
+import { PACKAGE_ROOT } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 /** Registers in memory, behind lines over TCP. A kill loses them. */
 const SERVER = `
@@ -65,7 +66,7 @@ describe.skipIf(await lacksSupervisor())('a Linux server', () => {
     const folder = folderWith({ 'systems/lines.mjs': ADAPTER, 'code/server.py': SERVER });
     const run = async (nemesis: string) => {
       const flags = `lines --workload register:cas=0,keys=20 --nemesis ${nemesis} --time-limit 2s --rate 60 --seed 1`;
-      const { stdout, stderr } = await assay(folder, ['run', ...flags.split(' ')]);
+      const { stdout, stderr } = await quickAssay(folder, ['run', ...flags.split(' ')]);
       const record = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
       return { verdict: record.verdict, output: stdout + stderr };
     };

@@ -8,13 +8,14 @@ import { folderWith } from '../support/plugin-folder.js';
 import { temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { lacksGo } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 const ANNOUNCED = /```sh\n(?<commands>[^`]*)\n```\n\nThe verdict is _\w+_, with exit code (?<code>\d)/g;
 
 describe('assay new node', async () => {
   for (const language of ['python', 'javascript', 'go']) {
-    const isSkipped = language === 'go' && (await lacksGo());
-    it.skipIf(isSkipped)(
+    const test = it.skipIf(language === 'go' && (await lacksGo()));
+    (language === 'python' ? test : inTurn(test))(
       `writes a node in ${language} that passes alone and fails with three, as its README says`,
       async () => {
         const folder = folderWith({ 'package.json': '{ "type": "commonjs" }' });

@@ -5,6 +5,7 @@ import type { Reply } from '../../src/core/ports/requests.js';
 import raft from '../../src/systems/raft.js';
 import { until } from '../support/net.js';
 import { NodeProcesses } from '../support/node-processes.js';
+import { inTurn } from '../support/turns.js';
 
 let cluster: NodeProcesses;
 afterEach(async () => {
@@ -95,7 +96,7 @@ describe('three node processes on the loopback address', () => {
     expect(await read(`x${key}`)).toBe(1);
   });
 
-  test('continue when the leader is killed, which has its data again after a restart', async () => {
+  inTurn(test)('continue when the leader is killed, which has its data again after a restart', async () => {
     await clusterOf(3);
     await write('x', 'before');
     const first = await cluster.leader();
@@ -110,7 +111,7 @@ describe('three node processes on the loopback address', () => {
     expect((recovered as unknown as { log: unknown[] }).log.length).toBeGreaterThanOrEqual(2);
   });
 
-  test('keep every acknowledged write when all lose power at the same time under load', async () => {
+  inTurn(test)('keep every acknowledged write when all lose power at the same time under load', async () => {
     await clusterOf(3);
     await cluster.leader();
     const load = writer();
@@ -126,7 +127,7 @@ describe('three node processes on the loopback address', () => {
     }
   });
 
-  test('replace a paused leader, which follows once it is resumed', async () => {
+  inTurn(test)('replace a paused leader, which follows once it is resumed', async () => {
     await clusterOf(3);
     const paused = await cluster.leader();
     await cluster.signal(paused, 'SIGSTOP');
@@ -146,7 +147,7 @@ describe('three node processes on the loopback address', () => {
     });
   });
 
-  test('answer hundreds of concurrent writes, each exactly once', async () => {
+  inTurn(test)('answer hundreds of concurrent writes, each exactly once', async () => {
     await clusterOf(3);
     const values = [...Array(300).keys()];
     let open = values;

@@ -10,6 +10,7 @@ import { nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { freePort, until } from '../support/net.js';
 import { NODE_PROGRAM, NodeProcesses, runNode } from '../support/node-processes.js';
+import { inTurn } from '../support/turns.js';
 
 let folder: string;
 let config: NodeConfigInput & { clientPort: number };
@@ -195,23 +196,26 @@ describe('a node', () => {
     expect(acknowledged.filter((value) => !kept.includes(value))).toEqual([]);
   });
 
-  test('drops an incomplete record at the end of its log with a note, and keeps every acknowledged write', async () => {
-    cluster = await NodeProcesses.of(1);
-    await cluster.startAll();
-    await cluster.leader();
-    const write = { operation: { f: 'write', key: 'x', value: 'kept' } };
-    expect(await cluster.ask('n1', 'POST', '/operation', write)).toMatchObject({ body: { type: 'ok' } });
-    await cluster.signal('n1', 'SIGKILL');
-    const wal = readFileSync(cluster.file('n1', 'wal'));
-    // Append the first part of a record, as an interrupted write leaves it.
-    writeFileSync(cluster.file('n1', 'wal'), Buffer.concat([wal, wal.subarray(0, 17)]));
-    await cluster.startAll();
-    expect(cluster.log('n1')).toContain('cut 17 bytes of an unfinished write');
-    await cluster.leader();
-    expect(await cluster.ask('n1', 'POST', '/operation', { operation: { f: 'read', key: 'x' } })).toMatchObject({
-      body: { type: 'ok', value: 'kept' },
-    });
-  });
+  inTurn(test)(
+    'drops an incomplete record at the end of its log with a note, and keeps every acknowledged write',
+    async () => {
+      cluster = await NodeProcesses.of(1);
+      await cluster.startAll();
+      await cluster.leader();
+      const write = { operation: { f: 'write', key: 'x', value: 'kept' } };
+      expect(await cluster.ask('n1', 'POST', '/operation', write)).toMatchObject({ body: { type: 'ok' } });
+      await cluster.signal('n1', 'SIGKILL');
+      const wal = readFileSync(cluster.file('n1', 'wal'));
+      // Append the first part of a record, as an interrupted write leaves it.
+      writeFileSync(cluster.file('n1', 'wal'), Buffer.concat([wal, wal.subarray(0, 17)]));
+      await cluster.startAll();
+      expect(cluster.log('n1')).toContain('cut 17 bytes of an unfinished write');
+      await cluster.leader();
+      expect(await cluster.ask('n1', 'POST', '/operation', { operation: { f: 'read', key: 'x' } })).toMatchObject({
+        body: { type: 'ok', value: 'kept' },
+      });
+    },
+  );
 
   test('loses exactly the unsynced writes in a power failure', async () => {
     cluster = await NodeProcesses.of(1);
@@ -245,7 +249,7 @@ describe('a node', () => {
     expect(rate).toBeLessThan(5);
   });
 
-  test("records its steps with times of the machine's clock, also after a kill", async () => {
+  inTurn(test)("records its steps with times of the machine's clock, also after a kill", async () => {
     cluster = await NodeProcesses.of(1);
     await cluster.startAll();
     await cluster.leader();

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
-import { assay, installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 
 const FILE = 'specs/vote.mts';
@@ -21,7 +21,7 @@ async function project() {
   const folder = temporaryFolder();
   const created = await quickAssay(folder, ['new', 'spec', 'vote']);
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
-  const spec = (...args: string[]) => assay(folder, ['spec', ...args]);
+  const spec = (...args: string[]) => quickAssay(folder, ['spec', ...args]);
   return { folder, created, write, spec, source: readFileSync(join(folder, FILE), 'utf8') };
 }
 
@@ -78,8 +78,10 @@ it('the test of `assay new spec` and the examples of the manual pass with the in
 
 it("the manual's feature of Raft is model checked, and judges the trace of a run", async () => {
   const folder = folderWith({ 'drain.ts': DRAIN, 'weak.ts': DRAIN.replace('=> !drained', '=> true') });
-  expect((await assay(folder, ['spec', 'check', 'drain.ts', '--symmetry'])).stdout).toMatch(/^valid.*^Drain +[1-9]/ms);
-  expect((await assay(folder, ['spec', 'check', 'weak.ts'])).stdout).toMatch(
+  expect((await quickAssay(folder, ['spec', 'check', 'drain.ts', '--symmetry'])).stdout).toMatch(
+    /^valid.*^Drain +[1-9]/ms,
+  );
+  expect((await quickAssay(folder, ['spec', 'check', 'weak.ts'])).stdout).toMatch(
     /^invalid: DrainedNeverLeads.*drained false → true/s,
   );
   const run = [
@@ -97,11 +99,11 @@ it("the manual's feature of Raft is model checked, and judges the trace of a run
     '1',
   ];
   const { id } = JSON.parse((await quickAssay(folder, [...run, '--json'])).stdout);
-  expect((await assay(folder, ['spec', 'trace', 'latest', '--spec', 'drain.ts'])).stdout).toMatch(/^valid/);
+  expect((await quickAssay(folder, ['spec', 'trace', 'latest', '--spec', 'drain.ts'])).stdout).toMatch(/^valid/);
   const trace = gunzipSync(readFileSync(join(folder, 'results', id, 'trace.ndjson.gz'))).toString();
   const drained = trace.replace(/^.*"node":("\w+"),"name":"InitState".*$/gm, '$&\n{"node":$1,"name":"Drain"}');
   writeFileSync(join(folder, 'drained.ndjson'), drained);
-  const refused = await assay(folder, ['spec', 'trace', 'drained.ndjson', '--spec', 'drain.ts']);
+  const refused = await quickAssay(folder, ['spec', 'trace', 'drained.ndjson', '--spec', 'drain.ts']);
   expect([refused.exitCode, refused.stdout]).toEqual([
     1,
     expect.stringContaining('The guard that failed is NotDrained'),

@@ -4,6 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
 import { copyOf, folderWith } from '../support/plugin-folder.js';
 import { assay, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 /** A Raft named `redis` whose node n2 runs `code` in each step after the first second. */
 function faultyRaft(code: string): string {
@@ -23,16 +25,16 @@ const SHORT = ['--nodes', '3', '--time-limit', '2', '--rate', '20', '--nemesis',
 const REJECTS = "void (async () => { await null; throw new Error('boom'); })();";
 
 describe("an error that nobody can catch in a user's node is its crash", () => {
-  it.each([
-    ['a rejected promise', REJECTS],
-    ['a real timer', "setTimeout(() => { throw new Error('boom'); }, 0);"],
-    ['a microtask', "queueMicrotask(() => { throw new Error('boom'); });"],
-  ])('%s', async (_, code) => {
+  async function expectCrash(code: string) {
     const { exitCode, stdout, stderr } = await assay(faultyRaft(code), ['run', 'redis', ...SHORT]);
     expect(stdout).toMatch(/INVALID {2}n2 panicked at 1\.\d+ s: boom\.[\s\S]*at .*mine\.mjs:\d+/);
     expect(stderr).toContain('Your system "redis" (systems/mine.mjs) takes the place of the built-in one');
     expect(exitCode).toBe(1);
-  });
+  }
+
+  it('a rejected promise', () => expectCrash(REJECTS));
+  it('a microtask', () => expectCrash("queueMicrotask(() => { throw new Error('boom'); });"));
+  inTurn(it)('a real timer', () => expectCrash("setTimeout(() => { throw new Error('boom'); }, 0);"));
 
   nightly(it)('on a thread too, and it replays to the byte', async () => {
     const folder = faultyRaft(REJECTS);
@@ -90,9 +92,9 @@ nightly(it)(
 
 it('what was given but not used is named', async () => {
   const folder = temporaryFolder();
-  const ran = await assay(folder, ['run', 'raft', ...SHORT, '--nemesis', 'packet:kind=loss,delay=1s']);
+  const ran = await quickAssay(folder, ['run', 'raft', ...SHORT, '--nemesis', 'packet:kind=loss,delay=1s']);
   expect(ran.stderr).toContain('Not used: --nemesis none, because --nemesis packet:kind=loss,delay=1s follows it.');
   expect(ran.stdout).toContain('Not used: option "delay" of nemesis packet (kind is loss)');
-  const reported = await assay(folder, ['report', 'latest', '--around', '1h']);
+  const reported = await quickAssay(folder, ['report', 'latest', '--around', '1h']);
   expect(reported.stderr).toContain('Not used: --around, because the run ended at');
 });

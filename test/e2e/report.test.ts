@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
-import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Verdict } from '../../src/core/contracts/checker.js';
 import { renderCampaignHtml } from '../../src/results/report/campaign-html.js';
 import { renderHtml } from '../../src/results/report/run-html.js';
@@ -36,6 +36,11 @@ interface Opened {
   readonly requests: string[];
 }
 
+interface Screen {
+  readonly viewport?: { readonly width: number; readonly height: number };
+  readonly reducedMotion?: 'reduce';
+}
+
 /** What axe-core found. */
 interface Barriers {
   readonly violations: readonly { readonly id: string; readonly nodes: readonly { readonly html: string }[] }[];
@@ -44,21 +49,27 @@ interface Barriers {
 describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   let root: string;
   let browser: Browser;
+  /** The tests share one tab, because a new one costs more than a test. */
+  let tab: Page;
 
   beforeAll(async () => {
     root = mkdtempSync(join(tmpdir(), 'assay-browser-'));
     browser = await chromium.launch({ ...(executablePath !== undefined && { executablePath }), args: QUIET });
-  });
-  afterEach(async () => {
-    for (const context of browser.contexts()) await context.close();
+    tab = await browser.newPage();
   });
   afterAll(async () => {
     await browser?.close();
     rmSync(root, { recursive: true, force: true });
   });
 
-  async function openUrl(url: string, context: BrowserContextOptions = {}): Promise<Opened> {
-    const page = await (await browser.newContext({ viewport: { width: 1280, height: 900 }, ...context })).newPage();
+  async function openUrl(url: string, screen: Screen = {}): Promise<Opened> {
+    const { viewport = { width: 1280, height: 900 }, reducedMotion = null } = screen;
+    const page = tab.removeAllListeners();
+    // Otherwise an address that differs only after its `#` would not load the page again.
+    await page.goto('about:blank');
+    await page.mouse.move(0, 0);
+    await page.setViewportSize(viewport);
+    await page.emulateMedia({ colorScheme: 'light', reducedMotion });
     const complaints: string[] = [];
     const requests: string[] = [];
     page.on('console', (message) => complaints.push(`${message.type()}: ${message.text()}`));
@@ -72,11 +83,11 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     return { page, complaints, requests };
   }
 
-  async function openRun(sample: SampleOptions, context: BrowserContextOptions = {}): Promise<Opened> {
+  async function openRun(sample: SampleOptions, screen: Screen = {}): Promise<Opened> {
     const { folder } = writeSampleRun(mkdtempSync(join(root, 'run-')), sample);
     const file = join(folder, 'report.html');
     writeFileSync(file, await renderHtml(folder));
-    const opened = await openUrl(pathToFileURL(file).href, context);
+    const opened = await openUrl(pathToFileURL(file).href, screen);
     await timelineOf(opened.page).and(opened.page.locator('[data-from-us]')).waitFor();
     return opened;
   }
@@ -324,7 +335,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
         ['invalid/report.html'],
         ['', ...reports, 'campaign/campaign.html', 'hunt/campaign.html'],
       )) {
-        const { page } = await openUrl(`${server.url}${path}`, { bypassCSP: true });
+        const { page } = await openUrl(`${server.url}${path}`);
         await page.evaluate(axe.source);
         for (const [colorScheme, width] of [
           ['light', 1440],
@@ -336,7 +347,6 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
           const found = violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`);
           expect.soft(found, `/${path}, ${colorScheme}, ${width} pixels`).toEqual([]);
         }
-        await page.close();
       }
     } finally {
       await server.close();

@@ -1,7 +1,8 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 import { COMMIT } from '../unit/conformance/quint/support.js';
 
 const MANUAL = readFileSync(join(PACKAGE_ROOT, 'src/manual/21-models.md'), 'utf8');
@@ -11,14 +12,14 @@ function check(log: string, ...args: string[]) {
   const folder = temporaryFolder();
   copyFileSync(COMMIT, join(folder, 'commit.qnt'));
   writeFileSync(join(folder, 'log.ndjson'), log);
-  return assay(folder, ['spec', 'trace', 'log.ndjson', ...args]);
+  return quickAssay(folder, ['spec', 'trace', 'log.ndjson', ...args]);
 }
 
 describe('assay spec trace --spec FILE.qnt', () => {
   it('accepts the example of the manual', async () => {
     const invariants = ['--invariant', 'Agreement', '--invariant', 'NobodyAborts'];
-    const { all, exitCode } = await check(EXAMPLE, '--spec', 'commit.qnt', '--main', 'two', ...invariants);
-    expect(all).toBe(`valid: 4 trace events of 2 nodes in log.ndjson
+    const { stdout, stderr, exitCode } = await check(EXAMPLE, '--spec', 'commit.qnt', '--main', 'two', ...invariants);
+    expect(stderr + stdout).toBe(`valid: 4 trace events of 2 nodes in log.ndjson
   valid quint-steps: All 4 steps are allowed by two in commit.qnt. Values of variables that agree: 2. Agreement and NobodyAborts hold in every state.`);
     expect(exitCode).toBe(0);
   });
@@ -39,8 +40,8 @@ describe('assay spec trace --spec FILE.qnt', () => {
   });
 
   it('has options that other specifications refuse', async () => {
-    const { all, exitCode } = await check(EXAMPLE, '--invariant', 'Agreement');
-    expect(all).toContain('--invariant needs a Quint specification');
+    const { stderr, exitCode } = await check(EXAMPLE, '--invariant', 'Agreement');
+    expect(stderr).toContain('--invariant needs a Quint specification');
     expect(exitCode).toBe(254);
   });
 });

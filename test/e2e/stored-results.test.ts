@@ -6,6 +6,7 @@ import { REVISION } from '../../src/run/record/corrections.js';
 import { ELSEWHERE, HERE } from '../support/platform.js';
 import { assay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const HUNT = '20261226T144503-hunt-raft-1';
 const SMALLEST = '20261226T144508-raft-sim-register-2133457324';
@@ -120,15 +121,19 @@ describe('what 0b95538 stored', () => {
     expect(exitCode).toBe(1);
   });
 
-  it.each([
-    { command: 'hunt', results: 'hunt-valid', file: 'hunt.json', made: 66, exit: 0 },
-    { command: 'explore', results: 'exploration', file: 'exploration.json', made: 20, exit: 2 },
-  ])('has a search that `$command --resume` continues', async ({ command, results, file, made, exit }) => {
+  async function resumed(command: string, results: string, file: string) {
     const folder = await stored();
     const line = `${command} raft --resume latest --runs 2 --jobs 1 --results ${results}`;
     const { exitCode } = await quickAssay(folder, line.split(' '));
-    expect(sum(newest(join(folder, results), file).runs)).toBe(made + 2);
-    expect(exitCode).toBe(exit);
+    return { exitCode, runs: sum(newest(join(folder, results), file).runs) };
+  }
+
+  inTurn(it)('has a valid hunt that is resumed', async () => {
+    expect(await resumed('hunt', 'hunt-valid', 'hunt.json')).toEqual({ exitCode: 0, runs: 66 + 2 });
+  });
+
+  it('has an exploration that is resumed', async () => {
+    expect(await resumed('explore', 'exploration', 'exploration.json')).toEqual({ exitCode: 2, runs: 20 + 2 });
   });
 
   it.each([

@@ -2,6 +2,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } fro
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { assay, installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 import { lacksTlc } from '../support/tla.js';
 import { followTutorial } from '../support/tutorial.js';
 
@@ -30,8 +31,8 @@ describe('without TLC', () => {
     [['trace', 'log.ndjson', '--spec', 'Counter.tla', '--main', 'M'], /--main needs a Quint specification/],
     [['check', 'Counter.tla', '--nodes', '3'], /--nodes is not for a specification in TLA\+/],
   ])('assay spec %j says the way out', async (args, message) => {
-    const { all, exitCode } = await assay(project(), ['spec', ...args], { TLA2TOOLS: 'none.jar' });
-    expect(all).toMatch(message);
+    const { stderr, exitCode } = await quickAssay(project(), ['spec', ...args], { TLA2TOOLS: 'none.jar' });
+    expect(stderr).toMatch(message);
     expect(exitCode).toBe(254);
   });
 });

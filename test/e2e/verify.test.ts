@@ -79,7 +79,7 @@ describe("a vendor's results", () => {
     rmSync(mark);
     appendFileSync(join(folder, 'workloads/other.mjs'), 'process.exit(77);');
 
-    const byDefault = await assay(folder, ['verify', 'latest', '--json']);
+    const byDefault = await quickAssay(folder, ['verify', 'latest', '--json']);
     const { certificate, withoutPlugins, leftOut, proved } = JSON.parse(byDefault.stdout);
     expect(certificate.usersPlugins).toMatchObject([{ kind: 'system', name }]);
     expect(withoutPlugins).toHaveLength(2);
@@ -87,8 +87,8 @@ describe("a vendor's results", () => {
     expect(leftOut.join()).toContain(`the code of the system ${name}`);
     expect(proved.join()).not.toContain('judged again');
     expect(byDefault.exitCode).toBe(0);
-    expect((await assay(folder, ['verify', 'latest', '--depth', 'replay'])).exitCode).toBe(2);
-    expect((await assay(folder, ['verify', 'latest', '--plugins', 'adaptor'])).exitCode).toBe(254);
+    expect((await quickAssay(folder, ['verify', 'latest', '--depth', 'replay'])).exitCode).toBe(2);
+    expect((await quickAssay(folder, ['verify', 'latest', '--plugins', 'adaptor'])).exitCode).toBe(254);
     expect(existsSync(mark)).toBe(false);
 
     const named = await assay(folder, ['verify', 'latest', '--plugins', 'adapter', '--depth', 'replay']);

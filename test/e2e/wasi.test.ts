@@ -6,6 +6,7 @@ import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 import { compileWasi, fromFutureGo, type Language, lacksWasi } from '../support/wasm.js';
 
 const NODES = { go: 'ids/main.go', rust: 'ids.rs', c: 'ids.c' } as const;
@@ -26,9 +27,10 @@ async function runNode(module: string, flags: readonly string[], start: typeof q
   return { ...ended, record, read, events };
 }
 
-describe.each(['go', 'rust', 'c'] as const)('a node in %s', (language) => {
-  it.skipIf(LACKS[language])(
-    'keeps its file through crashes, and a seed gives the same events in every process',
+for (const language of ['go', 'rust', 'c'] as const) {
+  const test = it.skipIf(LACKS[language]);
+  (language === 'go' ? test : inTurn(test))(
+    `a node in ${language} keeps its file through crashes, and a seed gives the same events in every process`,
     async () => {
       const module = await compileWasi(language, NODES[language]);
       const first = await runNode(module, [...UNDER_FAULTS, '--seed', '1']);
@@ -41,7 +43,7 @@ describe.each(['go', 'rust', 'c'] as const)('a node in %s', (language) => {
       expect((await runNode(module, [...UNDER_FAULTS, '--seed', '2'])).events().hash).not.toBe(first.events().hash);
     },
   );
-});
+}
 
 it.skipIf(LACKS.go)('an unknown version of Go runs on a worker, with the same events as on the fast path', async () => {
   const module = await compileWasi('go', NODES.go);

@@ -8,7 +8,7 @@ import { onTestFinished } from 'vitest';
 import { COMPILER_FLAGS } from './compiler-flags.js';
 
 export const PACKAGE_ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const MAIN = join(PACKAGE_ROOT, 'dist', 'src', 'cli', 'main.js');
+export const MAIN = join(PACKAGE_ROOT, 'dist', 'src', 'cli', 'main.js');
 
 /** Runs the built program without colours. The promise resolves whatever the exit code is. */
 export function assay(folder: string, args: readonly string[], environment: Readonly<Record<string, string>> = {}) {
