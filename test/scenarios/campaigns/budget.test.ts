@@ -8,9 +8,12 @@ import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { imaginaryPool } from '../../support/campaign-runs.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue('.');
 const GUESTS = { system: 'maelstrom', backend: 'sim', systemOptions: { bin: DURABLE_RAFT }, nodes: 3, seed: 1 };
@@ -77,7 +80,22 @@ describe('with slow guests', () => {
     },
   );
 
-  it('a hunt makes shorter runs than without a budget, and so more of them', async () => {
+  it('a hunt that learns how costly they are makes its next run as short and as light as it may', async () => {
+    const pool = imaginaryPool(
+      1,
+      () => 'valid',
+      () => ({ wallMs: BUDGET_MS / 2 }),
+    );
+    const made: RunOptions[] = [];
+    const onCounted = (_: unknown, { options }: RunSummary) => made.push(options);
+    const limits = { budgetMs: BUDGET_MS, nowMs: () => 0, runs: 2 };
+    await hunt(GUESTS, await smallEnvironment({ catalogue: all, pool, onCounted, ...limits }));
+    // A run keeps two seconds and 25 operations.
+    expect(made[0]?.timeLimitMs).toBeGreaterThan(2000);
+    expect(made[1]).toMatchObject({ timeLimitMs: 2000, rate: 13 });
+  });
+
+  inTurn(it)('a hunt makes shorter runs than without a budget, and so more of them', async () => {
     const { clock, runs, environment } = await slowNodes(10);
     const { record } = await hunt(GUESTS, environment);
     expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);
@@ -85,7 +103,7 @@ describe('with slow guests', () => {
     const drawn = await slowNodes(10, { budgetMs: undefined, runs: 1 });
     await hunt(GUESTS, drawn.environment);
     const wholeMs = drawn.runs[0]?.wallMs ?? 0;
-    expect(runs[0]?.wallMs).toBeLessThan(0.6 * wholeMs);
+    expect(runs[0]?.wallMs).toBeLessThan(wholeMs / 2);
     expect(runs.length).toBeGreaterThan(BUDGET_MS / wholeMs + 1);
   });
 });

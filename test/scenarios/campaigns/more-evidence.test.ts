@@ -4,7 +4,9 @@ import { certify, resumeCampaign } from '../../../src/campaign/strategies/certif
 import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
 import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
 import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { imaginaryPool } from '../../support/campaign-runs.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 
 const calibration = { startMs: 0, restartMs: 0, electionMs: 1400, answerMs: 10 };
@@ -75,7 +77,7 @@ describe('a simulated campaign', () => {
   /** With this seed, no fault of the run with `pause` lasts long enough to depose the leader. */
   const UNLUCKY = { ...SMALL, seed: 23 };
 
-  it('repeats a run without a leader change, and names it', async () => {
+  inTurn(it)('repeats a run without a leader change, and names it', async () => {
     const { record } = await certify(UNLUCKY, await smallEnvironment());
     expect(record).toMatchObject({
       verdict: 'valid',
@@ -84,7 +86,7 @@ describe('a simulated campaign', () => {
     expect(record.evidence?.summary).toContain(record.replaced?.[0]?.runId);
   });
 
-  it('repeats it before further seeds use up the budget', async () => {
+  inTurn(it)('repeats a run without a leader change before further seeds use up the budget', async () => {
     let runs = 0;
     const environment = await smallEnvironment({
       budgetMs: 5.5 * HOUR_MS,
@@ -97,7 +99,17 @@ describe('a simulated campaign', () => {
     expect(record.runs.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
   });
 
-  it('keeps a run whose probe failed', async () => {
+  it('repeats any run that tested too little before further seeds use up the budget', async () => {
+    let runs = 0;
+    const pool = imaginaryPool(1, () => (++runs === 2 ? 'thin-evidence' : 'valid'));
+    const environment = await smallEnvironment({ pool, budgetMs: 5.5 * HOUR_MS, nowMs: () => runs * HOUR_MS });
+    const { record } = await certify({ ...SMALL, profile: 'standard' }, environment);
+    expect(record.budget?.leftOut).not.toEqual([]);
+    expect(record.replaced).toHaveLength(1);
+    expect(record.runs.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
+  });
+
+  inTurn(it)('keeps a run whose probe failed', async () => {
     const { record } = await certified({ ...unreliable((run) => run === 2), name: 'sim', traits: SIMULATED_TRAITS });
     expect([record.verdict, record.replaced]).toEqual(['unknown', undefined]);
   });

@@ -5,6 +5,7 @@ import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { sized } from '../../support/nightly.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 
 it('a fix is proved by clean runs with new seeds, and refuted by the failure', async () => {
@@ -43,7 +44,7 @@ it('a fix is proved by clean runs with new seeds, and refuted by the failure', a
   expect(proof.record.verdict).toBe('valid');
 }, 300_000);
 
-it('a run that tested too little is replaced by another one', async () => {
+inTurn(it)('a run that tested too little is replaced by another one', async () => {
   // The runs are so short that some have no leader change.
   const options = runOptions({
     system: 'raft',

@@ -3,27 +3,30 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
+import type { SearchOptions } from '../../../src/campaign/search.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { episodeOf, episodesIn } from '../../../src/results/store/run-record.js';
 import { describeTimeSpent } from '../../../src/results/store/time-spent.js';
-import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { imaginaryPool } from '../../support/campaign-runs.js';
+import { type Catalogue, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { emptyCache } from '../../support/empty-cache.js';
 import { lacksSupervisor } from '../../support/native.js';
 import { nightly } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
-const QUARRY = { system: 'forgetful', systemOptions: {}, backend: 'sim' };
+const FORGETFUL = { system: 'forgetful', systemOptions: {}, backend: 'sim' };
+const ETCD = { ...FORGETFUL, system: 'etcd', workload: { name: 'register', options: {} } };
 
 const PACE = { answerMs: 7, electionMs: 400 };
 
-async function environmentWith(more: Partial<CampaignEnvironment>): Promise<CampaignEnvironment> {
-  return await smallEnvironment({ catalogue: await loadCatalogue('test/guests/image'), ...more });
-}
+type Server = readonly [Omit<SearchOptions, 'seed'>, Catalogue];
+
+const IMAGINARY: Server = [ETCD, withImaginaryServers(await loadCatalogue('.'))];
 
 /** Hunts with fake runs on four threads. */
-async function hunted(seed: number, more: Partial<CampaignEnvironment> = {}) {
+async function hunted([quarry, catalogue]: Server, seed: number, more: Partial<CampaignEnvironment> = {}) {
   const requests: RunRequest[] = [];
   const real = imaginaryPool(
     4,
@@ -35,45 +38,59 @@ async function hunted(seed: number, more: Partial<CampaignEnvironment> = {}) {
     return real.perform(request, given);
   };
   const { record } = await hunt(
-    { ...QUARRY, nodes: 3, seed },
-    await environmentWith({ pool: { ...real, perform }, runs: 4, ...more }),
+    { ...quarry, nodes: 3, seed },
+    await smallEnvironment({ catalogue, pool: { ...real, perform }, runs: 4, ...more }),
   );
   return { record, requests, runs: requests.flatMap(({ number, options }) => (number ? [options] : [])) };
 }
 
-describe.skipIf(await lacksSupervisor())('a hunt of a server in the simulator', () => {
+afterEach(() => void vi.unstubAllEnvs());
+
+async function expectRememberedPace(server: Server): Promise<void> {
+  const cold = await hunted(server, 1);
+  expect(cold.record.hunt?.timing).toEqual(PACE);
+  expect(cold.requests.map(({ title }) => title)).toEqual(['run 1', 'run 2', 'run 3', 'run 4']);
+  expect(Math.min(...cold.runs.map(episodesIn))).toBeGreaterThan(10);
+  expect((await hunted(server, 1)).runs).toEqual(cold.runs);
+
+  const shard = await hunted(server, 1, { shard: { index: 2, of: 2 } });
+  expect(shard.requests.map(({ title }) => title)).toEqual(['run 2', 'run 4']);
+  expect(shard.runs).toEqual([cold.runs[1], cold.runs[3]]);
+}
+
+describe('a hunt of a server in the simulator', () => {
+  // An empty cache.
+  beforeEach(() => void vi.stubEnv('TMPDIR', temporaryFolder()));
+
+  it('measures in its first run, remembers the pace, and makes the same runs with it', () =>
+    expectRememberedPace(IMAGINARY));
+
+  it('measures by itself in a shard without the first run, with the faults that every seed begins with', async () => {
+    const shard = await hunted(IMAGINARY, 1, { shard: { index: 2, of: 2 } });
+    const [measuring] = shard.requests;
+    expect(shard.requests.map(({ title }) => title)).toEqual(['measuring the nodes', 'run 2', 'run 4']);
+    const [first] = (await hunted(IMAGINARY, 2, { runs: 1 })).runs;
+    const beginning = { ...first, nemeses: first?.nemeses.filter((nemesis) => episodeOf(nemesis) <= 2) };
+    expect(beginning).toEqual(measuring?.options);
+  });
+});
+
+describe.skipIf(await lacksSupervisor())('a hunt of an image in the simulator', () => {
   beforeEach(async () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'greeting'), 'hello');
     vi.stubEnv('SETTINGS', folder);
     vi.stubEnv('TMPDIR', await emptyCache());
   });
-  afterEach(() => void vi.unstubAllEnvs());
 
-  it('measures in its first run, remembers the pace, and makes the same runs with it', async () => {
-    const cold = await hunted(1);
-    expect(cold.record.hunt?.timing).toEqual(PACE);
-    expect(cold.requests.map(({ title }) => title)).toEqual(['run 1', 'run 2', 'run 3', 'run 4']);
-    expect(Math.min(...cold.runs.map(episodesIn))).toBeGreaterThan(10);
-    expect((await hunted(1)).runs).toEqual(cold.runs);
-
-    const shard = await hunted(1, { shard: { index: 2, of: 2 } });
-    expect(shard.requests.map(({ title }) => title)).toEqual(['run 2', 'run 4']);
-    expect(shard.runs).toEqual([cold.runs[1], cold.runs[3]]);
-  });
-
-  it('measures by itself in a shard without the first run, with the faults that every seed begins with', async () => {
-    const shard = await hunted(1, { shard: { index: 2, of: 2 } });
-    const [measuring] = shard.requests;
-    expect(shard.requests.map(({ title }) => title)).toEqual(['measuring the nodes', 'run 2', 'run 4']);
-    const [first] = (await hunted(2, { runs: 1 })).runs;
-    const beginning = { ...first, nemeses: first?.nemeses.filter((nemesis) => episodeOf(nemesis) <= 2) };
-    expect(beginning).toEqual(measuring?.options);
+  inTurn(it)('remembers the pace by the hash of the image', async () => {
+    await expectRememberedPace([FORGETFUL, await loadCatalogue('test/guests/image')]);
   });
 
   nightly(it)('finds the writes that a restart loses, tells a short story, and says where its time went', async () => {
-    const environment = await environmentWith({ runs: 3, failFast: true, shrinks: true, jobs: 2 });
-    const { record } = await hunt({ ...QUARRY, seed: 1 }, environment);
+    const catalogue = await loadCatalogue('test/guests/image');
+    const environment = await smallEnvironment({ catalogue, runs: 3, failFast: true, shrinks: true, jobs: 2 });
+    const { record } = await hunt({ ...FORGETFUL, seed: 1 }, environment);
     const [failure] = record.failures ?? [];
     expect(failure).toMatchObject({ checker: 'linearizability', reproduced: true });
     expect(failure?.story?.replay).toContain('schedule.json');

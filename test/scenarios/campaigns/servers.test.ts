@@ -12,6 +12,8 @@ import { calibrationText } from '../../../src/results/store/calibration.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
+import { imaginaryPool } from '../../support/campaign-runs.js';
 import { type FaultSpan, spansOf } from '../../support/fault-spans.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 import { unreliable } from '../../support/unreliable-backend.js';
@@ -43,13 +45,17 @@ describe('a certification of servers', () => {
     expect(first.stored[0]?.recoveryMs).toBeGreaterThan(17_000 + 4 * (calibration.electionMs ?? 0) - 1);
     expect(record.command).toContain(`--calibration ${calibrationText(calibration)}`);
 
-    const second = await environmentWith();
-    const again = await certify(
-      { ...SERVERS, systemOptions: { electionTimeoutMs: '2s' }, calibration },
-      second.environment,
-    );
+    const asked: RunOptions[] = [];
+    const pool = imaginaryPool(1, (_, { options }) => {
+      asked.push(options);
+      return 'valid';
+    });
+    const { environment } = await environmentWith({ pool });
+    const again = await certify({ ...SERVERS, systemOptions: { electionTimeoutMs: '2s' }, calibration }, environment);
     expect(again.record.varied).toBeUndefined();
-    expect(second.stored).toEqual(first.stored);
+    // Imagined runs lack some faults, so the campaign adds runs after these.
+    const planned = await Promise.all(asked.map((options) => planRun(options, environment.catalogue)));
+    expect(planned.slice(0, first.stored.length).map(({ options }) => options)).toEqual(first.stored);
   });
 
   it('keeps its figures when it is resumed, and a given figure outranks the measured one', async () => {

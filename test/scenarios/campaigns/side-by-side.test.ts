@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { runCampaign } from '../../../src/campaign/campaign.js';
 import { createCampaign } from '../../../src/campaign/campaign-files.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
@@ -12,30 +12,33 @@ import { type Catalogue, find, loadCatalogue } from '../../../src/run/catalogue/
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const KILL = new URL('../../../nemeses/kill.ts', import.meta.url).pathname;
 
-/** A catalogue with a user's nemesis `mine`, whose file runs this statement when another thread loads it. */
-function withNemesis(onThread: string): Promise<Catalogue> {
+/** A catalogue with a user's nemeses `mine` and `other`. Each file runs its statement when another thread loads it. */
+function withNemeses(...onThread: string[]): Promise<Catalogue> {
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'nemeses'));
-  writeFileSync(
-    join(folder, 'nemeses/mine.mjs'),
-    `import { isMainThread } from 'node:worker_threads';
-     import kill from '${KILL}';
-     if (!isMainThread) ${onThread};
-     export default { ...kill, name: 'mine' };`,
-  );
+  for (const [place, statement] of onThread.entries()) {
+    const name = ['mine', 'other'][place];
+    writeFileSync(
+      join(folder, `nemeses/${name}.mjs`),
+      `import { isMainThread } from 'node:worker_threads';
+       import kill from '${KILL}';
+       if (!isMainThread) ${statement};
+       export default { ...kill, name: '${name}' };`,
+    );
+  }
   return loadCatalogue(folder);
 }
 
 const MINE = { nemeses: [{ name: 'mine', options: {} }] };
 
 /** Performs short runs, and notes when each began and was counted. */
-async function perform(runs: readonly Partial<RunOptions>[], catalogue: Catalogue, jobs: number) {
+async function perform(runs: readonly Partial<RunOptions>[], catalogue: Catalogue, threads: Pool) {
   const events: string[] = [];
   const records: RunRecord[] = [];
-  const threads = new RunPool(jobs > 1 ? jobs : 0, catalogue);
   const pool: Pool = {
     width: (request) => threads.width(request),
     close: () => threads.close(),
@@ -65,13 +68,12 @@ async function perform(runs: readonly Partial<RunOptions>[], catalogue: Catalogu
     () => undefined,
     (thrown: unknown) => thrown,
   );
-  await pool.close();
   return { events, records, error };
 }
 
 describe('runs side by side', () => {
-  it('have the records and the order of runs one after the other, and none overlaps a run that threads cannot perform', async () => {
-    const loaded = await withNemesis("throw new Error('loads on the main thread only')");
+  it('have the records and the order of runs one after the other, overlap no run that threads cannot perform, and name the run whose thread died', async () => {
+    const loaded = await withNemeses("throw new Error('loads on the main thread only')", 'process.exit(3)');
     const catalogue: Catalogue = {
       ...loaded,
       backends: new Map(loaded.backends).set('other', Object.create(find('backend', 'sim', loaded.backends))),
@@ -87,20 +89,21 @@ describe('runs side by side', () => {
       { backend: 'other' },
       { workload: 'set' },
     ];
-    const { events, records, error } = await perform(runs, catalogue, 2);
+    const threads = new RunPool(2, catalogue);
+    onTestFinished(() => threads.close());
+    const { events, records, error } = await perform(runs, catalogue, threads);
     expect(error).toBeUndefined();
     expect(events.slice(0, 2)).toEqual(['begin 0', 'begin 1']);
     expect(events.slice(-5)).toEqual(['end 2', 'begin 3', 'end 3', 'begin 4', 'end 4']);
-    expect(records).toEqual((await perform(runs, catalogue, 1)).records);
+    expect(records).toEqual((await perform(runs, catalogue, new RunPool(0, catalogue))).records);
+
+    // Threads take seconds to start from the sources, so these go on.
+    const fatal = await perform([{ nemeses: [{ name: 'other', options: {} }] }], catalogue, threads);
+    expect(fatal.error).toMatchObject({ code: 'harness', wayOut: expect.stringContaining('--nemesis other') });
   });
 
-  it('end with the command of the run whose thread died', async () => {
-    const { error } = await perform([MINE], await withNemesis('process.exit(3)'), 2);
-    expect(error).toMatchObject({ code: 'harness', wayOut: expect.stringContaining('--nemesis mine') });
-  });
-
-  it('of a hunt go on after a thread has died, and leave it unknown', async () => {
-    const loaded = await withNemesis('process.exit(3)');
+  inTurn(it)('of a hunt go on after a thread has died, and leave it unknown', async () => {
+    const loaded = await withNemeses('process.exit(3)');
     const catalogue = { ...loaded, nemeses: new Map([...loaded.nemeses].filter(([name]) => name === 'mine')) };
     const { record } = await hunt(
       { system: 'raft', systemOptions: {}, nodes: 3, seed: 1 },
@@ -110,7 +113,7 @@ describe('runs side by side', () => {
   });
 
   it('of a hunt that compute without end do not outlast its budget for long, and are counted', async () => {
-    const loaded = await withNemesis('for (;;)');
+    const loaded = await withNemeses('for (;;)');
     const catalogue = { ...loaded, nemeses: new Map([...loaded.nemeses].filter(([name]) => name === 'mine')) };
     // A fake clock: it stands still until the run has begun, and then advances 5 s at each reading.
     let nowMs = 0;

@@ -3,6 +3,7 @@ import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { type Queueing, queueingSystem } from '../../support/queueing-system.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 /**
  * Certifies the queueing system. The three clients of the matrix runs never fill its queue. Varied runs draw more
@@ -24,7 +25,7 @@ it('a cluster that stops for ever under many clients gets no valid certificate',
     expect([run.judgesService, run.headline]).toEqual([false, expect.stringContaining('stuck')]);
 });
 
-it('a cluster that many clients overload gets one, which counts these runs as excused', async () => {
+inTurn(it)('a cluster that many clients overload gets one, which counts these runs as excused', async () => {
   const { verdict, tally } = await certified({ workMs: 400 });
   expect(verdict).toBe('valid');
   expect(tally).toContainEqual(expect.objectContaining({ verdict: 'unknown', reason: 'excused' }));

@@ -13,7 +13,9 @@ import { failuresSection } from '../../../src/results/report/campaign/failures-s
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { hasSequences } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue('.');
 
@@ -44,8 +46,21 @@ async function hunted(
   return { record: huntFileOf(record), campaign: record, store, runs: store.named('') };
 }
 
+/** Performs each run with no more load than a short history needs. */
+function lightPool(start?: Backend['start']): Pool {
+  const own = new RunPool(0, catalogueWith(start));
+  return {
+    width: () => 1,
+    close: () => own.close(),
+    perform({ options, ...request }, environment) {
+      const light = { rate: Math.min(options.rate, 20), timeLimitMs: Math.min(options.timeLimitMs, 10_000) };
+      return own.perform({ ...request, options: { ...options, ...light } }, environment);
+    },
+  };
+}
+
 describe('a hunt in real time', () => {
-  it('keeps no run of a correct system', async () => {
+  inTurn(it)('keeps no run of a correct system', async () => {
     const { record, runs } = await hunted({ runs: 3 });
     expect(record).toMatchObject({ backend: 'other', verdict: 'valid', failures: [] });
     expect(runs).toEqual([]);
@@ -53,10 +68,16 @@ describe('a hunt in real time', () => {
 
   it('measures the servers first, and draws sequences and limits that suit them', async () => {
     const limitsMs: (number | undefined)[] = [];
-    const { campaign } = await hunted({ runs: 2, calibration: { startMs: 50_000 } }, (options) => {
+    const start: Backend['start'] = (options) => {
       limitsMs.push(options.startTimeoutMs);
       return simBackend.start(options);
-    });
+    };
+    const { campaign, runs: kept } = await hunted(
+      { runs: 2, calibration: { startMs: 50_000 } },
+      start,
+      lightPool(start),
+    );
+    expect([campaign.verdict, kept]).toEqual(['valid', []]);
     expect(campaign.calibration).toMatchObject({
       startMs: 50_000,
       electionMs: expect.any(Number),
@@ -75,29 +96,22 @@ describe('a hunt in real time', () => {
 
   it('makes a run again alone if a crowded machine has excused it, and counts the schedules of all', async () => {
     const requests: RunRequest[] = [];
-    const own = new RunPool(0, catalogueWith());
-    const pool: Pool = {
-      width: () => 1,
-      close: () => own.close(),
-      async perform(request, environment) {
-        const step = { name: 'kill', options: { target: 'one', after: 'calm', duration: '1s', interval: '1s' } };
-        const nemeses = Array(requests.length + 1).fill(step);
-        const run = await own.perform({ ...request, options: { ...request.options, nemeses } }, environment);
-        const doubt = { reason: 'overloaded', summary: 'slow' } as const;
-        return requests.push(request) === 1 ? { ...run, verdict: 'unknown', doubt } : run;
-      },
-    };
+    const step = { name: 'kill', options: { target: 'one', after: 'calm', duration: '1s', interval: '1s' } };
+    const pool = imaginaryPool(
+      1,
+      (_, request) => (requests.push(request) === 1 ? 'overloaded' : 'valid'),
+      (_, { options }) => ({ options: { ...options, nemeses: Array(requests.length).fill(step) } }),
+    );
     const { campaign } = await hunted({ runs: 3 }, undefined, pool);
     expect(requests.map(({ alone }) => alone ?? false)).toEqual([false, true, false]);
     expect(requests[1]?.options.seed).toBe(requests[0]?.options.seed);
     expect(campaign.evidence?.summary).toContain('The runs played 6 schedules');
   });
 
-  it('keeps the first run with a violation and its story, and no other', async () => {
-    const { record, runs, store } = await hunted({
-      runs: 3,
-      systemOptions: { mutant: 'elect-no-prevote-partial-partition', preVote: true },
-    });
+  const WITHOUT_PRE_VOTE = { mutant: 'elect-no-prevote-partial-partition', preVote: true };
+
+  inTurn(it)('keeps the first run with a violation and its story, and no other', async () => {
+    const { record, runs, store } = await hunted({ runs: 3, systemOptions: WITHOUT_PRE_VOTE });
     const [first, ...later] = record.failures;
     expect(first).toMatchObject({ rule: 'PreVote', runs: 3 });
     for (const { after } of later) expect(after).toContain('PreVote');
@@ -108,17 +122,18 @@ describe('a hunt in real time', () => {
     expect(story?.events.at(-1)).toContain('PreVote');
   });
 
-  it('names the violations that follow a new one in its run, without counting them', async () => {
-    const own = new RunPool(0, catalogueWith());
+  it('tells the story of a new violation, and names those that follow in its run without counting them', async () => {
+    const own = lightPool();
     const later = [{ failure: { rule: 'unexpected-exit', checker: 'crashes' }, headline: 'n3 exited.' }];
     const pool: Pool = {
-      width: () => 1,
-      close: () => own.close(),
+      ...own,
       perform: async (request, environment) => ({ ...(await own.perform(request, environment)), later }),
     };
-    const systemOptions = { mutant: 'elect-no-prevote-partial-partition', preVote: true };
-    const { campaign } = await hunted({ runs: 1, systemOptions }, undefined, pool);
+    const { campaign, runs } = await hunted({ runs: 1, systemOptions: WITHOUT_PRE_VOTE }, undefined, pool);
     expect(campaign.failures).toMatchObject([{ rule: 'PreVote' }]);
+    const { smallest, story } = campaign.failures?.[0] ?? {};
+    expect(new Set(runs)).toEqual(new Set([smallest?.runId, story?.runId]));
+    expect(story?.events.at(-1)).toContain('PreVote');
     expect(failuresSection(campaign)?.text).toContain('Its first run also had unexpected-exit (crashes)');
   });
 

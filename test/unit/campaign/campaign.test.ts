@@ -22,6 +22,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { type Ending, huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { sized } from '../../support/nightly.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 interface Kind {
   /** @param runs how many runs a search performs. Each kind of search has its own default. */
@@ -100,6 +101,12 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   const environment = (more: Partial<CampaignEnvironment> = {}) =>
     smallEnvironment({ pool: imaginaryPool(3, decide), ...more });
 
+  let outcome: ReturnType<typeof outcomeOf> | undefined;
+  async function outcomeOfWhole() {
+    outcome ??= outcomeOf((await kind.start(await environment({ pool: imaginaryPool(1, decide) }))).record);
+    return outcome;
+  }
+
   it('counts every run that it made, and is invalid exactly if one of them is', async () => {
     const ending = fc.oneof(
       { arbitrary: fc.constant<Ending>('valid'), weight: 12 },
@@ -134,9 +141,9 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   });
 
   it('is the same on one thread, on many, and after an interruption', async () => {
-    const whole = await kind.start(await environment({ pool: imaginaryPool(1, decide) }));
     const pool = imaginaryPool(4, decide);
-    expect(outcomeOf((await kind.start(await environment({ pool }))).record)).toEqual(outcomeOf(whole.record));
+    const whole = await kind.start(await environment({ pool }));
+    expect(outcomeOf(whole.record)).toEqual(await outcomeOfWhole());
     expect(pool.load.most).toBeGreaterThanOrEqual(4);
     for (const file of ['campaign.html', 'junit.xml']) expect(existsSync(join(whole.folder, file))).toBe(true);
 
@@ -155,9 +162,8 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     const first = await environment({ budgetMs: 5, nowMs: () => counted, onCounted: () => counted++ });
     const short = await kind.start(first);
     const resumed = await kind.resume(short, await environment({ store: first.store }));
-    const whole = await kind.start(await environment());
-    expect(runsIn(tallyOf(short.record))).toBeLessThan(runsIn(tallyOf(whole.record)));
-    expect(outcomeOf(resumed.record)).toEqual(outcomeOf(whole.record));
+    expect(runsIn(tallyOf(short.record))).toBeLessThan(runsIn(tallyOf(resumed.record)));
+    expect(outcomeOf(resumed.record)).toEqual(await outcomeOfWhole());
   });
 
   it('starts no run after its first violation if it is to fail fast', async () => {
@@ -171,17 +177,20 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   // Dives cannot be sharded by a number of runs, because the length of a dive is known only after its runs.
   if (name === 'exploration with dives') return;
 
-  it.each([2, 3])('merged from %i shards is the whole, and unknown at best without one of them', async (of) => {
-    const whole = await kind.start(await environment());
+  it('merged from 2 shards is the whole, and unknown at best without one of them', () => expectWhole(2));
+
+  inTurn(it)('merged from 3 shards is too', () => expectWhole(3));
+
+  async function expectWhole(of: number): Promise<void> {
     const shards: Campaign[] = [];
     for (let index = of; index > 0; index--) shards.push(await kind.start(await environment({ shard: { index, of } })));
     const folders = shards.map(({ folder }) => folder);
     const merged = await mergeShards(folders, (await environment()).store);
-    expect(outcomeOf(merged.record)).toEqual(outcomeOf(whole.record));
+    expect(outcomeOf(merged.record)).toEqual(await outcomeOfWhole());
     const part = await mergeShards(folders.slice(1), (await environment()).store);
     expect(part).toMatchObject({ missing: [of], record: { finished: false } });
     expect(part.record.verdict).not.toBe('valid');
-  });
+  }
 });
 
 it('a shard of a hunt that was resumed takes the place of the earlier one in a merge', async () => {

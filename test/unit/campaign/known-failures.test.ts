@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Campaign } from '../../../src/campaign/campaign-files.js';
+import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
 import { performRequest } from '../../../src/campaign/perform-request.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
@@ -16,7 +17,7 @@ import type { Session } from '../../../src/cli/session.js';
 import type { Checker } from '../../../src/core/contracts/checker.js';
 import type { HostedNode, System } from '../../../src/core/contracts/system.js';
 import { KNOWN_FILE, type KnownFailures, readKnownFailures } from '../../../src/results/store/known-failures.js';
-import type { RunRecord } from '../../../src/results/store/run-record.js';
+import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { findingOf, sameFailure } from '../../../src/results/verdict/failure.js';
 import { setAside } from '../../../src/results/verdict/known.js';
 import { find } from '../../../src/run/catalogue/catalogue.js';
@@ -83,6 +84,26 @@ describe('known failures', () => {
     expect(printed(fixed)).toContain('did not occur in 20 runs');
   });
 
+  it('are avoided by the shards of a hunt just as by the whole, once it has learned their cause', async () => {
+    const kills = ({ nemeses }: RunOptions) => nemeses.some(({ name }) => name === 'kill');
+    const runsOf = async (more: Partial<CampaignEnvironment>) => {
+      const made = new Map<number, RunOptions>();
+      const pool = imaginaryPool(
+        2,
+        (_, { options }) => (kills(options) ? OLD : 'valid'),
+        (hash, { options, number = 0 }) => {
+          made.set(number, options);
+          return kills(options) ? { known: [0], isKnown: true, failures: [] } : { situations: [`${hash}`] };
+        },
+      );
+      await hunt(FORGETFUL, await smallEnvironment({ runs: 200, known: KNOWN_OLD, pool, ...more }));
+      return [...made].sort(([left], [right]) => left - right).map(([, options]) => options);
+    };
+    const whole = await runsOf({});
+    expect(whole.slice(-50).filter(kills).length).toBeLessThan(0.7 * whole.slice(0, 50).filter(kills).length);
+    expect(await runsOf({ shard: { index: 2, of: 4 } })).toEqual(whole.filter((_, place) => place % 4 === 1));
+  });
+
   it('limit the time of the runs of a hunt, once it knows how long they take', async () => {
     const patienceWith = async (known?: KnownFailures) => {
       const limits: (number | undefined)[] = [];
@@ -98,7 +119,8 @@ describe('known failures', () => {
   });
 
   it('come from the file that a campaign offers, and leave a certificate invalid', async () => {
-    const environment = await smallEnvironment();
+    // The bug shows without a fault, so one run will do.
+    const environment = await smallEnvironment({ catalogue: { ...(await smallCatalogue()), nemeses: new Map() } });
     const options = { ...SMALL, systemOptions: FORGETFUL.systemOptions };
     const known = accepted(await certify(options, { ...environment, failFast: true }));
     const campaign = await certify(options, { ...environment, known });

@@ -132,7 +132,7 @@ describe('a hunt of programs', () => {
   it('pursues leaders in many runs, but not where there are none', async () => {
     const pursuits = (runs: readonly RunOptions[]) =>
       runs.filter(({ nemeses }) => nemeses.some(({ options }) => options.follow)).length;
-    expect(pursuits(await drawn(2500))).toBeGreaterThan(10);
+    expect(pursuits(await drawn(2500))).toBeGreaterThan(12);
     const gossip = new RunDrawer({ ...NODE, workload: { name: 'g-set', options: {} } }, catalogue);
     expect(pursuits(await Promise.all(Array.from({ length: 20 }, (_, seed) => gossip.draw(seed))))).toBe(0);
   });
@@ -168,11 +168,12 @@ describe('a hunt of programs', () => {
   });
 
   it('follows up a warning with like runs, and with leaders that get hardly any request', async () => {
-    const [warned, calm] = [await hunted(true), await hunted(false)];
+    // Few runs have a pause, so a shorter hunt would leave the ratio to chance.
+    const [warned, calm] = [await hunted(true, { runs: 200 }), await hunted(false, { runs: 200 })];
     const paused = ({ options }: RunRequest) => nemesesOf([options]).includes('pause');
     const starved = ({ options: { nemeses } }: RunRequest) =>
       nemeses.length === 1 && 'follow' in (nemeses[0]?.options ?? {});
-    expect(warned.requests.filter(paused).length).toBeGreaterThan(1.25 * calm.requests.filter(paused).length);
+    expect(warned.requests.filter(paused).length).toBeGreaterThan(1.5 * calm.requests.filter(paused).length);
     expect([warned.requests.some(starved), calm.requests.some(starved)]).toEqual([true, false]);
   });
 });

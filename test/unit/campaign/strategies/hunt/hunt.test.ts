@@ -19,6 +19,7 @@ import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
 import { nightly, sized } from '../../../../support/nightly.js';
 import { temporaryFolder } from '../../../../support/program.js';
+import { inTurn } from '../../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const { signal } = new AbortController();
@@ -167,10 +168,14 @@ describe('the runs of a hunt', () => {
 });
 
 describe('a hunt', () => {
-  it('finds a known bug and stores one run that shows it', async () => {
+  it('finds a known bug and stores the run that shows it', () => expectStoredBug(1));
+
+  inTurn(it)('stores one run for a bug that three runs show', () => expectStoredBug(3));
+
+  async function expectStoredBug(runs: number): Promise<void> {
     const systemOptions = { mutant: 'persist-ack-before-fsync' };
-    const { file, store } = await hunted({ nodes: 3, systemOptions }, { runs: 3 });
-    expect(file).toMatchObject({ verdict: 'invalid', runs: { invalid: 3 } });
+    const { file, store } = await hunted({ nodes: 3, systemOptions }, { runs });
+    expect(file).toMatchObject({ verdict: 'invalid', runs: { invalid: runs } });
     expect(store.named('')).toEqual(file.failures.map(({ smallest }) => smallest?.runId).sort());
     const stored = await store.open(file.failures[0]?.smallest?.runId ?? 'none').readRecord();
     expect(stored).toMatchObject({ verdict: 'invalid', options: { systemOptions } });
@@ -182,7 +187,7 @@ describe('a hunt', () => {
       hashed: true,
     });
     expect(again.streamHash).toBe(stored.streamHash);
-  });
+  }
 
   it('finds nothing in the correct Raft', async () => {
     const { file } = await hunted({ nodes: 3, seed: 3 }, { runs: sized(6, 100) });
@@ -209,7 +214,15 @@ describe('a hunt', () => {
   );
 
   it('names a checker that could not decide, but not runs that only tested too little', async () => {
-    const short = { systemOptions: {}, nemeses: [], timeLimitMs: 2000, rate: 1 };
+    // Final reads count too, so one key keeps the operations below the ten that a verdict needs.
+    const short = {
+      systemOptions: {},
+      nemeses: [],
+      timeLimitMs: 2000,
+      rate: 1,
+      workload: 'register',
+      workloadOptions: { keys: 1 },
+    };
     const raft = find('system', 'raft', catalogue.systems);
     const undecided = {
       checker: 'oracle',
@@ -228,7 +241,7 @@ describe('a hunt', () => {
         ),
     });
     const { file: brief } = await hunted({ nodes: 3 }, { runs: 3, pool: poolWith(() => []) });
-    expect([brief.runs.unknown > 0, brief.doubts, brief.error]).toEqual([true, undefined, undefined]);
+    expect([brief.runs.unknown, brief.doubts, brief.error]).toEqual([3, undefined, undefined]);
     const { file } = await hunted({ nodes: 3 }, { runs: 3, pool: poolWith(() => [oracle]) });
     expect(file.doubts).toEqual([
       { checker: 'oracle', runs: 3, summary: 'Out of time.', replay: expect.stringContaining('npx assay run raft') },
