@@ -161,7 +161,7 @@ module.exports = {
       // A library's node is a guest, whose loader says which package is missing.
       from: {
         path: '^(src|workloads|nemeses)/',
-        pathNot: '^src/results/report/app/|-from-source[.]mjs$|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
+        pathNot: '^src/results/report/app/|^src/vitest[.]ts$|^src/systems/libraries/.*[.]mjs$',
       },
       to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'], dynamic: false },
     },

@@ -3,8 +3,8 @@ import type { ContainerNode, System } from '../core/contracts/system.js';
 import type { TraceEvent } from '../core/history/trace.js';
 import { STEPS_FILE, STEPS_VARIABLE, WrittenSteps } from '../core/history/written-steps.js';
 import type { NodeId } from '../core/kernel/ids.js';
+import { LineSplitter } from '../core/kernel/line-splitter.js';
 import type { Micros } from '../core/kernel/units.js';
-import { LineSplitter } from './lines/line-splitter.js';
 
 const MOST_LINE_BYTES = 32 * 2 ** 20;
 
@@ -38,7 +38,7 @@ export function stepsSink(steps: WrittenSteps, node: NodeId): (bytes: Buffer, ti
   return (bytes, timeUs) => {
     const { count } = lines.tooLong;
     nowUs = timeUs;
-    lines.push(bytes, Number.POSITIVE_INFINITY);
+    lines.push(bytes);
     if (lines.tooLong.count > count)
       steps.fail(node, timeUs, `it wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);
   };

@@ -1,8 +1,8 @@
 import type { OperationEvent, Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
+import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import { Filler } from '../../core/reading/filler.js';
-import { LineSplitter } from '../../core/reading/line-splitter.js';
-import { excerpt, malformedAt, type Place } from '../../core/reading/malformed.js';
+import { excerpt, MAX_FORM, malformedAt, type Place, rejectLongLine } from '../../core/reading/malformed.js';
 import type { Importer, ImportOptions } from './importer.js';
 import { JepsenEvents } from './jepsen-events.js';
 import { Stamps } from './log-timestamps.js';
@@ -48,7 +48,9 @@ export function isJepsenLog(head: string): boolean {
 
 /** Reads `jepsen.log` and `history.txt`: lines with process, type, function, value and sometimes an error. */
 export class JepsenLog implements Importer {
-  private lines: LineSplitter;
+  private lines = this.newLines();
+  /** The records of the piece that is being read. */
+  private readonly records: HistoryRecord[] = [];
   private readonly events: JepsenEvents;
   private readonly filler: Filler;
   private line = 0;
@@ -64,28 +66,19 @@ export class JepsenLog implements Importer {
     private file: string,
     options: ImportOptions,
   ) {
-    this.lines = new LineSplitter(file);
     this.filler = new Filler(file);
     this.events = new JepsenEvents(file, options);
   }
 
   push(text: string): OperationEvent[] {
-    const records: HistoryRecord[] = [];
-    for (const line of this.lines.push(text)) {
-      const record = this.record(line);
-      if (record === undefined) this.filler.skipLine(line.length);
-      else {
-        this.filler.keep(line.length);
-        records.push(record);
-      }
-    }
-    return this.events.push(records);
+    this.lines.push(text);
+    return this.events.push(this.records.splice(0));
   }
 
   nextFile(file: string, key?: string): void {
     this.events.push(this.last());
     this.events.keyOfFile = key;
-    this.lines = new LineSplitter(file);
+    this.lines = this.newLines();
     this.line = 0;
     this.begun = undefined;
     this.file = file;
@@ -101,9 +94,19 @@ export class JepsenLog implements Importer {
     return [...this.cut, ...others, ...this.events.notes()];
   }
 
+  private newLines(): LineSplitter<string> {
+    const onLine = (line: string) => {
+      const record = this.record(line);
+      if (record === undefined) return this.filler.skipLine(line.length);
+      this.filler.keep(line.length);
+      this.records.push(record);
+    };
+    return new LineSplitter(MAX_FORM, onLine, () => rejectLongLine(this.file, this.line + 1));
+  }
+
   /** The record of the last line. If it has no newline and cannot be read, it was cut off. */
   private last(): HistoryRecord[] {
-    const rest = this.lines.rest();
+    const rest = this.lines.unfinished(MAX_FORM);
     if (rest.trim() === '') return [];
     try {
       const record = this.record(rest);

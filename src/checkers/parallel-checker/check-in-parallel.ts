@@ -1,4 +1,5 @@
 import { availableParallelism, totalmem } from 'node:os';
+import { startWorker } from '../../core/modules/start-worker.js';
 import { defaultSearchBytes } from '../linearizability-checker/budget/host-memory.js';
 import { MemoryBudget } from '../linearizability-checker/budget/memory-budget.js';
 import type {
@@ -15,7 +16,6 @@ import { monotonicMs, type WorkerSettings } from './messages.js';
 import { builtInSource, type ModelSource } from './model-source.js';
 import { watchNodeMemory } from './node-memory.js';
 import type { Job } from './schedule.js';
-import { startWorker } from './start-worker.js';
 import { WorkerPool } from './worker-pool.js';
 
 export interface ParallelCheckOptions extends Omit<CheckOptions, 'now'> {
@@ -109,7 +109,7 @@ export async function checkInParallel<State, Input, Output>(
   await new WorkerPool(jobs, {
     size,
     ...(!usersModel && { mainThread: mainThreadCheck }),
-    start: () => startWorker({ workerData: settings, resourceLimits }),
+    start: () => startWorker(new URL('./worker.js', import.meta.url), { workerData: settings, resourceLimits }),
     endMs: beganMs + timeoutMs,
     graceMs: Math.max(GRACE_MS, GRACE_SHARE * timeoutMs),
     model: model.name,

@@ -1,5 +1,6 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { SpecificationError } from '../../../spec/specification-error.js';
+import { startWorker } from '../../core/modules/start-worker.js';
 import { boundsTooWide } from './run-with-limits.js';
 import type { Answer, Request, WorkerSettings } from './worker-messages.js';
 
@@ -13,7 +14,7 @@ export class WorkerHandle {
   private broken: Error | undefined;
 
   constructor(settings: WorkerSettings) {
-    this.worker = startWorker(settings);
+    this.worker = startWorker(new URL('./worker.js', import.meta.url), { workerData: settings });
     this.worker.on('message', (answer: Answer) => this.receive(answer));
     this.worker.on('error', (error: Error) => this.fail(error));
     this.worker.on('exit', (code) => this.fail(new Error(`a worker thread exited unexpectedly, with code ${code}`)));
@@ -50,14 +51,4 @@ export class WorkerHandle {
     this.broken ??= error;
     this.reject(this.broken);
   }
-}
-
-/**
- * Starts a worker thread. The built package runs the compiled program; a checkout runs the TypeScript source with tsx.
- */
-function startWorker(settings: WorkerSettings): Worker {
-  const fromSource = import.meta.url.endsWith('.ts');
-  const program = new URL(fromSource ? './worker-from-source.mjs' : './worker.js', import.meta.url);
-  // Pass an empty `execArgv`, so that the worker does not inherit this process's flags, such as a test runner's loader.
-  return new Worker(program, { workerData: settings, execArgv: [] });
 }

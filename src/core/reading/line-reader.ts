@@ -1,6 +1,7 @@
+import { LineSplitter } from '../kernel/line-splitter.js';
 import { asUtf8 } from './encoding.js';
 import { Filler } from './filler.js';
-import { LineSplitter } from './line-splitter.js';
+import { MAX_FORM, rejectLongLine } from './malformed.js';
 import { checkMemory } from './memory-limit.js';
 import { decoded, readBytes } from './read-bytes.js';
 
@@ -23,19 +24,22 @@ export async function* readLines(file: string): AsyncGenerator<Line> {
 
 /** Like {@link readLines}, but many lines at a time. Awaiting each line takes longer than reading it. */
 export async function* readLineBatches(file: string, bytes = readBytes(file)): AsyncGenerator<readonly Line[]> {
-  const lines = new LineSplitter(file);
   const filler = new Filler(file);
+  const batch: Line[] = [];
   let number = 0;
+  const onLine = (text: string) => {
+    const { length } = text.trim();
+    filler.keep(length);
+    filler.skipLine(text.length - length);
+    batch.push({ text, number: ++number, open: false });
+  };
+  const lines = new LineSplitter<string>(MAX_FORM, onLine, () => rejectLongLine(file, number + 1));
   for await (const piece of decoded(bytes)) {
     checkMemory(file);
-    yield lines.push(piece).map((text) => {
-      const { length } = text.trim();
-      filler.keep(length);
-      filler.skipLine(text.length - length);
-      return { text, number: ++number, open: false };
-    });
+    lines.push(piece);
+    yield batch.splice(0);
   }
-  const rest = lines.rest();
+  const rest = lines.unfinished(MAX_FORM);
   if (rest !== '') yield [{ text: rest, number: number + 1, open: true }];
 }
 

@@ -3,12 +3,12 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { AdapterFile } from '../../backends/cluster.js';
-import { LineSplitter } from '../../backends/lines/line-splitter.js';
 import { packageFolder, runsFromSource } from '../../backends/package-files.js';
 import type { Client, ClientContext, ContainerNode } from '../../core/contracts/system.js';
 import type { AfterStartContext, SetUpContext } from '../../core/contracts/system-groups.js';
 import { AssayError, invariant, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import type { Halt } from '../guest.js';
 import { GuestLog } from '../hosting/guest-log.js';
@@ -163,7 +163,7 @@ export class ClientsProcess {
         const shared = ['/tmp', ...launch.shared, ...hiddenFolders(file)];
         return new NativeProcess(supervisor, { ...launch, shared, folder: process.cwd() }, machine);
       },
-      onOutput: (to, bytes) => outputs[to].push(bytes, Number.POSITIVE_INFINITY),
+      onOutput: (to, bytes) => outputs[to].push(bytes),
       hasStarted: () => this.hasAnswered,
       onEnd: (halt) => {
         throw this.errorOf(halt);

@@ -1,12 +1,12 @@
 // The clients' process. It runs under the supervisor, so the sockets and timers of any library are simulated.
 import { writeSync } from 'node:fs';
-import { LineSplitter } from '../../backends/lines/line-splitter.js';
 import { completeSystem } from '../../core/contracts/adapter/complete-system.js';
 import { sharingPrepared } from '../../core/contracts/adapter/share-prepared.js';
 import type { Client, System } from '../../core/contracts/system.js';
 import type { SetUpContext } from '../../core/contracts/system-groups.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import { Random } from '../../core/kernel/random.js';
 import { asError } from '../../core/kernel/thrown.js';
 import { importModule } from '../../core/modules/import-module.js';
@@ -113,4 +113,4 @@ const calls: Calls<OfSimulator> = new Calls({
 Object.defineProperty(process, 'stdout', { get: () => process.stderr });
 process.on('uncaughtException', (error) => void calls.call('stray', asError(error).stack ?? String(error)));
 const lines = new LineSplitter(Number.POSITIVE_INFINITY, (line) => calls.receive(line));
-process.stdin.on('data', (bytes: Buffer) => lines.push(bytes, Number.POSITIVE_INFINITY));
+process.stdin.on('data', (bytes: Buffer) => lines.push(bytes));

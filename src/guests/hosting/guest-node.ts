@@ -2,7 +2,6 @@ import { constants } from 'node:fs';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import type { Situation } from '../../backends/crashes/rule.js';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
-import { LineSplitter } from '../../backends/lines/line-splitter.js';
 import type { FlippedBit } from '../../backends/sim/files/file.js';
 import type { Outlet } from '../../backends/sim/files/process-files.js';
 import { SimNode, type Stall } from '../../backends/sim/node.js';
@@ -14,6 +13,7 @@ import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { STEPS_FILE, type WrittenSteps } from '../../core/history/written-steps.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
@@ -154,7 +154,7 @@ export class GuestNode extends SimNode {
       random: this.random.fork(`process ${this.incarnation}`),
       onOutput: (to, bytes) => {
         if (to === 'stderr') options.onStderr?.(id, bytes);
-        outputs[to].push(bytes, Number.POSITIVE_INFINITY);
+        outputs[to].push(bytes);
         if (role.read && outputs.stdout.tooLong.count > 0) {
           throw new AssayError('unsupported', `${id} wrote a line of more than ${MOST_LINE_BYTES / 2 ** 20} MiB`);
         }

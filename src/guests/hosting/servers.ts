@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
 import { AfterStarts } from '../../backends/after-starts.js';
 import { hasName } from '../../backends/docker/containers/data-files.js';
-import { LineSplitter } from '../../backends/lines/line-splitter.js';
 import type { FileSystem } from '../../backends/sim/files/file-system.js';
 import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
 import { STATUS_TIMEOUT_MS } from '../../backends/status-within.js';
@@ -13,6 +12,7 @@ import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { Requests } from '../../core/ports/requests.js';
@@ -59,7 +59,7 @@ export abstract class Servers implements GuestRole {
       const lines = new LineSplitter(MOST_LINE_BYTES, (line) => node.addToLog(`${name}: ${line}`));
       node.spawn({
         args,
-        onOutput: (bytes) => lines.push(Buffer.from(bytes), Number.POSITIVE_INFINITY),
+        onOutput: (bytes) => lines.push(Buffer.from(bytes)),
         onEnd: (exitCode) => {
           lines.finish();
           this.context.options.onNote(`${id}: ${name} ended by itself with exit code ${exitCode}; the server went on`);

@@ -1,10 +1,10 @@
 // The thread that starts the guests' workers and reports their deaths. It is needed because only a parent's event loop
 // learns that a worker has died, and the simulator's own loop is blocked while it waits for a worker.
 import { parentPort, type Worker } from 'node:worker_threads';
+import { startWorker } from '../../core/modules/start-worker.js';
 import { Channel, SIDE } from './channel.js';
 import type { Launch, Order } from './orders.js';
 import { sampleStack } from './sample-stack.js';
-import { startWorker } from './start-worker.js';
 
 const workers = new Map<number, Worker>();
 
@@ -22,7 +22,7 @@ async function tellStack(id: number, channel: Channel): Promise<void> {
 
 function start(id: number, shared: SharedArrayBuffer, { program, data, ...options }: Launch): void {
   const channel = new Channel(shared);
-  const worker = startWorker(program, { ...options, workerData: { ...data, shared } });
+  const worker = startWorker(new URL(program), { ...options, workerData: { ...data, shared } }, 'require');
   workers.set(id, worker);
   worker.on('exit', () => workers.delete(id));
   worker.on('error', (error: NodeJS.ErrnoException) => {

@@ -1,9 +1,9 @@
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { AssayError } from '../../core/kernel/errors.js';
+import { startWorker } from '../../core/modules/start-worker.js';
 import { Channel, SIDE } from './channel.js';
 import { cpuMsOf } from './cpu-time.js';
 import type { Launch, Order } from './orders.js';
-import { startWorker } from './start-worker.js';
 
 const SLICE_MS = 50;
 /** Timeout for a worker that is not running guest code, but starting or copying bytes. */
@@ -131,7 +131,7 @@ export class Thread {
 }
 
 function tell(order: Order, transferList: MessagePort[] = []): void {
-  supervisor ??= startWorker(new URL('./supervisor.js', import.meta.url).href);
+  supervisor ??= startWorker(new URL('./supervisor.js', import.meta.url), {}, 'require');
   supervisor.unref();
   supervisor.postMessage(order, transferList);
 }

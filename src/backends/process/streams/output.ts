@@ -1,11 +1,11 @@
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { LineSplitter } from '../../../core/kernel/line-splitter.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
 import type { Finding } from '../../lines/findings.js';
 import { formatSize, type Limits } from '../../lines/limits.js';
-import { LineSplitter } from '../../lines/line-splitter.js';
 import { FloodWatch } from './flood-watch.js';
 
 /** The most lines of one node to handle before yielding to the event loop. */
@@ -113,7 +113,7 @@ export class Output {
 
   private take(bytes: Buffer): Buffer {
     this.lines = 0;
-    const rest = this.splitter.push(bytes, LINES_PER_TURN);
+    const rest = bytes.subarray(this.splitter.push(bytes, LINES_PER_TURN));
     this.bytesTaken += bytes.length - rest.length;
     this.flood.count(this.lines, bytes.length - rest.length);
     if (this.lines > 0) this.lastLineUs = this.ports.clock.nowUs();

@@ -1,10 +1,13 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { LineSplitter } from '../../../core/kernel/line-splitter.js';
 import type { Network } from '../../../core/ports/network.js';
 import type { Log } from '../log.js';
-import { LineSplitter, MalformedStream } from './lines.js';
 import { DEFAULT_LINK_TIMING, type LinkTiming, MAX_LINE_LENGTH, PeerLink } from './peer-link.js';
+
+/** A peer sent data that violates the wire format. Its connection is useless. */
+class MalformedStream extends Error {}
 
 export interface TcpNetworkOptions {
   readonly self: NodeId;
@@ -92,8 +95,18 @@ export class TcpNetwork implements Network<unknown> {
   /** Serves one incoming connection of a peer: a greeting, then messages and pings. */
   private accept(socket: Socket): void {
     this.incoming.add(socket);
-    const lines = new LineSplitter(MAX_LINE_LENGTH);
     let from: NodeId | undefined;
+    const onLine = (line: string) => {
+      if (socket.destroyed) return;
+      if (from === undefined) {
+        from = this.greet(line);
+        socket.write('W\n');
+      } else if (line === 'P') socket.write('A\n');
+      else this.deliver(from, line);
+    };
+    const lines = new LineSplitter<string>(MAX_LINE_LENGTH, onLine, () => {
+      throw new MalformedStream(`a line exceeds ${MAX_LINE_LENGTH} characters`);
+    });
     socket.setEncoding('utf8');
     // Close the connection only after a long silence, although peers ping several times a second. A node that was
     // paused should still receive the messages buffered in its sockets: the pause fault is meant to produce late
@@ -103,17 +116,7 @@ export class TcpNetwork implements Network<unknown> {
     socket.on('close', () => this.incoming.delete(socket));
     socket.on('data', (chunk: string) => {
       try {
-        for (const line of lines.push(chunk)) {
-          if (socket.destroyed) return;
-          if (from === undefined) {
-            from = this.greet(line);
-            socket.write('W\n');
-          } else if (line === 'P') {
-            socket.write('A\n');
-          } else {
-            this.deliver(from, line);
-          }
-        }
+        lines.push(chunk);
       } catch (error) {
         if (!(error instanceof MalformedStream)) throw error;
         this.options.log('warn', `closed a peer's connection: ${error.message}`, {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { LineSplitter } from '../../../../src/backends/lines/line-splitter.js';
+import { LineSplitter } from '../../../../src/core/kernel/line-splitter.js';
 
 function split(text: string, chunkBytes: number, mostBytes = 1000, linesPerTurn = 2) {
   const lines: string[] = [];
@@ -8,7 +8,7 @@ function split(text: string, chunkBytes: number, mostBytes = 1000, linesPerTurn 
   const bytes = Buffer.from(text);
   for (let start = 0; start < bytes.length; start += chunkBytes) {
     let rest: Buffer = bytes.subarray(start, start + chunkBytes);
-    while (rest.length > 0) rest = splitter.push(rest, linesPerTurn);
+    while (rest.length > 0) rest = rest.subarray(splitter.push(rest, linesPerTurn));
   }
   return { lines, splitter };
 }
@@ -34,4 +34,28 @@ it.each([1, 4, 100])('leaves out the lines that are too long and no others, in c
   const { lines, splitter } = split('12345\nabcdefghij\nok\n123456\n', chunkBytes, 5);
   expect(lines).toEqual(['12345', 'ok']);
   expect(splitter.tooLong).toEqual({ count: 2, beginning: expect.stringMatching(/^abcdef/) });
+});
+
+it('lines of text do not depend on how the stream is divided into pieces', () => {
+  fc.assert(
+    fc.property(fc.array(fc.string({ maxLength: 12 })), fc.array(fc.nat(9)), (sent, cuts) => {
+      let rest = sent.map((line) => `${line}\n`).join('');
+      const received: string[] = [];
+      const splitter = new LineSplitter<string>(12, (line) => received.push(line));
+      for (const cut of cuts) rest = rest.slice(splitter.push(rest.slice(0, cut)));
+      splitter.push(rest);
+      expect(received).toEqual(sent);
+    }),
+  );
+});
+
+it('a line of too many characters is reported once, before it ends', () => {
+  const seen: string[] = [];
+  const splitter = new LineSplitter<string>(
+    10,
+    (line) => seen.push(line),
+    () => seen.push('too long'),
+  );
+  for (const piece of ['ä2345', '67890\nabc', 'defghijk', 'lmn']) splitter.push(piece);
+  expect(seen).toEqual(['ä234567890', 'too long']);
 });
