@@ -5,6 +5,7 @@ import type { System } from '../core/contracts/system.js';
 import type { FaultEvent, NodeStatus, RunEvent, StatusEvent } from '../core/history/events.js';
 import { count, enumerated, pluralOf } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
+import { getOrAdd } from '../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
 import type { FaultKind } from '../core/ports/faults.js';
 import { worthListing } from './listed-anomalies.js';
@@ -458,8 +459,7 @@ class StatusChecker implements Checker {
     if (term !== undefined && !this.firstLeaders.has(term)) this.firstLeaders.set(term, node);
     if (term !== undefined && this.firstLeaders.get(term) !== node) this.seen.sharedTerm = true;
     if (term !== undefined && this.checksTerms && timeUs - leadership.fromUs >= STEADY_AFTER_US) {
-      const leaders = this.leaders.get(term) ?? new Map<NodeId, Micros>();
-      this.leaders.set(term, leaders);
+      const leaders = getOrAdd(this.leaders, term, () => new Map<NodeId, Micros>());
       if (!leaders.has(node)) leaders.set(node, leadership.fromUs);
     }
     this.observeTogether(leadership);
@@ -527,22 +527,18 @@ class StatusChecker implements Checker {
   }
 
   private reportsOf(node: NodeId): Reports {
-    let reports = this.nodes.get(node);
-    if (!reports) {
-      reports = {
-        term: undefined,
-        lower: undefined,
-        progress: undefined,
-        leadership: undefined,
-        leads: false,
-        hadRole: false,
-        restarted: false,
-        ended: new Set(),
-        removed: new Set(),
-        doubtful: new Map(),
-      };
-      this.nodes.set(node, reports);
-    }
+    const reports = getOrAdd(this.nodes, node, () => ({
+      term: undefined,
+      lower: undefined,
+      progress: undefined,
+      leadership: undefined,
+      leads: false,
+      hadRole: false,
+      restarted: false,
+      ended: new Set<number>(),
+      removed: new Set<number>(),
+      doubtful: new Map(),
+    }));
     return reports;
   }
 }

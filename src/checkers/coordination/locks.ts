@@ -3,6 +3,7 @@ import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker
 import type { InvokeEvent, RunEvent, Value } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { isWorthListing } from '../listed-anomalies.js';
 import { livesUntil } from './lease.js';
@@ -190,9 +191,7 @@ class LeasedLocksChecker implements Checker {
   }
 
   private lock(key: string): Lock {
-    const lock = this.locks.get(key) ?? { holdings: [], latest: undefined };
-    this.locks.set(key, lock);
-    return lock;
+    return getOrAdd(this.locks, key, () => ({ holdings: [], latest: undefined }));
   }
 
   private report(

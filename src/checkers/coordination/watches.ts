@@ -4,6 +4,7 @@ import type { InvokeEvent, Phase, RunEvent } from '../../core/history/events.js'
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { firstAt } from '../../core/kernel/binary-search.js';
 import { count } from '../../core/kernel/count.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
 import { isWorthListing } from '../listed-anomalies.js';
 import { isOperation, type Step, storyOf } from './story.js';
@@ -236,9 +237,7 @@ class WatchedEventsChecker implements Checker {
   }
 
   private topic(key: string): Topic {
-    const topic = this.topics.get(key) ?? { changes: new Map(), watches: [], written: new Map(), reached: 0 };
-    this.topics.set(key, topic);
-    return topic;
+    return getOrAdd(this.topics, key, () => ({ changes: new Map(), watches: [], written: new Map(), reached: 0 }));
   }
 
   private report(

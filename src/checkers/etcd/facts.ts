@@ -1,4 +1,5 @@
 import { firstAt } from '../../core/kernel/binary-search.js';
+import { appendTo, getOrAdd } from '../../core/kernel/maps.js';
 import {
   type EtcdFound,
   type EtcdRange,
@@ -88,12 +89,7 @@ export class Facts {
   }
 
   of(key: string): KeyFacts {
-    let facts = this.keys.get(key);
-    if (facts === undefined) {
-      facts = { byRevision: new Map(), changes: [], presences: [], counted: false };
-      this.keys.set(key, facts);
-    }
-    return facts;
+    return getOrAdd(this.keys, key, () => ({ byRevision: new Map(), changes: [], presences: [], counted: false }));
   }
 
   /** Records a change of a key, witnessed by `by`. @throws Contradiction */
@@ -139,9 +135,7 @@ export class Facts {
 
   watch(span: Watched): void {
     const name = JSON.stringify([span.start, span.end]);
-    const spans = this.watched.get(name) ?? [];
-    this.watched.set(name, spans);
-    spans.push({ ...span });
+    appendTo(this.watched, name, { ...span });
   }
 
   /**
@@ -208,9 +202,7 @@ export class Facts {
 
   private add(change: Change): Change {
     this.of(change.key).byRevision.set(change.revision, change);
-    const others = this.byRevision.get(change.revision);
-    if (others) others.push(change);
-    else this.byRevision.set(change.revision, [change]);
+    appendTo(this.byRevision, change.revision, change);
     return change;
   }
 

@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../core/kernel/maps.js';
 import type { EtcdOperation } from './contradiction.js';
 
 interface Lease {
@@ -34,9 +35,7 @@ export class Leases {
   }
 
   of(id: string): Lease {
-    const lease = this.byId.get(id) ?? { grants: [], revokes: [], keys: new Set(), hidden: new Set() };
-    this.byId.set(id, lease);
-    return lease;
+    return getOrAdd(this.byId, id, () => ({ grants: [], revokes: [], keys: new Set(), hidden: new Set() }));
   }
 
   /**

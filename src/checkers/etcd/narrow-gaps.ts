@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Filler, type Gap, type HiddenWrite, type Known, type Pool, unfilled } from './gaps.js';
 import { KeyCourse, type Opening } from './key-course.js';
 
@@ -55,13 +56,8 @@ function followKeys(gaps: readonly Gap[], known: Known): Narrowed {
     const writers = new Map<Opening, number>();
     for (const { writes } of gap.fillers) {
       for (const write of writes) {
-        let opening = byKey.get(write.key);
-        if (opening === undefined) {
-          const course = courses.get(write.key) ?? new KeyCourse(write.key, known);
-          courses.set(write.key, course);
-          opening = course.open(gap);
-          byKey.set(write.key, opening);
-        }
+        const course = getOrAdd(courses, write.key, () => new KeyCourse(write.key, known));
+        const opening = getOrAdd(byKey, write.key, () => course.open(gap));
         if (!opening.writes.some((other) => other && isAlike(other, write))) opening.writes.push(write);
         if (!write.optional) writers.set(opening, (writers.get(opening) ?? 0) + 1);
       }

@@ -2,6 +2,7 @@ import { type Checker, type CheckResult, worstVerdict } from '../../core/contrac
 import type { OperationEvent, RunEvent, Value } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
+import { appendTo } from '../../core/kernel/maps.js';
 import { worthListing } from '../listed-anomalies.js';
 import { unknownOperation } from '../models/event-pairs.js';
 import { AnsweredSteps } from '../transactions/answered-steps.js';
@@ -185,9 +186,7 @@ class GuaranteeChecker implements Checker {
     }
     this.operations++;
     if (operation.end === 'ok') this.acknowledged++;
-    const others = this.byKey.get(key);
-    if (others) others.push(operation);
-    else this.byKey.set(key, [operation]);
+    appendTo(this.byKey, key, operation);
   }
 }
 

@@ -2,6 +2,7 @@ import type { Anomaly, Checker } from '../../core/contracts/checker.js';
 import type { CompletionEvent, InvokeEvent, ProcessId, Value } from '../../core/history/events.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count, grouped } from '../../core/kernel/count.js';
+import { appendTo } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
 
 /** Maximum number of elements to list for each node. */
@@ -68,9 +69,7 @@ function story(lost: readonly Addition[], finalRead: InvokeEvent | undefined): A
   const byNode = new Map<string, Addition[]>();
   for (const addition of lost) {
     const { node = 'the cluster' } = addition.completion;
-    const others = byNode.get(node);
-    if (others) others.push(addition);
-    else byNode.set(node, [addition]);
+    appendTo(byNode, node, addition);
   }
   const nodes = [...byNode].sort(([left], [right]) => left.localeCompare(right));
   const times = lost.map(({ completion }) => completion.timeUs);

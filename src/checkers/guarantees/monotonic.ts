@@ -1,5 +1,6 @@
 import type { Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
+import { appendTo, getOrAdd } from '../../core/kernel/maps.js';
 import { unreadable } from '../models/event-pairs.js';
 import {
   anomaly,
@@ -55,11 +56,8 @@ function successorsOf(reads: readonly Operation[], order: ReadOrder): number[][]
     if (previous !== undefined && order === 'session') successors[previous]?.push(index);
     lastOf.set(read.process, index);
     for (const [key, number] of numbersOf(read)) {
-      const readers = byKey.get(key) ?? new Map<number, number[]>();
-      byKey.set(key, readers);
-      const alike = readers.get(number);
-      if (alike) alike.push(index);
-      else readers.set(number, [index]);
+      const readers = getOrAdd(byKey, key, () => new Map<number, number[]>());
+      appendTo(readers, number, index);
     }
   }
   for (const readers of byKey.values()) {

@@ -1,6 +1,7 @@
 import type { Value } from '../../core/history/events.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count } from '../../core/kernel/count.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { elementsIn } from '../models/event-pairs.js';
 import {
   anomaly,
@@ -85,9 +86,7 @@ function operationsByValue(operations: readonly Operation[]): Map<string, ValueO
   const byValue = new Map<string, ValueOperations>();
   const ofValue = (value: Value) => {
     const text = canonicalJson(value);
-    const known = byValue.get(text) ?? { value, enqueues: [], removals: [] };
-    byValue.set(text, known);
-    return known;
+    return getOrAdd(byValue, text, () => ({ value, enqueues: [], removals: [] }));
   };
   for (const operation of operations) {
     const { f, asked, answer, end, call } = operation;

@@ -1,6 +1,7 @@
 import type { Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Pair } from './operations.js';
 
@@ -125,12 +126,7 @@ export class Log {
 
   private messageOf(value: Value): Message {
     const text = typeof value === 'number' ? String(value) : canonicalJson(value);
-    let message = this.messages.get(text);
-    if (message === undefined) {
-      message = { value, sends: [], placements: new Map() };
-      this.messages.set(text, message);
-    }
-    return message;
+    return getOrAdd(this.messages, text, () => ({ value, sends: [], placements: new Map() }));
   }
 
   private place(offset: number, message: Message, shownBy: Send | Poll): Slot {

@@ -1,6 +1,7 @@
 import type { InvokeEvent, ProcessId } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { Log, type Poll, type Send } from './log.js';
 import {
@@ -87,8 +88,7 @@ export class Observations {
   /** Called for every operation, at its completion or at the end of the history. */
   ended(operation: PairedOperation): void {
     const { f, process } = operation.invoke;
-    const client = this.clients.get(process) ?? newClient();
-    this.clients.set(process, client);
+    const client = getOrAdd(this.clients, process, newClient);
     if (f === 'assign' || f === REWIND || f === 'subscribe') this.assign(operation, client);
     else if (f === FINAL_POLL) this.finalPoll(operation);
     else if (f === 'send' || f === 'poll' || f === 'txn') this.sendAndPoll(operation, client);
@@ -204,8 +204,6 @@ export class Observations {
   }
 
   private logOf(key: string): Log {
-    const log = this.logs.get(key) ?? new Log(key);
-    this.logs.set(key, log);
-    return log;
+    return getOrAdd(this.logs, key, () => new Log(key));
   }
 }

@@ -1,6 +1,7 @@
 import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { worthListing } from '../listed-anomalies.js';
 import { balancesOf, orderOf } from '../models/bank-operations.js';
 import { BalanceBounds, type Certain, type Transfer } from './balance-bounds.js';
@@ -71,11 +72,7 @@ class LedgersChecker implements Checker {
    * The ledger's bounds, created on first use, because a client may invoke a transfer before `open` is acknowledged.
    */
   private boundsOf(key: string): BalanceBounds {
-    const known = this.ledgers.get(key);
-    if (known) return known;
-    const bounds = new BalanceBounds();
-    this.ledgers.set(key, bounds);
-    return bounds;
+    return getOrAdd(this.ledgers, key, () => new BalanceBounds());
   }
 
   private end(completion: CompletionEvent): void {

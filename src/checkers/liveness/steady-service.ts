@@ -4,6 +4,7 @@ import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 import { LeaderChanges } from '../evidence/leader-changes.js';
 import { serviceOf } from './availability.js';
@@ -409,9 +410,7 @@ class SteadyServiceChecker implements ProgressRule {
   }
 
   private attemptsOf(service: Service): Attempts {
-    const attempts = this.attempts.get(service) ?? { open: 0, inWait: 0, endedUs: 0 };
-    this.attempts.set(service, attempts);
-    return attempts;
+    return getOrAdd(this.attempts, service, () => ({ open: 0, inWait: 0, endedUs: 0 }));
   }
 
   private observeInvocation(service: Service, timeUs: Micros): void {

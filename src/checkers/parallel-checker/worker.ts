@@ -1,4 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { MemoryBudget } from '../linearizability-checker/budget/memory-budget.js';
 import type { PartitionResult } from '../linearizability-checker/index.js';
 import { ResumableCheck } from '../linearizability-checker/resumable-check.js';
@@ -32,12 +33,10 @@ function continueCheck(
   of: AnyModel,
   { partition, columns, configurations, endMs }: Request & { readonly kind: 'check' },
 ): void {
-  let checking = tasks.get(partition);
-  if (checking === undefined) {
+  const checking = getOrAdd(tasks, partition, () => {
     const operations = columns ? operationsIn(columns) : [];
-    checking = new ResumableCheck(of, operations, { timeoutMs: Math.max(0, endMs - monotonicMs()) }, memory);
-    tasks.set(partition, checking);
-  }
+    return new ResumableCheck(of, operations, { timeoutMs: Math.max(0, endMs - monotonicMs()) }, memory);
+  });
   checking.round(configurations);
   const result = resultOf(checking, 0);
   if (checking.open.length > 0 && !checking.overdue) {

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import pc from 'picocolors';
+import { groupBy } from '../../core/kernel/maps.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { formatOption, formatValue, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
@@ -79,12 +80,9 @@ function optionLines(options: readonly OptionDescription[], form: (option: Optio
 
 /** "in sim: raft", followed by the faults that the backend cannot inject. Systems with the same support share a line. */
 function supportLines(backend: string, support: readonly NemesisSupport[]): string[] {
-  const systemsByText = new Map<string, string[]>();
-  for (const each of support) {
-    const text = unsupportedText(each);
-    systemsByText.set(text, [...(systemsByText.get(text) ?? []), each.system]);
-  }
-  return [...systemsByText].map(([text, systems]) => pc.dim(`    in ${backend}: ${systems.join(', ')}${text}`));
+  return [...groupBy(support, unsupportedText)].map(([text, alike]) =>
+    pc.dim(`    in ${backend}: ${alike.map(({ system }) => system).join(', ')}${text}`),
+  );
 }
 
 function unsupportedText({ missing, possible }: NemesisSupport): string {

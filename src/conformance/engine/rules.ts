@@ -1,5 +1,6 @@
 import type { Action, Addressed, Guard, Handler, Rule, Specification } from '../../../spec/specification.js';
 import type { Reached } from '../../core/contracts/coverage.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { type FirstFailed, firstFailedOf, straightEffect } from './straight-code.js';
 
 /** An action or a handler, and how often a trace reached it. */
@@ -56,13 +57,9 @@ export class Rules<Node, Message extends Addressed, Shared> {
   }
 
   handlersOf(type: string): readonly CountedRule<Node, Message, Shared>[] {
-    let handlers = this.byType.get(type);
-    if (handlers === undefined) {
-      handlers = [...this.byName.values()].filter(
-        ({ rule, isHandler }) => isHandler && (rule.on?.includes(type) ?? true),
-      );
-      this.byType.set(type, handlers);
-    }
+    const handlers = getOrAdd(this.byType, type, () =>
+      [...this.byName.values()].filter(({ rule, isHandler }) => isHandler && (rule.on?.includes(type) ?? true)),
+    );
     return handlers;
   }
 

@@ -4,6 +4,7 @@ import type { GroupId, SlotRange } from '../../core/history/multiraft/steps.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { verdictOnTrace } from '../verdict.js';
 import { Violations } from '../violations.js';
@@ -128,11 +129,7 @@ class MultiRaftSafety implements Checker {
 
   private replica(node: NodeId, group: GroupId): Replica {
     const name = `${node} ${group}`;
-    const known = this.replicas.get(name);
-    if (known !== undefined) return known;
-    const replica: Replica = { ranges: [], lastTaken: 0 };
-    this.replicas.set(name, replica);
-    return replica;
+    return getOrAdd(this.replicas, name, () => ({ ranges: [], lastTaken: 0 }));
   }
 
   private claim(claim: Claim): void {

@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { readStateProof } from './message.js';
 import { type Mismatch, mismatchOf } from './mismatch.js';
 import type { PbftReader } from './reader.js';
@@ -47,11 +48,7 @@ export class CheckpointVotes {
       digests = new Map();
       this.heard.set(sequence, digests);
     }
-    let authors = digests.get(digest);
-    if (authors === undefined) {
-      authors = new Map();
-      digests.set(digest, authors);
-    }
+    const authors = getOrAdd(digests, digest, () => new Map());
     authors.set(author, byItself || authors.get(author) === true);
     if (!byItself || sequence <= this.proved) return;
     let count = 0;

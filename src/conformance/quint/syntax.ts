@@ -1,5 +1,6 @@
 import type { QuintEx } from '@informalsystems/quint/dist/src/ir/quintIr.js';
 import type { LookupDefinition, LookupTable } from '@informalsystems/quint/dist/src/names/base.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 
 /** Static analysis of expressions: what they do in every state, judging by their syntax. */
 export class Syntax {
@@ -10,13 +11,11 @@ export class Syntax {
 
   /** Whether the expression assigns a variable or has a `nondet`. */
   isAction(ex: QuintEx): boolean {
-    const known = this.actions.get(ex.id);
-    if (known !== undefined) return known;
-    const isItself =
-      (ex.kind === 'app' && ex.opcode === 'assign') || (ex.kind === 'let' && ex.opdef.qualifier === 'nondet');
-    const result = isItself || this.partsOf(ex).some((part) => this.isAction(part));
-    this.actions.set(ex.id, result);
-    return result;
+    return getOrAdd(this.actions, ex.id, () => {
+      const isItself =
+        (ex.kind === 'app' && ex.opcode === 'assign') || (ex.kind === 'let' && ex.opdef.qualifier === 'nondet');
+      return isItself || this.partsOf(ex).some((part) => this.isAction(part));
+    });
   }
 
   /**

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { AssayError } from '../../core/kernel/errors.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 
 /** The programs that run in the pages: the timeline of a report, and the filter of the results list. */
 export type AppName = 'report' | 'list';
@@ -14,12 +15,7 @@ const bundled = new Map<AppName, Promise<string>>();
  * @throws AssayError `harness` if the build lacks the script
  */
 export function appScript(name: AppName): Promise<string> {
-  let script = bundled.get(name);
-  if (!script) {
-    script = import.meta.url.endsWith('.ts') ? bundle(name) : load(name);
-    bundled.set(name, script);
-  }
-  return script;
+  return getOrAdd(bundled, name, () => (import.meta.url.endsWith('.ts') ? bundle(name) : load(name)));
 }
 
 async function load(name: AppName): Promise<string> {

@@ -1,3 +1,4 @@
+import { groupBy } from '../../core/kernel/maps.js';
 import { type CoveredFunction, type FunctionCoverage, hasRun } from '../store/function-coverage.js';
 
 /**
@@ -5,12 +6,8 @@ import { type CoveredFunction, type FunctionCoverage, hasRun } from '../store/fu
  * a source, and those of which it is not known whether they ran. Empty if none is left.
  */
 export function renderLcov({ functions }: FunctionCoverage): string {
-  const files = new Map<string, CoveredFunction[]>();
-  for (const each of functions) {
-    if (!each.file || !each.line || each.reach === 'unsure') continue;
-    files.set(each.file, [...(files.get(each.file) ?? []), each]);
-  }
-  const records = [...files].flatMap(([file, own]) => {
+  const placed = functions.filter(({ file, line, reach }) => file && line && reach !== 'unsure');
+  const records = [...groupBy(placed, ({ file }) => file)].flatMap(([file, own]) => {
     // Several functions on one line, such as the instances of a template, share its count.
     const lines = new Map(own.map(({ line }) => [line, own.some((each) => each.line === line && hasRun(each))]));
     const nameOf = ({ name }: CoveredFunction): string => name.replaceAll(',', ';');

@@ -4,6 +4,7 @@ import { STREAMS } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
 import { isWrongInput } from '../../core/kernel/errors.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
+import { appendTo } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { describeCaveats } from './marks.js';
@@ -32,9 +33,7 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
     const kinds = new Map<string, Anomaly[]>();
     for (const anomaly of anomalies) {
       const key = checker === CRASHES ? `${anomaly.kind} ${anomaly.place}` : anomaly.kind;
-      const alike = kinds.get(key);
-      if (alike) alike.push(anomaly);
-      else kinds.set(key, [anomaly]);
+      appendTo(kinds, key, anomaly);
     }
     return [...kinds.values()].map((alike): Finding => {
       const [anomaly, ...others] = inTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];

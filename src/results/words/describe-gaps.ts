@@ -1,4 +1,5 @@
 import { count, grouped } from '../../core/kernel/count.js';
+import { groupBy } from '../../core/kernel/maps.js';
 import { withoutParameters, wordsOf } from '../../core/ports/function-names.js';
 import { type CoveredFunction, type FunctionCoverage, hasRun } from '../store/function-coverage.js';
 
@@ -66,12 +67,7 @@ export function describeGaps(coverage: FunctionCoverage | undefined): string | u
 }
 
 export function byPackage(functions: readonly CoveredFunction[]): Map<string, CoveredFunction[]> {
-  const packages = new Map<string, CoveredFunction[]>();
-  for (const each of functions) {
-    if (!packages.has(each.package)) packages.set(each.package, []);
-    packages.get(each.package)?.push(each);
-  }
-  return packages;
+  return groupBy(functions, (each) => each.package);
 }
 
 function gapOf(topic: Omit<Topic, 'pattern'>, own: readonly CoveredFunction[]): Gap {

@@ -3,6 +3,7 @@ import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/ch
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { enumerated, grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
@@ -67,11 +68,7 @@ export class Circumstances {
 
   private answered({ process, timeUs }: CompletionEvent, node: NodeId | undefined): void {
     if (timeUs > this.knownUntilUs) return;
-    let answers = this.answers.get(process);
-    if (answers === undefined) {
-      answers = { lastUs: 0, changes: [] };
-      this.answers.set(process, answers);
-    }
+    const answers = getOrAdd(this.answers, process, () => ({ lastUs: 0, changes: [] }));
     if (answers.changes.at(-1)?.node !== node) {
       answers.changes.push({ fromUs: answers.lastUs, node });
       if (++this.changes >= MOST_CHANGES) this.knownUntilUs = timeUs;

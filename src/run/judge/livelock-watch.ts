@@ -8,6 +8,7 @@ import { messageType } from '../../core/history/message-type.js';
 import { kindOfMessage } from '../../core/history/signs.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -121,9 +122,7 @@ export class LivelockWatch {
   };
 
   private exchangeOf(pair: string): Exchange {
-    const exchange = this.exchanges.get(pair) ?? { seen: new Set(), loop: new Map(), fromUs: 0, repeats: 0 };
-    this.exchanges.set(pair, exchange);
-    return exchange;
+    return getOrAdd(this.exchanges, pair, () => ({ seen: new Set(), loop: new Map(), fromUs: 0, repeats: 0 }));
   }
 
   private isLivelock({ loop, fromUs, repeats }: Exchange, nowUs: Micros): boolean {

@@ -6,6 +6,7 @@ import type { RunEvent } from '../../core/history/events.js';
 import { grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { quoteLogLine } from '../../core/kernel/log-lines.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 
 /** A node counts as serving nobody after this many consecutive unsuccessful operations. */
@@ -39,11 +40,7 @@ export class UnservingNodes {
     const isServed = event.kind === 'ok' || event.error === CAS_MISMATCH;
     this.hasServed ||= isServed;
     if (event.node === undefined) return;
-    let service = this.nodes.get(event.node);
-    if (service === undefined) {
-      service = { lastUs: undefined, failures: 0 };
-      this.nodes.set(event.node, service);
-    }
+    const service = getOrAdd(this.nodes, event.node, () => ({ lastUs: undefined, failures: 0 }));
     service.failures = isServed ? 0 : service.failures + 1;
     if (isServed) service.lastUs = event.timeUs;
   }

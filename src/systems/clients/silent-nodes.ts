@@ -1,4 +1,5 @@
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 
 /** Time for which all clients avoid a node that did not answer one of them. */
@@ -14,9 +15,7 @@ export class SilentNodes {
 
   /** @param run any object that all clients of one run have in common */
   static of(run: object): SilentNodes {
-    const nodes = SilentNodes.ofRuns.get(run) ?? new SilentNodes();
-    SilentNodes.ofRuns.set(run, nodes);
-    return nodes;
+    return getOrAdd(SilentNodes.ofRuns, run, () => new SilentNodes());
   }
 
   /** The first node that is not being avoided. Once the backoff has expired, a single client retries a silent node. */

@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { messageOf } from '../../../core/kernel/errors.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { plainText } from '../../crashes/log-line.js';
 import type { Engine } from '../engine/engine.js';
 import { DATA_DIR } from './first-files.js';
@@ -46,12 +47,7 @@ const answers = new Map<string, Promise<string | undefined>>();
 
 /** Why containers of this engine cannot have disks of their own; undefined if they can. */
 export function whyNoOwnDisk(engine: Engine): Promise<string | undefined> {
-  let answer = answers.get(engine.name);
-  if (answer === undefined) {
-    answer = tryOwnDisk(engine);
-    answers.set(engine.name, answer);
-  }
-  return answer;
+  return getOrAdd(answers, engine.name, () => tryOwnDisk(engine));
 }
 
 async function tryOwnDisk(engine: Engine): Promise<string | undefined> {

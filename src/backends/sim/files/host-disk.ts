@@ -1,4 +1,5 @@
 import { AssayError } from '../../../core/kernel/errors.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { bytesOf, type Disk, type Write } from '../../../core/ports/disk.js';
 import type { TimedEvent } from '../../network/event-queue.js';
 import type { SimDisk } from '../disk.js';
@@ -133,12 +134,10 @@ export class HostDisk implements Disk {
   }
 
   private open(name: string): Opened {
-    let opened = this.opened.get(name);
-    if (!opened) {
-      opened = { file: this.find(name) ?? this.disk.system.putFile(name, new Uint8Array(), 0), replacements: [] };
-      this.opened.set(name, opened);
-    }
-    return opened;
+    return getOrAdd(this.opened, name, () => ({
+      file: this.find(name) ?? this.disk.system.putFile(name, new Uint8Array(), 0),
+      replacements: [],
+    }));
   }
 }
 

@@ -1,3 +1,4 @@
+import { appendTo } from '../../../core/kernel/maps.js';
 import type { Socket } from './socket.js';
 import type { Host } from './tcp.js';
 
@@ -8,9 +9,7 @@ export class IdleConnections {
   /** Takes the socket from its owner. */
   keep(host: Host, socket: Socket): void {
     socket.owner = { defer: (happen) => happen(), wake: () => {} };
-    const idle = this.byHost.get(host) ?? [];
-    this.byHost.set(host, idle);
-    idle.push({ socket, outages: host.outages });
+    appendTo(this.byHost, host, { socket, outages: host.outages });
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { NodeStatus, RunEvent } from '../../../core/history/events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { leads } from '../leaderships.js';
 
 interface Signs {
@@ -64,19 +65,14 @@ export class Members {
   }
 
   private of(node: NodeId): Signs {
-    let signs = this.signs.get(node);
-    if (!signs) {
-      const unknown = { term: undefined, commitIndex: undefined };
-      signs = {
-        group: new Set([node]),
-        hasServed: false,
-        hasFollowed: false,
-        hasCampaigned: false,
-        hasLed: false,
-        ...unknown,
-      };
-      this.signs.set(node, signs);
-    }
-    return signs;
+    return getOrAdd(this.signs, node, () => ({
+      group: new Set([node]),
+      hasServed: false,
+      hasFollowed: false,
+      hasCampaigned: false,
+      hasLed: false,
+      term: undefined,
+      commitIndex: undefined,
+    }));
   }
 }

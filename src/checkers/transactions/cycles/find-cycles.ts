@@ -1,3 +1,4 @@
+import { appendTo } from '../../../core/kernel/maps.js';
 import { type Deadline, LOOK } from '../../linearizability-checker/budget/deadline.js';
 import { inBudget } from '../../linearizability-checker/budget/out-of-budget.js';
 import { type Graph, isWithin, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
@@ -154,9 +155,7 @@ class CycleSearch {
       if (!isWithin(this.graph.kinds[edge] as number, mask)) continue;
       const of = group(edge);
       if (of === -1) continue;
-      const edges = groups.get(of);
-      if (edges) edges.push(edge);
-      else groups.set(of, [edge]);
+      appendTo(groups, of, edge);
     }
     const found = new Set<number>();
     const limit = this.search.work + 16 * this.graph.targets.length + 1_000_000;

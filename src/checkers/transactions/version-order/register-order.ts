@@ -1,3 +1,4 @@
+import { appendTo } from '../../../core/kernel/maps.js';
 import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import { inOrderOfInvocation, Sessions } from '../dependencies/time-order.js';
 import type { KeyAccesses } from '../log/key-accesses.js';
@@ -159,11 +160,7 @@ export class StateOrder {
 
 function successors(edges: readonly VersionEdge[]): Map<number, number[]> {
   const after = new Map<number, number[]>();
-  for (const { from, to } of edges) {
-    const targets = after.get(from);
-    if (targets) targets.push(to);
-    else after.set(from, [to]);
-  }
+  for (const { from, to } of edges) appendTo(after, from, to);
   return after;
 }
 

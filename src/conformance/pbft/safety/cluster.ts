@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { StateHashes } from '../../state-hashes.js';
 import { CheckpointFacts } from './checkpoint-facts.js';
@@ -50,12 +51,7 @@ export class PbftCluster extends Replicas {
   /** Facts about a sequence number; undefined if they have been forgotten. */
   sequence(sequence: number): SequenceFacts | undefined {
     if (sequence <= this.floor) return undefined;
-    let facts = this.sequences.get(sequence);
-    if (facts === undefined) {
-      facts = new SequenceFacts(sequence, this.all.length);
-      this.sequences.set(sequence, facts);
-    }
-    return facts;
+    return getOrAdd(this.sequences, sequence, () => new SequenceFacts(sequence, this.all.length));
   }
 
   knownSequences(): Iterable<SequenceFacts> {
@@ -65,12 +61,7 @@ export class PbftCluster extends Replicas {
   /** Facts about the checkpoint at a sequence number; undefined if they have been forgotten. */
   checkpoint(sequence: number): CheckpointFacts | undefined {
     if (sequence < this.floor) return undefined;
-    let facts = this.checkpoints.get(sequence);
-    if (facts === undefined) {
-      facts = new CheckpointFacts(sequence);
-      this.checkpoints.set(sequence, facts);
-    }
-    return facts;
+    return getOrAdd(this.checkpoints, sequence, () => new CheckpointFacts(sequence));
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { RequestRef } from '../../../core/history/pbft/steps.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { NULL_DIGEST } from '../message.js';
 import type { Replica } from './replica.js';
@@ -160,11 +161,7 @@ export class RequestFacts {
   ): void {
     const { client, timestamp, digest } = request;
     const of = this.client(client);
-    let known = of.requests.get(timestamp);
-    if (known === undefined) {
-      known = { digest, by: replica, timeUs, executedAt: 0 };
-      of.requests.set(timestamp, known);
-    }
+    const known = getOrAdd(of.requests, timestamp, () => ({ digest, by: replica, timeUs, executedAt: 0 }));
     if (known.executedAt === 0 && timestamp > of.past) {
       known.executedAt = sequence;
       return;
@@ -202,12 +199,7 @@ export class RequestFacts {
   }
 
   private client(name: string): KnownClient {
-    let client = this.clients.get(name);
-    if (client === undefined) {
-      client = { requests: new Map(), past: 0 };
-      this.clients.set(name, client);
-    }
-    return client;
+    return getOrAdd(this.clients, name, () => ({ requests: new Map(), past: 0 }));
   }
 }
 

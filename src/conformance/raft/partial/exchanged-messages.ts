@@ -1,5 +1,6 @@
 import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { appendTo, getOrAdd } from '../../../core/kernel/maps.js';
 import type { PartialNode } from './node.js';
 import type { PossibleState } from './possible-state.js';
 
@@ -39,9 +40,7 @@ export class ExchangedMessages {
     if (known.has(text)) return;
     known.set(text, { message, number: from.eventNumber });
     const key = aboutKey(from.id, to, message, placeOf(message));
-    const about = this.sentAbout.get(key);
-    if (about === undefined) this.sentAbout.set(key, [message]);
-    else about.push(message);
+    appendTo(this.sentAbout, key, message);
   }
 
   receive(node: PartialNode, from: NodeId, message: PartialMessage, event: PartialTraceEvent): void {
@@ -120,12 +119,7 @@ function placeOf(message: PartialMessage): number | undefined {
 }
 
 function inner<Value>(outer: Map<string, Map<string, Value>>, key: string): Map<string, Value> {
-  let found = outer.get(key);
-  if (found === undefined) {
-    found = new Map();
-    outer.set(key, found);
-  }
-  return found;
+  return getOrAdd(outer, key, () => new Map());
 }
 
 function compatible(left: unknown, right: unknown): boolean {

@@ -1,5 +1,6 @@
 import type { MemberChanges } from '../../../core/contracts/member-changes.js';
 import type { PartialMessage, PartialTraceEvent, Recorded, TraceHeader } from '../../../core/history/raft/schema.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { RecordedConfigurations } from './configurations.js';
 import { Leaderships } from './leaderships.js';
 import { RecordedFields } from './recorded-fields.js';
@@ -242,12 +243,7 @@ export class Observations {
   }
 
   of(node: string): Observed {
-    let observed = this.nodes.get(node);
-    if (observed === undefined) {
-      observed = new Observed();
-      this.nodes.set(node, observed);
-    }
-    return observed;
+    return getOrAdd(this.nodes, node, () => new Observed());
   }
 
   /** Whether `isTrue` holds for every node that has recorded at least one event. */

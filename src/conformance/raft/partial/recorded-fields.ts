@@ -1,4 +1,5 @@
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 
 interface Shape {
   times: number;
@@ -61,11 +62,7 @@ export class RecordedFields {
   }
 
   private add(part: string, value: object): void {
-    let shape = this.shapes.get(part);
-    if (shape === undefined) {
-      shape = { times: 0, fields: new Map() };
-      this.shapes.set(part, shape);
-    }
+    const shape = getOrAdd(this.shapes, part, () => ({ times: 0, fields: new Map() }));
     shape.times++;
     for (const [field, content] of Object.entries(value)) {
       if (content !== undefined) shape.fields.set(field, (shape.fields.get(field) ?? 0) + 1);

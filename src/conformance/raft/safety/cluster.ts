@@ -1,5 +1,6 @@
 import type { EntryRef } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { StateHashes } from '../../state-hashes.js';
 import { Violations } from '../../violations.js';
@@ -118,12 +119,7 @@ export class Cluster {
   }
 
   election(term: number): Election {
-    let election = this.elections.get(term);
-    if (election === undefined) {
-      election = { candidates: new Map(), voters: new Map(), certain: new Map() };
-      this.elections.set(term, election);
-    }
-    return election;
+    return getOrAdd(this.elections, term, () => ({ candidates: new Map(), voters: new Map(), certain: new Map() }));
   }
 
   /**

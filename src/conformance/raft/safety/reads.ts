@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 
@@ -39,11 +40,7 @@ export class Reads {
 
   arrives(cluster: Cluster, node: NodeId, read: number, timeUs: Micros): void {
     if (!this.inOrder) return;
-    let waiting = this.waiting.get(node);
-    if (waiting === undefined) {
-      waiting = new Map();
-      this.waiting.set(node, waiting);
-    }
+    const waiting = getOrAdd(this.waiting, node, () => new Map());
     waiting.set(read, { committed: cluster.highestCommit, timeUs });
   }
 

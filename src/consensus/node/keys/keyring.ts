@@ -1,5 +1,6 @@
 import { invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Keyring, Principal } from '../../../core/ports/keys.js';
 import { BoundedMap, KeyCache } from './cache.js';
 import { type KeyPair, keyPairOf } from './ed25519.js';
@@ -132,10 +133,6 @@ class OwnKeyring implements Keyring {
   /** The key for messages from `author` to the other holder of the secret. */
   private macKey(secret: string, author: Principal): MacKey {
     const key = sha256(`mac\n${secret}\n${author}`);
-    const known = this.cache.macKeys.get(key);
-    if (known !== undefined) return known;
-    const made = new MacKey(key);
-    this.cache.macKeys.set(key, made);
-    return made;
+    return getOrAdd(this.cache.macKeys, key, () => new MacKey(key));
   }
 }

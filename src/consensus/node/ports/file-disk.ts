@@ -3,6 +3,7 @@ import { open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { AssayError, invariant, messageOf } from '../../../core/kernel/errors.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { bytesOf, type Disk, type Write } from '../../../core/ports/disk.js';
 import type { Log } from '../log.js';
 import {
@@ -78,12 +79,7 @@ export class FileDisk implements Disk {
   }
 
   private file(name: string): StoredFile {
-    let file = this.files.get(name);
-    if (!file) {
-      file = new StoredFile(this.folder, name, () => this.options.beforeWrite?.());
-      this.files.set(name, file);
-    }
-    return file;
+    return getOrAdd(this.files, name, () => new StoredFile(this.folder, name, () => this.options.beforeWrite?.()));
   }
 }
 

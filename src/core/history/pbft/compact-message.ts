@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../kernel/maps.js';
 import { sizeInPlaceOf } from '../data-size.js';
 
 /** The fields of a PBFT message. The exact types of the protocol are not needed here. */
@@ -15,12 +16,7 @@ const compacted = new WeakMap<object, object>();
 export function compactMessage(message: object): object | undefined {
   if (!('auth' in message || 'requests' in message || ('proof' in message && 'sequence' in message))) return undefined;
   if (!isOfPbft(message as Fields)) return undefined;
-  let compact = compacted.get(message);
-  if (compact === undefined) {
-    compact = compactFields(message);
-    compacted.set(message, compact);
-  }
-  return compact;
+  return getOrAdd(compacted, message, () => compactFields(message));
 }
 
 /** Distinguishes PBFT's messages from a user's messages with the same type name, such as the `Prepare` of Paxos. */

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { count } from '../../../core/kernel/count.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { functionsNamed } from '../../../core/ports/function-names.js';
 import type { CodeFunction } from '../../sight.js';
 import type { Declared } from './body.js';
@@ -70,9 +71,7 @@ const known = new Map<string, Places>();
 export function placesOf(path: string, onMachine: (path: string) => string, choice: Choice = {}): Places {
   const { size, mtimeMs } = statSync(onMachine(path));
   const key = JSON.stringify([onMachine(path), size, mtimeMs, choice]);
-  const places = known.get(key) ?? readPlaces(path, onMachine, choice);
-  known.set(key, places);
-  return places;
+  return getOrAdd(known, key, () => readPlaces(path, onMachine, choice));
 }
 
 function readPlaces(path: string, onMachine: (path: string) => string, choice: Choice): Places {

@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { ColourName } from '../page/colours.js';
 
 /** The page's current colours: those for light or dark screens, or for print. */
@@ -6,12 +7,7 @@ export class Palette {
   private readonly known = new Map<ColourName, string>();
 
   color(name: ColourName): string {
-    let color = this.known.get(name);
-    if (color === undefined) {
-      color = this.style.getPropertyValue(`--${name}`).trim();
-      this.known.set(name, color);
-    }
-    return color;
+    return getOrAdd(this.known, name, () => this.style.getPropertyValue(`--${name}`).trim());
   }
 }
 

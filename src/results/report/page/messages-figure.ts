@@ -1,3 +1,4 @@
+import { groupBy } from '../../../core/kernel/maps.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { formatTime } from '../axis.js';
 import { faultColour } from '../fault-colours.js';
@@ -89,11 +90,7 @@ export function messagesFigure(
 <line x1="${start.x}" y1="${start.y}" x2="${end.x}" y2="${end.y}" stroke-width="1.6"/><line x1="${start.x}" y1="${start.y}" x2="${end.x}" y2="${end.y}" stroke-width="9" stroke-opacity="0"/>${isLost ? cross(end) : head(start, end)}</g>`;
   });
   // Steps at the same spot share one dot, because only the topmost of several dots could show its tooltip.
-  const spots = new Map<string, LocalStep[]>();
-  for (const step of steps) {
-    const spot = `${x(step.timeUs)} ${y(step.node)}`;
-    spots.set(spot, [...(spots.get(spot) ?? []), step]);
-  }
+  const spots = groupBy(steps, (step) => `${x(step.timeUs)} ${y(step.node)}`);
   const dots = [...spots].map(
     ([spot, together]) =>
       html`<circle transform="translate(${spot})" r="3.4" fill="var(--ink)"><title>${stepsTitle(together)}</title></circle>`,

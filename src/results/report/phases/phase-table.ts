@@ -1,5 +1,6 @@
 import type { RunEvent } from '../../../core/history/events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { BatchStep } from './phase-steps.js';
 import type { Reason } from './phase-survey.js';
 import type { PhaseCell, PhaseRow, PhaseStretch } from './view.js';
@@ -80,11 +81,13 @@ export class PhaseTable {
   private step(event: BatchStep): void {
     const row = this.rows.get(event.sequence);
     if (row === undefined) return;
-    let cell = row.cells.get(event.node);
-    if (cell === undefined) {
-      cell = { timesUs: PHASES_UNREACHED.slice(), furthest: -1, digest: '', digests: [], views: [] };
-      row.cells.set(event.node, cell);
-    }
+    const cell = getOrAdd(row.cells, event.node, () => ({
+      timesUs: PHASES_UNREACHED.slice(),
+      furthest: -1,
+      digest: '',
+      digests: [],
+      views: [],
+    }));
     const phase = PHASE_OF[event.name];
     // A restarted replica repeats some steps; the first time counts.
     cell.timesUs[phase] ??= event.timeUs;

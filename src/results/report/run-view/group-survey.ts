@@ -1,4 +1,5 @@
 import type { RunEvent } from '../../../core/history/events.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { GroupView } from './run-view.js';
 
 interface Group {
@@ -20,11 +21,12 @@ export class GroupSurvey {
     if (event.kind !== 'trace' || event.name !== 'GroupStep') return;
     const { group: id, node, step } = event;
     if (step.name !== 'BecomeLeader' && step.name !== 'AdvanceCommit') return;
-    let group = this.groups.get(id);
-    if (group === undefined) {
-      group = { term: 0, leader: undefined, terms: new Map(), committed: new Map() };
-      this.groups.set(id, group);
-    }
+    const group = getOrAdd(this.groups, id, () => ({
+      term: 0,
+      leader: undefined,
+      terms: new Map(),
+      committed: new Map(),
+    }));
     if (step.name === 'AdvanceCommit') {
       group.committed.set(node, Math.max(step.commitIndex, group.committed.get(node) ?? 0));
       return;

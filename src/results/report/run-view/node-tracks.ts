@@ -3,6 +3,7 @@ import type { RunEvent } from '../../../core/history/events.js';
 import { nodeChangeOf } from '../../../core/history/protocols.js';
 import { pluralOf } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { byNumber } from '../../words/describe-fault.js';
 import type { NodeState } from '../../words/describe-node.js';
 import type { NodeSpan, NodeView } from './run-view.js';
@@ -108,12 +109,10 @@ export class NodeTracks {
   }
 
   private track(node: NodeId): Track {
-    let track = this.tracks.get(node);
-    if (!track) {
+    const track = getOrAdd(this.tracks, node, () => {
       const tracedCommit = new ThinnedSteps(MAX_COMMITS);
-      track = { traced: [], polled: [], tracedCommit, polledCommit: new ThinnedSteps(MAX_COMMITS), dropped: 0 };
-      this.tracks.set(node, track);
-    }
+      return { traced: [], polled: [], tracedCommit, polledCommit: new ThinnedSteps(MAX_COMMITS), dropped: 0 };
+    });
     return track;
   }
 

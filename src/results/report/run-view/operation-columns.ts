@@ -1,4 +1,5 @@
 import type { CompletionEvent, InvokeEvent, Value } from '../../../core/history/events.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { OUTCOMES } from '../../words/describe-operation.js';
 import type { OperationColumns } from './run-view.js';
 
@@ -12,10 +13,7 @@ export interface ShownOperation {
 export function toColumns(shown: readonly ShownOperation[], endUs: number, total: number): OperationColumns {
   const words = new Map<string, number>([['', 0]]);
   const word = (text: string) => {
-    const known = words.get(text);
-    if (known !== undefined) return known;
-    words.set(text, words.size);
-    return words.size - 1;
+    return getOrAdd(words, text, () => words.size);
   };
   return {
     total,

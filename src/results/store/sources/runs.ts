@@ -1,3 +1,4 @@
+import { groupBy } from '../../../core/kernel/maps.js';
 import type { Source } from './source.js';
 
 /** A file that may hold a history. */
@@ -36,7 +37,7 @@ const PACKED = /\.(gz|zst|xz|bz2|lz4)$/;
 /** Groups the files into runs. A folder that duplicates a run, or part of one, does not count as a run. */
 export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const marked = new Set(files.filter((file) => MARKS_OF_A_RUN.includes(nameOf(file.path))).map(folderOfFile));
-  const forms = byFolder(
+  const forms = groupBy(
     FORMS.flatMap((form) => files.filter(({ path }) => nameOf(path) === form)),
     folderOfFile,
   );
@@ -49,7 +50,7 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const runs = (kind: StoredRun['kind'], found: Iterable<readonly [string, readonly Candidate[]]>) =>
     [...found].map(([folder, inside]): StoredRun => ({ folder, kind, files: inside }));
   const keyed = new Set([...forms.keys()].filter(isKey).map((folder) => folderOf(folderOf(folder))));
-  const allResults = byFolder(
+  const allResults = groupBy(
     files.filter(({ path }) => nameOf(path) === 'results.edn'),
     folderOfFile,
   );
@@ -65,8 +66,8 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const watches = files.filter((file) => nameOf(file.path) === WATCHES && reports.has(twoUp(file)));
   return withoutCopies([
     ...runs('forms', [...whole].map(withNeighbours)),
-    ...runs('keys', byFolder(ofKeys, twoUp)),
-    ...runs('clients', byFolder([...ofClients, ...watches], twoUp)),
+    ...runs('keys', groupBy(ofKeys, twoUp)),
+    ...runs('clients', groupBy([...ofClients, ...watches], twoUp)),
   ]);
 }
 
@@ -77,16 +78,6 @@ function withoutCopies(runs: readonly StoredRun[]): StoredRun[] {
   const kept = runs.filter((run) => !isLink(run));
   for (const link of runs.filter(isLink)) if (!kept.some((run) => shape(run) === shape(link))) kept.push(link);
   return kept;
-}
-
-function byFolder(files: readonly Candidate[], folderFor: (file: Candidate) => string): Map<string, Candidate[]> {
-  const folders = new Map<string, Candidate[]>();
-  for (const file of files) {
-    const others = folders.get(folderFor(file));
-    if (others) others.push(file);
-    else folders.set(folderFor(file), [file]);
-  }
-  return folders;
 }
 
 function foldersAbove(path: string): string[] {

@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../../../core/kernel/maps.js';
 import type { Point } from '../known-log.js';
 import { includes } from '../range.js';
 import { endOf } from '../replication.js';
@@ -11,9 +12,7 @@ type Request = MessageOf<'AppendEntries'>;
 type Answer = MessageOf<'AppendEntriesResponse'>;
 
 function offeredIn(node: WatchedNode, term: number): { end: number; commit: number } {
-  const offered = node.offered.get(term) ?? { end: 0, commit: 0 };
-  node.offered.set(term, offered);
-  return offered;
+  return getOrAdd(node.offered, term, () => ({ end: 0, commit: 0 }));
 }
 
 /** Handles a delivered AppendEntries: records that the node may have its entries from now on. */

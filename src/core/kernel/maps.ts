@@ -1,0 +1,28 @@
+interface Table<Key, Item> {
+  get(key: Key): Item | undefined;
+  set(key: Key, item: Item): unknown;
+}
+
+/** The item with this key. If there is none, `make` makes it, and the map keeps it. */
+export function getOrAdd<Key, Item>(map: Table<Key, Item>, key: NoInfer<Key>, make: () => NoInfer<Item>): Item {
+  let item = map.get(key);
+  if (item === undefined) {
+    item = make();
+    map.set(key, item);
+  }
+  return item;
+}
+
+/** Appends the item to the list with this key, or begins that list. */
+export function appendTo<Key, Item>(lists: Table<Key, Item[]>, key: NoInfer<Key>, item: NoInfer<Item>): void {
+  const list = lists.get(key);
+  if (list) list.push(item);
+  else lists.set(key, [item]);
+}
+
+/** `Map.groupBy`, which Node 20 lacks. Groups and their items keep their order. */
+export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) appendTo(groups, keyOf(item), item);
+  return groups;
+}
