@@ -16,6 +16,12 @@ export interface PartialContext {
   readonly findings: Findings;
 }
 
+/** One event of a node, while the rules judge it. */
+export interface At extends PartialContext {
+  readonly node: PartialNode;
+  readonly event: PartialTraceEvent;
+}
+
 export interface Step {
   readonly rule: PartialRule;
   /** Whether the trace has enough to check the rule here. */
@@ -41,8 +47,7 @@ export interface Step {
  * Applies a step to each state that the node may be in, and returns whether any of them allows it. If none does, the
  * trace is invalid, unless an unrecorded restart could explain the step.
  */
-export function take(context: PartialContext, node: PartialNode, event: PartialTraceEvent, step: Step): boolean {
-  const { findings } = context;
+export function take({ findings, node, event }: At, step: Step): boolean {
   const { rule, did, claim, shows } = step;
   const isExcusable = node.mayHaveRestarted && !step.isInexcusable;
   const isChecked = step.isChecked && !isExcusable;
@@ -100,9 +105,7 @@ export function onDisk(
 
 /** Reports that a step contradicts a fact about the cluster. The node's states stay as they are. */
 export function contradict(
-  { findings }: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
+  { findings, node, event }: At,
   finding: { readonly rule: PartialRule; readonly allowed: string; readonly did: string },
 ): void {
   findings.add(node, event, finding);

@@ -1,6 +1,6 @@
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { contradict, type PartialContext, take } from './context.js';
+import { type At, contradict, type PartialContext, take } from './context.js';
 import { NEEDS } from './needs.js';
 import type { PartialNode, RequestVote } from './node.js';
 import type { Role } from './possible-state.js';
@@ -21,16 +21,17 @@ function entered(state: PossibleState, term: number): PossibleState {
  * Handles an event that shows the node in `term`. The node must have been in that term already, or have entered it
  * since its last event (§5.1).
  */
-export function inTerm(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term: number): void {
+export function inTerm(at: At, term: number): void {
+  const { node } = at;
   const { states, observed } = node;
   const fell = states.every((state) => term < state.term.from);
   const rose = states.every((state) => term > state.term.to);
-  const strict = node.receives && observed.has('roles') && context.observations.allMessages;
+  const strict = node.receives && observed.has('roles') && at.observations.allMessages;
   const isShown = !strict || node.heard.has(term);
   const kept = node.durable?.term ?? 0;
   const mayNotFall = observed.has('starts') && states.some(({ term: { from } }) => from > 0);
-  if (mayNotFall) context.findings.checked(PARTIAL_RULES.termMonotonic);
-  const isAllowed = take(context, node, event, {
+  if (mayNotFall) at.findings.checked(PARTIAL_RULES.termMonotonic);
+  const isAllowed = take(at, {
     rule: fell ? PARTIAL_RULES.termMonotonic : PARTIAL_RULES.updateTerm,
     isChecked: rose && strict,
     contradictsDisk: term < kept,
@@ -56,11 +57,12 @@ export function inTerm(context: PartialContext, node: PartialNode, event: Partia
  * Checks that a node which raised its term without receiving that term in a message has campaigned in it (§5.1). Called
  * at the node's next receipt, which is the deadline.
  */
-export function hasCampaigned(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
+export function hasCampaigned(at: At): void {
+  const { node } = at;
   const { unexplained: term } = node;
   node.unexplained = undefined;
   if (term === undefined || node.campaigned.has(term) || node.campaignedInUnknownTerm) return;
-  contradict(context, node, event, {
+  contradict(at, {
     rule: PARTIAL_RULES.updateTerm,
     allowed: `to campaign in term ${term}, or to stay in term ${term - 1}, because no message showed it term ${term}`,
     did: `continued in term ${term} without having become a candidate`,
@@ -72,29 +74,31 @@ export function hasCampaigned(context: PartialContext, node: PartialNode, event:
  * was not durable yet. If the trace records no syncs, that cannot be decided, so the step is listed as a possible
  * violation.
  */
-export function compareTermAfterStart(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
+export function compareTermAfterStart(at: At): void {
+  const { node, event } = at;
   const [before, term] = [node.termBeforeStart, termOf(node)];
   if (before === undefined || term === undefined) return;
   node.termBeforeStart = undefined;
-  if (term >= before || NEEDS.syncs.isMet(context.observations)) return;
+  if (term >= before || NEEDS.syncs.isMet(at.observations)) return;
   const did = `was in term ${before} before a restart, and in term ${term} after it`;
-  context.findings.excuse(node, event, { rule: PARTIAL_RULES.termMonotonic, did, by: LOST_WRITE, needs: NEEDS.syncs });
+  at.findings.excuse(node, event, { rule: PARTIAL_RULES.termMonotonic, did, by: LOST_WRITE, needs: NEEDS.syncs });
 }
 
 /** Checks that a node which has stopped leading a term does not lead that term again (§5.2). */
-export function leadsAgain(context: PartialContext, node: PartialNode, event: PartialTraceEvent): void {
+export function leadsAgain(at: At): void {
+  const { node, event } = at;
   const { term, after } = node.newLeadership ?? {};
   const rule = PARTIAL_RULES.becomeLeader;
   if (after === 'restart') {
-    context.findings.excuse(node, event, {
+    at.findings.excuse(node, event, {
       rule,
       did: `led term ${term} again after a restart`,
       by: 'a leadership that outlasts a restart',
       needs: NEEDS.roles,
     });
   } else if (after === 'end') {
-    context.findings.checked(rule);
-    contradict(context, node, event, {
+    at.findings.checked(rule);
+    contradict(at, {
       rule,
       allowed: `to lead only a later term, because its leadership of term ${term} has ended`,
       did: `led term ${term} again`,
@@ -118,13 +122,9 @@ function pinned(state: PossibleState, term: number, recordsRoles: boolean): Poss
  *
  * @param staysInTerm whether the trace would have shown a change of term, so that no widening is needed
  */
-export function showsTerm(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent & { readonly term?: number | undefined },
-  staysInTerm = false,
-): void {
-  if (event.term !== undefined) inTerm(context, node, event, event.term);
+export function showsTerm(at: At, event: { readonly term?: number | undefined }, staysInTerm = false): void {
+  const { node } = at;
+  if (event.term !== undefined) inTerm(at, event.term);
   if (event.term !== undefined || staysInTerm || node.keepsLeading) return;
   const roles = node.observed.has('roles') ? undefined : { roles: ROLES };
   node.become(
@@ -138,16 +138,16 @@ export function showsTerm(
 }
 
 /** Handles a candidacy: the node must campaign in its next term, and votes for itself (§5.2). */
-export function campaign(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term?: number): void {
+export function campaign(at: At, term?: number): void {
+  const { observations, node } = at;
   if (term === undefined) {
     node.campaignedInUnknownTerm = true;
     node.become(node.states.map((state) => campaigning(node, { ...state, term: atLeast(state.term.from + 1) })));
     return;
   }
-  const { observations } = context;
   const recordsCandidacies = node.observed.has('roles') || observations.hasEach('BecomeCandidate');
   const strict = node.receives && observations.allMessages && recordsCandidacies;
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.requestVote,
     isChecked: node.states.some(termIsKnown),
     did: `campaigned in term ${term}`,
@@ -156,7 +156,7 @@ export function campaign(context: PartialContext, node: PartialNode, event: Part
       // The term from which the node campaigned. It may exceed the last recorded term, if a message raised the node's
       // term just before.
       const before = term - 1;
-      if (isEntering(context, node, state) && state.term.from === term && (state.vote ?? node.id) === node.id)
+      if (isEntering(at, node, state) && state.term.from === term && (state.vote ?? node.id) === node.id)
         return campaigns;
       if (before < state.term.from) return `to campaign in term ${state.term.from + 1} or later`;
       if (before > state.term.to) {
@@ -198,14 +198,10 @@ export function isNoLeader(node: PartialNode): void {
  * Handles an election. The node must be a candidate with a majority, and its log must have every entry that was
  * committed in earlier terms (§5.2, §5.4).
  */
-export function lead(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  voters?: readonly NodeId[],
-): void {
+export function lead(at: At, voters?: readonly NodeId[]): void {
+  const { node } = at;
   const { observed } = node;
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.becomeLeader,
     isChecked: observed.has('roles'),
     did: 'became leader',
@@ -218,9 +214,9 @@ export function lead(
   const term = termOf(node);
   if (term === undefined) return;
   node.led.add(term);
-  isElected(context, node, event, term, voters);
-  leads(context, node, event, term, node.id);
-  hasCommittedEntries(context, node, event, term, 'became');
+  isElected(at, term, voters);
+  leads(at, term, node.id);
+  hasCommittedEntries(at, term, 'became');
 }
 
 /**
@@ -229,14 +225,8 @@ export function lead(
  *
  * @param verb `became` if the step is the election itself, otherwise `was`
  */
-export function hasCommittedEntries(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  term: number,
-  verb: 'became' | 'was',
-): void {
-  const { findings, cluster } = context;
+export function hasCommittedEntries(at: At, term: number, verb: 'became' | 'was'): void {
+  const { findings, cluster, node } = at;
   const election = cluster.leaders.get(term);
   const lastIndex = Math.max(...node.states.map(({ log }) => log.lastIndex.to));
   if (election?.node !== node.id || lastIndex >= (election.lastIndex ?? Number.POSITIVE_INFINITY)) return;
@@ -244,7 +234,7 @@ export function hasCommittedEntries(
   if (cluster.commits.size > 0) findings.checked(PARTIAL_RULES.leaderCompleteness);
   const lacked = cluster.lackedBy(term, lastIndex);
   if (lacked === undefined) return;
-  contradict(context, node, event, {
+  contradict(at, {
     rule: PARTIAL_RULES.leaderCompleteness,
     allowed: `only a leader whose log has index ${lacked.index}, which ${lacked.node} committed in term ${lacked.term}`,
     did: `${verb} leader of term ${term} with a log to index ${lastIndex}`,
@@ -252,21 +242,15 @@ export function hasCommittedEntries(
 }
 
 /** Checks that a leader had the votes of a majority, if the trace records received votes or the leader names them. */
-export function isElected(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  term: number,
-  voters?: readonly NodeId[],
-): void {
-  const { observations, findings } = context;
+export function isElected(at: At, term: number, voters?: readonly NodeId[]): void {
+  const { observations, findings, node } = at;
   const tellsVotes = node.observed.has('votes') || observations.messagesTell('granted');
   const grants = node.receivesVotes && tellsVotes ? (node.grants.get(term) ?? new Set()) : voters && new Set(voters);
   if (grants === undefined) return;
   findings.checked(PARTIAL_RULES.becomeLeader);
   const counts = (peer: NodeId) => peer === node.id || grants.has(peer);
   if (node.states.some((state) => node.isQuorum(state, counts, term)) && (voters ?? []).every(counts)) return;
-  contradict(context, node, event, {
+  contradict(at, {
     rule: PARTIAL_RULES.becomeLeader,
     allowed: `to become leader of term ${term} with the votes of a majority; it had received votes from ${[...grants].join(', ') || 'nobody'}`,
     did: `became leader of term ${term}${voters === undefined ? '' : ` by the votes of ${voters.join(', ')}`}`,
@@ -274,17 +258,12 @@ export function isElected(
 }
 
 /** Checks ElectionSafety, given that an event of `node` shows `leader` as the leader of `term`. */
-export function leads(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  term: number,
-  leader: NodeId,
-): void {
-  context.findings.checked(PARTIAL_RULES.electionSafety);
-  const other = context.cluster.leads(term, leader);
+export function leads(at: At, term: number, leader: NodeId): void {
+  const { node } = at;
+  at.findings.checked(PARTIAL_RULES.electionSafety);
+  const other = at.cluster.leads(term, leader);
   if (other === undefined) return;
-  contradict(context, node, event, {
+  contradict(at, {
     rule: PARTIAL_RULES.electionSafety,
     allowed: `no other leader of term ${term} than ${other}`,
     did:
@@ -298,22 +277,16 @@ export function leads(
  * Handles an event in which the node names the leader that it follows. If that leader's own trace shows that it did not
  * lead the term, this reports the follower for following a wrong node, instead of reporting two leaders.
  */
-export function follows(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  term: number,
-  leader: NodeId,
-): void {
-  const { observations } = context;
+export function follows(at: At, term: number, leader: NodeId): void {
+  const { observations, node } = at;
   const actual = observations.leaderOf(term);
-  if (actual !== undefined && node.observed.has('roles')) context.findings.checked(PARTIAL_RULES.becomeFollower);
+  if (actual !== undefined && node.observed.has('roles')) at.findings.checked(PARTIAL_RULES.becomeFollower);
   if (actual === undefined || actual === leader || !observations.of(leader).hasNotLed(term)) {
-    leads(context, node, event, term, leader);
+    leads(at, term, leader);
     return;
   }
-  if (!node.observed.has('roles')) context.findings.checked(PARTIAL_RULES.becomeFollower);
-  contradict(context, node, event, {
+  if (!node.observed.has('roles')) at.findings.checked(PARTIAL_RULES.becomeFollower);
+  contradict(at, {
     rule: PARTIAL_RULES.becomeFollower,
     allowed: `to follow ${actual}, the leader of term ${term}`,
     did: `followed ${leader} in term ${term}, which ${leader} did not lead`,
@@ -329,7 +302,8 @@ export function termOf({ states: [state] }: PartialNode): number | undefined {
  * Handles an event that shows the node's role. If the node records every role change, the role must be the one from its
  * last recorded change.
  */
-export function inRole(context: PartialContext, node: PartialNode, event: PartialTraceEvent, role: Role): void {
+export function inRole(at: At, role: Role): void {
+  const { node } = at;
   const strict = node.observed.has('roles');
   const rules = {
     leader: 'becomeLeader',
@@ -337,7 +311,7 @@ export function inRole(context: PartialContext, node: PartialNode, event: Partia
     follower: 'becomeFollower',
     'pre-candidate': 'becomeFollower',
   } as const;
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES[rules[role]],
     isChecked: strict,
     did: `was ${role}`,
@@ -351,7 +325,7 @@ export function inRole(context: PartialContext, node: PartialNode, event: Partia
     claim: (state) => ({ ...state, roles: [role] }),
   });
   const term = termOf(node);
-  if (role === 'leader' && term !== undefined) leads(context, node, event, term, node.id);
+  if (role === 'leader' && term !== undefined) leads(at, term, node.id);
 }
 
 /**
@@ -360,8 +334,7 @@ export function inRole(context: PartialContext, node: PartialNode, event: Partia
  * vote.
  */
 export function roleOf(
-  { findings }: PartialContext,
-  node: PartialNode,
+  { findings, node }: At,
   event: Extract<PartialTraceEvent, { readonly name: 'State' }>,
 ): Role | undefined {
   const { role, votedFor } = event;
@@ -380,19 +353,15 @@ export function roleOf(
  *
  * @param vote null if the node records that it has not voted
  */
-export function hasVoted(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  vote: NodeId | null,
-): void {
+export function hasVoted(at: At, vote: NodeId | null): void {
+  const { node, event } = at;
   const { observed, id, durable } = node;
-  const tellsRequests = observed.has('votes') || context.observations.messagesTell('RequestVote');
+  const tellsRequests = observed.has('votes') || at.observations.messagesTell('RequestVote');
   const strict = node.receivesVotes && tellsRequests;
   const hasVote = node.states.every((state) => state.vote != null);
   const term = termOf(node);
   const kept = durable?.term === term ? durable?.vote : undefined;
-  const isAllowed = take(context, node, event, {
+  const isAllowed = take(at, {
     contradictsDisk: term !== undefined && kept != null && kept !== vote,
     rule: hasVote ? PARTIAL_RULES.voteOnce : PARTIAL_RULES.handleRequestVote,
     isChecked: hasVote || (strict && vote !== null && vote !== id),
@@ -405,7 +374,7 @@ export function hasVoted(
       // If the node's vote is unknown, accept any vote: it may have been cast before the trace or the process began.
       if (vote === null || state.vote === undefined) return { ...state, vote };
       if (vote === id) {
-        return state.roles.includes('candidate') || !observed.has('roles') || isEntering(context, node, state)
+        return state.roles.includes('candidate') || !observed.has('roles') || isEntering(at, node, state)
           ? { ...state, vote }
           : 'no vote for itself, because it is not a candidate';
       }
@@ -419,8 +388,8 @@ export function hasVoted(
   node.lastVote = { term, candidate: vote };
   if (!isAllowed || lastVote?.term !== term || lastVote.candidate === vote) return;
   const did = `voted for ${lastVote.candidate} and then for ${vote} in term ${term}`;
-  if (node.restarted && NEEDS.syncs.isMet(context.observations)) return;
-  context.findings.excuse(node, event, { rule: PARTIAL_RULES.voteOnce, did, by: LOST_WRITE, needs: NEEDS.syncs });
+  if (node.restarted && NEEDS.syncs.isMet(at.observations)) return;
+  at.findings.excuse(node, event, { rule: PARTIAL_RULES.voteOnce, did, by: LOST_WRITE, needs: NEEDS.syncs });
 }
 
 /**
@@ -452,20 +421,14 @@ export function isUpToDate(
  * Checks VoteOnce when the node receives a vote. The receipt proves that `voter` cast it, so no other node may receive
  * a vote from that voter in the same term.
  */
-export function voteArrived(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  voter: NodeId,
-  term: number,
-): void {
-  const { cluster, findings, observations } = context;
+export function voteArrived(at: At, voter: NodeId, term: number): void {
+  const { cluster, findings, observations, node } = at;
   const key = `${voter} ${term}`;
   const earlier = cluster.votes.get(key);
   findings.checked(PARTIAL_RULES.voteOnce);
   if (earlier === undefined) cluster.votes.set(key, node.id);
   else if (earlier !== node.id && !observations.unrecorded.explainsSecondVote(voter)) {
-    contradict(context, node, event, {
+    contradict(at, {
       rule: PARTIAL_RULES.voteOnce,
       allowed: `no second vote of ${voter} in term ${term}, because it has voted for ${earlier}`,
       did: `received the vote of ${voter} in term ${term}, although ${earlier} had received it`,

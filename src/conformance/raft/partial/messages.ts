@@ -1,6 +1,6 @@
-import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { PartialMessage } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { onDisk, type PartialContext, take } from './context.js';
+import { type At, onDisk, take } from './context.js';
 import { hasVoted, inTerm, isElected, isUpToDate, leads, termOf, voteArrived } from './elections.js';
 import type { Point } from './known-log.js';
 import type { PartialNode } from './node.js';
@@ -23,13 +23,8 @@ export function describeMessage(message: PartialMessage): string {
  * event that records a change. If the node does not record its appends, the receipt itself adds the states in which it
  * has taken the message's entries or snapshot.
  */
-export function receive(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  from: NodeId,
-  message: PartialMessage,
-): void {
+export function receive(at: At, from: NodeId, message: PartialMessage): void {
+  const { node } = at;
   // Clear `pending`: if the node has not used the previous message by now, it never will.
   node.become(node.states.map((state) => ({ ...state, pending: false })));
   node.inbox = { from, message };
@@ -45,17 +40,17 @@ export function receive(
     }
     case 'RequestVoteResponse': {
       if (message.preVote || message.granted === false) break;
-      if (from !== node.id && message.granted) voteArrived(context, node, event, from, message.term);
+      if (from !== node.id && message.granted) voteArrived(at, from, message.term);
       const grants = node.grants.get(message.term) ?? new Set<NodeId>();
       node.grants.set(message.term, grants.add(from));
       break;
     }
     case 'AppendEntries': {
       node.followed.add(message.term);
-      leads(context, node, event, message.term, from);
+      leads(at, message.term, from);
       const end = endOf(message) ?? Number.POSITIVE_INFINITY;
       if (message.prevLogIndex !== undefined && message.entries !== undefined) {
-        noteEntries(context, node, event, message.prevLogIndex + 1, message.entries);
+        noteEntries(at, message.prevLogIndex + 1, message.entries);
       }
       // Ignore a message of an earlier term, because the node must reject it (§5.1).
       if (node.states.every(({ term }) => message.term < term.from)) break;
@@ -72,7 +67,7 @@ export function receive(
     }
     case 'InstallSnapshot': {
       node.followed.add(message.term);
-      leads(context, node, event, message.term, from);
+      leads(at, message.term, from);
       const index = message.lastIncludedIndex ?? Number.POSITIVE_INFINITY;
       node.offered.set(from, Math.max(node.offered.get(from) ?? 0, index));
       node.offeredEntries = Math.max(node.offeredEntries, index);
@@ -84,7 +79,7 @@ export function receive(
     case 'AppendEntriesResponse':
       // Count a response without `success` as an acknowledgement, except in a trace of etcd-io/raft, where it answers a
       // heartbeat.
-      if (message.success ?? !context.observations.otherMessages) {
+      if (message.success ?? !at.observations.otherMessages) {
         acknowledge(node, from, message.term, message.matchIndex);
       }
       break;
@@ -126,42 +121,37 @@ function acknowledge(node: PartialNode, from: NodeId, term: number, index = Numb
 }
 
 /** Checks a sent message as far as the trace allows. */
-export function send(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  to: NodeId,
-  message: PartialMessage,
-): void {
+export function send(at: At, to: NodeId, message: PartialMessage): void {
+  const { node } = at;
   if (to === node.id) return;
   switch (message.type) {
     case 'AppendEntries':
-      sendEntries(context, node, event, to, message);
+      sendEntries(at, to, message);
       break;
     case 'InstallSnapshot':
       if (!leavesLate(node, message.term)) {
-        sendAsLeader(context, node, event, `sent ${to} ${describeMessage(message)}`, message.term);
+        sendAsLeader(at, `sent ${to} ${describeMessage(message)}`, message.term);
       }
       break;
     case 'RequestVote':
-      requestVote(context, node, event, to, message);
+      requestVote(at, to, message);
       break;
     case 'RequestVoteResponse':
       if (message.preVote && message.granted !== false) break;
-      answerInTerm(context, node, event, message.term);
+      answerInTerm(at, message.term);
       if (message.granted && !message.preVote) {
-        if (termOf(node) === message.term) hasVoted(context, node, event, to);
-        voteIsDurable(context, node, event, to, message.term);
+        if (termOf(node) === message.term) hasVoted(at, to);
+        voteIsDurable(at, to, message.term);
       }
       break;
     case 'AppendEntriesResponse':
-      answerInTerm(context, node, event, message.term);
+      answerInTerm(at, message.term);
       if (message.success === true && message.matchIndex !== undefined) {
-        acknowledges(context, node, event, to, message.term, message.matchIndex);
-      } else if (message.success === false) rejects(context, node, event, to, message);
+        acknowledges(at, to, message.term, message.matchIndex);
+      } else if (message.success === false) rejects(at, to, message);
       break;
     case 'InstallSnapshotResponse':
-      answerInTerm(context, node, event, message.term);
+      answerInTerm(at, message.term);
       break;
   }
 }
@@ -170,29 +160,25 @@ export function send(
  * Updates the node's possible terms from a response that it sends. A response carries the sender's current term, or an
  * earlier one if it is sent late.
  */
-function answerInTerm(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term: number): void {
+function answerInTerm(at: At, term: number): void {
+  const { node } = at;
   if (node.observed.has('roles') && node.states.every((state) => term < state.term.to)) {
     node.states = node.states.map((state) => ({
       ...state,
       term: { ...state.term, from: Math.max(state.term.from, term) },
     }));
-  } else if (node.states.some((state) => term > state.term.from)) inTerm(context, node, event, term);
+  } else if (node.states.some((state) => term > state.term.from)) inTerm(at, term);
 }
 
-function sendAsLeader(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  did: string,
-  term: number,
-): void {
+function sendAsLeader(at: At, did: string, term: number): void {
+  const { node } = at;
   const elected = node.observed.has('roles');
   if (!elected) {
-    inTerm(context, node, event, term);
-    if (!node.led.has(term) && node.newVotersIn !== term) isElected(context, node, event, term);
+    inTerm(at, term);
+    if (!node.led.has(term) && node.newVotersIn !== term) isElected(at, term);
     node.led.add(term);
   }
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.appendEntries,
     isChecked: elected,
     did,
@@ -202,26 +188,21 @@ function sendAsLeader(
         : 'to send this message only as leader of its term',
     claim: (state) => ({ ...state, roles: ['leader'], term: exactly(term) }),
   });
-  leads(context, node, event, term, node.id);
+  leads(at, term, node.id);
 }
 
-function sendEntries(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  to: NodeId,
-  message: AppendEntries,
-): void {
+function sendEntries(at: At, to: NodeId, message: AppendEntries): void {
+  const { node } = at;
   const did = `sent ${to} ${describeMessage(message)}`;
   const { prevLogIndex, entries, leaderCommit } = message;
   if (leavesLate(node, message.term)) return;
-  sendAsLeader(context, node, event, did, message.term);
-  if (prevLogIndex !== undefined && entries !== undefined) noteEntries(context, node, event, prevLogIndex + 1, entries);
+  sendAsLeader(at, did, message.term);
+  if (prevLogIndex !== undefined && entries !== undefined) noteEntries(at, prevLogIndex + 1, entries);
   const grows = !node.observed.has('appends') && !node.continuesLine;
   const commits = !node.observed.has('commits');
   const end = endOf(message) ?? prevLogIndex ?? 0;
   const sent = pointsOf(message);
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.appendEntries,
     isChecked: prevLogIndex !== undefined || leaderCommit !== undefined,
     isInexcusable: node.continuesLine && node.states.every(({ log }) => end > log.lastIndex.to),
@@ -272,25 +253,20 @@ function leavesLate(node: PartialNode, term: number): boolean {
  * Checks a sent vote request: it must describe the candidate's own log (§5.2). The request may be sent late, because it
  * waits until its term is durable.
  */
-function requestVote(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  to: NodeId,
-  message: PartialMessage & { readonly type: 'RequestVote' },
-): void {
+function requestVote(at: At, to: NodeId, message: PartialMessage & { readonly type: 'RequestVote' }): void {
+  const { node } = at;
   if (message.preVote) return;
   const { term, lastLogIndex, lastLogTerm } = message;
   const { observed } = node;
   if (!observed.has('roles')) {
     // Update the node's term only if the request's may be later. A request of an earlier term may just be sent late.
-    if (node.states.some((state) => term > state.term.from)) inTerm(context, node, event, term);
+    if (node.states.some((state) => term > state.term.from)) inTerm(at, term);
     node.campaigned.add(term);
   }
   // If roles are not recorded, the node may already follow a leader of this term, and be sending the request late.
   const follows = !observed.has('roles') && (!node.receives || node.followed.has(term));
   if (termOf(node) !== term || follows || node.states.every(({ roles }) => !roles.includes('candidate'))) {
-    take(context, node, event, {
+    take(at, {
       rule: PARTIAL_RULES.requestVote,
       isChecked: observed.has('roles'),
       did: `sent ${to} ${describeMessage(message)}`,
@@ -302,7 +278,7 @@ function requestVote(
     });
     return;
   }
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.requestVote,
     isChecked: lastLogIndex !== undefined,
     did: `sent ${to} ${describeMessage(message)}`,
@@ -324,24 +300,18 @@ function requestVote(
  * Checks a sent acknowledgement (§5.3): the entries must be in the follower's log, and it must have received them in a
  * message.
  */
-function acknowledges(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  to: NodeId,
-  term: number,
-  index: number,
-): void {
+function acknowledges(at: At, to: NodeId, term: number, index: number): void {
+  const { node } = at;
   const { observed, offered } = node;
   // Skip the check unless the node is known to be in the acknowledgement's term. In a later term its log may have
   // changed.
   if (termOf(node) !== term) return;
-  const strict = node.receives && context.observations.messagesTell('AppendEntries');
+  const strict = node.receives && at.observations.messagesTell('AppendEntries');
   const most = offered.get(to) ?? -1;
   // A follower may acknowledge up to its commit index, so find a bound for a commit index that the trace does not
   // record. The bound is what its leaders' messages allow, or infinite if the node has been leader itself.
   const unseen = observed.has('commits') ? 0 : node.led.size > 0 ? Number.POSITIVE_INFINITY : node.allowedCommit;
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.accept,
     isChecked: strict,
     did: `acknowledged its log up to index ${index} to ${to}`,
@@ -361,9 +331,9 @@ function acknowledges(
     },
     claim: (state) => state,
   });
-  const kept = onDisk(context, node, 'lastIndex');
+  const kept = onDisk(at, node, 'lastIndex');
   if (kept === undefined || index <= node.snapshotIndex) return;
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,
     isChecked: true,
     did: `acknowledged its log up to index ${index} to ${to}`,
@@ -373,17 +343,12 @@ function acknowledges(
   });
 }
 
-function voteIsDurable(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  to: NodeId,
-  term: number,
-): void {
-  const [keptTerm, vote] = [onDisk(context, node, 'term'), node.durable?.vote];
+function voteIsDurable(at: At, to: NodeId, term: number): void {
+  const { node } = at;
+  const [keptTerm, vote] = [onDisk(at, node, 'term'), node.durable?.vote];
   if (keptTerm === undefined) return;
   const kept = keptTerm > term || (keptTerm === term && (vote === undefined || vote === to));
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,
     isChecked: true,
     did: `granted its vote in term ${term} to ${to}`,
@@ -397,12 +362,11 @@ function voteIsDurable(
  * the last message that the node received.
  */
 function rejects(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
+  at: At,
   to: NodeId,
   { term, prevLogIndex: rejected }: { readonly term: number; readonly prevLogIndex?: number | undefined },
 ): void {
+  const { node } = at;
   const { inbox } = node;
   if (inbox?.from !== to || inbox.message.type !== 'AppendEntries') return;
   const { prevLogIndex, prevLogTerm, term: leaderTerm } = inbox.message;
@@ -410,7 +374,7 @@ function rejects(
   // If receipts may be missing, require the rejection to name this request's index. Otherwise it may answer a later,
   // unrecorded request.
   if (!node.observed.has('receives') && rejected !== prevLogIndex) return;
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.reject,
     isChecked: true,
     did: `rejected the entries after index ${prevLogIndex} of term ${prevLogTerm}`,

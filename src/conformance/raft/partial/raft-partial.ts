@@ -4,7 +4,7 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { doubtForeignEvents, verdictOnTrace } from '../../verdict.js';
 import { Cluster } from './cluster.js';
-import { contradict, type PartialContext } from './context.js';
+import { type At, contradict, type PartialContext } from './context.js';
 import {
   campaign,
   compareTermAfterStart,
@@ -101,108 +101,107 @@ export class RaftPartial {
       return;
     }
     if (node.count(event)) takeLate(node);
-    const { context } = this;
-    const { findings } = context;
+    const { observations, cluster, findings } = this.context;
+    const at = { observations, cluster, findings, node, event };
     const violations = findings.violations.total;
-    const contradiction = impossible(context.observations, event);
+    const contradiction = impossible(observations, event);
     node.isImpossible = contradiction !== undefined;
-    this.step(node, event);
-    compareTermAfterStart(context, node, event);
+    this.step(at);
+    compareTermAfterStart(at);
     // Report at most one violation per step.
     if (findings.violations.total > violations) return;
-    if (contradiction === undefined) leadsAgain(context, node, event);
+    if (contradiction === undefined) leadsAgain(at);
     else {
       findings.checked(contradiction.rule);
-      contradict(context, node, event, contradiction);
+      contradict(at, contradiction);
     }
   }
 
-  private step(node: PartialNode, event: PartialTraceEvent): void {
-    const { context } = this;
+  private step(at: At): void {
+    const { node, event } = at;
     switch (event.name) {
       case 'InitState':
-        start(context, node, event);
+        start(at, event);
         break;
       case 'UpdateTerm':
-        showsTerm(context, node, event);
+        showsTerm(at, event);
         if (event.term === undefined) follow(node);
         break;
       case 'BecomeFollower':
-        showsTerm(context, node, event);
+        showsTerm(at, event);
         follow(node);
-        if (event.leader != null && event.term !== undefined) follows(context, node, event, event.term, event.leader);
+        if (event.leader != null && event.term !== undefined) follows(at, event.term, event.leader);
         break;
       case 'BecomePreCandidate':
-        if (event.term !== undefined) inTerm(context, node, event, event.term);
-        inRole(context, node, event, 'pre-candidate');
+        if (event.term !== undefined) inTerm(at, event.term);
+        inRole(at, 'pre-candidate');
         break;
       case 'BecomeCandidate':
-        campaign(context, node, event, event.term);
+        campaign(at, event.term);
         break;
       case 'BecomeLeader':
-        showsTerm(context, node, event, this.leadsKnownTerm(node, ['BecomeCandidate']));
-        lead(context, node, event, event.voters);
+        showsTerm(at, event, this.leadsKnownTerm(node, ['BecomeCandidate']));
+        lead(at, event.voters);
         break;
       case 'Vote':
-        showsTerm(context, node, event);
-        if (event.candidate !== undefined) hasVoted(context, node, event, event.candidate);
+        showsTerm(at, event);
+        if (event.candidate !== undefined) hasVoted(at, event.candidate);
         break;
       case 'Append':
-        if (event.term !== undefined) inTerm(context, node, event, event.term);
-        append(context, node, event);
+        if (event.term !== undefined) inTerm(at, event.term);
+        append(at, event);
         break;
       case 'AdvanceCommit':
         showsTerm(
-          context,
-          node,
+          at,
           event,
           event.leader ? this.leadsKnownTerm(node) : event.leader === false || node.observed.has('roles'),
         );
-        if (event.leader) inRole(context, node, event, 'leader');
+        if (event.leader) inRole(at, 'leader');
         else if (!node.observed.has('roles')) {
           if (event.leader === false) isNoLeader(node);
           else node.become([...node.states, ...node.states.map(electedUnseen)]);
         }
-        if (event.commitIndex !== undefined) committed(context, node, event, event.commitIndex, { advanced: true });
+        if (event.commitIndex !== undefined) committed(at, event.commitIndex, { advanced: true });
         else node.become(node.states.map((state) => ({ ...state, commit: atLeast(state.commit.from) })));
         break;
       case 'Apply':
-        if (event.from !== undefined) mayInstall(context, node, event, event.from - 1);
-        appliedEntries(context, node, event);
+        if (event.from !== undefined) mayInstall(at, event.from - 1);
+        appliedEntries(at, event);
         break;
       case 'Durable':
         node.synced(event);
         break;
       case 'TakeSnapshot':
       case 'Compact':
-        covers(context, node, event);
+        covers(at, event);
         break;
       case 'InstallSnapshot':
-        install(context, node, event);
+        install(at, event);
         break;
       case 'TransferLeadership':
       case 'ResumeLeadership':
-        showsTerm(context, node, event, this.leadsKnownTerm(node));
-        inRole(context, node, event, 'leader');
+        showsTerm(at, event, this.leadsKnownTerm(node));
+        inRole(at, 'leader');
         break;
       case 'State': {
         const { unseenRestarts } = node;
-        this.state(node, event);
+        this.state(at, event);
         if (node.unseenRestarts === unseenRestarts) break;
         // One field revealed a restart. All fields belong to the new process, including those checked before it, so
         // check them again.
         node.states = [ANYTHING];
-        this.state(node, event);
+        this.state(at, event);
         break;
       }
       case 'Send':
         this.messages.send(node, event.to, event.message);
-        send(context, node, event, event.to, event.message);
+        send(at, event.to, event.message);
         break;
       case 'Receive':
-        hasCampaigned(context, node, event);
+        hasCampaigned(at);
         this.messages.receive(node, event.from, event.message, event);
-        receive(context, node, event, event.from, event.message);
+        receive(at, event.from, event.message);
         break;
     }
   }
@@ -216,8 +215,8 @@ export class RaftPartial {
   }
 
   /** Handles a `State` event: checks each variable that it records. */
-  private state(node: PartialNode, event: Step<'State'>): void {
-    const { context } = this;
+  private state(at: At, event: Step<'State'>): void {
+    const { node } = at;
     if (event.voters !== undefined && node.voters !== undefined && `${event.voters}` !== `${node.voters}`) {
       // Note the change of voters, so that majority checks are relaxed. The previous voters may have elected the node,
       // or acknowledged the entries that it has committed since its last event.
@@ -225,15 +224,15 @@ export class RaftPartial {
       node.committedIn = undefined;
     }
     node.voters = event.voters ?? node.voters;
-    showsTerm(context, node, event);
-    const role = roleOf(context, node, event);
-    if (role !== undefined) inRole(context, node, event, role);
-    if (event.votedFor !== undefined) hasVoted(context, node, event, event.votedFor);
-    if (event.lastIndex !== undefined) endsAt(context, node, event, event.lastIndex);
-    if (event.lastTerm !== undefined) endsWith(context, node, event, event.lastTerm);
+    showsTerm(at, event);
+    const role = roleOf(at, event);
+    if (role !== undefined) inRole(at, role);
+    if (event.votedFor !== undefined) hasVoted(at, event.votedFor);
+    if (event.lastIndex !== undefined) endsAt(at, event.lastIndex);
+    if (event.lastTerm !== undefined) endsWith(at, event.lastTerm);
     if (event.role === 'leader' && event.term !== undefined) {
-      hasCommittedEntries(context, node, event, event.term, 'was');
-      leaderEndsWith(context, node, event, event);
+      hasCommittedEntries(at, event.term, 'was');
+      leaderEndsWith(at, event);
     }
     // Ignore a commit index of 0 from a process that has recovered its state machine. Such a process may report 0 until
     // a leader sends it a higher index (thesis §3.8).
@@ -241,10 +240,10 @@ export class RaftPartial {
       (event.applied ?? 0) > 0 ? (event.applied ?? 0) <= applied.to : commit.from > 0;
     const isUntold = event.commitIndex === 0 && !node.hasCommitted && node.states.some(recovered);
     const commitIndex = isUntold ? undefined : event.commitIndex;
-    if (commitIndex !== undefined) committed(context, node, event, commitIndex);
+    if (commitIndex !== undefined) committed(at, commitIndex);
     if (event.applied !== undefined) {
-      if (commitIndex === undefined) mayInstall(context, node, event, event.applied);
-      applied(context, node, event, event.applied, { knowsCommit: commitIndex !== undefined });
+      if (commitIndex === undefined) mayInstall(at, event.applied);
+      applied(at, event.applied, { knowsCommit: commitIndex !== undefined });
     }
   }
 

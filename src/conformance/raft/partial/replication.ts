@@ -1,7 +1,7 @@
-import type { PartialMessage, PartialStep, PartialTraceEvent } from '../../../core/history/raft/schema.js';
+import type { PartialMessage, PartialStep } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import type { CommittedTerm } from './cluster.js';
-import { contradict, onDisk, type PartialContext, take } from './context.js';
+import { type At, contradict, onDisk, type PartialContext, take } from './context.js';
 import { termOf } from './elections.js';
 import { KnownLog } from './known-log.js';
 import { ownTerm } from './leaderships.js';
@@ -101,7 +101,8 @@ function opened(state: PossibleState): PossibleState {
  * Handles an `Append` (§5.3). A leader may append only entries of its own term, at the end of its log. A follower may
  * append only what its leader sent.
  */
-export function append(context: PartialContext, node: PartialNode, event: PartialTraceEvent & Step<'Append'>): void {
+export function append(at: At, event: Step<'Append'>): void {
+  const { node } = at;
   const { from, entries } = event;
   if (from !== undefined && node.durable?.lastIndex !== undefined && from <= node.durable.lastIndex)
     node.durable.lastIndex = from - 1;
@@ -109,13 +110,13 @@ export function append(context: PartialContext, node: PartialNode, event: Partia
     node.states = node.states.map(opened);
     return;
   }
-  noteEntries(context, node, event, from, entries);
+  noteEntries(at, from, entries);
   const end = from + entries.length - 1;
   const claim = (state: PossibleState): PossibleState => ({
     ...state,
     log: replaced(state.log, from, entries) ?? KnownLog.unknown.open(0, exactly(end)),
   });
-  const receives = node.receives && context.observations.messagesTell('AppendEntries');
+  const receives = node.receives && at.observations.messagesTell('AppendEntries');
   const to = (state: PossibleState): readonly PossibleState[] | string => {
     const { roles, log } = state;
     const after: PossibleState[] = [];
@@ -144,7 +145,7 @@ export function append(context: PartialContext, node: PartialNode, event: Partia
     if (possible !== undefined) node.become(possible);
   }
   const leading = node.states.every(leadsOnly);
-  take(context, node, event, {
+  take(at, {
     rule: leading ? PARTIAL_RULES.clientRequest : PARTIAL_RULES.accept,
     isChecked: leading || receives || node.states.some(({ commit }) => commit.from > 0),
     shows: 'log',
@@ -227,10 +228,11 @@ function grown({ log, term: own }: PossibleState, from: number, entries: Entries
 }
 
 /** Handles an event that records the last index of the node's log. */
-export function endsAt(context: PartialContext, node: PartialNode, event: PartialTraceEvent, index: number): void {
+export function endsAt(at: At, index: number): void {
+  const { node } = at;
   const leading = node.states.every(leadsOnly);
   const before = Math.min(...node.states.map(({ log }) => log.lastIndex.from));
-  take(context, node, event, {
+  take(at, {
     rule: leading ? PARTIAL_RULES.clientRequest : PARTIAL_RULES.accept,
     isChecked: node.states.some(
       ({ log, commit }) => log.lastIndex.to !== Number.POSITIVE_INFINITY || log.lastIndex.from + commit.from > 0,
@@ -247,8 +249,9 @@ export function endsAt(context: PartialContext, node: PartialNode, event: Partia
 }
 
 /** Handles an event that records the term of the node's last entry. */
-export function endsWith(context: PartialContext, node: PartialNode, event: PartialTraceEvent, term: number): void {
-  take(context, node, event, {
+export function endsWith(at: At, term: number): void {
+  const { node } = at;
+  take(at, {
     rule: PARTIAL_RULES.accept,
     isChecked: node.states.some(({ log }) => log.points.length > 0),
     did: `had a log that ends with an entry of term ${term}`,
@@ -266,17 +269,13 @@ export function endsWith(context: PartialContext, node: PartialNode, event: Part
  * Checks a leader's recorded last entry: if its log has grown since its election, that entry must be of its own term
  * (§5.3).
  */
-export function leaderEndsWith(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  { term, lastIndex, lastTerm }: Step<'State'>,
-): void {
+export function leaderEndsWith(at: At, { term, lastIndex, lastTerm }: Step<'State'>): void {
+  const { node } = at;
   if (term === undefined || lastIndex === undefined || lastTerm === undefined || lastTerm >= term) return;
-  const election = context.cluster.leaders.get(term);
+  const election = at.cluster.leaders.get(term);
   if (election?.node !== node.id || lastIndex <= (election.lastIndex ?? lastIndex)) return;
-  context.findings.checked(PARTIAL_RULES.clientRequest);
-  contradict(context, node, event, {
+  at.findings.checked(PARTIAL_RULES.clientRequest);
+  contradict(at, {
     rule: PARTIAL_RULES.clientRequest,
     allowed: `only entries of its own term ${term} after index ${election.lastIndex}`,
     did: `had an entry of term ${lastTerm} at index ${lastIndex}`,
@@ -288,14 +287,8 @@ export function leaderEndsWith(
  *
  * @param advanced whether the event is an advance of the commit index, and not just a report of the node's state
  */
-export function committed(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  index: number,
-  { advanced = false } = {},
-): void {
-  const { observations, findings } = context;
+export function committed(at: At, index: number, { advanced = false } = {}): void {
+  const { observations, findings, node, event } = at;
   const { states } = node;
   const fell = states.every(({ commit }) => index < commit.from);
   const rises = ({ commit }: PossibleState) => index > (advanced ? commit.from : commit.to);
@@ -317,7 +310,7 @@ export function committed(
   // After a torn write, the state that a process recovers may be ahead of its term.
   const isRecovered =
     ((node.started || node.unseenRestarts > 0) && !node.hasCommitted && !advanced) || index <= node.observed.seededTo;
-  const allowed = take(context, node, event, {
+  const allowed = take(at, {
     rule: fell
       ? PARTIAL_RULES.commitMonotonic
       : leading
@@ -334,7 +327,7 @@ export function committed(
       const after: PossibleState[] = [];
       const instead: string[] = [];
       if (state.roles.includes('leader')) {
-        const refusal = byCounting ? refusedCommit(context, node, state, index, counts) : undefined;
+        const refusal = byCounting ? refusedCommit(at, node, state, index, counts) : undefined;
         if (refusal === undefined) after.push(reaching(state, index));
         else instead.push(refusal);
       }
@@ -353,13 +346,13 @@ export function committed(
   });
   node.hasCommitted ||= index > 0;
   const isCounted = leading && allowed && rose && byCounting && term !== undefined;
-  compareCommitted(context, node, event, index, !isCounted);
+  compareCommitted(at, index, !isCounted);
   if (term === undefined) return;
   if (leading) node.committedIn = term;
   // Attribute the commit to `term` only if the leader counted it or the event itself records that term. An event
   // without a term may belong to a later one.
-  if (isCounted || (allowed && !isRecovered && ownTerm(event) === term)) committedBy(context, node, event, index, term);
-  if (isCounted) leaderCommitted(context, node, event, index, term);
+  if (isCounted || (allowed && !isRecovered && ownTerm(event) === term)) committedBy(at, index, term);
+  if (isCounted) leaderCommitted(at, index, term);
 }
 
 function reaching(state: PossibleState, index: number): PossibleState {
@@ -389,19 +382,13 @@ function refusedCommit(
 }
 
 /** Records that an index was committed in `term` or earlier, and checks that all later leaders have it. */
-function committedBy(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  index: number,
-  term: number,
-): void {
-  const { cluster, findings } = context;
+function committedBy(at: At, index: number, term: number): void {
+  const { cluster, findings, node } = at;
   if (!cluster.committed(term, index, node.id)) return;
   if (cluster.leaders.size > 1) findings.checked(PARTIAL_RULES.leaderCompleteness);
   const lacking = cluster.lacking(term, index);
   if (lacking !== undefined) {
-    contradict(context, node, event, {
+    contradict(at, {
       rule: PARTIAL_RULES.leaderCompleteness,
       allowed: `to commit nothing after index ${lacking.lastIndex}, because the log of ${lacking.node} ended there when it became leader of term ${lacking.term}`,
       did: `committed index ${index} in term ${term}`,
@@ -413,18 +400,12 @@ function committedBy(
  * Records that a leader committed an entry of its own term at `index`, and checks that no node committed an entry of
  * another term there (StateMachineSafety).
  */
-function leaderCommitted(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  index: number,
-  term: number,
-): void {
-  const { cluster } = context;
+function leaderCommitted(at: At, index: number, term: number): void {
+  const { cluster, node } = at;
   const other = cluster.committedTerm.get(index);
   if (other === undefined) cluster.committedTerm.set(index, { term, node: node.id, isInferred: true });
   else if (other.term !== term) {
-    contradict(context, node, event, {
+    contradict(at, {
       rule: PARTIAL_RULES.stateMachineSafety,
       allowed: toCommitAs(other, index),
       did: `committed an entry of its own term ${term} at index ${index}`,
@@ -438,14 +419,9 @@ function leaderCommitted(
  *
  * @param notes whether to keep the term of the node's entry for later comparisons
  */
-function compareCommitted(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  index: number,
-  notes: boolean,
-): void {
-  const leader = context.cluster.committedTerm.get(index);
+function compareCommitted(at: At, index: number, notes: boolean): void {
+  const { node, event } = at;
+  const leader = at.cluster.committedTerm.get(index);
   // Whether the node's known term bounds the terms of its entries. It does not if the node records neither its term nor
   // its roles, because it may be in a later term.
   const isCurrent = ownTerm(event) !== undefined || node.observed.has('roles');
@@ -454,12 +430,12 @@ function compareCommitted(
   );
   if (leader === undefined) {
     const { from, to } = own.reduce(hull);
-    if (notes && index > 0 && from === to) context.cluster.committedTerm.set(index, { term: from, node: node.id });
+    if (notes && index > 0 && from === to) at.cluster.committedTerm.set(index, { term: from, node: node.id });
     return;
   }
-  context.findings.checked(PARTIAL_RULES.stateMachineSafety);
+  at.findings.checked(PARTIAL_RULES.stateMachineSafety);
   if (own.some((terms) => includes(terms, leader.term))) return;
-  contradict(context, node, event, {
+  contradict(at, {
     rule: PARTIAL_RULES.stateMachineSafety,
     allowed: toCommitAs(leader, index),
     did: `committed its entry of term ${own.map(inWords).join(' or ')} at index ${index}`,
@@ -472,19 +448,18 @@ function toCommitAs({ term, node, isInferred }: CommittedTerm, index: number): s
 }
 
 export function applied(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
+  at: At,
   to: number,
   { from, knowsCommit = false }: { readonly from?: number; readonly knowsCommit?: boolean },
 ): void {
+  const { node } = at;
   // Compare with the commit index only if it is up to date. If commits are not recorded, it may have advanced since the
   // node last recorded it.
   const strict = node.observed.has('commits') || knowsCommit;
   const known = node.states.some(
     ({ commit, applied: before }) => commit.to !== Number.POSITIVE_INFINITY || before.from > 0,
   );
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.apply,
     isChecked: known,
     shows: 'applied',
@@ -508,19 +483,15 @@ export function applied(
   });
 }
 
-export function appliedEntries(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent & Step<'Apply'>,
-): void {
+export function appliedEntries(at: At, event: Step<'Apply'>): void {
+  const { cluster, findings, node } = at;
   const { from, entries } = event;
   if (from === undefined || entries === undefined) {
     node.become(node.states.map((state) => ({ ...state, applied: atLeast(state.applied.from) })));
     return;
   }
-  applied(context, node, event, from + entries.length - 1, { from });
-  noteEntries(context, node, event, from, entries);
-  const { cluster, findings } = context;
+  applied(at, from + entries.length - 1, { from });
+  noteEntries(at, from, entries);
   const violations = findings.violations.total;
   entries.forEach((entry, place) => {
     const index = from + place;
@@ -534,7 +505,7 @@ export function appliedEntries(
       }
       findings.checked(PARTIAL_RULES.stateMachineSafety);
       if (known.value === value) continue;
-      contradict(context, node, event, {
+      contradict(at, {
         rule: PARTIAL_RULES.stateMachineSafety,
         allowed: `to apply the entry with ${what} ${known.value} at index ${index}, as ${known.node} did`,
         did: `applied an entry with ${what} ${value} at index ${index}`,
@@ -543,7 +514,7 @@ export function appliedEntries(
     }
   });
   if (!node.observed.has('appends') || findings.violations.total > violations) return;
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.apply,
     isChecked: false,
     did: `applied entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} from index ${from} on`,
@@ -556,25 +527,20 @@ export function appliedEntries(
 }
 
 /** Records these entries, and checks LogMatching: all entries with the same index and term must be equal (§5.3). */
-export function noteEntries(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
-  from: number,
-  entries: Entries,
-): void {
+export function noteEntries(at: At, from: number, entries: Entries): void {
+  const { node } = at;
   entries.forEach(({ term, digest }, place) => {
     if (term === undefined || digest === undefined) return;
     const index = from + place;
-    const others = context.cluster.digests.get(index) ?? [];
+    const others = at.cluster.digests.get(index) ?? [];
     const known = others.find((other) => other.term === term);
     if (known === undefined) {
-      context.cluster.digests.set(index, others.concat({ term, digest, node: node.id }));
+      at.cluster.digests.set(index, others.concat({ term, digest, node: node.id }));
       return;
     }
-    context.findings.checked(PARTIAL_RULES.logMatching);
+    at.findings.checked(PARTIAL_RULES.logMatching);
     if (known.digest === digest) return;
-    contradict(context, node, event, {
+    contradict(at, {
       rule: PARTIAL_RULES.logMatching,
       allowed: `the same entry of term ${term} at index ${index} that ${known.node} has, with digest ${known.digest}`,
       did: `had an entry of term ${term} at index ${index} with digest ${digest}`,

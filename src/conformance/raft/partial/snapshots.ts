@@ -1,8 +1,7 @@
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
-import { type PartialContext, take } from './context.js';
+import { type At, take } from './context.js';
 import { KnownLog } from './known-log.js';
 import { NEEDS } from './needs.js';
-import type { PartialNode } from './node.js';
 import type { PossibleState } from './possible-state.js';
 import { ANY, atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
@@ -14,7 +13,8 @@ type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
  * Handles an `InstallSnapshot`: the node must have received the snapshot, and the snapshot must not end before its
  * commit index (Figure 13).
  */
-export function install(context: PartialContext, node: PartialNode, event: Step<'InstallSnapshot'>): void {
+export function install(at: At, event: Step<'InstallSnapshot'>): void {
+  const { node } = at;
   const { index, term, log } = event;
   if (index === undefined) {
     node.states = node.states.map((state) => ({
@@ -26,10 +26,9 @@ export function install(context: PartialContext, node: PartialNode, event: Step<
     return;
   }
   const received = node.offeredSnapshot >= index;
-  const strict = node.receives && context.observations.messagesTell('lastIncludedIndex');
-  const installed =
-    log === undefined || term === undefined ? undefined : logAfter(context, node, event, { index, term }, log);
-  take(context, node, event, {
+  const strict = node.receives && at.observations.messagesTell('lastIncludedIndex');
+  const installed = log === undefined || term === undefined ? undefined : logAfter(at, { index, term }, log);
+  take(at, {
     rule: PARTIAL_RULES.installSnapshot,
     isChecked: strict,
     did: `installed a snapshot up to index ${index}`,
@@ -57,14 +56,15 @@ export function install(context: PartialContext, node: PartialNode, event: Step<
  * Allows for an unrecorded snapshot installation, if the node has applied up to `index` and its recorded steps do not
  * explain that. The step is then excused. Does nothing if the trace would have shown an installation.
  */
-export function mayInstall(context: PartialContext, node: PartialNode, event: PartialTraceEvent, index: number): void {
+export function mayInstall(at: At, index: number): void {
+  const { node, event } = at;
   const { observed, states } = node;
-  if (context.observations.showsInstalledSnapshots(observed)) return;
+  if (at.observations.showsInstalledSnapshots(observed)) return;
   if (node.keepsLeading && !node.unseenSinceElection.has('applied')) return;
   const isExplained = ({ commit, applied }: PossibleState) =>
     (index <= commit.to || !observed.has('commits')) && (index <= applied.to || event.name !== 'Apply');
   if (states.some(isExplained)) return;
-  context.findings.excuse(node, event, {
+  at.findings.excuse(node, event, {
     rule: PARTIAL_RULES.apply,
     did: `skipped entries up to index ${index}`,
     by: 'an unrecorded InstallSnapshot',
@@ -84,7 +84,8 @@ export function mayInstall(context: PartialContext, node: PartialNode, event: Pa
  * Handles a `TakeSnapshot` or `Compact`: a snapshot may cover only committed entries, and only those may be dropped
  * from the log (§7).
  */
-export function covers(context: PartialContext, node: PartialNode, event: Step<'TakeSnapshot' | 'Compact'>): void {
+export function covers(at: At, event: Step<'TakeSnapshot' | 'Compact'>): void {
+  const { node } = at;
   const { index, term } = event;
   if (index === undefined) return;
   const { observed } = node;
@@ -95,7 +96,7 @@ export function covers(context: PartialContext, node: PartialNode, event: Step<'
     // installation, or without recording it.
     if (!observed.has('appends') || observed.installed.has(index) || observed.installed.has(undefined)) return;
   }
-  take(context, node, event, {
+  take(at, {
     rule: isTaken ? PARTIAL_RULES.takeSnapshot : PARTIAL_RULES.compact,
     isChecked: observed.has('appends') || observed.has('commits'),
     did: `${isTaken ? 'took a snapshot' : 'dropped its log'} up to index ${index}${term === undefined ? '' : ` of term ${term}`}`,

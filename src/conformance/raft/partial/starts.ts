@@ -1,7 +1,6 @@
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
-import { contradict, type PartialContext, take } from './context.js';
+import { type At, contradict, take } from './context.js';
 import { KnownLog } from './known-log.js';
-import type { PartialNode } from './node.js';
 import { ANYTHING } from './possible-state.js';
 import { ANY, atLeast, exactly } from './range.js';
 import { noteEntries } from './replication.js';
@@ -13,8 +12,9 @@ type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
  * Handles a node's start. It must recover everything that was durable (Figure 2, "persistent state"). Its volatile
  * state starts from zero.
  */
-export function start(context: PartialContext, node: PartialNode, event: Step<'InitState'>): void {
-  if (returnsEmpty(context, node, event)) {
+export function start(at: At, event: Step<'InitState'>): void {
+  const { node } = at;
+  if (returnsEmpty(at, event)) {
     node.joinedIndex = event.joinedIndex ?? 0;
     node.states = [ANYTHING];
     node.durable = null;
@@ -30,8 +30,8 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
   const base = { index: snapshotIndex ?? 0, term: snapshotTerm };
   // Ignore the recorded log if the snapshot's index is missing, because the index of its first entry is then unknown.
   const entries = snapshotIndex === undefined ? undefined : log;
-  const recovered = entries === undefined ? KnownLog.unknown : logAfter(context, node, event, base, entries);
-  if (entries !== undefined) noteEntries(context, node, event, base.index + 1, entries);
+  const recovered = entries === undefined ? KnownLog.unknown : logAfter(at, base, entries);
+  if (entries !== undefined) noteEntries(at, base.index + 1, entries);
   node.snapshotIndex = base.index;
   node.recoveredUnseen = { term: term === undefined, lastIndex: entries === undefined };
   const first = { ...ANYTHING, roles: ['follower'] as const, log: recovered };
@@ -60,11 +60,11 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
       `the vote for ${durable.vote}`,
     durable.lastIndex !== undefined &&
       node.observed.has('appends') &&
-      !context.observations.fields.lacks('Append', 'from') &&
+      !at.observations.fields.lacks('Append', 'from') &&
       recovered.lastIndex.to < durable.lastIndex &&
       `the log up to index ${durable.lastIndex}`,
   ].filter((what) => typeof what === 'string');
-  take(context, node, event, {
+  take(at, {
     rule: PARTIAL_RULES.durable,
     isChecked: term !== undefined || votedFor !== undefined || entries !== undefined,
     did: `started in term ${term ?? 'unknown'}${entries === undefined ? '' : ` with a log to index ${recovered.lastIndex.to}`}`,
@@ -80,7 +80,7 @@ export function start(context: PartialContext, node: PartialNode, event: Step<'I
 }
 
 /** Whether the node may start with an empty disk. It says so with a higher `joinedIndex`, or Assay has wiped it. */
-function returnsEmpty({ observations }: PartialContext, node: PartialNode, event: Step<'InitState'>): boolean {
+function returnsEmpty({ observations, node }: At, event: Step<'InitState'>): boolean {
   if ((event.joinedIndex ?? 0) > node.joinedIndex) return true;
   const before = { term: Math.min(...node.states.map(({ term }) => term.from)), durableTerm: node.durable?.term ?? 0 };
   return node.eventNumber > 1 && observations.unrecorded.explainsStart(node.id, event.term, before);
@@ -91,16 +91,14 @@ function returnsEmpty({ observations }: PartialContext, node: PartialNode, event
  * (§5.3).
  */
 export function logAfter(
-  context: PartialContext,
-  node: PartialNode,
-  event: PartialTraceEvent,
+  at: At,
   base: { readonly index: number; readonly term: number | undefined },
   entries: readonly { readonly term?: number | undefined }[],
 ): KnownLog {
   const log = KnownLog.of(entries, base);
   if (log !== undefined) return log;
-  context.findings.checked(PARTIAL_RULES.accept);
-  contradict(context, node, event, {
+  at.findings.checked(PARTIAL_RULES.accept);
+  contradict(at, {
     rule: PARTIAL_RULES.accept,
     allowed: 'a log along which terms do not decrease',
     did: `had entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} after index ${base.index} of term ${base.term ?? 'unknown'}`,
