@@ -1,4 +1,5 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { orUndefined } from '../core/kernel/thrown.js';
+import { readPart } from '../core/reading/files.js';
 import { thisArchitecture } from './architecture.js';
 
 /** Processor names, keyed by the `e_machine` field of an ELF header. */
@@ -18,7 +19,7 @@ const SYSTEMS: Readonly<Record<string, string>> = { cffaedfe: 'macOS', cafebabe:
  * Undefined if it is one, a script, or unreadable: a binary can be executable without being readable.
  */
 export function whyForeign(path: string, here = thisArchitecture()): string | undefined {
-  const head = headOf(path);
+  const head = orUndefined(() => Buffer.concat([readPart(path, 0, 20)], 20));
   if (head === undefined || head.toString('latin1', 0, 2) === '#!') return undefined;
   if (head.toString('latin1', 0, 4) !== '\x7fELF') {
     const [, system] = Object.entries(SYSTEMS).find(([magic]) => head.toString('hex').startsWith(magic)) ?? [];
@@ -36,16 +37,4 @@ export function wayToBuild(here = thisArchitecture()): string {
     `Build it for Linux on ${name}: \`GOOS=linux GOARCH=${go} go build\`, ` +
     `\`cargo build --target ${kernel}-unknown-linux-gnu\` or \`${kernel}-linux-gnu-gcc\`.`
   );
-}
-
-function headOf(path: string): Buffer | undefined {
-  try {
-    const head = Buffer.alloc(20);
-    const file = openSync(path, 'r');
-    readSync(file, head);
-    closeSync(file);
-    return head;
-  } catch {
-    return undefined;
-  }
 }

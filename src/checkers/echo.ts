@@ -1,5 +1,5 @@
 import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
-import type { RunEvent, Value } from '../core/history/events.js';
+import { isOperation, type RunEvent, type Value } from '../core/history/events.js';
 import { Pairing } from '../core/history/pairing.js';
 import { canonicalJson } from '../core/kernel/canonical-json.js';
 import { count } from '../core/kernel/count.js';
@@ -23,7 +23,7 @@ class Echoes implements Checker {
   private wrong = 0;
 
   observe(event: RunEvent): void {
-    if (event.kind !== 'invoke' && event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
+    if (!isOperation(event)) return;
     const pair = this.pairing.observe(event);
     if (event.kind === 'invoke' && event.f === 'echo') this.asked++;
     if (event.kind !== 'ok' || pair?.invoke.f !== 'echo') return;

@@ -1,6 +1,7 @@
 import { closeSync, lstatSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AssayError, messageOf } from '../core/kernel/errors.js';
+import { orUndefined } from '../core/kernel/thrown.js';
 
 export interface NewFile {
   /** Relative to the working folder. */
@@ -35,12 +36,7 @@ export function writeNewFiles(folder: string, files: readonly NewFile[]): void {
 
 /** Whether anything exists at the path. A symbolic link counts, even a dangling one. */
 function isTaken(path: string): boolean {
-  try {
-    lstatSync(path);
-    return true;
-  } catch {
-    return false;
-  }
+  return orUndefined(() => lstatSync(path)) !== undefined;
 }
 
 /** @param made collects each folder and file as soon as it is created */

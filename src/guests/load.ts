@@ -1,9 +1,10 @@
-import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
 import { IN_CONTAINER } from '../backends/docker/relaunch/view.js';
 import { NeedsContainer } from '../backends/needs-container.js';
 import type { Program } from '../core/contracts/program.js';
 import { AssayError } from '../core/kernel/errors.js';
+import { isFolder, readPart } from '../core/reading/files.js';
 import type { GuestProgram } from './guest.js';
 
 /** One way of running programs in the simulator, such as WebAssembly. Its code is loaded on demand. */
@@ -24,7 +25,9 @@ const WAYS: readonly Way[] = [
   },
   {
     takes: ({ file, native }) =>
-      !native && isThere(file) && (/\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file))),
+      !native &&
+      existsSync(file) &&
+      (/\.[cm]?[jt]s$/.test(file) || /^#!.*\b(node|nodejs|tsx)\b/.test(firstLineOf(file))),
     load: async ({ file }) => (await import('./javascript/load.js')).loadScript(file),
   },
   {
@@ -43,7 +46,7 @@ const loaded = new Map<string, Promise<{ readonly stamp: string; readonly guest:
 export async function loadGuest(program: Program): Promise<GuestProgram> {
   const { file, args, lockStep } = program;
   // Reject a missing file only if its name looks like a path: a plain word may be a command in PATH.
-  if (!isThere(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
+  if (!existsSync(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
     throw new AssayError(
       'bad-file',
       `there is no file ${resolve(file)}`,
@@ -97,10 +100,6 @@ async function builtForLinux({ file, checkout }: Program): Promise<string> {
   return path;
 }
 
-function isThere(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false }) !== undefined;
-}
-
 function versionOf(path: string): string {
   const stat = statSync(path, { throwIfNoEntry: false });
   return `${stat?.mtimeMs} ${stat?.size}`;
@@ -109,14 +108,9 @@ function versionOf(path: string): string {
 /** Reads only the beginning, because every run asks, and a server's binary may have hundreds of megabytes. */
 function firstLineOf(file: string): string {
   if (!statSync(file).isFile()) return '';
-  const head = Buffer.alloc(256);
-  const opened = openSync(file, 'r');
-  const length = readSync(opened, head);
-  closeSync(opened);
-  return head.toString('latin1', 0, length).split('\n')[0] as string;
+  return readPart(file, 0, 256).toString('latin1').split('\n')[0] as string;
 }
 
 function holdsGo(path: string): boolean {
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  return isFolder && readdirSync(path).some((name) => name.endsWith('.go'));
+  return isFolder(path) && readdirSync(path).some((name) => name.endsWith('.go'));
 }

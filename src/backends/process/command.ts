@@ -1,8 +1,9 @@
-import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { basename, delimiter, isAbsolute, resolve } from 'node:path';
 import type { Program } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { statOf } from '../stat-of.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import { isFile, readPart, statOf } from '../../core/reading/files.js';
 
 /** A program that can be started from any folder. */
 export interface Command {
@@ -27,7 +28,7 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
 
 /** @throws AssayError `bad-file` that says why the program cannot start */
 export function commandOf({ file: name, args }: Program): Command {
-  const inPath = name.includes('/') || statOf(name)?.isFile() ? undefined : findInPath(name);
+  const inPath = name.includes('/') || isFile(name) ? undefined : findInPath(name);
   const file = inPath ?? resolve(name);
   const stat = statOf(file);
   if (!stat) {
@@ -54,12 +55,13 @@ export function commandOf({ file: name, args }: Program): Command {
  */
 function fromAnywhere(arg: string, takesWords: boolean): string {
   const [, option = '', path = ''] = /^(--?[\w-]+=)?(.*)$/s.exec(arg) ?? [];
-  const isPath = (takesWords || /[./]/.test(path)) && !isAbsolute(path) && statOf(path)?.isFile();
+  const isPath = (takesWords || /[./]/.test(path)) && !isAbsolute(path) && isFile(path);
   return isPath ? `${option}${resolve(path)}` : arg;
 }
 
 function binaryOf(name: string, file: string): string {
-  const head = headOf(file);
+  // A binary can be executable without being readable.
+  const head = orUndefined(() => readPart(file, 0, 512).toString());
   if (head === undefined) return file;
   if (/^\uFEFF#!/.test(head)) {
     throw cannotStart(name, 'a byte order mark precedes its `#!`', 'Save it as UTF-8 without BOM.');
@@ -103,19 +105,6 @@ function firstLineFor(name: string): string {
   return interpreter === undefined
     ? 'Compile it and name the result, or begin a script with a line such as: #!/usr/bin/env python3'
     : `Begin it with the line: #!/usr/bin/env ${interpreter}`;
-}
-
-/** The first bytes of a file. Undefined if it is unreadable: a binary can be executable without being readable. */
-function headOf(file: string): string | undefined {
-  try {
-    const descriptor = openSync(file, 'r');
-    const bytes = Buffer.alloc(512);
-    const length = readSync(descriptor, bytes);
-    closeSync(descriptor);
-    return bytes.toString('utf8', 0, length);
-  } catch {
-    return undefined;
-  }
 }
 
 /** The absolute path of a command. */

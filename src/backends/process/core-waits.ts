@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { Micros } from '../../core/kernel/units.js';
+import { procText } from './tree/process-table.js';
 
 /** Measures how long runnable processes wait for a CPU core. Only Linux reports this; elsewhere the result is 0. */
 export class CoreWaits {
@@ -14,10 +14,6 @@ export class CoreWaits {
 }
 
 function totalWaitUs(pid: number): Micros {
-  try {
-    const [, waitedNs] = readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ');
-    return Math.round(Number(waitedNs) / 1000) || 0;
-  } catch {
-    return 0;
-  }
+  const [, waitedNs] = procText(pid, 'schedstat').split(' ');
+  return Math.round(Number(waitedNs) / 1000) || 0;
 }

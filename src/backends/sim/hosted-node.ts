@@ -7,7 +7,7 @@ import type { Excuse } from '../../core/history/events.js';
 import type { TraceStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
-import { asError } from '../../core/kernel/thrown.js';
+import { asError, orUndefined } from '../../core/kernel/thrown.js';
 import type { Link, PowerDamage } from '../../core/ports/faults.js';
 import type { Network } from '../../core/ports/network.js';
 import { judgeCrash, type Situation } from '../crashes/rule.js';
@@ -191,11 +191,7 @@ function excuseOf({ message }: Error, disk: Situation['disk']): Excuse | undefin
  * host calls `status`.
  */
 function bugEffectsOf(protocol: Protocol<unknown> | undefined): number | undefined {
-  try {
-    return protocol?.status().bugEffects;
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => protocol?.status().bugEffects);
 }
 
 interface Route {

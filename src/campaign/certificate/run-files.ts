@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, readdirSync, statSync } from 'node:fs';
+import { createReadStream, readdirSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { isFile, isFolder } from '../../core/reading/files.js';
 
 /** The paths of the files below a folder, those behind links included. */
 export function filesIn(folder: string): string[] {
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return [];
+  if (!isFolder(folder)) return [];
   return readdirSync(folder, { withFileTypes: true, recursive: true })
     .filter((entry) => !entry.isDirectory())
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)).split(sep).join('/'))
@@ -25,16 +26,4 @@ export async function hashFiles(folder: string, paths: readonly string[]): Promi
     hashes.push([path, hash.digest('hex')]);
   }
   return Object.fromEntries(hashes);
-}
-
-/**
- * Whether the path is a regular file. False for a dangling link, and for a pipe or a device, where a read might never
- * end.
- */
-export function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 }

@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Verdict } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { messageOf } from '../../core/kernel/errors.js';
+import { isFile } from '../../core/reading/files.js';
 import { isRenderedFrom } from '../../results/report/rendered-from.js';
 import { CAMPAIGN_FILES, type CampaignRecord } from '../../results/store/campaign-record.js';
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
@@ -11,7 +12,7 @@ import { REPORT_FILE } from '../../results/store/results.js';
 import { CERTIFICATE_PAGES, comparePage } from './certificate-pages.js';
 import { factsOf } from './describe-campaign.js';
 import type { Remarks } from './remarks.js';
-import { filesIn, hashFiles, isFile } from './run-files.js';
+import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertifiedFolder, type CertifiedRun } from './schema.js';
 
 /** Compares the certificate's pages in `folder` with the certificate. */

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
-import type { InvokeEvent, RunEvent, Value } from '../../core/history/events.js';
+import { type InvokeEvent, isOperation, type RunEvent, type Value } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { isWorthListing } from '../listed-anomalies.js';
 import { Calm } from './calm.js';
 import { goneAfterMs, livesUntil } from './lease.js';
-import { isOperation, type Step, storyOf } from './story.js';
+import { type Step, storyOf } from './story.js';
 
 const MAX_ANOMALIES = 3;
 

@@ -1,15 +1,10 @@
 import type { Anomaly } from '../../core/contracts/checker.js';
-import type { OperationEvent, RunEvent } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { showTime } from '../../core/kernel/units.js';
 
 /** A completed operation, with a phrase that says what it did, such as "registered i7". */
 export interface Step extends Required<PairedOperation> {
   readonly text: string;
-}
-
-export function isOperation(event: RunEvent): event is OperationEvent {
-  return event.kind === 'invoke' || event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info';
 }
 
 /**

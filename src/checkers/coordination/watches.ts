@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
-import type { InvokeEvent, Phase, RunEvent } from '../../core/history/events.js';
+import { type InvokeEvent, isOperation, type Phase, type RunEvent } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { firstAt } from '../../core/kernel/binary-search.js';
 import { count } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
 import { isWorthListing } from '../listed-anomalies.js';
-import { isOperation, type Step, storyOf } from './story.js';
+import { type Step, storyOf } from './story.js';
 
 const MAX_ANOMALIES = 3;
 

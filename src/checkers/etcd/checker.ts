@@ -1,5 +1,5 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
-import type { OperationEvent, RunEvent } from '../../core/history/events.js';
+import { isOperation, type OperationEvent, type RunEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from '../linearizability/details.js';
 import { limitReached } from '../linearizability/limits.js';
@@ -40,7 +40,7 @@ class ReportChecker implements LinearizabilityChecker {
   constructor(private readonly search: LinearizabilityChecker) {}
 
   observe(event: RunEvent): void {
-    if (event.kind !== 'invoke' && event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
+    if (!isOperation(event)) return;
     this.report.observe(event);
     if (event.f !== 'watch') this.events.push(event);
   }

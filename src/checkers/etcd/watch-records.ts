@@ -1,9 +1,8 @@
-import type { Value } from '../../core/history/events.js';
+import { fields, type Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import type { Micros } from '../../core/kernel/units.js';
 import {
   type EtcdFound,
-  fields,
   items,
   number,
   type OnUnsupported,

@@ -1,5 +1,5 @@
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
-import type { OperationEvent, RunEvent, Value } from '../../core/history/events.js';
+import { isOperation, type RunEvent, type Value } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { appendTo } from '../../core/kernel/maps.js';
@@ -192,7 +192,3 @@ class GuaranteeChecker implements Checker {
 
 const MAX_ANOMALIES = 3;
 const MAX_NAMED = 5;
-
-function isOperation(event: RunEvent): event is OperationEvent {
-  return event.kind === 'invoke' || event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info';
-}

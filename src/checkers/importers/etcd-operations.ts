@@ -1,4 +1,4 @@
-import type { OperationEvent, Value } from '../../core/history/events.js';
+import { fields, type OperationEvent, type Value } from '../../core/history/events.js';
 import { excerpt, malformedAt } from '../../core/reading/malformed.js';
 import { type Form, FormSplitter } from './form-splitter.js';
 import type { Importer, ImportOptions } from './importer.js';
@@ -126,10 +126,6 @@ function shortName(file: string): string {
 }
 
 type Fields = { readonly [key: string]: Value };
-
-function fields(value: Value | undefined): Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : {};
-}
 
 function microseconds(nanoseconds: Value | undefined): number | undefined {
   const number = typeof nanoseconds === 'string' && nanoseconds !== '' ? Number(nanoseconds) : nanoseconds;

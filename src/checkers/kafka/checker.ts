@@ -1,5 +1,5 @@
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
-import type { RunEvent } from '../../core/history/events.js';
+import { isOperation, type RunEvent } from '../../core/history/events.js';
 import { Pairing } from '../../core/history/pairing.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
@@ -22,7 +22,7 @@ export function kafkaLogs(): Checker {
     name: NAME,
     reads: 'history',
     observe(event: RunEvent) {
-      if (event.kind !== 'invoke' && event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
+      if (!isOperation(event)) return;
       if (event.kind === 'invoke') observations.invoked(event);
       const operation = pairing.observe(event);
       if (operation !== undefined) observations.ended(operation);

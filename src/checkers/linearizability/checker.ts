@@ -1,6 +1,6 @@
 import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import type { Consistency } from '../../core/contracts/consistency.js';
-import type { OperationEvent, RunEvent, Value } from '../../core/history/events.js';
+import { isOperation, type RunEvent, type Value } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
@@ -419,10 +419,6 @@ const FULL_STORY = "The full story is in the output of --json and in a run's rep
 const VERDICTS = { legal: 'valid', illegal: 'invalid', unknown: 'unknown' } as const satisfies Readonly<
   Record<Checked['verdict'], CheckResult['verdict']>
 >;
-
-function isOperation(event: RunEvent): event is OperationEvent {
-  return event.kind === 'invoke' || event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info';
-}
 
 function withMore(anomaly: Anomaly, steps: readonly string[]): Anomaly {
   const { story, brief } = anomaly;

@@ -1,4 +1,4 @@
-import type { Value } from '../../core/history/events.js';
+import { fields, type Value } from '../../core/history/events.js';
 
 /** A value as etcd's robustness tests record it: a short one in full, a longer one as its 32-bit FNV-1a hash. */
 export type StoredValue = string;
@@ -276,12 +276,6 @@ function fnv1a(plain: string): number {
   let hash = 0x811c_9dc5;
   for (const byte of new TextEncoder().encode(plain)) hash = Math.imul(hash ^ byte, 0x0100_0193);
   return hash >>> 0;
-}
-
-export function fields(value: Value | undefined): { readonly [key: string]: Value } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as { readonly [key: string]: Value })
-    : {};
 }
 
 export function items(value: Value | undefined): readonly Value[] {

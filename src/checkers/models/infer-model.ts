@@ -1,4 +1,4 @@
-import type { RunEvent, Value } from '../../core/history/events.js';
+import { fields, type RunEvent, type Value } from '../../core/history/events.js';
 import type { GuaranteeName } from '../guarantees/catalogue.js';
 import type { UnstatedGuarantees } from '../guarantees/unstated-guarantee.js';
 import { FINAL_READ } from '../importers/dialects.js';
@@ -161,7 +161,7 @@ function collect(events: Iterable<RunEvent>): Seen {
       }
     }
     if (event.kind === 'invoke') {
-      etcdRequests ||= typeOfRequest(value) === event.f;
+      etcdRequests ||= fields(value).Type === event.f;
       if (event.f === 'add') {
         repeatedSums ||= typeof value === 'number' && added.has(value);
         added.add(value);
@@ -172,10 +172,4 @@ function collect(events: Iterable<RunEvent>): Seen {
     if (event.f === 'acquire' || event.f === 'lock') tokens ||= tokenOf(value) !== undefined;
   }
   return { functions, reads, steps, valuesRead, tokens, repeatedSums, etcdRequests };
-}
-
-function typeOfRequest(value: Value | undefined): Value | undefined {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as { readonly [key: string]: Value }).Type
-    : undefined;
 }

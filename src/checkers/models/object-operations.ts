@@ -1,4 +1,4 @@
-import type { Value } from '../../core/history/events.js';
+import { fields, type Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import type {
   CounterInput,
@@ -219,16 +219,14 @@ function lockFunction(pair: PairedOperation, object: string): 'acquire' | 'relea
 function ownerOf({ invoke }: PairedOperation): Scalar {
   const { value } = invoke;
   if (typeof value === 'string') return value;
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return invoke.process;
-  const { owner, client } = value as { readonly [key: string]: Value };
+  const { owner, client } = fields(value);
   return scalar(owner ?? client ?? invoke.process);
 }
 
 /** A fencing token: a number, or the field `token` or `fence` of a map. */
 export function tokenOf(value: Value | undefined): number | undefined {
   if (typeof value === 'number') return value;
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
-  const { token, fence } = value as { readonly [key: string]: Value };
+  const { token, fence } = fields(value);
   const found = token ?? fence;
   return typeof found === 'number' ? found : undefined;
 }

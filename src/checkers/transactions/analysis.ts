@@ -70,7 +70,7 @@ export function analyse(
   deadline = deadlineOf(options),
 ): TransactionsResult {
   const isolation = options.isolation ?? 'strict-serializable';
-  const findings = new Findings();
+  const findings = new Findings(log);
   let untried: readonly IsolationLevel[] = [];
   const { entangled, complete, edges } = inBudget(() => {
     const found = dependencies(log, options, findings, deadline.pulse);

@@ -1,5 +1,5 @@
 import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
-import type { RunEvent } from '../../core/history/events.js';
+import { isOperation, type RunEvent } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { moreMemory } from '../linearizability/limits.js';
@@ -40,7 +40,7 @@ class TransactionsChecker implements Checker {
   }
 
   observe(event: RunEvent): void {
-    if (event.kind !== 'invoke' && event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
+    if (!isOperation(event)) return;
     const pair = this.pairing.observe(event);
     if (pair) this.add(pair);
   }

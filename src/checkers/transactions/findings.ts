@@ -1,5 +1,7 @@
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import { type AnomalyKind, levelsExcludedBy, severity } from './isolation-levels.js';
+import type { TransactionLog } from './log/transaction-log.js';
+import { TransactionNames } from './stories/transaction-names.js';
 
 /** A behaviour that at least one isolation level forbids, with the transactions that prove it. */
 export interface TransactionAnomaly {
@@ -23,11 +25,21 @@ export class Findings {
   private readonly described: TransactionAnomaly[] = [];
   private readonly counts = new Map<AnomalyKind, number>();
 
+  constructor(private readonly log: TransactionLog) {}
+
   /** @param describe called only for the first few anomalies of each kind */
   add(kind: AnomalyKind, describe: () => Description): void {
     const count = (this.counts.get(kind) ?? 0) + 1;
     this.counts.set(kind, count);
     if (count <= MAX_DESCRIBED) this.described.push({ kind, excludes: levelsExcludedBy(kind), ...describe() });
+  }
+
+  /** Adds an anomaly whose story is the operations of the transactions that its title names. */
+  tell(kind: AnomalyKind, titleOf: (names: TransactionNames) => string): void {
+    this.add(kind, () => {
+      const names = new TransactionNames(this.log);
+      return { title: titleOf(names), story: names.operations(), transactions: names.transactions };
+    });
   }
 
   get isEmpty(): boolean {

@@ -1,3 +1,4 @@
+import { countBelow } from '../linearizability-checker/count-below.js';
 import type { SessionHistory } from './sessions.js';
 import { UNSEEN } from './versions.js';
 
@@ -378,18 +379,6 @@ export class Precedence {
     } while (op !== from);
     return links;
   }
-}
-
-/** Number of entries below the limit, in an ascending array. */
-function countBelow(numbers: readonly number[], limit: number): number {
-  let low = 0;
-  let high = numbers.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((numbers[middle] as number) < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** The versions of all keys, with consecutive numbers. */

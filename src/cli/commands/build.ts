@@ -2,6 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
+import { isFolder } from '../../core/reading/files.js';
 import { compileGo } from '../../guests/go/compile.js';
 import { showingProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -62,7 +63,7 @@ function requireFlags(flags: readonly string[]): void {
 }
 
 function requireModuleName(out: string): void {
-  if (out.endsWith('.wasm') && !statSync(out, { throwIfNoEntry: false })?.isDirectory()) return;
+  if (out.endsWith('.wasm') && !isFolder(out)) return;
   throw new AssayError(
     'bad-argument',
     `--out must name a file that ends in .wasm, not ${out}`,

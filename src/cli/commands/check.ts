@@ -7,6 +7,7 @@ import { count } from '../../core/kernel/count.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { notUsed } from '../../core/kernel/notes.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { checkFile } from '../../run/recordings/check-history.js';
 import { MODELS, type ModelName, modelNamed } from '../../run/recordings/history-models.js';
@@ -112,11 +113,7 @@ function modelFlag(): Option {
 /** Parses JSON. Any other text is a string, except Clojure's nil, which is null. */
 function initialValue(text: string): { readonly value: Value } {
   if (text === 'nil') return { value: null };
-  try {
-    return { value: JSON.parse(text) as Value };
-  } catch {
-    return { value: text };
-  }
+  return orUndefined(() => ({ value: JSON.parse(text) as Value })) ?? { value: text };
 }
 
 function dialectOf({ failedCas, nilRead, independent }: CheckFlags): DialectOptions {

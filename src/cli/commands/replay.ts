@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
@@ -7,6 +7,7 @@ import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { isFile } from '../../core/reading/files.js';
 import { ResultsStore, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE } from '../../results/store/schedule-file.js';
@@ -178,7 +179,7 @@ function noteArchitecture({ facts }: Pick<RunRecord, 'facts'>, session: Session)
 
 /** Whether the name is a schedule file. Any other file in a run's folder stands for that run. */
 function isScheduleFile(name: string): boolean {
-  if (!existsSync(name) || !statSync(name).isFile()) return false;
+  if (!isFile(name)) return false;
   return basename(name) === SCHEDULE_FILE || !existsSync(join(dirname(name), RUN_RECORD_FILE));
 }
 

@@ -1,5 +1,5 @@
 import type { KeyObject } from 'node:crypto';
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
@@ -13,6 +13,7 @@ import {
 } from '../../campaign/certificate/verify-certificate.js';
 import { worstVerdict } from '../../core/contracts/checker.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { isFile } from '../../core/reading/files.js';
 import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import { ResultsStore, RunFolder } from '../../results/store/results.js';
@@ -96,7 +97,7 @@ Example:
 
 /** Finds the certificate's JSON file. The user may name that file, one of its pages, or its campaign. */
 function certificateFile(name: string, store: ResultsStore, session: Session): string {
-  if (existsSync(name) && statSync(name).isFile()) {
+  if (isFile(name)) {
     return Object.hasOwn(CERTIFICATE_PAGES, basename(name)) ? join(dirname(name), CERTIFICATE_FILES.json) : name;
   }
   const named = namedCampaign(store, name);

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { FOR_DATA, NOT_FOR_DATA } from './data-folder.js';
 import type { Project } from './project.js';
 import type { Mount, Service } from './service.js';
@@ -82,11 +83,7 @@ function isConfig(path: string): boolean {
 }
 
 function entriesOf(folder: string): string[] {
-  try {
-    return readdirSync(folder).filter((name) => !/^\.(git)?(keep|ignore)$/.test(name));
-  } catch {
-    return [];
-  }
+  return orUndefined(() => readdirSync(folder).filter((name) => !/^\.(git)?(keep|ignore)$/.test(name))) ?? [];
 }
 
 /** The contents of a file or of a folder's files, or the reason why they cannot be given to a node. */
@@ -101,7 +98,7 @@ function textsAt(source: string, target: string): Record<string, NodeFile> | str
     if (open.length > MOST.files) return `it has more than ${MOST.files} files; put them into the image`;
     if (status.isDirectory()) continue;
     if (!status.isFile()) return 'it is a socket or a device';
-    const bytes = status.size > MOST.bytes ? undefined : readOrNot(path);
+    const bytes = status.size > MOST.bytes ? undefined : orUndefined(() => readFileSync(path));
     if (!bytes || !isUtf8(bytes) || bytes.includes(0))
       return 'only readable text files below 1 MB are copied; put it into the image';
     texts[place] = {
@@ -111,12 +108,4 @@ function textsAt(source: string, target: string): Record<string, NodeFile> | str
     };
   }
   return texts;
-}
-
-function readOrNot(path: string): Buffer | undefined {
-  try {
-    return readFileSync(path);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,7 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
+import { isFile, isFolder } from '../../core/reading/files.js';
 import { readEnvFile } from './env-file.js';
 import type { Variables } from './interpolation.js';
 
@@ -62,12 +63,4 @@ function filesIn(folder: string, variables: Variables): string[] {
     `the folder ${folder} has none of ${USUAL_NAMES.join(', ')}`,
     'Name the file itself.',
   );
-}
-
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-}
-
-export function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }

@@ -2,9 +2,10 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { isFile } from '../../core/reading/files.js';
 import { readEnvFile } from './env-file.js';
 import type { Variables } from './interpolation.js';
-import { isFile, projectFiles, withEnvFiles } from './project-files.js';
+import { projectFiles, withEnvFiles } from './project-files.js';
 import { merged, pathSchema, type Service, serviceSchema } from './service.js';
 import { readYaml, type YamlDocument } from './yaml-file.js';
 

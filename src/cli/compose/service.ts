@@ -1,6 +1,7 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { z } from 'zod';
+import { isObject } from '../../core/kernel/is-object.js';
 import { shellWords, type Words } from './shell-words.js';
 
 const text = z.union([z.string(), z.number(), z.bigint(), z.boolean()], 'must be a text').transform(String);
@@ -207,11 +208,7 @@ export function isRemote(context: string): boolean {
 /** Mappings merge and lists add up; commands and mounts are replaced (Compose specification, "Merge and override"). */
 export function merged<Value>(base: Value, over: Value): Value {
   if (Array.isArray(base) && Array.isArray(over)) return [...new Set([...base, ...over])] as Value;
-  if (!isMapping(base) || !isMapping(over) || 'words' in over || ('type' in over && 'target' in over)) return over;
+  if (!isObject(base) || !isObject(over) || 'words' in over || ('type' in over && 'target' in over)) return over;
   const both = Object.entries(over).map(([key, value]) => [key, merged(base[key], value)]);
   return { ...base, ...Object.fromEntries(both) };
-}
-
-function isMapping(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

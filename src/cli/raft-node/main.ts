@@ -14,6 +14,7 @@ import { encodeTraceEvent, eventOfStep } from '../../core/history/trace-codec.js
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { Random } from '../../core/kernel/random.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import raft from '../../systems/raft.js';
 import { type Arguments, readArguments, usage } from './arguments.js';
 import { MaelstromNode, messageSchema } from './node.js';
@@ -44,7 +45,7 @@ function serve({ options, trace, dataDir }: Arguments): void {
   createInterface({ input: process.stdin })
     .on('line', (line) => {
       if (line.trim() === '') return;
-      const message = messageSchema.safeParse(jsonOf(line));
+      const message = messageSchema.safeParse(orUndefined(() => JSON.parse(line.trim())));
       if (message.success) node.receive(message.data);
       else log('warn', `ignored a line that is no message: ${line.slice(0, 200)}`);
     })
@@ -65,14 +66,6 @@ function folderOf(id: NodeId, dataDir: string | undefined): string {
   const folder = mkdtempSync(join(tmpdir(), 'assay-raft-node-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
   return folder;
-}
-
-function jsonOf(line: string): unknown {
-  try {
-    return JSON.parse(line.trim());
-  } catch {
-    return undefined;
-  }
 }
 
 process.on('uncaughtException', (error) => crash(log, error));

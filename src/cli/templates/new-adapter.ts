@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { delimiter, join, relative, resolve } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { clusterOf } from '../compose/cluster.js';
@@ -41,7 +41,9 @@ export function newAdapter(name: string, flags: AdapterFlags, folder: string): N
 }
 
 function ofCompose(name: string, { compose = '', services }: AdapterFlags, folder: string): Omit<NewAdapter, 'todos'> {
-  const paths = (exists(resolve(folder, compose)) ? [compose] : listed(compose)).map((path) => resolve(folder, path));
+  const paths = (existsSync(resolve(folder, compose)) ? [compose] : listed(compose)).map((path) =>
+    resolve(folder, path),
+  );
   const project = readProject(paths.length > 0 ? paths : [folder], process.env);
   const cluster = clusterOf(project, services === undefined ? undefined : listed(services));
   const origin = paths.map((path) => relative(folder, path) || 'the compose file').join(' and ');
@@ -56,9 +58,9 @@ function ofCompose(name: string, { compose = '', services }: AdapterFlags, folde
 
 function ofProgram(name: string, bin: string, folder: string): Omit<NewAdapter, 'todos'> {
   const path = resolve(folder, bin);
-  const isPath = bin !== '' && exists(path);
+  const isPath = bin !== '' && existsSync(path);
   const places = /^[^\\/]+$/.test(bin) ? (process.env.PATH ?? '').split(delimiter) : [];
-  if (!isPath && !places.some((place) => exists(join(place, bin)))) {
+  if (!isPath && !places.some((place) => existsSync(join(place, bin)))) {
     const wayOut = 'Name a Linux executable, a command in PATH, a .wasm module, a script or a folder of Go code.';
     throw new AssayError('bad-file', `--bin: there is no file ${path}`, wayOut);
   }
@@ -68,8 +70,4 @@ function ofProgram(name: string, bin: string, folder: string): Omit<NewAdapter, 
 
 function listed(text: string): string[] {
   return text.split(',').flatMap((word) => word.trim() || []);
-}
-
-function exists(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false }) !== undefined;
 }

@@ -3,7 +3,9 @@ import { parseExactly } from '../../core/history/exact-json.js';
 import { Ignored } from '../../core/history/ignored.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { isObject } from '../../core/kernel/is-object.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { type Line, readTraceLines } from '../../core/reading/line-reader.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
 
@@ -51,10 +53,6 @@ const WAY_OUT =
   'Write one event on each line, such as {"action": "vote", "args": ["n1"]}. See `assay docs quint` or `assay docs tla`.';
 
 const SELECTOR = /\.([^.[]+)|\[("(?:[^"\\]|\\.)*"|[^\]]*)\]/gy;
-
-export function isObject(json: unknown): json is Readonly<Record<string, unknown>> {
-  return typeof json === 'object' && json !== null && !Array.isArray(json);
-}
 
 /** The value of `{"#bigint": "…"}`, which is also how a long integer of a file is read. */
 export function bigIntegerOf(json: unknown): bigint | undefined {
@@ -160,9 +158,5 @@ function requireRisingOrder(events: readonly ActionEvent[]): void {
 function wholeJson(file: string, lines: readonly Line[]): unknown {
   const text = lines.map((line) => line.text).join('\n');
   checkNesting(text, file, 1);
-  try {
-    return parseExactly(text);
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => parseExactly(text));
 }

@@ -1,5 +1,6 @@
 import { AssayError } from '../../core/kernel/errors.js';
-import { type ActionEvent, eventsOf, isObject, type Recorded } from './events.js';
+import { isObject } from '../../core/kernel/is-object.js';
+import { type ActionEvent, eventsOf, type Recorded } from './events.js';
 
 /** Returns the list of states if the file is in Quint's Informal Trace Format (ITF), and otherwise undefined. */
 export function itfStatesOf(records: readonly Recorded[]): readonly unknown[] | undefined {

@@ -2,7 +2,8 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import type { EntryRef, RaftStep } from '../../core/history/raft/steps.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { type ActionEvent, isObject, type Recorded } from './events.js';
+import { isObject } from '../../core/kernel/is-object.js';
+import type { ActionEvent, Recorded } from './events.js';
 
 /** A trace of Assay's Raft as steps of `spec/raft/raft.qnt`. */
 export interface Converted {

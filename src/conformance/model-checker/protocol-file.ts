@@ -1,10 +1,10 @@
-import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { AnyProtocol } from '../../../spec/protocol.js';
 import { SpecificationError, thrownInWords } from '../../../spec/specification-error.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { importModule } from '../../core/modules/import-module.js';
+import { isFile } from '../../core/reading/files.js';
 
 const SCRIPT = /\.m?[jt]s$/;
 const CORRECT_IT = 'Correct the file: see `assay docs models`.';
@@ -44,7 +44,7 @@ export function loadedProtocol(file: string): AnyProtocol | undefined {
  */
 export async function loadProtocol(file: string): Promise<AnyProtocol> {
   refuseTla(file);
-  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
+  if (!isFile(file)) {
     throw new AssayError('not-found', `there is no file ${file}`, '`assay new spec NAME` writes a specification.');
   }
   if (!SCRIPT.test(file)) {

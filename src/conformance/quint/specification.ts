@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { QuintDeclaration, QuintEx, QuintModule } from '@informalsystems/quint/dist/src/ir/quintIr.js';
 import type { QuintType } from '@informalsystems/quint/dist/src/ir/quintTypes.js';
@@ -6,9 +5,9 @@ import type { LookupDefinition, LookupTable } from '@informalsystems/quint/dist/
 import type { SourceMap } from '@informalsystems/quint/dist/src/parsing/quintParserFrontend.js';
 import type { QuintError } from '@informalsystems/quint/dist/src/quintError.js';
 import { count, enumerated } from '../../core/kernel/count.js';
-import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { textOf } from '../../core/reading/read-text.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { nearest } from '../follow/events.js';
+import { readSource } from '../follow/read-source.js';
 import { importersFor, loadQuint, type Quint } from './library.js';
 
 export interface ModuleChoice {
@@ -19,6 +18,7 @@ export interface ModuleChoice {
 }
 
 const MOST_ERRORS = 5;
+const WAY_TO_SOURCE = 'Give --spec the path of a Quint file.';
 const LONGEST_QUOTE = 200;
 
 /** A Quint file with the files that it imports, parsed and type-checked. */
@@ -44,7 +44,7 @@ export class QuintSpecification {
     readonly file: string,
     { main, constants = {} }: ModuleChoice = {},
   ) {
-    const text = readSource(file);
+    const text = readSource(file, WAY_TO_SOURCE);
     this.quint = loadQuint(importersFor(file));
     this.ids = this.quint.newIdGenerator();
     const { own, all } = this.parse(text);
@@ -105,7 +105,7 @@ export class QuintSpecification {
     // Parse each imported file separately first, because Quint ignores syntax errors in imported files.
     const load: typeof files.load = (path) =>
       files.load(path).map(() => {
-        const imported = readSource(path.normalizedPath);
+        const imported = readSource(path.normalizedPath, WAY_TO_SOURCE);
         this.parseFile(imported, path.toSourceName());
         return imported;
       });
@@ -173,16 +173,6 @@ export class QuintSpecification {
       [...lines.slice(0, MOST_ERRORS), ...more].join('\n'),
       `Correct the specification. \`quint typecheck ${this.file}\` shows its errors in context.`,
     );
-  }
-}
-
-function readSource(file: string): string {
-  try {
-    return textOf(readFileSync(file)).replaceAll('\r\n', '\n');
-  } catch (cause) {
-    const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
-    const message = isMissing ? `${file} does not exist` : `${file} cannot be read: ${messageOf(cause)}`;
-    throw new AssayError(isMissing ? 'not-found' : 'bad-file', message, 'Give --spec the path of a Quint file.');
   }
 }
 

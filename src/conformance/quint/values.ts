@@ -2,7 +2,7 @@ import type { QuintEx } from '@informalsystems/quint/dist/src/ir/quintIr.js';
 import type { QuintType, Row } from '@informalsystems/quint/dist/src/ir/quintTypes.js';
 import type { RuntimeValue } from '@informalsystems/quint/dist/src/runtime/impl/runtimeValue.js';
 import { enumerated } from '../../core/kernel/count.js';
-import { isObject } from '../follow/events.js';
+import { isObject } from '../../core/kernel/is-object.js';
 import type { QuintSpecification } from './specification.js';
 
 export type Value = RuntimeValue;

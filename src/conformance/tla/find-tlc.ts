@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
+import { isFolder } from '../../core/reading/files.js';
 
 /** What is needed to start TLC. */
 export interface Installation {
@@ -57,10 +58,6 @@ function usualFolders(env: NodeJS.ProcessEnv, home: string): string[] {
     ...['/', home].map((root) => join(root, 'Applications/TLA+ Toolbox.app/Contents/Eclipse')),
     ...programs.flatMap((folder) => [join(folder, 'toolbox'), join(folder, 'TLA+Toolbox')]),
   ];
-}
-
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
 function entriesOf(folder: string): string[] {

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
-import { blanked, lineAt, readText, type Sources, withoutComments } from './sources.js';
+import { readSource } from '../follow/read-source.js';
+import { blanked, lineAt, type Sources, withoutComments } from './sources.js';
 
 export interface ModelOptions {
   /** TLC's configuration. Default: the `.cfg` beside the module, if there is one. */
@@ -78,7 +79,7 @@ export class Model {
     const { constants = {}, invariants, evaluatedFirst } = options;
     const beside = join(sources.folder, `${sources.root}.cfg`);
     this.configFile = options.config ?? (existsSync(beside) ? beside : undefined);
-    const given = sectionsOf(this.configFile ? readText(this.configFile, 'Give the path of a .cfg file.') : '');
+    const given = sectionsOf(this.configFile ? readSource(this.configFile, 'Give the path of a .cfg file.') : '');
     const named = (keyword: string) => given.find((each) => each.keyword === keyword)?.text.split(/\s+/)[1];
     for (const name of [options.init, options.step, invariants, Object.keys(constants)].flat()) {
       if (name === undefined || sources.mentions(name)) continue;

@@ -1,5 +1,6 @@
 import { AssayError } from '../../core/kernel/errors.js';
-import { bigIntegerOf, isObject, type Recorded } from '../follow/events.js';
+import { isObject } from '../../core/kernel/is-object.js';
+import { bigIntegerOf, type Recorded } from '../follow/events.js';
 
 /** A number of a trace that is none of TLC's integers. */
 export interface Misfit {

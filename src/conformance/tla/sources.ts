@@ -1,26 +1,12 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { textOf } from '../../core/reading/read-text.js';
+import { bytesOf } from '../follow/read-source.js';
 import type { Location } from './requests.js';
 
 const LONGEST_QUOTE = 200;
 const TAB = 8;
-
-/** @throws AssayError `not-found` or `bad-file` */
-export function readText(file: string, wayOut: string): string {
-  return textOf(bytesOf(file, wayOut)).replaceAll('\r\n', '\n');
-}
-
-function bytesOf(file: string, wayOut: string): Buffer {
-  try {
-    return readFileSync(file);
-  } catch (cause) {
-    const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
-    const message = isMissing ? `${file} does not exist` : `${file} cannot be read: ${messageOf(cause)}`;
-    throw new AssayError(isMissing ? 'not-found' : 'bad-file', message, wayOut);
-  }
-}
 
 /** Replaces text by spaces, so that what follows keeps its line and column. */
 export function blanked(text: string): string {

@@ -11,6 +11,7 @@ import type {
 import type { Operation } from '../../core/history/events.js';
 import type { TraceStep } from '../../core/history/trace.js';
 import { messageOf, unreachable } from '../../core/kernel/errors.js';
+import { isObject } from '../../core/kernel/is-object.js';
 import { asError, isPromise } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
@@ -419,8 +420,4 @@ function parseMembershipChange(body: unknown): MembershipChange | undefined {
   const { change, node } = body;
   if (change === 'remove' && body.staysJoint === true) return { change, node, staysJoint: true };
   return change === 'remove' || change === 'add' || change === 'promote' ? { change, node } : undefined;
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

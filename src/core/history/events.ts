@@ -1,4 +1,5 @@
 import type { NodeId } from '../kernel/ids.js';
+import { isObject } from '../kernel/is-object.js';
 import type { Micros } from '../kernel/units.js';
 import type { Fault } from '../ports/faults.js';
 import type { Entry } from '../ports/functions.js';
@@ -148,4 +149,14 @@ export interface NoteEvent {
   readonly text: string;
   /** Present if the note tells of an end or a panic that is not a crash. */
   readonly excuse?: Excuse;
+}
+
+/** Whether the event is an invocation or a completion. */
+export function isOperation(event: RunEvent): event is OperationEvent {
+  return event.kind === 'invoke' || event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info';
+}
+
+/** The fields of a value. Whatever is not an object has none. */
+export function fields(value: Value | undefined): { readonly [key: string]: Value } {
+  return isObject(value) ? (value as { readonly [key: string]: Value }) : {};
 }

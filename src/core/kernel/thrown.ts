@@ -28,3 +28,12 @@ export function framesOf({ stack }: Error): string[] {
 export function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
 }
+
+/** The result of `work`, or undefined if it throws. For work whose failure is an answer, whatever its reason. */
+export function orUndefined<Result>(work: () => Result): Result | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,5 +1,6 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { isFolder } from './files.js';
 
 // The file with a run's record. It is defined here, not in results.ts, so that reading another tool's history does not
 // load that file's schemas.
@@ -24,8 +25,4 @@ export function recordedFile(path: string): string {
 export function fileOfRun(target: string, name: string): string | undefined {
   const file = recordedFile(isFolder(target) ? join(target, name) : target);
   return basename(file).startsWith(name) && existsSync(join(dirname(file), RUN_RECORD_FILE)) ? file : undefined;
-}
-
-export function isFolder(path: string): boolean {
-  return existsSync(path) && statSync(path).isDirectory();
 }

@@ -1,7 +1,8 @@
-import { cpSync, existsSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Checkout } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { isFolder } from '../../core/reading/files.js';
 
 /** A temporary copy of a Go program, set up to build against a local checkout of its library. */
 export interface Staged {
@@ -67,8 +68,7 @@ export function stage(program: string, checkout: Checkout, scratch: string): Sta
 function identify({ folder, layouts }: Checkout) {
   const top = resolve(folder);
   const wayOut = `Name the top folder of a checkout of ${[...new Set(layouts.map(({ module }) => module))].join(' or ')}.`;
-  if (!statSync(top, { throwIfNoEntry: false })?.isDirectory())
-    throw new AssayError('bad-file', `there is no folder ${top}`, wayOut);
+  if (!isFolder(top)) throw new AssayError('bad-file', `there is no folder ${top}`, wayOut);
   for (const { module, root = '.', inner, has } of layouts) {
     const [file, code] = [join(top, root, 'go.mod'), join(top, root, inner ?? '.')];
     const named = existsSync(file) ? /^module "?([^\s"]+)/m.exec(readFileSync(file, 'utf8'))?.[1] : module;

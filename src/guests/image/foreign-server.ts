@@ -1,7 +1,7 @@
 import { join, posix } from 'node:path';
 import { wayToBuild, whyForeign } from '../../backends/foreign-program.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { isFile } from '../lock-step/sources.js';
+import { isFile } from '../../core/reading/files.js';
 import { type Root, realPath } from './root.js';
 
 /**

@@ -5,13 +5,13 @@ import { execa } from 'execa';
 import { localPath } from '../../backends/docker/containers/image-recipe.js';
 import { findInPath } from '../../backends/process/command.js';
 import type { ImageRecipe, ServerImage } from '../../core/contracts/system.js';
+import { isFile } from '../../core/reading/files.js';
 import { DATA_FOLDER } from '../hosting/guest-process.js';
 import type { Build } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
 import { launchOf } from '../linux/launch.js';
 import { describeProcessor } from '../linux/load.js';
 import { NativeProcess } from '../linux/process.js';
-import { isFile } from '../lock-step/sources.js';
 import { type Root, realPath } from './root.js';
 
 const USUAL_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

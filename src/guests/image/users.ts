@@ -1,5 +1,6 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isFile } from '../../core/reading/files.js';
 import { OWN_USERS } from '../linux/machine/machine-files.js';
 import { realPath } from './root.js';
 
@@ -12,7 +13,7 @@ const ID = '1000';
 export function usersOf(folder: string): Record<string, string> {
   const withTheirs = (path: keyof typeof OWN_USERS, idFields: readonly number[]) => {
     const file = join(folder, realPath({ folder }, path));
-    const text = statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, 'utf8') : '';
+    const text = isFile(file) ? readFileSync(file, 'utf8') : '';
     const theirs = text
       .split('\n')
       .map((line) => line.split(':'))

@@ -4,6 +4,8 @@ import { isBuiltin } from 'node:module';
 import { dirname, extname, join, relative, sep } from 'node:path';
 import { compileFunction } from 'node:vm';
 import enhancedResolve from 'enhanced-resolve';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import { isFolder } from '../../core/reading/files.js';
 import type { Code, CodeFile, LinkKind } from './code.js';
 import { mentionsIn } from './specifiers.js';
 
@@ -75,7 +77,7 @@ function resolverOf(kind: LinkKind, tsconfig?: string): (folder: string, specifi
 }
 
 function scriptsIn(folder: string): string[] {
-  if (!fs.existsSync(folder) || !fs.statSync(folder).isDirectory()) return [];
+  if (!isFolder(folder)) return [];
   return fs
     .readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isFile() && SCRIPT.test(entry.name))
@@ -97,12 +99,7 @@ function formatOf(path: string, code: string): 'commonjs' | 'module' {
   if (path.endsWith('.cjs')) return 'commonjs';
   if (!path.endsWith('.cts') && isInModulePackage(dirname(path))) return 'module';
   if (!/\b(import|export|await)\b/.test(code)) return 'commonjs';
-  try {
-    compileFunction(code);
-    return 'commonjs';
-  } catch {
-    return 'module';
-  }
+  return orUndefined(() => compileFunction(code)) ? 'commonjs' : 'module';
 }
 
 function isInModulePackage(folder: string): boolean {

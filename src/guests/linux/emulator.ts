@@ -3,6 +3,7 @@ import { cpus } from 'node:os';
 import { basename } from 'node:path';
 import { ARCHITECTURES, architectureNamed } from '../../backends/architecture.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 
 /** What a process can find out about itself. An emulator fakes `uname` and `/proc/self/exe`, but not all of this. */
 export interface Signs {
@@ -41,13 +42,7 @@ function emulatorIn({ arch, processor, executable, kernel }: Signs): string | un
 }
 
 function signsOfThisProcess(): Signs {
-  const orEmpty = (read: () => string) => {
-    try {
-      return read().trim();
-    } catch {
-      return '';
-    }
-  };
+  const orEmpty = (read: () => string) => orUndefined(() => read().trim()) ?? '';
   return {
     platform: process.platform,
     arch: process.arch,

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import type { Command } from '../../backends/process/command.js';
+import { isFile } from '../../core/reading/files.js';
 import type { Machine } from '../guest.js';
-import { isFile } from '../lock-step/sources.js';
 
 /** How the supervisor starts a program. */
 export interface Launch {

@@ -5,10 +5,11 @@ import type { Program } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { SystemError } from '../../core/ports/system-error.js';
+import { isFile } from '../../core/reading/files.js';
 import type { Guest, GuestProgram, Halt, Machine } from '../guest.js';
 import { Child } from './child.js';
 import { Records } from './records.js';
-import { isFile, sourcesOf } from './sources.js';
+import { sourcesOf } from './sources.js';
 
 /**
  * Without these variables, Python would order its sets differently in each process, and print no stack when aborted.

@@ -1,9 +1,6 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
-
-export function isFile(word: string): boolean {
-  return !word.includes('\0') && word.length < 256 && statSync(word, { throwIfNoEntry: false })?.isFile() === true;
-}
+import { isFile } from '../../core/reading/files.js';
 
 /**
  * The files that a command names, plus their likely imports: files in the same folder with the same extension whose

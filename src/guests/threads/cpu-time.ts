@@ -1,15 +1,12 @@
 import { readFileSync, readlinkSync } from 'node:fs';
+import { orUndefined } from '../../core/kernel/thrown.js';
 
 /** The unit of CPU time in /proc: a hundredth of a second. */
 const TICK_MS = 10;
 
 /** The Linux thread id of the calling thread. 0 on other systems. */
 export function ownSystemId(): number {
-  try {
-    return Number(readlinkSync('/proc/thread-self').split('/').at(-1));
-  } catch {
-    return 0;
-  }
+  return orUndefined(() => Number(readlinkSync('/proc/thread-self').split('/').at(-1))) ?? 0;
 }
 
 /**

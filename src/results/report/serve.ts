@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { COMPRESSED, recordedFile } from '../../core/reading/recorded-file.js';
 import { CAMPAIGN_FILES } from '../store/campaign-record.js';
 import { deleteWithRuns } from '../store/clean-results.js';
@@ -170,12 +171,7 @@ async function sendFile(
 
 /** The decoded parts of a request's path. Undefined if the path is malformed. */
 function pathSegments(url: string): string[] | undefined {
-  try {
-    const { pathname } = new URL(url, 'http://results');
-    return pathname.split('/').filter(Boolean).map(decodeURIComponent);
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => new URL(url, 'http://results').pathname.split('/').filter(Boolean).map(decodeURIComponent));
 }
 
 /**

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { CAMPAIGN_FILES, type RunOwner, storedRunsOf } from './campaign-record.js';
 import {
   EXPLORATION_FILE,
@@ -143,11 +144,7 @@ interface AnyRecord extends RunOwner {
 }
 
 function recordIn(file: string): AnyRecord | undefined {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8')) as AnyRecord;
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => JSON.parse(readFileSync(file, 'utf8')) as AnyRecord);
 }
 
 function measure(folder: string): { bytes: number; changedMs: number } {

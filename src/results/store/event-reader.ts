@@ -2,6 +2,7 @@ import { operationLine } from '../../checkers/importers/operation-line.js';
 import { EventScanner } from '../../core/history/event-scanner.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { Filler } from '../../core/reading/filler.js';
 import { checkMemory } from '../../core/reading/memory-limit.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
@@ -104,20 +105,11 @@ export async function* eventBatches(
   } catch (error) {
     // Decide whether the last line was cut off. Assay ends every line with a newline, so a line without one was cut
     // off, unless it is complete JSON or does not begin like JSON.
-    if (isJson(rest) || !rest.trimStart().startsWith('{')) throw error;
+    if (orUndefined(() => JSON.parse(rest)) !== undefined || !rest.trimStart().startsWith('{')) throw error;
     options.onTornTail?.(line);
     return;
   }
   yield [last];
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function tooLong(file: string, line: number): AssayError {

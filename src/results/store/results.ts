@@ -15,6 +15,7 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { ByteBatch } from '../../core/kernel/byte-batch.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { COMPRESSED, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
 import { parseRecord } from './parse-record.js';
 import { type RunRecord, runRecordSchema } from './run-record.js';
@@ -173,11 +174,7 @@ export class ResultsStore {
 
   /** Name of the folder that the link `latest` points to. */
   latest(): string | undefined {
-    try {
-      return basename(readlinkSync(join(this.path, 'latest')));
-    } catch {
-      return undefined;
-    }
+    return orUndefined(() => basename(readlinkSync(join(this.path, 'latest'))));
   }
 
   private all({ file }: ResultKind): string[] {

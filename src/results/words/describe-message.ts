@@ -1,5 +1,6 @@
 import { messageType } from '../../core/history/message-type.js';
 import { count } from '../../core/kernel/count.js';
+import { isObject } from '../../core/kernel/is-object.js';
 
 /** Fields that say what a message is, or only route it. */
 const ENVELOPE: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);
@@ -30,8 +31,4 @@ function fieldsOf(message: Record<string, unknown>): string[] {
     const text = String(value);
     return [`${name} ${text.length > MOST.characters ? `${text.slice(0, MOST.characters)}…` : text}`];
   });
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

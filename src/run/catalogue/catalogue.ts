@@ -13,6 +13,7 @@ import { type BackendTraits, traitsByName } from '../../core/contracts/traits.js
 import type { Workload } from '../../core/contracts/workload.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { simBackend } from '../../guests/sim-backend.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { parseOptions } from './parse-options.js';
@@ -145,12 +146,9 @@ async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly stri
 
 /** Guesses the name of a plugin that does not load, from its file name and its source text. */
 function namesIn(file: string): string[] {
-  try {
-    const named = readFileSync(file, 'utf8').matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w-]+)['"`]/g);
-    return [stem(file), ...[...named].map(([, name]) => name as string)];
-  } catch {
-    return [stem(file)];
-  }
+  const text = orUndefined(() => readFileSync(file, 'utf8')) ?? '';
+  const named = text.matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w-]+)['"`]/g);
+  return [stem(file), ...[...named].map(([, name]) => name as string)];
 }
 
 /** @throws AssayError `plugin` if a file of one of these kinds is broken */

@@ -1,6 +1,7 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { MEMBERSHIP } from '../../checkers/liveness/membership-changes.js';
+import { isFile } from '../../core/reading/files.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { quote } from './replay-command.js';
 
@@ -31,7 +32,7 @@ export function relocated<Options extends RunOptions>(
   if (workingFolder === undefined) return options;
   const moved = (path: string): string | undefined => {
     const there = resolve(workingFolder, path);
-    return !existsSync(path) && existsSync(there) && statSync(there).isFile() ? there : undefined;
+    return !existsSync(path) && isFile(there) ? there : undefined;
   };
   // In a command line, relocate only words with a dot or a slash. A plain word such as `raft` need not be a path.
   const movedWord = (word: string): string => {

@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { decodeEvent } from '../../core/history/codec.js';
 import { Ignored } from '../../core/history/ignored.js';
@@ -7,6 +6,8 @@ import { beyondLimit, TRACE_LIMITS } from '../../core/history/trace-limits.js';
 import { grouped } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import { isFile } from '../../core/reading/files.js';
 import { Filler } from '../../core/reading/filler.js';
 import { type Line, readTraceLines } from '../../core/reading/line-reader.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
@@ -50,7 +51,7 @@ export class TraceFiles {
           try {
             isStep = read(text, file, number);
           } catch (error) {
-            if (!open || number === 1 || parsed(text) !== undefined) throw error;
+            if (!open || number === 1 || orUndefined(() => JSON.parse(text)) !== undefined) throw error;
             this.notes.add(cutOffNote(file, number));
           }
           if (isStep) filler.keep(text.length);
@@ -70,7 +71,11 @@ export class TraceFiles {
     const others = new Ignored();
     await this.eachLine((text, file, line) => {
       if (text.trim() === '') return false;
-      if (hasHeader && text.includes('"header"') && (parsed(text) as { kind?: unknown })?.kind === 'header')
+      if (
+        hasHeader &&
+        text.includes('"header"') &&
+        orUndefined<{ kind?: unknown }>(() => JSON.parse(text))?.kind === 'header'
+      )
         return false;
       const event = decodeEvent(text, { file, line });
       if (event.kind === 'trace') take(event, file, line);
@@ -81,7 +86,7 @@ export class TraceFiles {
   }
 
   private async *batchesOf(file: string): AsyncGenerator<readonly Line[]> {
-    if (statSync(file, { throwIfNoEntry: false })?.isFile()) {
+    if (isFile(file)) {
       yield* readTraceLines(file);
       return;
     }
@@ -98,14 +103,5 @@ export class TraceFiles {
       yield lines;
     }
     this.piped.set(file, kept);
-  }
-}
-
-/** Undefined if the text is not JSON. */
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }

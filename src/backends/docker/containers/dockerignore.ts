@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { AssayError } from '../../../core/kernel/errors.js';
+import { orUndefined } from '../../../core/kernel/thrown.js';
 
 interface Rule {
   /** Whether the line begins with `!`. */
@@ -76,9 +77,5 @@ function expressionOf(pattern: string): RegExp | undefined {
     if (part.startsWith('[')) return part.replace(/\\(.)/gsu, (_, character: string) => literal(character));
     return literal(part.replace(/^\\(?=.)/s, ''));
   });
-  try {
-    return isMalformed ? undefined : new RegExp(`^${source}$`, 'su');
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => (isMalformed ? undefined : new RegExp(`^${source}$`, 'su')));
 }

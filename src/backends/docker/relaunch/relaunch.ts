@@ -4,9 +4,9 @@ import { mkdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { PassThrough, type Writable } from 'node:stream';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
+import { isFile, isFolder } from '../../../core/reading/files.js';
 import { thisArchitecture } from '../../architecture.js';
 import { packageFolder } from '../../package-files.js';
-import { statOf } from '../../stat-of.js';
 import { harnessContainer } from '../containers/harness-container.js';
 import { labelsOf, thisProcess } from '../containers/labels.js';
 import { removeRun } from '../containers/leftovers.js';
@@ -175,8 +175,8 @@ function invocationOf(args: readonly string[], written: readonly string[], platf
     readable: [...new Set([...roots.map(({ name }) => `/${name}`), ...(platform === 'linux' ? ['/tmp'] : []), code])],
     temporary: tmpdir(),
     written,
-    isFolder: (path) => statOf(path)?.isDirectory() === true,
-    isFile: (path) => statOf(path)?.isFile() === true,
+    isFolder,
+    isFile,
     realPath: realpathSync,
   };
 }

@@ -1,4 +1,5 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { orUndefined } from '../../../core/kernel/thrown.js';
+import { readPart } from '../../../core/reading/files.js';
 
 const INTERPRETER_SEGMENT = 3;
 /** The ELF section by which a Go binary is recognised: Go's linker writes it into every binary. */
@@ -9,20 +10,8 @@ const GO_SECTION = '.go.buildinfo';
  * of that, or if the file is a script. See elf(5) for the offsets.
  */
 export function whyDeafToPreload(file: string): string | undefined {
-  let descriptor: number | undefined;
-  try {
-    const opened = openSync(file, 'r');
-    descriptor = opened;
-    return examine((offset, length) => {
-      const bytes = Buffer.alloc(Math.min(length, 1 << 20));
-      readSync(opened, bytes, 0, bytes.length, offset);
-      return bytes;
-    });
-  } catch {
-    return undefined;
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
-  }
+  const read = (offset: bigint, length: number) => Buffer.concat([readPart(file, Number(offset), length)], length);
+  return orUndefined(() => examine((offset, length) => read(offset, Math.min(length, 1 << 20))));
 }
 
 function examine(read: (offset: bigint, length: number) => Buffer): string | undefined {

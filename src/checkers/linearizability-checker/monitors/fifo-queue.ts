@@ -1,4 +1,5 @@
 import { LOOK } from '../budget/deadline.js';
+import { countBelow } from '../count-below.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { QueueInput, Scalar } from '../models/operations.js';
 import { type Container, containerOf, crashedBefore, Kind, removalCall, withLost, withoutValues } from './container.js';
@@ -195,15 +196,7 @@ function segmentsOf(
   for (const { gap } of answers) if (gaps[gaps.length - 1] !== gap) gaps.push(gap);
   const segments: number[][] = Array.from({ length: gaps.length + 1 }, () => []);
   for (const value of values) {
-    const from = dequeuedFrom(value);
-    let low = 0;
-    let high = gaps.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((gaps[middle] as number) < from) low = middle + 1;
-      else high = middle;
-    }
-    segments[low]?.push(value);
+    segments[countBelow(gaps, dequeuedFrom(value))]?.push(value);
   }
   return segments;
 }

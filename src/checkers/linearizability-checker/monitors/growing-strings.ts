@@ -1,4 +1,5 @@
 import { LOOK } from '../budget/deadline.js';
+import { countBelow } from '../count-below.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { KeyValueInput, KeyValueOutput, Scalar } from '../models/operations.js';
 import { type Chain, contradiction, VersionChains } from './version-chains.js';
@@ -290,12 +291,6 @@ class GrowingTexts {
  */
 function lengthIn({ text, ends }: GrowingText, shorter: string): number | undefined {
   if (!text.startsWith(shorter)) return undefined;
-  let low = 0;
-  let high = ends.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((ends[middle] as number) < shorter.length) low = middle + 1;
-    else high = middle;
-  }
-  return ends[low] === shorter.length ? low : undefined;
+  const length = countBelow(ends, shorter.length);
+  return ends[length] === shorter.length ? length : undefined;
 }

@@ -1,4 +1,5 @@
 import { LOOK, type Pulse } from '../budget/deadline.js';
+import { countBelow } from '../count-below.js';
 import type { RankedHistory } from '../model.js';
 
 /** A failed compare-and-set: it changes nothing, and only shows which value the object did not hold. */
@@ -94,7 +95,7 @@ class Segments<Value> {
 
   /** The index in the order before which the observer can be inserted; −1 if the current times allow none. */
   placeOf({ op, forbidden }: FailedCas<Value>): number {
-    const place = firstAtLeast(this.times, this.history.callRank[op] as number);
+    const place = countBelow(this.times, this.history.callRank[op] as number);
     const segment = this.segmentBefore(place);
     if (this.values[segment] !== forbidden) return place;
     const next = this.begins[segment + 1];
@@ -229,19 +230,12 @@ class Segments<Value> {
   }
 
   private segmentAt(time: number): number {
-    return this.segmentBefore(firstAtLeast(this.times, time));
+    return this.segmentBefore(countBelow(this.times, time));
   }
 
   /** The segment at this index of the order: the last one that begins before the index. */
   private segmentBefore(place: number): number {
-    let low = 1;
-    let high = this.begins.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.begins[middle] as number) < place) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return countBelow(this.begins, place, 1) - 1;
   }
 }
 
@@ -293,16 +287,4 @@ function byPlace<Value>(observers: readonly FailedCas<Value>[], places: Int32Arr
     }
   }
   return sorted;
-}
-
-/** The first index whose time is at least `time`; the length if there is none. */
-function firstAtLeast(times: Int32Array, time: number): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((times[middle] as number) < time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

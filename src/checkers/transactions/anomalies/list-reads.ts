@@ -52,7 +52,10 @@ export function findListAnomalies(
     const version = value <= DIVERGENT || value > 0 ? lastVersion(log, operation) : NOBODY;
     const writer = version === NOBODY ? NOBODY : log.validWriter(version);
     if (writer !== NOBODY && writer !== reader && intermediate[version] === 1) {
-      findings.add('G1b', () => intermediateRead(log, operation, reader, writer, version));
+      findings.tell('G1b', (names) => {
+        const { name } = log.key(key);
+        return `${names.of(reader)} read ${name} = ${found(log, operation)}, an intermediate state: ${names.of(writer)} appended more to ${name} after ${showValue(log.versionValues[version])}`;
+      });
     }
     if (before !== -1) findInternal(log, accesses, operation, reader, findings);
   }
@@ -116,30 +119,20 @@ function checkElements(
   for (const element of list) {
     const version = versions.get(element) ?? NOBODY;
     if (version !== NOBODY && seen.hadBefore(version) && !isAmbiguous(log, version)) {
-      findings.add('duplicate-elements', () => {
-        const names = new TransactionNames(log);
-        const title = `${names.of(reader)} read ${name} with ${showValue(element)} in it twice, although it was appended once`;
-        return {
-          title,
-          story: names.operations(),
-          transactions: names.transactions,
-        };
+      findings.tell('duplicate-elements', (names) => {
+        return `${names.of(reader)} read ${name} with ${showValue(element)} in it twice, although it was appended once`;
       });
     }
     if (version === NOBODY || log.versionWriters.at(version) === NOBODY) {
-      findings.add('garbage-read', () => {
-        const names = new TransactionNames(log);
-        const title = `${names.of(reader)} read ${name} with ${showValue(element)} in it, which no transaction appended`;
-        return { title, story: names.operations(), transactions: names.transactions };
+      findings.tell('garbage-read', (names) => {
+        return `${names.of(reader)} read ${name} with ${showValue(element)} in it, which no transaction appended`;
       });
       continue;
     }
     const writer = log.versionWriters.at(version);
     if (writer >= 0 && log.isAborted(writer)) {
-      findings.add('G1a', () => {
-        const names = new TransactionNames(log);
-        const title = `${names.of(reader)} read ${name} with ${showValue(element)} in it, which the aborted ${names.of(writer)} had appended`;
-        return { title, story: names.operations(), transactions: names.transactions };
+      findings.tell('G1a', (names) => {
+        return `${names.of(reader)} read ${name} with ${showValue(element)} in it, which the aborted ${names.of(writer)} had appended`;
       });
     }
   }
@@ -212,12 +205,10 @@ function findReversed(
   if (at === -1 || at >= (certain[key] as number) || (before !== -1 && before <= at)) return;
   // Skip values that were appended more than once: the element in the list may come from another transaction.
   if (isAmbiguous(log, first) || isAmbiguous(log, second)) return;
-  findings.add('incompatible-order', () => {
+  findings.tell('incompatible-order', (names) => {
     const { name, longestReader } = log.key(key);
     const [one, other] = [first, second].map((version) => showValue(log.versionValues[version]));
-    const names = new TransactionNames(log);
-    const title = `${names.of(accesses.transaction[append] as number)} appended ${one} and then ${other} to ${name}, but ${names.of(longestReader)} read ${before === -1 ? `${other} without ${one}` : 'them in the opposite order'}`;
-    return { title, story: names.operations(), transactions: names.transactions };
+    return `${names.of(accesses.transaction[append] as number)} appended ${one} and then ${other} to ${name}, but ${names.of(longestReader)} read ${before === -1 ? `${other} without ${one}` : 'them in the opposite order'}`;
   });
 }
 
@@ -230,19 +221,10 @@ function findFutureRead(log: TransactionLog, order: ListOrder, read: number, app
   const { list } = log.listAt(read);
   if (value <= DIVERGENT ? !list.includes(log.versionValues[version] ?? null) : position === -1 || position >= value)
     return;
-  findings.add('future-read', () => {
+  findings.tell('future-read', (names) => {
     const { name } = log.key(log.keyAt(append));
-    const names = new TransactionNames(log);
-    const title = `${names.of(log.versionWriters.at(version))} read ${name} with ${showValue(log.versionValues[version])} in it before it appended this element itself`;
-    return { title, story: names.operations(), transactions: names.transactions };
+    return `${names.of(log.versionWriters.at(version))} read ${name} with ${showValue(log.versionValues[version])} in it before it appended this element itself`;
   });
-}
-
-function intermediateRead(log: TransactionLog, operation: number, reader: number, writer: number, version: number) {
-  const { name } = log.key(log.keyAt(operation));
-  const names = new TransactionNames(log);
-  const title = `${names.of(reader)} read ${name} = ${found(log, operation)}, an intermediate state: ${names.of(writer)} appended more to ${name} after ${showValue(log.versionValues[version])}`;
-  return { title, story: names.operations(), transactions: names.transactions };
 }
 
 /**
@@ -276,10 +258,8 @@ function findInternal(
     }
   }
   if (agrees) return;
-  findings.add('internal', () => {
+  findings.tell('internal', (names) => {
     const { name } = log.key(log.keyAt(operation));
-    const names = new TransactionNames(log);
-    const title = `${names.of(reader)} read ${name} = ${found(log, operation)}, which contradicts its own earlier steps`;
-    return { title, story: names.operations(), transactions: names.transactions };
+    return `${names.of(reader)} read ${name} = ${found(log, operation)}, which contradicts its own earlier steps`;
   });
 }

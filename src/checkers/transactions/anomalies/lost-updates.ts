@@ -3,7 +3,7 @@ import type { Findings } from '../findings.js';
 import type { KeyAccesses } from '../log/key-accesses.js';
 import type { States } from '../log/readers.js';
 import type { TransactionLog } from '../log/transaction-log.js';
-import { found, TransactionNames } from '../stories/transaction-names.js';
+import { found } from '../stories/transaction-names.js';
 
 /**
  * Finds committed transactions that read the same state of a key and then wrote the key: all but one of their updates are
@@ -35,14 +35,12 @@ export function findLostUpdates(
     else collisions.set(state, [other, read]);
   }
   for (const reads of collisions.values()) {
-    findings.add('lost-update', () => {
+    findings.tell('lost-update', (names) => {
       const read = reads[0] as number;
       const { name } = log.key(log.keyAt(read));
-      const names = new TransactionNames(log);
       const named = reads.slice(0, 3).map((each) => names.of(accesses.transaction[each] as number));
       const more = reads.length > named.length ? ` and ${reads.length - named.length} more` : '';
-      const title = `${named.join(', ')}${more} all read ${name} = ${found(log, read)} and then wrote ${name}, so all but one of these updates are lost`;
-      return { title, story: names.operations(), transactions: names.transactions };
+      return `${named.join(', ')}${more} all read ${name} = ${found(log, read)} and then wrote ${name}, so all but one of these updates are lost`;
     });
   }
 }

@@ -3,6 +3,7 @@ import { showValue } from '../../formatting.js';
 import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import type { CyclicVersions } from '../dependencies/register-dependencies.js';
 import type { Findings } from '../findings.js';
+import type { AnomalyKind } from '../isolation-levels.js';
 import type { KeyAccesses } from '../log/key-accesses.js';
 import { INITIAL, NOBODY, SEVERAL, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
 import { found, TransactionNames } from '../stories/transaction-names.js';
@@ -32,34 +33,20 @@ export function findRegisterAnomalies(
     findInternal(log, accesses, operation, reader, findings);
     const writer = version < 0 ? SEVERAL : log.versionWriters.at(version);
     if (writer === SEVERAL) continue;
-    const describe = (why: (names: TransactionNames) => string) => () => {
-      const names = new TransactionNames(log);
-      const { name } = log.key(log.keyAt(operation));
-      const title = `${names.of(reader)} read ${name} = ${found(log, operation)}, ${why(names)}`;
-      return { title, story: names.operations(), transactions: names.transactions };
-    };
+    const report = (kind: AnomalyKind, why: (names: TransactionNames) => string) =>
+      findings.tell(kind, (names) => {
+        const { name } = log.key(log.keyAt(operation));
+        return `${names.of(reader)} read ${name} = ${found(log, operation)}, ${why(names)}`;
+      });
     if (writer === NOBODY)
-      findings.add(
-        'garbage-read',
-        describe(() => `which no transaction wrote${found(log, operation) === '0' ? FROM_ZERO : ''}`),
-      );
+      report('garbage-read', () => `which no transaction wrote${found(log, operation) === '0' ? FROM_ZERO : ''}`);
     else if (writer === reader) {
-      if ((writtenBy[version] as number) > operation)
-        findings.add(
-          'future-read',
-          describe(() => 'before it wrote this value itself'),
-        );
+      if ((writtenBy[version] as number) > operation) report('future-read', () => 'before it wrote this value itself');
     } else if (log.isAborted(writer)) {
-      findings.add(
-        'G1a',
-        describe((names) => `which the aborted ${names.of(writer)} had written`),
-      );
+      report('G1a', (names) => `which the aborted ${names.of(writer)} had written`);
       findDirtyUpdate(log, accesses, operation, writer, findings);
     } else if (intermediate[version] === 1) {
-      findings.add(
-        'G1b',
-        describe((names) => `an intermediate value, which ${names.of(writer)} overwrote itself`),
-      );
+      report('G1b', (names) => `an intermediate value, which ${names.of(writer)} overwrote itself`);
     }
   }
 }
@@ -76,11 +63,9 @@ function findDirtyUpdate(
   const key = log.keyAt(read);
   for (let operation = read + 1; operation < log.start(transaction + 1); operation++) {
     if (log.keyAt(operation) !== key || accesses.previous[operation] !== read || !log.writesAt(operation)) continue;
-    findings.add('dirty-update', () => {
-      const names = new TransactionNames(log);
+    findings.tell('dirty-update', (names) => {
       const value = showValue(log.versionValues[log.valueAt(operation)]);
-      const title = `${names.of(transaction)} wrote ${value} to ${log.key(key).name} on top of ${found(log, read)}, which the aborted ${names.of(aborted)} had written`;
-      return { title, story: names.operations(), transactions: names.transactions };
+      return `${names.of(transaction)} wrote ${value} to ${log.key(key).name} on top of ${found(log, read)}, which the aborted ${names.of(aborted)} had written`;
     });
   }
 }
@@ -103,12 +88,10 @@ function findInternal(
     return version === INITIAL ? log.key(log.keyAt(at)).initial : (log.versionValues[version] ?? null);
   };
   if (value(before) === value(operation)) return;
-  findings.add('internal', () => {
-    const names = new TransactionNames(log);
+  findings.tell('internal', (names) => {
     const { name } = log.key(log.keyAt(operation));
     const did = log.writesAt(before) ? 'written' : 'read';
-    const title = `${names.of(reader)} read ${name} = ${found(log, operation)}, but it had just ${did} ${showValue(value(before))} itself`;
-    return { title, story: names.operations(), transactions: names.transactions };
+    return `${names.of(reader)} read ${name} = ${found(log, operation)}, but it had just ${did} ${showValue(value(before))} itself`;
   });
 }
 

@@ -1,8 +1,9 @@
 import { z } from 'zod';
+import { isObject } from '../../kernel/is-object.js';
 import type { OptionsSchema } from '../options.js';
 import type { System } from '../system.js';
 import { nearestSize } from '../system-groups.js';
-import { checkField, isAbsent, isObject, type Place, type Written } from './check-fields.js';
+import { checkField, isAbsent, type Place, type Written } from './check-fields.js';
 import type { Fields } from './fields.js';
 
 /**

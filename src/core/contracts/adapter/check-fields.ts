@@ -1,6 +1,7 @@
 import { distance } from 'fastest-levenshtein';
 import { didYouMean } from '../../kernel/did-you-mean.js';
 import { AssayError } from '../../kernel/errors.js';
+import { isObject } from '../../kernel/is-object.js';
 import type { Field, Fields } from './fields.js';
 
 export type Written = Readonly<Record<string, unknown>>;
@@ -63,10 +64,6 @@ export function withInherited(object: Written, fields: Fields): Written {
   const bound = (value: unknown) => (typeof value === 'function' ? value.bind(object) : value);
   if (inherited.length === 0) return object;
   return { ...object, ...Object.fromEntries(inherited.map((name) => [name, bound(object[name])])) };
-}
-
-export function isObject(given: unknown): given is Written {
-  return typeof given === 'object' && given !== null && !Array.isArray(given);
 }
 
 export function isAbsent(given: unknown): given is undefined | null {

@@ -1,14 +1,7 @@
+import { isObject } from '../../kernel/is-object.js';
 import type { NodeCommand, System } from '../system.js';
 import { asRead, type Conversion, withDefault } from './by-options.js';
-import {
-  checkField,
-  checkFields,
-  isAbsent,
-  isObject,
-  type Place,
-  type Written,
-  withInherited,
-} from './check-fields.js';
+import { checkField, checkFields, isAbsent, type Place, type Written, withInherited } from './check-fields.js';
 import { COMMAND_FIELDS, type Field, NODE_FIELDS, OWN_OF_NODE_FIELDS } from './fields.js';
 
 type Kind = System['node']['kind'];

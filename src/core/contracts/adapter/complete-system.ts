@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { didYouMean } from '../../kernel/did-you-mean.js';
+import { isObject } from '../../kernel/is-object.js';
 import { nodeTraitsOf } from '../node-traits.js';
 import type { OptionsSchema } from '../options.js';
 import type { System } from '../system.js';
 import { nearestSize, type Weakness } from '../system-groups.js';
 import { asRead, type Conversion, defaultOptionsOf, withDefault } from './by-options.js';
-import { checkFields, isObject, Place, type Written, withInherited } from './check-fields.js';
+import { checkFields, Place, type Written, withInherited } from './check-fields.js';
 import { completeNode } from './complete-node.js';
 import type { WrittenWeaknesses } from './definition.js';
 import { CONSISTENCIES, DERIVED, GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from './fields.js';

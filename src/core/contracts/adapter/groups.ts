@@ -1,5 +1,6 @@
 import { distance } from 'fastest-levenshtein';
-import { isObject, type Place, type Written } from './check-fields.js';
+import { isObject } from '../../kernel/is-object.js';
+import type { Place, Written } from './check-fields.js';
 import { CONSISTENCIES, CONSISTENCY, GROUPS } from './fields.js';
 
 const GROUP_OF: ReadonlyMap<string, string> = new Map(

@@ -1,4 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
+import { firstAt } from '../../../core/kernel/binary-search.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Event } from '../calls.js';
 import type { System } from './system.js';
@@ -75,12 +76,6 @@ export class Loop {
 
   /** The index of the first alarm that is due at or before `dueUs`. */
   private placeOf(dueUs: Micros): number {
-    let [low, high] = [0, this.alarms.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.alarms[middle] as Alarm).dueUs > dueUs) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstAt(this.alarms, (alarm) => alarm.dueUs <= dueUs);
   }
 }

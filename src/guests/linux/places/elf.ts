@@ -1,5 +1,6 @@
-import { closeSync, openSync, readSync } from 'node:fs';
 import { inflateSync } from 'node:zlib';
+import { orUndefined } from '../../../core/kernel/thrown.js';
+import { readPart } from '../../../core/reading/files.js';
 
 const SECTION = { bytes: 64, withoutBytes: 8, isCode: 4, isCompressed: 0x800 } as const;
 const SEGMENT = { bytes: 56, loaded: 1 } as const;
@@ -23,12 +24,10 @@ export class Elf {
 
   /** Undefined if the file is missing or of another kind. */
   static open(path: string): Elf | undefined {
-    try {
+    return orUndefined(() => {
       const head = readPart(path, 0, 64);
       return head.toString('latin1', 0, 6) === '\x7fELF\x02\x01' ? new Elf(path, head) : undefined;
-    } catch {
-      return undefined;
-    }
+    });
   }
 
   private constructor(
@@ -104,14 +103,4 @@ export function wordAt(bytes: Buffer, at: number): number {
 /** The text from this place to the next zero. */
 export function textAt(bytes: Buffer, at: number): string {
   return bytes.toString('utf8', at, Math.max(at, bytes.indexOf(0, at)));
-}
-
-function readPart(path: string, at: number, length: number): Buffer {
-  const file = openSync(path, 'r');
-  try {
-    const bytes = Buffer.allocUnsafe(length);
-    return bytes.subarray(0, readSync(file, bytes, 0, length, at));
-  } finally {
-    closeSync(file);
-  }
 }

@@ -1,5 +1,6 @@
 import type { NodeWords } from '../../../core/contracts/node-words.js';
 import type { TraitorPeriod } from '../../../core/history/traitors.js';
+import { firstAt } from '../../../core/kernel/binary-search.js';
 import { count, grouped } from '../../../core/kernel/count.js';
 import { stateLabels, stateText } from '../../words/describe-node.js';
 import { describeBehaviour } from '../../words/describe-traitors.js';
@@ -118,12 +119,5 @@ export class NodeTrack implements Track {
 
 /** The value of a step function at a time. */
 export function valueAt(times: readonly number[], values: readonly number[], timeUs: number): number | undefined {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((times[middle] ?? 0) <= timeUs) low = middle + 1;
-    else high = middle;
-  }
-  return values[low - 1];
+  return values[firstAt(times, (each) => each > timeUs) - 1];
 }

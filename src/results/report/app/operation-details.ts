@@ -1,3 +1,4 @@
+import { firstAt } from '../../../core/kernel/binary-search.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { OUTCOME_MEANINGS } from '../../words/describe-operation.js';
 import { formatTime } from '../axis.js';
@@ -12,14 +13,7 @@ export function pinnedOperation({ pinned }: Pick<Scene, 'pinned'>): number | und
 
 /** The first operation that was invoked at this time or later. Operations are in the order of their invocations. */
 export function firstFrom({ invokeUs }: OperationColumns, timeUs: number): number {
-  let low = 0;
-  let high = invokeUs.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((invokeUs[middle] ?? 0) < timeUs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstAt(invokeUs, (each) => each >= timeUs);
 }
 
 /** The details of one operation, for the tooltip. */

@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../../core/history/trace.js';
 import { AssayError } from '../../../core/kernel/errors.js';
+import { orUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { readLineBatches } from '../../../core/reading/line-reader.js';
 import { stepName } from '../run-view/event-lines.js';
@@ -54,10 +55,6 @@ export function stepOn(line: TraceLine): LocalStep | undefined {
 }
 
 function eventOn({ text }: TraceLine): TraceEvent | undefined {
-  try {
-    const event = JSON.parse(text) as TraceEvent;
-    return event.kind === 'trace' ? event : undefined;
-  } catch {
-    return undefined;
-  }
+  const event = orUndefined(() => JSON.parse(text) as TraceEvent);
+  return event?.kind === 'trace' ? event : undefined;
 }

@@ -1,4 +1,5 @@
 import type { RunEvent } from '../../../core/history/events.js';
+import { firstAt } from '../../../core/kernel/binary-search.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { FirstDigests } from './first-digests.js';
 import { ViewChanges } from './view-changes.js';
@@ -141,13 +142,7 @@ export class PhaseSurvey {
 
   /** Records the sequence number for the first moment at or after `timeUs`. */
   private pass(timeUs: number, sequence: number): void {
-    let low = 0;
-    let high = this.moments.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.moments[middle]?.timeUs ?? 0) < timeUs) low = middle + 1;
-      else high = middle;
-    }
-    if (low < this.reached.length) this.reached[low] = Math.max(this.reached[low] ?? 0, sequence);
+    const place = firstAt(this.moments, (moment) => moment.timeUs >= timeUs);
+    if (place < this.reached.length) this.reached[place] = Math.max(this.reached[place] ?? 0, sequence);
   }
 }

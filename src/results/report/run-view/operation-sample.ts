@@ -1,4 +1,5 @@
 import type { CompletionEvent, InvokeEvent, RunEvent } from '../../../core/history/events.js';
+import { firstAt } from '../../../core/kernel/binary-search.js';
 import { grouped } from '../../../core/kernel/count.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { formatTime } from '../axis.js';
@@ -132,14 +133,8 @@ export class OperationSample {
 
   private isNear(fromUs: number, toUs: number): boolean {
     if (this.spans.some((span) => fromUs <= span.toUs + NEAR_US && toUs >= span.fromUs - NEAR_US)) return true;
-    let low = 0;
-    let high = this.boundaries.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.boundaries[middle] as number) < fromUs - NEAR_US) low = middle + 1;
-      else high = middle;
-    }
-    return (this.boundaries[low] ?? Number.POSITIVE_INFINITY) <= toUs + NEAR_US;
+    const next = firstAt(this.boundaries, (timeUs) => timeUs >= fromUs - NEAR_US);
+    return (this.boundaries[next] ?? Number.POSITIVE_INFINITY) <= toUs + NEAR_US;
   }
 }
 

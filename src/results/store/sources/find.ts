@@ -1,9 +1,9 @@
-import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { archiveKind, headOf } from '../../../core/reading/decompress.js';
+import { isFile, isFolder } from '../../../core/reading/files.js';
 import { unreadable } from '../../../core/reading/read-error.js';
-import { isFolder } from '../../../core/reading/recorded-file.js';
 import { type Choice, filesOfOneRun, historyAmong } from './choose-history.js';
 import { type Candidate, LINKS, runsAmong } from './runs.js';
 import { fileSource, type Source, standardInput } from './source.js';
@@ -106,7 +106,7 @@ function filesBelow(top: string, seen: Set<string>, { note }: Choice): Candidate
   for (const [path, depth] of links) {
     // Skip links to an ancestor folder, which would lead to the other runs of a store.
     if (isFolder(path) && !`${realPath(top)}/`.startsWith(`${realPath(path)}/`.replace('//', '/'))) search(path, depth);
-    else if (existsSync(path) && statSync(path).isFile()) files.push(...fileOnce(path, seen));
+    else if (isFile(path)) files.push(...fileOnce(path, seen));
   }
   if (tooDeep !== undefined) note?.(`did not search more than ${DEPTH} folders deep, as in ${tooDeep}`);
   return files;

@@ -31,7 +31,7 @@ it('transactions have serialization points exactly if their graph has no cycle',
     for (const transaction of seed % 3 === 0 ? spoil(seed, executed) : executed) log.add(transaction);
     const accesses = keyAccessesOf(log);
     const order = listOrder(log);
-    const findings = new Findings();
+    const findings = new Findings(log);
     findListAnomalies(log, accesses, order, findings);
     if (!findings.isEmpty) continue;
     const unseen = unseenAppends(log, accesses, order, unhurried);
