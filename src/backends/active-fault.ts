@@ -27,3 +27,12 @@ export function addTo<T>(list: T[], item: T): () => void {
     if (index >= 0) list.splice(index, 1);
   };
 }
+
+/** A fault whose entries are in lists already ({@link addTo}). `apply` gives effect to the lists as they are. */
+export function whileListed(removals: readonly (() => void)[], apply: ActiveFault['undo']): ActiveFault {
+  const undo = () => {
+    for (const remove of removals) remove();
+    return apply();
+  };
+  return { confirm: apply, undo };
+}

@@ -4,10 +4,10 @@ import { MULTI_RAFT_MUTANTS } from '../consensus/mutants/multiraft.js';
 import { withBug } from '../consensus/patches/effects.js';
 import { patched } from '../consensus/patches/load.js';
 import { MultiRaftClient } from './multiraft/client.js';
-import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
+import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './shared/reference-options.js';
 
 const defaults = DEFAULT_MULTI_RAFT_OPTIONS;
 
@@ -17,27 +17,18 @@ const options = z
     rebalanceMs: durationMs(defaults.rebalanceMs).describe(
       'time between two splits or moves of ranges; 0: the ranges stay as they are',
     ),
-    mutant: z
-      .enum(MULTI_RAFT_MUTANTS.map(({ name }) => name))
-      .optional()
-      .describe('a known bug to enable'),
+    mutant: mutantOption(MULTI_RAFT_MUTANTS),
     reads: z
       .enum(['log', 'read-index', 'lease'])
       .default('read-index')
       .describe('through the log, by ReadIndex, or by lease'),
-    electionTimeoutMs: durationMs(defaults.raft.electionTimeoutMs).describe(
-      'shortest election timeout; the longest is twice that',
-    ),
-    heartbeatMs: durationMs(defaults.raft.heartbeatMs).describe("time between a leader's heartbeats"),
+    ...timeoutOptions(defaults.raft),
     snapshotEntries: wholeNumber(defaults.raft.snapshotEntries, { min: 1 }).describe(
       'applied entries of a group between snapshots',
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
   })
-  .refine(({ electionTimeoutMs, heartbeatMs }) => heartbeatMs < electionTimeoutMs, {
-    path: ['heartbeatMs'],
-    message: 'must be shorter than the election timeout',
-  });
+  .refine(...HEARTBEAT_FIRST);
 
 export default defineSystem({
   name: 'multiraft',
@@ -74,10 +65,7 @@ export default defineSystem({
     },
   },
   limits: {
-    unfit({ electionTimeoutMs, heartbeatMs }, run) {
-      if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
-      return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
-    },
+    unfit: timeoutsUnfit,
     intolerable: ({ reads }) => (reads === 'lease' ? ['clock-rate'] : []),
   },
   administration: {

@@ -4,25 +4,19 @@ import { createParallelRaft, DEFAULT_PARALLEL_RAFT_OPTIONS } from '../consensus/
 import { withBug } from '../consensus/patches/effects.js';
 import { patched } from '../consensus/patches/load.js';
 import { RaftClient } from './raft/client.js';
-import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
+import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './shared/reference-options.js';
 
 const defaults = DEFAULT_PARALLEL_RAFT_OPTIONS;
 
 const options = z
   .object({
-    mutant: z
-      .enum(PARALLEL_RAFT_MUTANTS.map(({ name }) => name))
-      .optional()
-      .describe('a known bug to enable'),
+    mutant: mutantOption(PARALLEL_RAFT_MUTANTS),
     lookBehind: numberOption(defaults.lookBehind, { min: 1 }).describe(
       'preceding entries that an entry may overtake if it has no conflict with them',
     ),
-    electionTimeoutMs: durationMs(defaults.electionTimeoutMs).describe(
-      'shortest election timeout; the longest is twice that',
-    ),
-    heartbeatMs: durationMs(defaults.heartbeatMs).describe("time between a leader's heartbeats"),
+    ...timeoutOptions(defaults),
     resendMs: durationMs(defaults.resendMs).describe(
       'an entry is sent again if a message that was sent this much later has arrived before it',
     ),
@@ -32,10 +26,7 @@ const options = z
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
   })
-  .refine(({ electionTimeoutMs, heartbeatMs }) => heartbeatMs < electionTimeoutMs, {
-    path: ['heartbeatMs'],
-    message: 'must be shorter than the election timeout',
-  });
+  .refine(...HEARTBEAT_FIRST);
 
 export default defineSystem({
   name: 'parallel-raft',
@@ -67,10 +58,7 @@ export default defineSystem({
     catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
   },
   limits: {
-    unfit({ electionTimeoutMs, heartbeatMs }, run) {
-      if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
-      return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
-    },
+    unfit: timeoutsUnfit,
     varies: true,
   },
   observation: {

@@ -1,23 +1,14 @@
-import {
-  defineSystem,
-  durationMs,
-  flag,
-  numberOption,
-  patchOf,
-  raftTraceSpecification,
-  wholeNumber,
-  z,
-} from 'assay/plugin';
+import { defineSystem, flag, numberOption, patchOf, raftTraceSpecification, wholeNumber, z } from 'assay/plugin';
 import { RAFT_MUTANTS } from '../consensus/mutants/raft.js';
 import { withBug } from '../consensus/patches/effects.js';
 import { patched } from '../consensus/patches/load.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, READ_MODES } from '../consensus/raft/index.js';
 import { RaftClient } from './raft/client.js';
-import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedMembership } from './shared/hosted-membership.js';
 import { hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
+import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './shared/reference-options.js';
 
 const defaults = DEFAULT_RAFT_OPTIONS;
 
@@ -27,18 +18,12 @@ const options = z
       .enum(READ_MODES)
       .default(defaults.reads)
       .describe('through the log, by ReadIndex, by lease, or from any node (not linearizable)'),
-    mutant: z
-      .enum(RAFT_MUTANTS.map(({ name }) => name))
-      .optional()
-      .describe('a known bug to enable'),
+    mutant: mutantOption(RAFT_MUTANTS),
     preVote: flag(defaults.preVote).describe('ask for votes before raising the term (thesis §9.6)'),
     checkQuorum: flag(defaults.checkQuorum).describe(
       'leaders step down without a majority; voters ignore candidates while they hear a leader',
     ),
-    electionTimeoutMs: durationMs(defaults.electionTimeoutMs).describe(
-      'shortest election timeout; the longest is twice that',
-    ),
-    heartbeatMs: durationMs(defaults.heartbeatMs).describe("time between a leader's heartbeats"),
+    ...timeoutOptions(defaults),
     clockDriftBound: numberOption(defaults.clockDriftBound, { min: 1 }).describe(
       'how much faster one clock may run than another before leases are unsafe',
     ),
@@ -74,10 +59,7 @@ const options = z
     path: ['checkQuorum'],
     message: 'is required by leases: without it, voters do not wait for a lease to end (thesis §6.4.1)',
   })
-  .refine(({ electionTimeoutMs, heartbeatMs }) => heartbeatMs < electionTimeoutMs, {
-    path: ['heartbeatMs'],
-    message: 'must be shorter than the election timeout',
-  });
+  .refine(...HEARTBEAT_FIRST);
 
 export default defineSystem({
   name: 'raft',
@@ -122,8 +104,7 @@ export default defineSystem({
   },
   limits: {
     unfit({ electionTimeoutMs, heartbeatMs, reads, clockDriftBound }, run) {
-      if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
-      const timeout = electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
+      const timeout = timeoutsUnfit({ electionTimeoutMs, heartbeatMs }, run);
       if (timeout) return timeout;
       const leaseMs = electionTimeoutMs / clockDriftBound;
       if (reads !== 'lease' || leaseMs > heartbeatMs) return undefined;

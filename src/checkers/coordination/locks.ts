@@ -1,15 +1,12 @@
 import { z } from 'zod';
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
-import { type InvokeEvent, isOperation, type RunEvent, type Value } from '../../core/history/events.js';
-import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { InvokeEvent, Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
-import { isWorthListing } from '../listed-anomalies.js';
 import { livesUntil } from './lease.js';
-import { type Step, storyOf } from './story.js';
-
-const MAX_ANOMALIES = 3;
+import { type Step, StepChecker } from './story.js';
 
 /** How many acquisitions to remember for each lock. Older ones have long ended. */
 const REMEMBERED = 200;
@@ -61,50 +58,32 @@ interface Lock {
   latest: Holding | undefined;
 }
 
-class LeasedLocksChecker implements Checker {
+class LeasedLocksChecker extends StepChecker {
   readonly name = 'leased-locks';
-  readonly reads = 'history';
-  private readonly pairing = new Pairing();
   private readonly locks = new Map<string, Lock>();
   /**
    * For each acquire in flight: the acquisition with the largest token that had completed when the acquire was invoked.
    * The new token must be larger.
    */
   private readonly before = new Map<InvokeEvent, Holding>();
-  private readonly anomalies: Anomaly[] = [];
-  private readonly counts = { acquired: 0, refused: 0, renewals: 0, violations: 0 };
-
-  observe(event: RunEvent): void {
-    if (!isOperation(event)) return;
-    if (event.kind === 'invoke') this.begin(event);
-    const pair = this.pairing.observe(event);
-    if (pair?.completion) this.end({ ...pair, completion: pair.completion });
-  }
+  private readonly counts = { acquired: 0, refused: 0, renewals: 0 };
 
   conclude(): CheckResult {
-    const { counts, anomalies } = this;
-    const { acquired, refused, violations } = counts;
+    const { acquired, refused } = this.counts;
     const isTested = acquired > 1;
     // Something was checked only if the same lock was acquired twice: holders of different locks cannot be compared.
     const isCompared = [...this.locks.values()].some(({ holdings }) => holdings.length > 1);
     const held = [...this.locks.values()].filter(({ holdings }) => holdings.length > 0).length;
-    const [worst] = anomalies;
-    const others = violations > 1 ? ` (and ${count(violations - 1, 'more violation')})` : '';
-    return {
-      checker: this.name,
-      verdict: worst ? 'invalid' : isTested ? 'valid' : 'unknown',
-      ...(!worst && isTested && !isCompared && { caveat: 'not-judged' }),
-      summary: worst
-        ? `Wrong locks: ${worst.title}${others}.`
-        : isCompared
-          ? `${count(held, 'lock')} had one holder at a time and increasing tokens, over ${count(acquired, 'acquisition')} and ${count(refused, 'refusal')}.`
-          : 'No lock was acquired twice, so there is nothing to check.',
-      anomalies,
-      facts: { ...counts },
-    };
+    return this.result('Wrong locks', this.counts, {
+      verdict: isTested ? 'valid' : 'unknown',
+      ...(isTested && !isCompared && { caveat: 'not-judged' }),
+      summary: isCompared
+        ? `${count(held, 'lock')} had one holder at a time and increasing tokens, over ${count(acquired, 'acquisition')} and ${count(refused, 'refusal')}.`
+        : 'No lock was acquired twice, so there is nothing to check.',
+    });
   }
 
-  private begin(invoke: InvokeEvent): void {
+  protected begin(invoke: InvokeEvent): void {
     const { f, key = '', timeUs, value } = invoke;
     const lock = this.lock(key);
     if (f === 'acquire' && lock.latest) this.before.set(invoke, lock.latest);
@@ -112,7 +91,7 @@ class LeasedLocksChecker implements Checker {
     if (holding) holding.releaseUs = Math.min(holding.releaseUs, timeUs);
   }
 
-  private end(pair: Required<PairedOperation>): void {
+  protected end(pair: Required<PairedOperation>): void {
     const { invoke, completion } = pair;
     const lock = this.lock(invoke.key ?? '');
     const earlier = this.before.get(invoke);
@@ -201,11 +180,9 @@ class LeasedLocksChecker implements Checker {
     before: readonly Step[],
     because: readonly string[],
   ): void {
-    this.counts.violations++;
-    if (!isWorthListing(kind, this.anomalies, MAX_ANOMALIES)) return;
     const { process, key = 'the lock' } = violation.invoke;
     const title = `${key} at ${showTime(violation.completion.timeUs)}: process ${process} ${what}`;
-    this.anomalies.push({ kind, title, ...storyOf(violation, before, because) });
+    this.add(kind, title, violation, before, because);
   }
 }
 

@@ -1,15 +1,12 @@
 import { z } from 'zod';
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
-import { type InvokeEvent, isOperation, type RunEvent, type Value } from '../../core/history/events.js';
-import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { InvokeEvent, RunEvent, Value } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
-import { isWorthListing } from '../listed-anomalies.js';
 import { Calm } from './calm.js';
 import { goneAfterMs, livesUntil } from './lease.js';
-import { type Step, storyOf } from './story.js';
-
-const MAX_ANOMALIES = 3;
+import { type Step, StepChecker } from './story.js';
 
 const askedSchema = z.object({ instance: z.string() });
 const leaseSchema = z.object({ ttlMs: z.number() });
@@ -56,46 +53,32 @@ interface Instance {
   isWrong?: boolean;
 }
 
-class RegistrationsChecker implements Checker {
+class RegistrationsChecker extends StepChecker {
   readonly name = 'registrations';
-  readonly reads = 'history';
-  private readonly pairing = new Pairing();
   private readonly calm = new Calm();
   /** By service and by name. */
   private readonly services = new Map<string, Map<string, Instance>>();
   /** Instances that no discovery has missed yet, by service. */
   private readonly present = new Map<string, Set<Instance>>();
-  private readonly anomalies: Anomaly[] = [];
-  private readonly counts = { registered: 0, renewals: 0, discoveries: 0, ended: 0, violations: 0 };
+  private readonly counts = { registered: 0, renewals: 0, discoveries: 0, ended: 0 };
 
-  observe(event: RunEvent): void {
+  override observe(event: RunEvent): void {
     this.calm.observe(event);
-    if (!isOperation(event)) return;
-    if (event.kind === 'invoke') this.begin(event);
-    const pair = this.pairing.observe(event);
-    if (pair?.completion) this.end({ ...pair, completion: pair.completion });
+    super.observe(event);
   }
 
   conclude(): CheckResult {
-    const { counts, anomalies } = this;
-    const { registered, discoveries, ended, violations } = counts;
+    const { registered, discoveries, ended } = this.counts;
     const isTested = registered > 0 && discoveries > 0;
-    const [worst] = anomalies;
-    const others = violations > 1 ? ` (and ${count(violations - 1, 'more violation')})` : '';
-    return {
-      checker: this.name,
-      verdict: worst ? 'invalid' : isTested ? 'valid' : 'unknown',
-      summary: worst
-        ? `Wrong registry: ${worst.title}${others}.`
-        : isTested
-          ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared after that`}.`
-          : 'No instance was registered and discovered, so there is nothing to check.',
-      anomalies,
-      facts: { ...counts },
-    };
+    return this.result('Wrong registry', this.counts, {
+      verdict: isTested ? 'valid' : 'unknown',
+      summary: isTested
+        ? `${count(discoveries, 'discovery', 'discoveries')} found every instance whose lease was valid, out of ${count(registered, 'registered instance')}. ${ended === 0 ? 'No instance was seen to disappear' : `${count(ended, 'instance')} disappeared after that`}.`
+        : 'No instance was registered and discovered, so there is nothing to check.',
+    });
   }
 
-  private begin(invoke: InvokeEvent): void {
+  protected begin(invoke: InvokeEvent): void {
     const { f, key = '', timeUs } = invoke;
     if (f === 'register') {
       const { instance: name } = askedSchema.parse(invoke.value);
@@ -111,7 +94,7 @@ class RegistrationsChecker implements Checker {
     }
   }
 
-  private end(pair: Required<PairedOperation>): void {
+  protected end(pair: Required<PairedOperation>): void {
     const { invoke, completion } = pair;
     if (invoke.f === 'discover') {
       if (completion.kind === 'ok') this.discovered(pair, foundSchema.parse(completion.value));
@@ -241,10 +224,8 @@ class RegistrationsChecker implements Checker {
     because: readonly string[] = [],
   ): void {
     if (instance) instance.isWrong = true;
-    this.counts.violations++;
-    if (!isWorthListing(kind, this.anomalies, MAX_ANOMALIES)) return;
     const { process, key = 'the registry' } = violation.invoke;
     const title = `process ${process} ${what}, in ${key} at ${showTime(violation.completion.timeUs)}`;
-    this.anomalies.push({ kind, title, ...storyOf(violation, before, because) });
+    this.add(kind, title, violation, before, because);
   }
 }

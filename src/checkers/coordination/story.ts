@@ -1,11 +1,59 @@
-import type { Anomaly } from '../../core/contracts/checker.js';
-import type { PairedOperation } from '../../core/history/pairing.js';
+import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import { type InvokeEvent, isOperation, type RunEvent } from '../../core/history/events.js';
+import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { count } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
+import { isWorthListing } from '../listed-anomalies.js';
 
 /** A completed operation, with a phrase that says what it did, such as "registered i7". */
 export interface Step extends Required<PairedOperation> {
   readonly text: string;
 }
+
+const MAX_ANOMALIES = 3;
+
+/** A checker that sees each operation begin and end, and tells its violations by their steps. */
+export abstract class StepChecker implements Checker {
+  abstract readonly name: string;
+  readonly reads = 'history';
+  private readonly pairing = new Pairing();
+  private readonly anomalies: Anomaly[] = [];
+  private violations = 0;
+
+  observe(event: RunEvent): void {
+    if (!isOperation(event)) return;
+    if (event.kind === 'invoke') this.begin(event);
+    const pair = this.pairing.observe(event);
+    if (pair?.completion) this.end({ ...pair, completion: pair.completion });
+  }
+
+  abstract conclude(): CheckResult;
+  protected abstract begin(invoke: InvokeEvent): void;
+  protected abstract end(pair: Required<PairedOperation>): void;
+
+  protected add(
+    kind: string,
+    title: string,
+    violation: Step,
+    before: readonly Step[],
+    because: readonly string[],
+  ): void {
+    this.violations++;
+    if (!isWorthListing(kind, this.anomalies, MAX_ANOMALIES)) return;
+    this.anomalies.push({ kind, title, ...storyOf(violation, before, because) });
+  }
+
+  /** @param wrong what the summary of a violation begins with: "Wrong locks" */
+  protected result(wrong: string, counts: Record<string, number>, ifNone: Outcome): CheckResult {
+    const { anomalies, violations } = this;
+    const [worst] = anomalies;
+    const others = violations > 1 ? ` (and ${count(violations - 1, 'more violation')})` : '';
+    const outcome: Outcome = worst ? { verdict: 'invalid', summary: `${wrong}: ${worst.title}${others}.` } : ifNone;
+    return { checker: this.name, ...outcome, anomalies, facts: { ...counts, violations } };
+  }
+}
+
+type Outcome = Pick<CheckResult, 'verdict' | 'caveat' | 'summary'>;
 
 /**
  * The evidence for a violation, in the order of time.
@@ -13,7 +61,7 @@ export interface Step extends Required<PairedOperation> {
  * @param before earlier or later operations that show why it is a violation
  * @param because further sentences for the end of the story
  */
-export function storyOf(
+function storyOf(
   violation: Step,
   before: readonly Step[],
   because: readonly string[],

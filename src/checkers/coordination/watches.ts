@@ -1,15 +1,12 @@
 import { z } from 'zod';
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
-import { type InvokeEvent, isOperation, type Phase, type RunEvent } from '../../core/history/events.js';
-import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { InvokeEvent, Phase, RunEvent } from '../../core/history/events.js';
+import type { PairedOperation } from '../../core/history/pairing.js';
 import { firstAt } from '../../core/kernel/binary-search.js';
 import { count } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
-import { isWorthListing } from '../listed-anomalies.js';
-import { type Step, storyOf } from './story.js';
-
-const MAX_ANOMALIES = 3;
+import { type Step, StepChecker } from './story.js';
 
 const publishSchema = z.record(z.string(), z.number().nullable());
 const publishedSchema = z.object({ revision: z.number(), changed: z.array(z.string()) });
@@ -68,31 +65,22 @@ interface Topic {
   reached: number;
 }
 
-class WatchedEventsChecker implements Checker {
+class WatchedEventsChecker extends StepChecker {
   readonly name = 'watched-events';
-  readonly reads = 'history';
-  private readonly pairing = new Pairing();
   private readonly topics = new Map<string, Topic>();
   /** For each revision, the first request to compact the history up to that revision. */
   private readonly compactions = new Map<number, InvokeEvent>();
-  private readonly anomalies: Anomaly[] = [];
-  private readonly counts = { written: 0, watches: 0, events: 0, compactions: 0, compacted: 0, violations: 0 };
+  private readonly counts = { written: 0, watches: 0, events: 0, compactions: 0, compacted: 0 };
   private phase: Phase | undefined;
 
-  observe(event: RunEvent): void {
+  override observe(event: RunEvent): void {
     if (event.kind === 'phase') this.phase = event.phase;
-    if (!isOperation(event)) return;
-    if (event.kind === 'invoke') this.begin(event);
-    const pair = this.pairing.observe(event);
-    if (pair?.completion) this.end({ ...pair, completion: pair.completion });
+    super.observe(event);
   }
 
   conclude(): CheckResult {
     for (const topic of this.topics.values()) this.findGaps(topic);
-    const { counts, anomalies } = this;
-    const { written, watches, events, violations } = counts;
-    const [worst] = anomalies;
-    const others = violations > 1 ? ` (and ${count(violations - 1, 'more violation')})` : '';
+    const { written, watches, events } = this.counts;
     const unseen = [...this.topics].filter(([, topic]) => lastOf(topic) >= topic.reached).map(([name]) => name);
     const doubt =
       written === 0 || events === 0
@@ -100,19 +88,15 @@ class WatchedEventsChecker implements Checker {
         : unseen.length > 0
           ? `At the end of the run, no watch of ${unseen.join(', ')} delivered the last events, so they may be lost or late.`
           : undefined;
-    return {
-      checker: this.name,
-      verdict: worst ? 'invalid' : doubt === undefined ? 'valid' : 'unknown',
-      summary: worst
-        ? `Wrong events: ${worst.title}${others}.`
-        : (doubt ??
-          `${count(watches, 'watch', 'watches')} delivered ${count(events, 'event')} of ${count(written, 'write')} once, in order and without gaps.`),
-      anomalies,
-      facts: { ...counts },
-    };
+    return this.result('Wrong events', this.counts, {
+      verdict: doubt === undefined ? 'valid' : 'unknown',
+      summary:
+        doubt ??
+        `${count(watches, 'watch', 'watches')} delivered ${count(events, 'event')} of ${count(written, 'write')} once, in order and without gaps.`,
+    });
   }
 
-  private begin(invoke: InvokeEvent): void {
+  protected begin(invoke: InvokeEvent): void {
     const { f, key = '', value } = invoke;
     if (f === 'compact') {
       const { revision } = compactSchema.parse(value);
@@ -124,7 +108,7 @@ class WatchedEventsChecker implements Checker {
       if (each !== null) written.set(each, { failed: false });
   }
 
-  private end(pair: Required<PairedOperation>): void {
+  protected end(pair: Required<PairedOperation>): void {
     const { invoke, completion } = pair;
     const topic = this.topic(invoke.key ?? '');
     if (invoke.f === 'publish' && completion.kind === 'fail') {
@@ -247,11 +231,9 @@ class WatchedEventsChecker implements Checker {
     before: readonly Step[],
     because: readonly string[] = [],
   ): void {
-    this.counts.violations++;
-    if (!isWorthListing(kind, this.anomalies, MAX_ANOMALIES)) return;
     const { process, key = 'the topic' } = violation.invoke;
     const title = `process ${process}, which watched ${key} until ${showTime(violation.completion.timeUs)}, ${what}`;
-    this.anomalies.push({ kind, title, ...storyOf(violation, before, because) });
+    this.add(kind, title, violation, before, because);
   }
 }
 

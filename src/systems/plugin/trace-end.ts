@@ -7,6 +7,7 @@ import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
+import { wrapChecker } from './wrap-checker.js';
 
 /**
  * What the nodes record: `all` steps of each kind that they record of a built-in protocol, at least those of `writes`,
@@ -61,12 +62,7 @@ interface Lack {
 export function watchingEnd(checker: Checker, watch: Watch): Checker {
   if (watch.expectation === 'all' && !watch.isWritten) return checker;
   const end = new TraceEnd(watch);
-  return {
-    name: checker.name,
-    reads: checker.reads,
-    isSafety: checker.isSafety,
-    hasViolation: checker.hasViolation?.bind(checker),
-    afterFault: (event) => checker.afterFault?.(event),
+  return wrapChecker(checker, {
     observeHistory: (event) => end.observe(event),
     observe(event) {
       end.observe(event);
@@ -75,7 +71,7 @@ export function watchingEnd(checker: Checker, watch: Watch): Checker {
     async conclude(budgetMs) {
       return end.judge(await checker.conclude(budgetMs));
     },
-  };
+  });
 }
 
 /** Notices that nodes have stopped recording their steps, although the run shows that they took more. */

@@ -1,6 +1,7 @@
 import { type Anomaly, type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
+import { wrapChecker } from './wrap-checker.js';
 
 /**
  * What a specification knows of changes of members. With `steps`, it may have steps for those that the nodes take part
@@ -17,20 +18,13 @@ export function allowingForChanges(
   memberChanges: () => MemberChanges | undefined,
 ): Checker {
   if (knows === 'all') return checker;
-  return {
-    name: checker.name,
-    reads: checker.reads,
-    isSafety: checker.isSafety,
-    hasViolation: checker.hasViolation?.bind(checker),
-    afterFault: (event) => checker.afterFault?.(event),
-    observeHistory: checker.observeHistory?.bind(checker),
-    observe: (event) => checker.observe(event),
+  return wrapChecker(checker, {
     async conclude(budgetMs) {
       const result = await checker.conclude(budgetMs);
       const changes = memberChanges();
       return changes && result.verdict === 'invalid' ? judge(result, knows, changes) : result;
     },
-  };
+  });
 }
 
 function judge(result: CheckResult, knows: MemberKnowledge, { firstUs, wipes }: MemberChanges): CheckResult {

@@ -1,5 +1,6 @@
 import { type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/checker.js';
 import { STEPS_VARIABLE, UNREADABLE } from '../../core/history/written-steps.js';
+import { wrapChecker } from './wrap-checker.js';
 
 /**
  * The checker for steps that nodes wrote to a file. Checking stops at the first line that is not a valid step, because
@@ -10,13 +11,7 @@ import { STEPS_VARIABLE, UNREADABLE } from '../../core/history/written-steps.js'
 export function ofWrittenSteps(checker: Checker, title: string): Checker {
   let isEmpty = true;
   let problem: string | undefined;
-  return {
-    name: checker.name,
-    reads: checker.reads,
-    isSafety: checker.isSafety,
-    hasViolation: checker.hasViolation?.bind(checker),
-    afterFault: (event) => checker.afterFault?.(event),
-    observeHistory: checker.observeHistory?.bind(checker),
+  return wrapChecker(checker, {
     observe(event) {
       isEmpty = false;
       const { name, node, problem: found } = event as { name?: string; node?: string; problem?: string };
@@ -43,5 +38,5 @@ export function ofWrittenSteps(checker: Checker, title: string): Checker {
         ? result
         : { ...result, facts: judged(`The specification ${title} was executed.`) };
     },
-  };
+  });
 }

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { TraitorPlan } from '../../../core/ports/traitors.js';
-import { type ActiveFault, addTo } from '../../active-fault.js';
+import { type ActiveFault, addTo, whileListed } from '../../active-fault.js';
 import { checkBehaviour } from '../../byzantine.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 
@@ -15,13 +15,7 @@ export function turnNodes(machines: Machines, ids: readonly NodeId[], plan: Trai
     for (const { node, faults } of machines.of(ids)) node.turn(faults.plans.at(-1));
     return machines.probe(ids, (machine) => probeBehaviour(machines, machine));
   };
-  return {
-    confirm: apply,
-    undo: () => {
-      for (const remove of removals) remove();
-      return apply();
-    },
-  };
+  return whileListed(removals, apply);
 }
 
 /**

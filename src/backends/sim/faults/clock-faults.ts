@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { sleep } from '../../../core/ports/clock.js';
-import { type ActiveFault, addTo } from '../../active-fault.js';
+import { type ActiveFault, addTo, whileListed } from '../../active-fault.js';
 import type { Machines } from './machines.js';
 
 /** Time over which a clock's rate is measured. */
@@ -37,13 +37,7 @@ export function skewClocks(machines: Machines, ids: readonly NodeId[], rate: num
       };
     });
   };
-  return {
-    confirm: apply,
-    undo: () => {
-      for (const remove of removals) remove();
-      return apply();
-    },
-  };
+  return whileListed(removals, apply);
 }
 
 function product(factors: readonly number[]): number {

@@ -1,7 +1,7 @@
 import type { OptionValues } from '../../../core/contracts/upgrades.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-import { type ActiveFault, addTo } from '../../active-fault.js';
+import { type ActiveFault, addTo, whileListed } from '../../active-fault.js';
 import { checkOptions } from '../../upgrades.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 import { killNodes } from './process-faults.js';
@@ -18,13 +18,7 @@ export function upgradeNodes(machines: Machines, ids: readonly NodeId[], options
     if (!restarted.confirmed) return restarted;
     return await machines.probe(ids, (machine) => probeOptions(machines, machine, Object.keys(options)));
   };
-  return {
-    confirm: restart,
-    undo: () => {
-      for (const remove of removals) remove();
-      return restart();
-    },
-  };
+  return whileListed(removals, restart);
 }
 
 /**
