@@ -43,7 +43,7 @@ export class CheckpointFacts {
    * Records that `replica` has the checkpoint, because it took it, installed it, or recovered it from disk. Reports a
    * violation if an honest replica had another digest for it.
    */
-  holds(cluster: Replicas, replica: Replica, digest: string, timeUs: Micros, took = false): void {
+  holds(cluster: Replicas, replica: Replica, digest: string, took = false): void {
     const { sequence, holders } = this;
     const other = holders.find((holder) => holder.digest !== digest);
     if (other !== undefined) {
@@ -51,15 +51,14 @@ export class CheckpointFacts {
         'CheckpointDigest',
         `${replica.id} has a different digest for checkpoint ${sequence} than ${other.replica.id}`,
         [other.replica, replica],
-        timeUs,
         [
           `${showTime(other.timeUs)}: ${other.replica.id} had checkpoint ${sequence} with digest ${other.digest}.`,
-          `${showTime(timeUs)}: ${replica.id} had it with digest ${digest}.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} had it with digest ${digest}.`,
         ],
       );
     }
     const known = holders.find((holder) => holder.replica === replica);
-    if (known === undefined) holders.push({ replica, digest, timeUs, took });
+    if (known === undefined) holders.push({ replica, digest, timeUs: cluster.nowUs, took });
     else if (took) known.took = true;
   }
 
@@ -113,20 +112,26 @@ export class CheckpointFacts {
       by,
       `${told.id} counts ${by.id} for checkpoint ${sequence}, but ${by.id} ${other === undefined ? 'never had it' : 'had it with another digest'}`,
       [told, by],
-      timeUs,
       [
         `${showTime(timeUs)}: checkpoint ${sequence} with digest ${digest} became stable at ${told.id}, which counted a CHECKPOINT from ${by.id}.`,
         `${by.id} is honest and ${other === undefined ? 'never had that checkpoint' : `had that checkpoint with digest ${other}`}.`,
       ],
+      timeUs,
     );
   }
 
   private failReliance(cluster: Replicas, { replica, digest, timeUs, did }: Reliance): void {
     const { sequence } = this;
     const who = this.takers(digest);
-    cluster.report('InstallStable', `${replica.id} ${did} ${sequence}, which is not stable`, [replica], timeUs, [
-      `${showTime(timeUs)}: ${replica.id} ${did} ${sequence}${digest === undefined ? '' : ` with digest ${digest}`}.`,
-      `Honest replicas that took that checkpoint: ${who.map((holder) => holder.replica.id).join(', ') || 'none'}. A quorum of ${cluster.quorums.quorum} includes at least ${cluster.quorums.quorum - cluster.traitors} honest ones, because ${cluster.traitors === 1 ? 'there is 1 traitor' : `there are ${cluster.traitors} traitors`}.`,
-    ]);
+    cluster.report(
+      'InstallStable',
+      `${replica.id} ${did} ${sequence}, which is not stable`,
+      [replica],
+      [
+        `${showTime(timeUs)}: ${replica.id} ${did} ${sequence}${digest === undefined ? '' : ` with digest ${digest}`}.`,
+        `Honest replicas that took that checkpoint: ${who.map((holder) => holder.replica.id).join(', ') || 'none'}. A quorum of ${cluster.quorums.quorum} includes at least ${cluster.quorums.quorum - cluster.traitors} honest ones, because ${cluster.traitors === 1 ? 'there is 1 traitor' : `there are ${cluster.traitors} traitors`}.`,
+      ],
+      timeUs,
+    );
   }
 }

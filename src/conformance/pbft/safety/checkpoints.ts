@@ -1,5 +1,5 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import type { PbftCluster } from './cluster.js';
 import { stateAfter } from './execution.js';
 import type { Replica } from './replica.js';
@@ -12,9 +12,8 @@ export function takeCheckpoint(
   cluster: PbftCluster,
   replica: Replica,
   { sequence, digest }: Step<'TakeCheckpoint'>,
-  timeUs: Micros,
 ): void {
-  cluster.checkpoint(sequence)?.holds(cluster, replica, digest, timeUs, true);
+  cluster.checkpoint(sequence)?.holds(cluster, replica, digest, true);
 }
 
 /**
@@ -25,10 +24,9 @@ export function stabilizeCheckpoint(
   cluster: PbftCluster,
   replica: Replica,
   { sequence, digest, by }: Step<'StabilizeCheckpoint'>,
-  timeUs: Micros,
 ): void {
-  if (sequence <= replica.stable) lowers(cluster, replica, sequence, 'declared stable', replica.stable, timeUs);
-  distinct(cluster, replica, by, `declared checkpoint ${sequence} stable`, 'StableCheckpointCert', timeUs);
+  if (sequence <= replica.stable) lowers(cluster, replica, sequence, 'declared stable', replica.stable);
+  distinct(cluster, replica, by, `declared checkpoint ${sequence} stable`, 'StableCheckpointCert');
   const facts = cluster.checkpoint(sequence);
   for (const id of by) {
     const voter = cluster.named(id);
@@ -40,14 +38,13 @@ export function stabilizeCheckpoint(
         'StableCheckpointCert',
         `${replica.id} counts a ${vote}${came ? `, but received it ${came.brief}` : ' that it never received'}`,
         [replica, voter],
-        timeUs,
         [
           `${replica.id} had received ${came ? `a ${vote} ${came.exact}` : `no ${vote}, not even in a proof`}.`,
-          `${showTime(timeUs)}: it counted one with digest ${digest}.`,
+          `${showTime(cluster.nowUs)}: it counted one with digest ${digest}.`,
         ],
       );
     }
-    facts?.counts(cluster, { by: voter, digest, told: replica, timeUs });
+    facts?.counts(cluster, { by: voter, digest, told: replica, timeUs: cluster.nowUs });
   }
   replica.stabilize(sequence);
   cluster.forget();
@@ -58,23 +55,21 @@ export function installState(
   cluster: PbftCluster,
   replica: Replica,
   { sequence, digest, stateHash }: Step<'InstallState'>,
-  timeUs: Micros,
 ): void {
   if (sequence < replica.executed) {
     cluster.report(
       'AppliedContiguous',
       `${replica.id} installed the state after ${sequence}, although it had executed up to ${replica.executed}`,
       [replica],
-      timeUs,
       [
         `${replica.id} had executed everything up to ${replica.executed}.`,
-        `${showTime(timeUs)}: it went back to the state after ${sequence}.`,
+        `${showTime(cluster.nowUs)}: it went back to the state after ${sequence}.`,
       ],
     );
   }
   const facts = cluster.checkpoint(sequence);
-  facts?.relies(cluster, { replica, digest, timeUs, did: 'installed the state of checkpoint' });
-  facts?.holds(cluster, replica, digest, timeUs);
+  facts?.relies(cluster, { replica, digest, timeUs: cluster.nowUs, did: 'installed the state of checkpoint' });
+  facts?.holds(cluster, replica, digest);
   replica.executed = sequence;
-  stateAfter(cluster, replica, sequence, stateHash, timeUs, 'installed the state after');
+  stateAfter(cluster, replica, sequence, stateHash, 'installed the state after');
 }

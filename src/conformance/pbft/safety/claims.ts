@@ -1,4 +1,4 @@
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { NONE } from '../../trace-reader.js';
 import { mismatchOf } from '../mismatch.js';
 import type { Replica } from './replica.js';
@@ -21,10 +21,9 @@ export function claim(
   what: number,
   { view, digest }: { readonly view: number; readonly digest: string },
   told: Replica,
-  timeUs: Micros,
 ): void {
   if (by.turned || facts.has(by, view, digest, what)) return;
-  const open = { rule, by, what, view, digest, told, timeUs };
+  const open = { rule, by, what, view, digest, told, timeUs: cluster.nowUs };
   if (cluster.inOrder) fail(cluster, facts, open);
   else facts.claims.push(open);
 }
@@ -58,11 +57,11 @@ function fail(cluster: Replicas, facts: SequenceFacts, open: Claim): void {
       ? `${told.id} committed sequence number ${sequence} in view ${view} ${did ? `after having prepared it ${did.brief}` : 'without having prepared it'}`
       : `${told.id} counts ${by.id} for sequence number ${sequence}${inView(view)}, but ${by.id} ${did ? `${DEEDS[what]} only ${did.brief}` : `never ${DEEDS[what]}`}`,
     [told, by],
-    timeUs,
     [
       `${showTime(timeUs)}: ${told.id} considered sequence number ${sequence}${inView(view)} with digest ${digest} ${phaseOf(what)}, and counted ${by.id} for it.`,
       `${by.id} is honest, and its trace ${did ? `shows that it ${DEEDS[what]} ${did.exact}` : `does not show that it ${DEEDS[what]}`}.`,
     ],
+    timeUs,
   );
 }
 

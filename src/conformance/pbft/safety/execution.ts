@@ -1,5 +1,5 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { NONE } from '../../trace-reader.js';
 import { claim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
@@ -15,17 +15,15 @@ export function execute(
   cluster: PbftCluster,
   replica: Replica,
   { sequence, digest, requests, skipped, stateHash }: PbftStep & { readonly name: 'Execute' },
-  timeUs: Micros,
 ): void {
   if (sequence !== replica.executed + 1) {
     cluster.report(
       'AppliedContiguous',
       `${replica.id} executed sequence number ${sequence} after ${replica.executed}`,
       [replica],
-      timeUs,
       [
         `${replica.id} had executed everything up to ${replica.executed}.`,
-        `${showTime(timeUs)}: it executed ${sequence} next.`,
+        `${showTime(cluster.nowUs)}: it executed ${sequence} next.`,
       ],
     );
   }
@@ -33,14 +31,14 @@ export function execute(
   const facts = cluster.sequence(sequence);
   if (facts !== undefined) {
     facts.did(replica, NONE, digest, EXECUTED);
-    decide(cluster, facts, { digest, by: replica, timeUs, how: 'executed' });
-    const execution = { requests, skipped, by: replica, timeUs };
+    decide(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'executed' });
+    const execution = { requests, skipped, by: replica, timeUs: cluster.nowUs };
     if (facts.execution === undefined) {
       facts.execution = execution;
-      cluster.requests.executes(cluster, replica, sequence, digest, requests, skipped, timeUs);
+      cluster.requests.executes(cluster, replica, sequence, digest, requests, skipped);
     } else if (facts.decision?.digest === digest) sameExecution(cluster, facts, facts.execution, execution);
   }
-  stateAfter(cluster, replica, sequence, stateHash, timeUs, 'executed everything up to');
+  stateAfter(cluster, replica, sequence, stateHash, 'executed everything up to');
 }
 
 /** Checks the rules DecisionAuthentic and Agreement. */
@@ -48,28 +46,19 @@ export function learnDecision(
   cluster: PbftCluster,
   replica: Replica,
   { sequence, digest, by }: PbftStep & { readonly name: 'LearnDecision' },
-  timeUs: Micros,
 ): void {
   const { weak } = cluster.quorums;
-  distinct(
-    cluster,
-    replica,
-    by,
-    `accepted the decision for sequence number ${sequence}`,
-    'DecisionAuthentic',
-    timeUs,
-    weak,
-  );
+  distinct(cluster, replica, by, `accepted the decision for sequence number ${sequence}`, 'DecisionAuthentic', weak);
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
   const decision = { view: NONE, sequence, digest };
   for (const id of by) {
     const voter = cluster.named(id);
     if (voter === undefined) continue;
-    checkReceived(cluster, facts, replica, voter, DECISION_HEARD, decision, timeUs);
-    claim(cluster, facts, 'DecisionAuthentic', voter, EXECUTED, decision, replica, timeUs);
+    checkReceived(cluster, facts, replica, voter, DECISION_HEARD, decision);
+    claim(cluster, facts, 'DecisionAuthentic', voter, EXECUTED, decision, replica);
   }
-  decide(cluster, facts, { digest, by: replica, timeUs, how: 'learnt' });
+  decide(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'learnt' });
 }
 
 /**
@@ -81,34 +70,26 @@ function sameExecution(cluster: PbftCluster, { sequence }: SequenceFacts, known:
     'Agreement',
     `${other.by.id} executed different requests at sequence number ${sequence} than ${known.by.id}`,
     [known.by, other.by],
-    other.timeUs,
     [
       `${showTime(known.timeUs)}: ${known.by.id} executed ${requestsWords(known.requests)} and skipped ${requestsWords(known.skipped)}.`,
       `${showTime(other.timeUs)}: ${other.by.id} executed ${requestsWords(other.requests)} and skipped ${requestsWords(other.skipped)}.`,
     ],
+    other.timeUs,
     [known, other].flatMap(({ requests, skipped }) => [...requests, ...skipped]),
   );
 }
 
 /** Checks the rule StateHash: after each sequence number, all replicas must have the same state. */
-export function stateAfter(
-  cluster: PbftCluster,
-  replica: Replica,
-  sequence: number,
-  hash: number,
-  timeUs: Micros,
-  did: string,
-): void {
-  const other = cluster.states.compare(sequence, hash, replica.id, timeUs, 'applied');
+export function stateAfter(cluster: PbftCluster, replica: Replica, sequence: number, hash: number, did: string): void {
+  const other = cluster.states.compare(sequence, hash, replica.id, cluster.nowUs, 'applied');
   if (other === undefined) return;
   cluster.report(
     'StateHash',
     `${replica.id} has a different state after sequence number ${sequence} than ${other.node}`,
     [replica, ...cluster.all.filter(({ id }) => id === other.node)],
-    timeUs,
     [
       `${showTime(other.timeUs)}: the state of ${other.node} after ${sequence} was ${other.hash.toString(16)}.`,
-      `${showTime(timeUs)}: ${replica.id} ${did} ${sequence}; its state was ${hash.toString(16)}.`,
+      `${showTime(cluster.nowUs)}: ${replica.id} ${did} ${sequence}; its state was ${hash.toString(16)}.`,
     ],
   );
 }

@@ -1,4 +1,4 @@
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { type CheckpointVote, readNewView, readStateProof, readViewChange, type ViewChangeRef } from '../message.js';
 import type { PbftReader } from '../reader.js';
 import type { PbftCluster } from './cluster.js';
@@ -34,7 +34,7 @@ export function send(cluster: PbftCluster, replica: Replica, reader: PbftReader)
       replica.promisedView = Math.max(replica.promisedView, change.view);
       // Cap at the replica's own stable checkpoint: the VIEW-CHANGE may name a later one whose state the replica lacks.
       replica.promisedStable = Math.max(replica.promisedStable, Math.min(change.stable, replica.stable));
-      complete(cluster, replica, change, reader.timeUs);
+      complete(cluster, replica, change);
       break;
     }
     case 'NewView':
@@ -65,7 +65,6 @@ function vote(
         'OneVotePerPhase',
         `${replica.id} sent a ${what} for a second digest at sequence number ${sequence} in view ${view}`,
         [replica],
-        timeUs,
         [
           `${replica.id} had voted for digest ${other} at sequence number ${sequence} in view ${view}${replica.restarted ? ', perhaps before it restarted' : ''}.`,
           `${showTime(timeUs)}: it sent a ${what} for digest ${digest}.`,
@@ -84,7 +83,6 @@ function vote(
     isOver ? 'NoVoteAfterViewChange' : 'ViewMatch',
     `${replica.id} sent a ${what} for sequence number ${sequence} in view ${view}, which it had ${isOver ? 'left' : 'not entered'}`,
     [replica],
-    timeUs,
     [
       `${replica.id} was ${replica.describe()}, and had not decided on that vote in view ${view}.`,
       `${showTime(timeUs)}: it sent a ${what} for digest ${digest} at sequence number ${sequence} in view ${view}.`,
@@ -96,7 +94,7 @@ function vote(
  * Checks the rule ViewChangeComplete: the VIEW-CHANGE must list every batch that the replica has prepared. That
  * includes batches for which it sent a COMMIT before a restart.
  */
-function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef, timeUs: Micros): void {
+function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef): void {
   const told = new Map(change.prepared.map((claim) => [claim.sequence, claim]));
   for (const known of [replica.prepared, replica.committing]) {
     for (const [sequence, { view, digest }] of known) {
@@ -107,10 +105,9 @@ function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef,
         'ViewChangeComplete',
         `${replica.id} left sequence number ${sequence} out of its VIEW-CHANGE for view ${change.view}`,
         [replica],
-        timeUs,
         [
           `${replica.id} had prepared digest ${digest} for sequence number ${sequence} in view ${view}.`,
-          `${showTime(timeUs)}: it sent a VIEW-CHANGE for view ${change.view} with checkpoint ${change.stable} and ${claim === undefined ? 'nothing' : `digest ${claim.digest} of view ${claim.view}`} for that sequence number.`,
+          `${showTime(cluster.nowUs)}: it sent a VIEW-CHANGE for view ${change.view} with checkpoint ${change.stable} and ${claim === undefined ? 'nothing' : `digest ${claim.digest} of view ${claim.view}`} for that sequence number.`,
         ],
       );
     }

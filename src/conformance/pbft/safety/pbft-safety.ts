@@ -66,6 +66,7 @@ class PbftSafety implements Checker {
     if (replica === undefined) return;
     this.events++;
     cluster.findings.violations.step = event;
+    cluster.nowUs = reader.timeUs;
     replica.lastUs = reader.timeUs;
     if (event.name === 'Turn') {
       if (event.behaviour !== null && !replica.turned) {
@@ -79,7 +80,6 @@ class PbftSafety implements Checker {
   /** Checks a step of an honest replica. */
   private step(replica: Replica, event: TraceEvent): void {
     const { cluster, reader } = this;
-    const { timeUs } = event;
     switch (event.name) {
       case 'Send':
         this.messages++;
@@ -90,44 +90,44 @@ class PbftSafety implements Checker {
         receive(cluster, replica, reader);
         break;
       case 'AcceptPrePrepare':
-        acceptPrePrepare(cluster, replica, event, timeUs);
+        acceptPrePrepare(cluster, replica, event);
         break;
       case 'AcceptBatch':
-        cluster.requests.learns(cluster, replica, event.digest, event.requests, timeUs);
+        cluster.requests.learns(cluster, replica, event.digest, event.requests);
         break;
       case 'Prepared':
-        prepared(cluster, replica, event, timeUs);
+        prepared(cluster, replica, event);
         break;
       case 'CommittedLocal':
-        committedLocal(cluster, replica, event, timeUs);
+        committedLocal(cluster, replica, event);
         break;
       case 'LearnDecision':
-        learnDecision(cluster, replica, event, timeUs);
+        learnDecision(cluster, replica, event);
         break;
       case 'Execute':
         this.executed++;
         this.highestExecuted = Math.max(this.highestExecuted, event.sequence);
-        execute(cluster, replica, event, timeUs);
+        execute(cluster, replica, event);
         break;
       case 'TakeCheckpoint':
-        takeCheckpoint(cluster, replica, event, timeUs);
+        takeCheckpoint(cluster, replica, event);
         break;
       case 'StabilizeCheckpoint':
         this.checkpoints++;
-        stabilizeCheckpoint(cluster, replica, event, timeUs);
+        stabilizeCheckpoint(cluster, replica, event);
         break;
       case 'InstallState':
-        installState(cluster, replica, event, timeUs);
+        installState(cluster, replica, event);
         break;
       case 'StartViewChange':
-        startViewChange(cluster, replica, event.view, timeUs);
+        startViewChange(cluster, replica, event.view);
         break;
       case 'EnterView':
         this.viewsEntered++;
-        enterView(cluster, replica, event, timeUs);
+        enterView(cluster, replica, event);
         break;
       case 'InitReplica':
-        initReplica(cluster, replica, event, timeUs);
+        initReplica(cluster, replica, event);
         break;
     }
   }

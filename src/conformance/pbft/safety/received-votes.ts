@@ -1,5 +1,5 @@
 import { enumerated } from '../../../core/kernel/count.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { type Content, mismatchOf } from '../mismatch.js';
 import { inView } from './claims.js';
 import type { PbftCluster } from './cluster.js';
@@ -29,7 +29,6 @@ export function checkReceived(
   voter: Replica,
   what: keyof typeof VOTES,
   counted: Content,
-  timeUs: Micros,
 ): void {
   const { view, digest } = counted;
   if (facts.mayHaveHeard(replica, voter.place, view, digest, what)) return;
@@ -51,13 +50,12 @@ export function checkReceived(
     rule,
     `${replica.id} counts a ${vote}${inView(view)}${came ? `, but received it ${came.brief}` : ' that it never received'}`,
     [replica, voter],
-    timeUs,
     [
       `${replica.id} had received ${came ? `a ${vote} ${came.exact}` : `no ${vote}`}.`,
       ...(senders.length > 0
         ? [`A matching ${name} had come only from ${enumerated(senders.map(({ id }) => id))}.`]
         : []),
-      `${showTime(timeUs)}: it counted one of ${voter.id}${inView(view)} with digest ${digest}.`,
+      `${showTime(cluster.nowUs)}: it counted one of ${voter.id}${inView(view)} with digest ${digest}.`,
     ],
   );
 }

@@ -12,6 +12,8 @@ export class Replicas {
   private readonly byName: ReadonlyMap<NodeId, Replica>;
   readonly quorums: Quorums;
   readonly findings = new Findings();
+  /** The time of the step that is being checked. */
+  nowUs: Micros = 0;
 
   constructor(
     ids: readonly NodeId[],
@@ -48,8 +50,8 @@ export class Replicas {
     rule: SafetyRule,
     title: string,
     replicas: readonly Replica[],
-    timeUs: Micros,
     story: readonly string[],
+    timeUs = this.nowUs,
     requests: readonly RequestRef[] = [],
   ): void {
     const nodes = replicas.map(({ id }) => id);
@@ -65,11 +67,11 @@ export class Replicas {
     of: Replica,
     title: string,
     replicas: readonly Replica[],
-    timeUs: Micros,
     story: readonly string[],
+    timeUs = this.nowUs,
   ): void {
     if (of.turned) return;
-    if (this.inOrder) this.report(rule, title, replicas, timeUs, story);
+    if (this.inOrder) this.report(rule, title, replicas, story, timeUs);
     else this.findings.hold({ rule, of, title, nodes: replicas.map(({ id }) => id), timeUs, story });
   }
 }

@@ -43,20 +43,19 @@ export class RequestFacts {
     digest: string,
     requests: readonly RequestRef[] | null,
     sequence: number,
-    timeUs: Micros,
   ): void {
     let batch = this.batches.get(digest);
     if (batch === undefined) {
-      batch = { requests: digest === NULL_DIGEST ? [] : undefined, by: replica, timeUs, sequence };
+      batch = { requests: digest === NULL_DIGEST ? [] : undefined, by: replica, timeUs: cluster.nowUs, sequence };
       this.batches.set(digest, batch);
     } else if (batch.sequence < sequence) batch.sequence = sequence;
-    if (requests !== null) this.learn(cluster, replica, digest, batch, requests, timeUs);
+    if (requests !== null) this.learn(cluster, replica, digest, batch, requests);
   }
 
   /** Records that a replica received the batch of a pre-prepare that it had accepted before. */
-  learns(cluster: Replicas, replica: Replica, digest: string, requests: readonly RequestRef[], timeUs: Micros): void {
+  learns(cluster: Replicas, replica: Replica, digest: string, requests: readonly RequestRef[]): void {
     const batch = this.batches.get(digest);
-    if (batch !== undefined) this.learn(cluster, replica, digest, batch, requests, timeUs);
+    if (batch !== undefined) this.learn(cluster, replica, digest, batch, requests);
   }
 
   /**
@@ -69,23 +68,22 @@ export class RequestFacts {
     digest: string,
     batch: KnownBatch,
     requests: readonly RequestRef[],
-    timeUs: Micros,
   ): void {
     if (batch.requests === undefined) {
       batch.requests = requests;
       batch.by = replica;
-      batch.timeUs = timeUs;
-      for (const request of requests) this.learnRequest(cluster, replica, request, timeUs);
+      batch.timeUs = cluster.nowUs;
+      for (const request of requests) this.learnRequest(cluster, replica, request);
     } else if (!sameRequests(batch.requests, requests)) {
       cluster.report(
         'DigestBinding',
         `${replica.id} has different requests for digest ${digest} than ${batch.by.id}`,
         [batch.by, replica],
-        timeUs,
         [
           `${showTime(batch.timeUs)}: at ${batch.by.id}, digest ${digest} stood for ${requestsWords(batch.requests)}.`,
-          `${showTime(timeUs)}: at ${replica.id}, it stood for ${requestsWords(requests)}.`,
+          `${showTime(cluster.nowUs)}: at ${replica.id}, it stood for ${requestsWords(requests)}.`,
         ],
+        cluster.nowUs,
         [...batch.requests, ...requests],
       );
     }
@@ -95,21 +93,21 @@ export class RequestFacts {
    * Checks the rule Validity as far as traces allow. A client uses each timestamp once, so if two different requests
    * have the same client and timestamp, one is forged.
    */
-  private learnRequest(cluster: Replicas, replica: Replica, request: RequestRef, timeUs: Micros): void {
+  private learnRequest(cluster: Replicas, replica: Replica, request: RequestRef): void {
     const { client, timestamp, digest } = request;
     const known = this.client(client).requests.get(timestamp);
     if (known === undefined) {
-      this.client(client).requests.set(timestamp, { digest, by: replica, timeUs, executedAt: 0 });
+      this.client(client).requests.set(timestamp, { digest, by: replica, timeUs: cluster.nowUs, executedAt: 0 });
     } else if (known.digest !== digest) {
       cluster.report(
         'Validity',
         `${replica.id} accepted a different ${requestWords(request)} than ${known.by.id}`,
         [known.by, replica],
-        timeUs,
         [
           `${showTime(known.timeUs)}: ${known.by.id} accepted ${requestWords(request)} with digest ${known.digest}.`,
-          `${showTime(timeUs)}: ${replica.id} accepted one with digest ${digest}. The client cannot have made both.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} accepted one with digest ${digest}. The client cannot have made both.`,
         ],
+        cluster.nowUs,
         [request],
       );
     }
@@ -126,7 +124,6 @@ export class RequestFacts {
     digest: string,
     requests: readonly RequestRef[],
     skipped: readonly RequestRef[],
-    timeUs: Micros,
   ): void {
     const batch = this.batches.get(digest);
     const known = digest === NULL_DIGEST ? [] : batch?.requests;
@@ -141,27 +138,26 @@ export class RequestFacts {
         'Validity',
         `${replica.id} executed a request at sequence number ${sequence} that is not in the batch`,
         [replica],
-        timeUs,
         [
           `Digest ${digest} stood for ${known === undefined ? 'a batch that no replica had' : requestsWords(known)}.`,
-          `${showTime(timeUs)}: ${replica.id} executed ${requestWords(foreign)} as part of it.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} executed ${requestWords(foreign)} as part of it.`,
         ],
+        cluster.nowUs,
         [...(known ?? []), foreign],
       );
     }
-    for (const request of requests) this.executesOne(cluster, replica, sequence, request, timeUs);
+    for (const request of requests) this.executesOne(cluster, replica, sequence, request);
   }
 
-  private executesOne(
-    cluster: Replicas,
-    replica: Replica,
-    sequence: number,
-    request: RequestRef,
-    timeUs: Micros,
-  ): void {
+  private executesOne(cluster: Replicas, replica: Replica, sequence: number, request: RequestRef): void {
     const { client, timestamp, digest } = request;
     const of = this.client(client);
-    const known = getOrAdd(of.requests, timestamp, () => ({ digest, by: replica, timeUs, executedAt: 0 }));
+    const known = getOrAdd(of.requests, timestamp, () => ({
+      digest,
+      by: replica,
+      timeUs: cluster.nowUs,
+      executedAt: 0,
+    }));
     if (known.executedAt === 0 && timestamp > of.past) {
       known.executedAt = sequence;
       return;
@@ -172,11 +168,11 @@ export class RequestFacts {
       'ExactlyOnce',
       `${replica.id} executed ${words} again`,
       [replica],
-      timeUs,
       [
         `${where}, ${words} or a later one had been executed.`,
-        `${showTime(timeUs)}: ${replica.id} executed ${words} at sequence number ${sequence}.`,
+        `${showTime(cluster.nowUs)}: ${replica.id} executed ${words} at sequence number ${sequence}.`,
       ],
+      cluster.nowUs,
       [request],
     );
   }

@@ -1,7 +1,7 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { claim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
 import { checkReceived } from './received-votes.js';
@@ -29,20 +29,15 @@ interface Slot {
   readonly digest: string;
 }
 
-export function acceptPrePrepare(
-  cluster: PbftCluster,
-  replica: Replica,
-  step: Step<'AcceptPrePrepare'>,
-  timeUs: Micros,
-): void {
+export function acceptPrePrepare(cluster: PbftCluster, replica: Replica, step: Step<'AcceptPrePrepare'>): void {
   const { view, sequence, digest, requests } = step;
-  takesPart(cluster, replica, step, 'accepted a pre-prepare', timeUs);
-  withinWatermarks(cluster, replica, sequence, timeUs);
+  takesPart(cluster, replica, step, 'accepted a pre-prepare');
+  withinWatermarks(cluster, replica, sequence);
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
-  acceptsOne(cluster, replica, facts, step, timeUs);
+  acceptsOne(cluster, replica, facts, step);
   facts.did(replica, view, digest, ACCEPTED | STANDS_ACCEPTED);
-  cluster.requests.accepts(cluster, replica, digest, requests, sequence, timeUs);
+  cluster.requests.accepts(cluster, replica, digest, requests, sequence);
 }
 
 /** Checks the rule PreparedUnique for one replica: in one view, it may accept only one digest per sequence number. */
@@ -51,7 +46,6 @@ export function acceptsOne(
   replica: Replica,
   facts: SequenceFacts,
   { view, digest }: { readonly view: number; readonly digest: string },
-  timeUs: Micros,
 ): void {
   const other = facts.otherDigest(replica, view, digest, STANDS_ACCEPTED);
   if (other === undefined) return;
@@ -59,30 +53,29 @@ export function acceptsOne(
     'PreparedUnique',
     `${replica.id} accepted two digests for sequence number ${facts.sequence} in view ${view}`,
     [replica],
-    timeUs,
     [
       `${replica.id} had accepted digest ${other} for sequence number ${facts.sequence} in view ${view}.`,
-      `${showTime(timeUs)}: it accepted digest ${digest} as well.`,
+      `${showTime(cluster.nowUs)}: it accepted digest ${digest} as well.`,
     ],
   );
 }
 
-export function prepared(cluster: PbftCluster, replica: Replica, step: Step<'Prepared'>, timeUs: Micros): void {
+export function prepared(cluster: PbftCluster, replica: Replica, step: Step<'Prepared'>): void {
   const { view, sequence, digest, by } = step;
-  takesPart(cluster, replica, step, 'prepared a digest', timeUs);
-  distinct(cluster, replica, by, `prepared sequence number ${sequence} in view ${view}`, 'QuorumDistinct', timeUs);
+  takesPart(cluster, replica, step, 'prepared a digest');
+  distinct(cluster, replica, by, `prepared sequence number ${sequence} in view ${view}`, 'QuorumDistinct');
   replica.prepared.set(sequence, { view, digest });
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
-  preparedOnce(cluster, replica, facts, step, timeUs);
+  preparedOnce(cluster, replica, facts, step);
   facts.did(replica, view, digest, PREPARED | STANDS_PREPARED);
   const primary = cluster.primaryOf(view);
   for (const id of by) {
     const voter = cluster.named(id);
     if (voter === undefined || voter === replica) continue;
     const isPrimary = voter === primary;
-    checkReceived(cluster, facts, replica, voter, isPrimary ? PROPOSAL_HEARD : PREPARE_HEARD, step, timeUs);
-    claim(cluster, facts, 'QuorumAuth', voter, isPrimary ? ACCEPTED : PREPARE_SENT, step, replica, timeUs);
+    checkReceived(cluster, facts, replica, voter, isPrimary ? PROPOSAL_HEARD : PREPARE_HEARD, step);
+    claim(cluster, facts, 'QuorumAuth', voter, isPrimary ? ACCEPTED : PREPARE_SENT, step, replica);
   }
 }
 
@@ -95,7 +88,6 @@ export function preparedOnce(
   replica: Replica,
   facts: SequenceFacts,
   { view, digest }: { readonly view: number; readonly digest: string },
-  timeUs: Micros,
 ): void {
   for (const other of cluster.all) {
     const conflict = facts.otherDigest(other, view, digest, STANDS_PREPARED);
@@ -104,41 +96,35 @@ export function preparedOnce(
       'PreparedUnique',
       `${replica.id} prepared a different digest for sequence number ${facts.sequence} in view ${view} than ${other.id}`,
       [other, replica],
-      timeUs,
       [
         `${other.id} had prepared digest ${conflict} for sequence number ${facts.sequence} in view ${view}.`,
-        `${showTime(timeUs)}: ${replica.id} prepared digest ${digest}.`,
+        `${showTime(cluster.nowUs)}: ${replica.id} prepared digest ${digest}.`,
       ],
     );
     return;
   }
 }
 
-export function committedLocal(
-  cluster: PbftCluster,
-  replica: Replica,
-  step: Step<'CommittedLocal'>,
-  timeUs: Micros,
-): void {
+export function committedLocal(cluster: PbftCluster, replica: Replica, step: Step<'CommittedLocal'>): void {
   const { view, sequence, digest, by } = step;
-  takesPart(cluster, replica, step, 'committed a digest', timeUs);
-  distinct(cluster, replica, by, `committed sequence number ${sequence} in view ${view}`, 'QuorumDistinct', timeUs);
+  takesPart(cluster, replica, step, 'committed a digest');
+  distinct(cluster, replica, by, `committed sequence number ${sequence} in view ${view}`, 'QuorumDistinct');
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
   for (const id of by) {
     const voter = cluster.named(id);
     if (voter === undefined) continue;
     if (voter !== replica) {
-      checkReceived(cluster, facts, replica, voter, COMMIT_HEARD, step, timeUs);
-      claim(cluster, facts, 'CommitAuthentic', voter, COMMIT_SENT, step, replica, timeUs);
+      checkReceived(cluster, facts, replica, voter, COMMIT_HEARD, step);
+      claim(cluster, facts, 'CommitAuthentic', voter, COMMIT_SENT, step, replica);
     }
-    claim(cluster, facts, 'CommittedImpliesPrepared', voter, PREPARED, step, replica, timeUs);
+    claim(cluster, facts, 'CommittedImpliesPrepared', voter, PREPARED, step, replica);
   }
-  decide(cluster, facts, { digest, by: replica, timeUs, how: 'committed' });
+  decide(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'committed' });
   if (!facts.committed.some((other) => other.view === view && other.digest === digest)) {
-    facts.committed.push({ view, digest, by: replica, timeUs });
+    facts.committed.push({ view, digest, by: replica, timeUs: cluster.nowUs });
     for (const begun of cluster.views)
-      if (begun.view > view) carried(cluster, facts, begun, { view, digest, by: replica, timeUs });
+      if (begun.view > view) carried(cluster, facts, begun, { view, digest, by: replica, timeUs: cluster.nowUs });
   }
 }
 
@@ -161,11 +147,11 @@ export function decide(
     'Agreement',
     `${by.id} ${how} a different batch at sequence number ${facts.sequence} than ${known.by.id}`,
     [known.by, by],
-    timeUs,
     [
       `${showTime(known.timeUs)}: ${known.by.id} ${known.how} digest ${known.digest} at sequence number ${facts.sequence}.`,
       `${showTime(timeUs)}: ${by.id} ${how} digest ${digest} there.`,
     ],
+    timeUs,
   );
 }
 
@@ -187,32 +173,25 @@ export function carried(
     'NewViewJustified',
     `${begun.by.id} entered view ${begun.view} without sequence number ${sequence}, which ${commitment.by.id} committed in view ${commitment.view}`,
     [commitment.by, begun.by],
-    latest.timeUs,
     [
       `${showTime(commitment.timeUs)}: ${commitment.by.id} committed digest ${commitment.digest} at sequence number ${sequence} in view ${commitment.view}.`,
       `${showTime(begun.timeUs)}: ${begun.by.id} entered view ${begun.view}, which begins with checkpoint ${begun.stable} and ${proposed === undefined ? 'no digest' : `digest ${proposed}`} for that sequence number.`,
     ],
+    latest.timeUs,
   );
 }
 
 /** Checks the rules NoVoteAfterViewChange and ViewMatch: a replica may act only in its current view. */
-export function takesPart(
-  cluster: PbftCluster,
-  replica: Replica,
-  { view, sequence }: Slot,
-  did: string,
-  timeUs: Micros,
-): void {
+export function takesPart(cluster: PbftCluster, replica: Replica, { view, sequence }: Slot, did: string): void {
   if (replica.active && replica.view === view) return;
   const isOver = view < replica.view;
   cluster.report(
     isOver ? 'NoVoteAfterViewChange' : 'ViewMatch',
     `${replica.id} ${did} for sequence number ${sequence} in view ${view}, which it had ${isOver ? 'left' : 'not entered'}`,
     [replica],
-    timeUs,
     [
       `${replica.id} was ${replica.describe()}.`,
-      `${showTime(timeUs)}: it ${did} for sequence number ${sequence} in view ${view}.`,
+      `${showTime(cluster.nowUs)}: it ${did} for sequence number ${sequence} in view ${view}.`,
     ],
   );
 }
@@ -221,7 +200,7 @@ export function takesPart(
  * Checks the rule WatermarksHold. The high watermark is counted from the latest checkpoint that the replica can prove,
  * which may be later than its own stable one.
  */
-function withinWatermarks(cluster: PbftCluster, replica: Replica, sequence: number, timeUs: Micros): void {
+function withinWatermarks(cluster: PbftCluster, replica: Replica, sequence: number): void {
   const { stable, proved } = replica;
   const high = cluster.window === undefined ? Number.POSITIVE_INFINITY : proved + cluster.window;
   if (sequence > stable && sequence <= high) return;
@@ -229,10 +208,9 @@ function withinWatermarks(cluster: PbftCluster, replica: Replica, sequence: numb
     'WatermarksHold',
     `${replica.id} accepted a pre-prepare for sequence number ${sequence}, which is not between its watermarks`,
     [replica],
-    timeUs,
     [
       `The low watermark of ${replica.id}, its stable checkpoint, was ${stable}.`,
-      `${showTime(timeUs)}: it accepted a pre-prepare for sequence number ${sequence}${sequence > high ? `. The high watermark was ${high}` : ''}.`,
+      `${showTime(cluster.nowUs)}: it accepted a pre-prepare for sequence number ${sequence}${sequence > high ? `. The high watermark was ${high}` : ''}.`,
     ],
   );
 }
@@ -244,7 +222,6 @@ export function distinct(
   by: readonly NodeId[],
   did: string,
   tooFew: SafetyRule,
-  timeUs: Micros,
   enough = cluster.quorums.quorum,
 ): void {
   let known = 0;
@@ -257,12 +234,16 @@ export function distinct(
       'QuorumDistinct',
       `${replica.id} ${did} with ${by.join(', ')}, which are only ${known} different replicas`,
       [replica],
-      timeUs,
-      [`${showTime(timeUs)}: ${replica.id} ${did} with ${by.length} votes, of ${by.join(', ')}.`],
+      [`${showTime(cluster.nowUs)}: ${replica.id} ${did} with ${by.length} votes, of ${by.join(', ')}.`],
     );
   } else if (known < enough) {
-    cluster.report(tooFew, `${replica.id} ${did} with only ${count(known, 'replica')}`, [replica], timeUs, [
-      `${showTime(timeUs)}: ${replica.id} ${did} with ${by.join(', ') || 'no replica'}. It needs ${enough}${enough === cluster.quorums.quorum ? ', a quorum' : ''}.`,
-    ]);
+    cluster.report(
+      tooFew,
+      `${replica.id} ${did} with only ${count(known, 'replica')}`,
+      [replica],
+      [
+        `${showTime(cluster.nowUs)}: ${replica.id} ${did} with ${by.join(', ') || 'no replica'}. It needs ${enough}${enough === cluster.quorums.quorum ? ', a quorum' : ''}.`,
+      ],
+    );
   }
 }

@@ -1,5 +1,5 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import type { PbftCluster } from './cluster.js';
 import { stateAfter } from './execution.js';
 import type { Replica } from './replica.js';
@@ -12,7 +12,7 @@ type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
  * Checks a replica's start. After a restart, its view and stable checkpoint must not be older than those in the
  * messages that it has sent.
  */
-export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'InitReplica'>, timeUs: Micros): void {
+export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'InitReplica'>): void {
   const { view, active, stable, digest, slots, stateHash } = step;
   if (replica.started) {
     replica.restarted = true;
@@ -20,9 +20,8 @@ export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'
     for (const facts of cluster.knownSequences()) facts.restart(replica);
   }
   replica.started = true;
-  if (view < replica.promisedView) falls(cluster, replica, view, 'restarted in', replica.promisedView, timeUs);
-  if (stable < replica.promisedStable)
-    lowers(cluster, replica, stable, 'restarted with', replica.promisedStable, timeUs);
+  if (view < replica.promisedView) falls(cluster, replica, view, 'restarted in', replica.promisedView);
+  if (stable < replica.promisedStable) lowers(cluster, replica, stable, 'restarted with', replica.promisedStable);
   replica.view = view;
   replica.active = active;
   replica.stable = stable;
@@ -31,33 +30,33 @@ export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'
   for (const slot of slots) {
     const facts = cluster.sequence(slot.sequence);
     if (facts !== undefined) {
-      acceptsOne(cluster, replica, facts, slot, timeUs);
+      acceptsOne(cluster, replica, facts, slot);
       facts.did(replica, slot.view, slot.digest, ACCEPTED | STANDS_ACCEPTED);
     }
     if (slot.prepared === null || slot.sequence <= stable) continue;
     replica.prepared.set(slot.sequence, slot.prepared);
     if (facts === undefined) continue;
-    preparedOnce(cluster, replica, facts, slot.prepared, timeUs);
+    preparedOnce(cluster, replica, facts, slot.prepared);
     facts.did(replica, slot.prepared.view, slot.prepared.digest, PREPARED | STANDS_PREPARED);
   }
-  if (stable > 0) cluster.checkpoint(stable)?.holds(cluster, replica, digest, timeUs);
-  stateAfter(cluster, replica, stable, stateHash, timeUs, 'started with checkpoint');
+  if (stable > 0) cluster.checkpoint(stable)?.holds(cluster, replica, digest);
+  stateAfter(cluster, replica, stable, stateHash, 'started with checkpoint');
   cluster.forget();
 }
 
 /** Checks ViewMonotonic. */
-export function startViewChange(cluster: PbftCluster, replica: Replica, view: number, timeUs: Micros): void {
-  if (view <= replica.view) falls(cluster, replica, view, 'started a view change to', replica.view, timeUs);
+export function startViewChange(cluster: PbftCluster, replica: Replica, view: number): void {
+  if (view <= replica.view) falls(cluster, replica, view, 'started a view change to', replica.view);
   replica.view = view;
   replica.active = false;
   cluster.forgetViews();
 }
 
 /** Checks ViewMonotonic, NewViewJustified and, for the checkpoint with which the view begins, InstallStable. */
-export function enterView(cluster: PbftCluster, replica: Replica, step: Step<'EnterView'>, timeUs: Micros): void {
+export function enterView(cluster: PbftCluster, replica: Replica, step: Step<'EnterView'>): void {
   const { view, stable } = step;
   if (view < replica.view || (view === replica.view && replica.active)) {
-    falls(cluster, replica, view, 'entered', replica.view, timeUs);
+    falls(cluster, replica, view, 'entered', replica.view);
   }
   const proposals = new Map(step.proposals.map(({ sequence, digest }) => [sequence, digest]));
   replica.view = view;
@@ -69,8 +68,8 @@ export function enterView(cluster: PbftCluster, replica: Replica, step: Step<'En
     for (const [sequence, digest] of proposals) cluster.sequence(sequence)?.did(replica, view, digest, ACCEPTED);
   }
   const did = `entered view ${view} with checkpoint`;
-  cluster.checkpoint(stable)?.relies(cluster, { replica, digest: undefined, timeUs, did });
-  const begun = { view, stable, proposals, by: replica, timeUs };
+  cluster.checkpoint(stable)?.relies(cluster, { replica, digest: undefined, timeUs: cluster.nowUs, did });
+  const begun = { view, stable, proposals, by: replica, timeUs: cluster.nowUs };
   if (cluster.views.some((other) => isSameView(other, begun))) return;
   cluster.views.push(begun);
   for (const facts of cluster.knownSequences()) {
@@ -88,34 +87,24 @@ function isSameView(left: Replica['entered'], right: Replica['entered']): boolea
 }
 
 /** Reports that a replica went back to an earlier stable checkpoint. */
-export function lowers(
-  cluster: PbftCluster,
-  replica: Replica,
-  stable: number,
-  did: string,
-  before: number,
-  timeUs: Micros,
-): void {
+export function lowers(cluster: PbftCluster, replica: Replica, stable: number, did: string, before: number): void {
   cluster.report(
     'WatermarksHold',
     `${replica.id} ${did} checkpoint ${stable} after checkpoint ${before}`,
     [replica],
-    timeUs,
-    [`The stable checkpoint of ${replica.id} was ${before}.`, `${showTime(timeUs)}: it ${did} checkpoint ${stable}.`],
+    [
+      `The stable checkpoint of ${replica.id} was ${before}.`,
+      `${showTime(cluster.nowUs)}: it ${did} checkpoint ${stable}.`,
+    ],
   );
 }
 
 /** Reports that a replica went back to an earlier view. */
-function falls(
-  cluster: PbftCluster,
-  replica: Replica,
-  view: number,
-  did: string,
-  before: number,
-  timeUs: Micros,
-): void {
-  cluster.report('ViewMonotonic', `${replica.id} ${did} view ${view} after view ${before}`, [replica], timeUs, [
-    `${replica.id} had reached view ${before}.`,
-    `${showTime(timeUs)}: it ${did} view ${view}.`,
-  ]);
+function falls(cluster: PbftCluster, replica: Replica, view: number, did: string, before: number): void {
+  cluster.report(
+    'ViewMonotonic',
+    `${replica.id} ${did} view ${view} after view ${before}`,
+    [replica],
+    [`${replica.id} had reached view ${before}.`, `${showTime(cluster.nowUs)}: it ${did} view ${view}.`],
+  );
 }

@@ -9,28 +9,21 @@ import type { RaftNode } from './node.js';
  * Checks an `Apply` against the rules AppliedContiguous, AppliedMonotonic and StateMachineSafety. A node must apply
  * every entry once and without gaps, and all nodes must apply the same entries (§5.4.3).
  */
-export function apply(
-  cluster: Cluster,
-  node: RaftNode,
-  from: number,
-  entries: readonly EntryRef[],
-  timeUs: Micros,
-): void {
+export function apply(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
   if (from !== node.applied + 1) {
     cluster.report(
       from > node.applied ? 'AppliedContiguous' : 'AppliedMonotonic',
       `${node.id} applied index ${from} after index ${node.applied}`,
       [node.id],
-      timeUs,
       [
         `${node.id} had applied everything up to index ${node.applied}.`,
-        `${showTime(timeUs)}: the next entry that it applied was at index ${from}.`,
+        `${showTime(cluster.nowUs)}: the next entry that it applied was at index ${from}.`,
       ],
     );
   }
   let index = from;
   for (const entry of entries) {
-    applyOne(cluster, node, index, entry, timeUs);
+    applyOne(cluster, node, index, entry);
     index++;
   }
   node.applied = index - 1;
@@ -39,26 +32,25 @@ export function apply(
       'StateMachineSafety',
       `${node.id} applied index ${node.applied}, but its commit index was ${node.commitIndex}`,
       [node.id],
-      timeUs,
       [
         `The commit index of ${node.id} was ${node.commitIndex}.`,
-        `${showTime(timeUs)}: it applied entries up to index ${node.applied}.`,
+        `${showTime(cluster.nowUs)}: it applied entries up to index ${node.applied}.`,
       ],
     );
   }
 }
 
-function applyOne(cluster: Cluster, node: RaftNode, index: number, entry: EntryRef, timeUs: Micros): void {
+function applyOne(cluster: Cluster, node: RaftNode, index: number, entry: EntryRef): void {
   const commit = cluster.committed.get(index);
   if (commit !== undefined && commit.cell.digest !== undefined) {
     if (commit.cell.digest === entry.digest && commit.cell.term === entry.term) return;
-    reportDifference(cluster, node, index, entry, commit.cell, commit, timeUs, 'committed');
+    reportDifference(cluster, node, index, entry, commit.cell, commit, 'committed');
     return;
   }
   const known = cluster.applied.get(index);
-  if (known === undefined) cluster.applied.set(index, { entry, node: node.id, timeUs });
+  if (known === undefined) cluster.applied.set(index, { entry, node: node.id, timeUs: cluster.nowUs });
   else if (known.entry.digest !== entry.digest || known.entry.term !== entry.term) {
-    reportDifference(cluster, node, index, entry, known.entry, known, timeUs, 'applied');
+    reportDifference(cluster, node, index, entry, known.entry, known, 'applied');
   }
 }
 
@@ -69,17 +61,15 @@ function reportDifference(
   entry: EntryRef,
   other: { readonly term: number; readonly digest: number | undefined },
   by: { readonly node: NodeId; readonly timeUs: Micros },
-  timeUs: Micros,
   verb: string,
 ): void {
   cluster.report(
     'StateMachineSafety',
     `${node.id} applied a different entry at index ${index} than ${by.node === node.id ? 'it had' : by.node} ${verb}`,
     [by.node, node.id],
-    timeUs,
     [
       `${showTime(by.timeUs)}: ${by.node} ${verb} ${describeEntry(index, other)}.`,
-      `${showTime(timeUs)}: ${node.id} applied ${describeEntry(index, entry)}.`,
+      `${showTime(cluster.nowUs)}: ${node.id} applied ${describeEntry(index, entry)}.`,
     ],
   );
 }

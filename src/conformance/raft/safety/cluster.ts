@@ -56,6 +56,8 @@ export class Cluster {
   readonly leaders = new Map<number, Leadership>();
   /** Committed entries by index. */
   readonly committed = new ByIndex<Commit>();
+  /** The time of the step that is being checked. */
+  nowUs: Micros = 0;
   highestCommit = 0;
   /** Number of restarts of all nodes. */
   restarts = 0;
@@ -137,7 +139,7 @@ export class Cluster {
     return this.elections.get(term)?.candidates.get(node)?.log;
   }
 
-  report(rule: RaftRule, title: string, nodes: readonly NodeId[], timeUs: Micros, story: readonly string[]): void {
+  report(rule: RaftRule, title: string, nodes: readonly NodeId[], story: readonly string[], timeUs = this.nowUs): void {
     this.violations.add(rule, () => ({
       kind: rule,
       title,

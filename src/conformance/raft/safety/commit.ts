@@ -1,16 +1,10 @@
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import type { Cluster, Commit, Leadership } from './cluster.js';
 import { describeCell } from './describe-entry.js';
 import { ancestorAt, type Cell, firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
-export function advanceCommit(
-  cluster: Cluster,
-  node: RaftNode,
-  index: number,
-  asLeader: boolean,
-  timeUs: Micros,
-): void {
+export function advanceCommit(cluster: Cluster, node: RaftNode, index: number, asLeader: boolean): void {
   const cell = node.cellAt(index);
   node.commitIndex = Math.max(node.commitIndex, index);
   if (cell === undefined) {
@@ -19,16 +13,15 @@ export function advanceCommit(
         'StateMachineSafety',
         `${node.id} advanced its commit index to ${index}, but its log ends at index ${node.last.index}`,
         [node.id],
-        timeUs,
         [
-          `${showTime(timeUs)}: ${node.id} advanced its commit index to ${index}; its log ended at index ${node.last.index}.`,
+          `${showTime(cluster.nowUs)}: ${node.id} advanced its commit index to ${index}; its log ended at index ${node.last.index}.`,
         ],
       );
     }
     return;
   }
-  if (asLeader) leaderCommits(cluster, node, cell, timeUs);
-  commit(cluster, node, cell, timeUs);
+  if (asLeader) leaderCommits(cluster, node, cell);
+  commit(cluster, node, cell);
 }
 
 /**
@@ -38,15 +31,14 @@ export function advanceCommit(
  * The leader's trace is enough for this: it shows the acknowledgements that the leader received in its term, and its
  * own syncs. That followers acknowledge only durable entries is checked separately, by AckImpliesDurable.
  */
-function leaderCommits(cluster: Cluster, node: RaftNode, cell: Cell, timeUs: Micros): void {
+function leaderCommits(cluster: Cluster, node: RaftNode, cell: Cell): void {
   if (cell.term !== node.term) {
     cluster.report(
       'CommitRule',
       `${node.id}, leader of term ${node.term}, committed index ${cell.index} of the earlier term ${cell.term} by counting its copies`,
       [node.id],
-      timeUs,
       [
-        `${showTime(timeUs)}: ${node.id}, leader of term ${node.term}, advanced its commit index to ${describeCell(cell)}.`,
+        `${showTime(cluster.nowUs)}: ${node.id}, leader of term ${node.term}, advanced its commit index to ${describeCell(cell)}.`,
         'A leader may commit entries of earlier terms only together with one of its own term (§5.4.2, Figure 8). Otherwise a later leader may overwrite them.',
       ],
     );
@@ -58,18 +50,17 @@ function leaderCommits(cluster: Cluster, node: RaftNode, cell: Cell, timeUs: Mic
       'CommitQuorum',
       `${node.id}, leader of term ${node.term}, committed index ${cell.index} with ${voters.tally('durable copies', holds)}`,
       [node.id],
-      timeUs,
       [
         ...voters.explain(node.id),
         `${node.id} had synced its own log up to index ${node.durableIndex}.`,
         ...acknowledgements(cluster, node),
-        `${showTime(timeUs)}: it advanced its commit index to ${cell.index}.`,
+        `${showTime(cluster.nowUs)}: it advanced its commit index to ${cell.index}.`,
       ],
     );
   }
   const highest = cluster.committedByTerm.get(node.term);
   if (!highest || highest.cell.index < cell.index) {
-    cluster.committedByTerm.set(node.term, { cell, node: node.id, timeUs });
+    cluster.committedByTerm.set(node.term, { cell, node: node.id, timeUs: cluster.nowUs });
   }
 }
 
@@ -84,20 +75,20 @@ function acknowledgements(cluster: Cluster, leader: RaftNode): string[] {
  * Checks StateMachineSafety: all nodes must commit the same entry at an index. The first commit of each index is
  * recorded, and later ones are compared with it.
  */
-function commit(cluster: Cluster, node: RaftNode, cell: Cell, timeUs: Micros): void {
+function commit(cluster: Cluster, node: RaftNode, cell: Cell): void {
   if (cell.index > cluster.highestCommit) cluster.highestCommit = cell.index;
   for (let link: Cell | null = cell; link !== null && link.index > 0; link = link.parent) {
     const known = cluster.committed.get(link.index);
     if (known !== undefined) {
       // Stop at the first index that is already committed: `compare` checks the whole logs up to it.
-      compare(cluster, node, link, known, timeUs);
+      compare(cluster, node, link, known);
       return;
     }
-    cluster.committed.set(link.index, { cell: link, node: node.id, timeUs });
+    cluster.committed.set(link.index, { cell: link, node: node.id, timeUs: cluster.nowUs });
   }
 }
 
-function compare(cluster: Cluster, node: RaftNode, cell: Cell, known: Commit, timeUs: Micros): void {
+function compare(cluster: Cluster, node: RaftNode, cell: Cell, known: Commit): void {
   const difference = firstDifference(cell, known.cell);
   if (difference === undefined) return;
   const own = ancestorAt(cell, difference) ?? cell;
@@ -106,10 +97,9 @@ function compare(cluster: Cluster, node: RaftNode, cell: Cell, known: Commit, ti
     'StateMachineSafety',
     `${known.node === node.id ? `${node.id} committed two` : `${known.node} and ${node.id} committed`} different entries at index ${difference}`,
     [known.node, node.id],
-    timeUs,
     [
       `${showTime(known.timeUs)}: ${known.node} committed ${describeCell(theirs)}.`,
-      `${showTime(timeUs)}: ${node.id} committed ${describeCell(own)}.`,
+      `${showTime(cluster.nowUs)}: ${node.id} committed ${describeCell(own)}.`,
     ],
   );
 }
@@ -147,10 +137,10 @@ function leaderHas(
     'LeaderCompleteness',
     `${leader.node} became leader of term ${term} without the entry at index ${commit.cell.index}, which ${commit.node} had committed in term ${commit.term}`,
     [commit.node, leader.node],
-    Math.max(leader.timeUs, commit.timeUs),
     [
       `${showTime(commit.timeUs)}: ${commit.node}, leader of term ${commit.term}, committed ${describeCell(commit.cell)}.`,
       `${showTime(leader.timeUs)}: ${leader.node} became leader of term ${term}; its log ${what}.`,
     ],
+    Math.max(leader.timeUs, commit.timeUs),
   );
 }

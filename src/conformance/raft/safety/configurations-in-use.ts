@@ -47,11 +47,17 @@ export class ConfigurationsInUse {
     if (use.voters.equals(voters)) return;
     const title = `${id} used a configuration other than the latest in its log`;
     const report = () =>
-      this.cluster.report('ConfigurationInUse', title, [id], timeUs, [
-        `From ${showTime(use.sinceUs)} on, ${id} used the configuration with ${use.voters.describe()}.`,
-        `${showTime(timeUs)}: it handled a message. Its log ended at index ${last.index}, and the latest configuration up to there had ${voters.describe()}.`,
-        'A node uses that configuration at once, committed or not, and also if it is from a snapshot (thesis §4.1).',
-      ]);
+      this.cluster.report(
+        'ConfigurationInUse',
+        title,
+        [id],
+        [
+          `From ${showTime(use.sinceUs)} on, ${id} used the configuration with ${use.voters.describe()}.`,
+          `${showTime(timeUs)}: it handled a message. Its log ended at index ${last.index}, and the latest configuration up to there had ${voters.describe()}.`,
+          'A node uses that configuration at once, committed or not, and also if it is from a snapshot (thesis §4.1).',
+        ],
+        timeUs,
+      );
     if (this.shown > 0) report();
     else if (this.reports.length < KEPT) this.reports.push(report);
   }

@@ -13,14 +13,13 @@ export function snapshotEnd(
   cluster: Cluster,
   node: NodeId,
   snapshot: { readonly index: number; readonly term: number; readonly configuration?: Configuration | undefined },
-  timeUs: Micros,
 ): Cell {
   const { tree, configurations } = cluster;
   const { index, term, configuration } = snapshot;
   const voters = configurations.of(configuration);
   if (index === 0 && configuration !== undefined) tree.beginWith(voters);
-  const cell = tree.snapshotEnd(index, term, node, timeUs, voters);
-  if (index > 0) sameVoters(cluster, { node, voters, timeUs }, cell);
+  const cell = tree.snapshotEnd(index, term, node, cluster.nowUs, voters);
+  if (index > 0) sameVoters(cluster, { node, voters, timeUs: cluster.nowUs }, cell);
   return cell;
 }
 
@@ -44,11 +43,11 @@ export function sameVoters(cluster: Cluster, snapshot: Configured, end: Cell): v
     'SnapshotConfiguration',
     `${node} has a snapshot to index ${end.index} whose configuration differs from the log's at that index`,
     [node, end.node],
-    timeUs,
     [
       `${showTime(end.timeUs)}: ${end.node} had index ${end.index} of term ${end.term}. The latest configuration up to there had ${end.voters.describe()}.`,
       `${showTime(timeUs)}: ${node} had a snapshot up to the same entry. Its configuration had ${voters.describe()}.`,
       'A snapshot replaces the entries that changed the configuration, so it must contain the latest one (thesis §5.1). Otherwise the node counts the wrong votes.',
     ],
+    timeUs,
   );
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';
 import { certainVote } from './elections.js';
@@ -15,12 +15,11 @@ export function durable(
   term: number,
   votedFor: NodeId | null,
   lastIndex: number,
-  timeUs: Micros,
 ): void {
   node.durableTerm = term;
   node.durableVote = votedFor;
   node.becomeDurable(lastIndex);
-  if (votedFor !== null) certainVote(cluster, node.id, term, votedFor, timeUs);
+  if (votedFor !== null) certainVote(cluster, node.id, term, votedFor);
 }
 
 export interface Acknowledgement {
@@ -36,7 +35,7 @@ export interface Acknowledgement {
  * acknowledgement of an earlier term: the entries were there when that term ended. The other is one of entries that a
  * snapshot has replaced: they stayed on disk until the snapshot was written.
  */
-export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgement, timeUs: Micros): void {
+export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgement): void {
   const { to, term, index } = ack;
   if (term !== node.term) return;
   if (index >= node.baseIndex && node.durableIndex < index) {
@@ -44,14 +43,13 @@ export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgem
       'AckImpliesDurable',
       `${node.id} acknowledged entries up to ${index}, but its log was durable only up to ${node.durableIndex}`,
       [node.id, to],
-      timeUs,
       [
         `${node.id} had synced its log up to index ${node.durableIndex}.`,
-        `${showTime(timeUs)}: it acknowledged everything up to index ${index} to ${to}.`,
+        `${showTime(cluster.nowUs)}: it acknowledged everything up to index ${index} to ${to}.`,
       ],
     );
   }
-  matchesLeader(cluster, node, ack, timeUs);
+  matchesLeader(cluster, node, ack);
   node.ackedIndex = node.ackedTerm === term ? Math.max(node.ackedIndex, index) : index;
   node.ackedTerm = term;
 }
@@ -61,7 +59,7 @@ export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgem
  * compared only while that leader still leads the message's term. Its log only grows during that time, so the result
  * does not depend on when its trace is read.
  */
-function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Acknowledgement, timeUs: Micros): void {
+function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Acknowledgement): void {
   const leader = cluster.nodes.get(to);
   if (!leader?.leading || leader.term !== term) return;
   const own = node.cellAt(index);
@@ -73,16 +71,15 @@ function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Ac
     'AckMatchesLeader',
     `${node.id} acknowledged entries up to ${index} to ${to}, but its log differs from index ${difference} on`,
     [node.id, to],
-    timeUs,
     [
       `${to}, leader of term ${leader.term}, has ${describeCell(expected)}.`,
-      `${showTime(timeUs)}: ${node.id} reported that their logs are equal up to index ${index}, but it has ${describeCell(own)}.`,
+      `${showTime(cluster.nowUs)}: ${node.id} reported that their logs are equal up to index ${index}, but it has ${describeCell(own)}.`,
     ],
   );
 }
 
 /** Checks VoteImpliesDurable: a node may grant a vote only once the term and the vote are on disk. */
-export function grants(cluster: Cluster, node: RaftNode, to: NodeId, term: number, timeUs: Micros): void {
+export function grants(cluster: Cluster, node: RaftNode, to: NodeId, term: number): void {
   const { durableTerm, durableVote } = node;
   if (durableTerm > term || (durableTerm === term && durableVote === to)) return;
   const vote = durableVote === null ? 'no vote' : `a vote for ${durableVote}`;
@@ -90,10 +87,9 @@ export function grants(cluster: Cluster, node: RaftNode, to: NodeId, term: numbe
     'VoteImpliesDurable',
     `${node.id} granted its vote in term ${term} to ${to} before the vote was durable`,
     [node.id, to],
-    timeUs,
     [
       durableTerm === 0 ? `${node.id} had synced no term.` : `${node.id} had synced term ${durableTerm} with ${vote}.`,
-      `${showTime(timeUs)}: it granted its vote in term ${term} to ${to}. After a crash it could vote again in that term.`,
+      `${showTime(cluster.nowUs)}: it granted its vote in term ${term} to ${to}. After a crash it could vote again in that term.`,
     ],
   );
 }

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../core/history/trace.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../message.js';
 import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';
@@ -12,7 +12,6 @@ export function receiveVoteRequest(
   candidate: RaftNode,
   message: RaftMessageView,
   term: number,
-  timeUs: Micros,
 ): void {
   if (message.preVote === true) {
     if (node.unanswered[candidate.place] === true) {
@@ -20,10 +19,9 @@ export function receiveVoteRequest(
         'PreVoteAnswered',
         `${node.id} did not answer a pre-vote request of ${candidate.id}`,
         [node.id, candidate.id],
-        timeUs,
         [
           `${node.id} had received a pre-vote request from ${candidate.id} and not answered it.`,
-          `${showTime(timeUs)}: ${candidate.id} asked again, for term ${term}; ${node.id} was in term ${node.term}. Only an answer tells a node that its term or log is behind (thesis §9.6).`,
+          `${showTime(cluster.nowUs)}: ${candidate.id} asked again, for term ${term}; ${node.id} was in term ${node.term}. Only an answer tells a node that its term or log is behind (thesis §9.6).`,
         ],
       );
     }
@@ -39,12 +37,12 @@ export function receiveVoteRequest(
   const sticky =
     !isTold &&
     cluster.ignoresCandidatesUs !== undefined &&
-    (node.leading || timeUs - node.heardFromLeaderUs < cluster.ignoresCandidatesUs) &&
+    (node.leading || cluster.nowUs - node.heardFromLeaderUs < cluster.ignoresCandidatesUs) &&
     term > node.term;
   const mayIgnore = !isTold && term === node.term && mayHearFromLeader(cluster, node);
-  if (sticky) node.duty = { kind: 'ignore', term, from: candidate.id, timeUs };
+  if (sticky) node.duty = { kind: 'ignore', term, from: candidate.id, timeUs: cluster.nowUs };
   else if (!mayIgnore && hasJoined && isUpToDate(lastLogTerm, lastLogIndex, last.term, last.index))
-    node.duty = { kind: 'vote', term, from: candidate.id, timeUs };
+    node.duty = { kind: 'vote', term, from: candidate.id, timeUs: cluster.nowUs };
 }
 
 /**
@@ -80,11 +78,11 @@ export function checkDuty(cluster: Cluster, node: RaftNode, duty: Duty, event: T
         'HigherTermEntered',
         `${node.id} stayed in term ${node.term} after a message of term ${term} from ${from}`,
         [node.id, from],
-        timeUs,
         [
           `${node.id} was in term ${node.term}.`,
           `${showTime(timeUs)}: it received a message of term ${term} from ${from} and stayed in its term. It must enter the later term as a follower (§5.1).`,
         ],
+        timeUs,
       );
       break;
     case 'ignore':
@@ -93,11 +91,11 @@ export function checkDuty(cluster: Cluster, node: RaftNode, duty: Duty, event: T
         'LeaderStickiness',
         `${node.id} entered term ${term} for the candidate ${from}, though it had just ${hasRestarted(node) ? 'restarted' : 'heard from a leader'}`,
         [node.id, from],
-        timeUs,
         [
           whySticky(node),
           `${showTime(timeUs)}: it received a request for its vote in term ${term} from ${from} and entered that term. A node that has heard from a leader within the election timeout must ignore such a request (thesis §4.2.3); leases depend on it.`,
         ],
+        timeUs,
       );
       break;
     case 'vote': {
@@ -108,11 +106,11 @@ export function checkDuty(cluster: Cluster, node: RaftNode, duty: Duty, event: T
         'VoteRefused',
         `${node.id} refused its vote in term ${term} to ${from} without a reason`,
         [node.id, from],
-        timeUs,
         [
           `${node.id} had not voted in term ${term}; its log ended at ${describeCell(node.last)}.`,
           `${showTime(timeUs)}: ${from} asked for its vote with a log that is at least as up-to-date, and did not get it (§5.4.1). If nodes refuse such votes, the cluster may never elect a leader.`,
         ],
+        timeUs,
       );
       break;
     }

@@ -1,6 +1,6 @@
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../message.js';
 import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';
@@ -10,28 +10,27 @@ import type { RaftNode } from './node.js';
  * Records a vote and checks VoteOnce: a node may vote at most once in a term (§5.2). A vote that is not durable yet
  * counts too, until the node restarts.
  */
-export function vote(cluster: Cluster, node: RaftNode, term: number, candidate: NodeId, timeUs: Micros): void {
+export function vote(cluster: Cluster, node: RaftNode, term: number, candidate: NodeId): void {
   if (node.votedFor !== null && node.votedFor !== candidate) {
     cluster.report(
       'VoteOnce',
       `${node.id} voted for ${node.votedFor} and for ${candidate} in term ${term}`,
       [node.id, node.votedFor, candidate],
-      timeUs,
       [
         `${node.id} had voted for ${node.votedFor} in term ${term}.`,
-        `${showTime(timeUs)}: ${node.id} voted for ${candidate} in the same term.`,
+        `${showTime(cluster.nowUs)}: ${node.id} voted for ${candidate} in the same term.`,
       ],
     );
   }
   node.votedFor = candidate;
   const election = cluster.election(term);
-  if (candidate !== node.id) election.voters.set(node.id, { log: node.last, candidate, timeUs });
+  if (candidate !== node.id) election.voters.set(node.id, { log: node.last, candidate, timeUs: cluster.nowUs });
   upToDate(cluster, term, node.id);
 }
 
-export function candidacy(cluster: Cluster, node: RaftNode, term: number, timeUs: Micros): void {
+export function candidacy(cluster: Cluster, node: RaftNode, term: number): void {
   const election = cluster.election(term);
-  election.candidates.set(node.id, { log: node.last, timeUs });
+  election.candidates.set(node.id, { log: node.last, timeUs: cluster.nowUs });
   for (const [voter, vote] of election.voters) if (vote.candidate === node.id) upToDate(cluster, term, voter);
 }
 
@@ -51,11 +50,11 @@ function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
     'VoteImpliesUpToDate',
     `${voter} voted in term ${term} for ${vote.candidate}, whose log was less up-to-date than its own`,
     [voter, vote.candidate],
-    vote.timeUs,
     [
       `${showTime(candidate.timeUs)}: ${vote.candidate} campaigned in term ${term} with a log that ends at ${describeCell(log)}.`,
       `${showTime(vote.timeUs)}: ${voter} voted for it, though its own log ended at ${describeCell(own)}.`,
     ],
+    vote.timeUs,
   );
 }
 
@@ -63,22 +62,21 @@ function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
  * Records a vote that no crash can undo, because it is on disk or the winner counted it. Checks VoteOnce among such
  * votes.
  */
-export function certainVote(cluster: Cluster, voter: NodeId, term: number, candidate: NodeId, timeUs: Micros): void {
+export function certainVote(cluster: Cluster, voter: NodeId, term: number, candidate: NodeId): void {
   // Skip a voter that has ever lost its disk. Traces may be read in any order, so this vote may be one that was lost
   // with the disk.
   if ((cluster.nodes.get(voter)?.latestJoinedIndex ?? 0) > 0) return;
   const { certain } = cluster.election(term);
   const known = certain.get(voter);
-  if (known === undefined) certain.set(voter, { candidate, timeUs });
+  if (known === undefined) certain.set(voter, { candidate, timeUs: cluster.nowUs });
   else if (known.candidate !== candidate) {
     cluster.report(
       'VoteOnce',
       `${voter} voted for ${known.candidate} and for ${candidate} in term ${term}`,
       [voter, known.candidate, candidate],
-      timeUs,
       [
         `${showTime(known.timeUs)}: the vote of ${voter} for ${known.candidate} in term ${term} was on disk, or ${known.candidate} counted it.`,
-        `${showTime(timeUs)}: its vote for ${candidate} in the same term was on disk, or ${candidate} counted it.`,
+        `${showTime(cluster.nowUs)}: its vote for ${candidate} in the same term was on disk, or ${candidate} counted it.`,
       ],
     );
   }
@@ -88,27 +86,20 @@ export function certainVote(cluster: Cluster, voter: NodeId, term: number, candi
  * Checks a new leader. Its term must have no other leader (ElectionSafety, §5.2), and a majority must have granted it
  * their votes (ElectionQuorum).
  */
-export function becomeLeader(
-  cluster: Cluster,
-  node: RaftNode,
-  term: number,
-  voters: readonly NodeId[],
-  timeUs: Micros,
-): void {
+export function becomeLeader(cluster: Cluster, node: RaftNode, term: number, voters: readonly NodeId[]): void {
   const other = cluster.leaders.get(term);
   if (other && other.node !== node.id) {
     cluster.report(
       'ElectionSafety',
       `${other.node} and ${node.id} were both leaders of term ${term}`,
       [other.node, node.id],
-      timeUs,
       [
         `${showTime(other.timeUs)}: ${other.node} became leader of term ${term}.`,
-        `${showTime(timeUs)}: ${node.id} became leader of term ${term}, by the votes of ${voters.join(', ')}.`,
+        `${showTime(cluster.nowUs)}: ${node.id} became leader of term ${term}, by the votes of ${voters.join(', ')}.`,
       ],
     );
   }
-  if (!other) cluster.leaders.set(term, { node: node.id, timeUs, log: node.last });
+  if (!other) cluster.leaders.set(term, { node: node.id, timeUs: cluster.nowUs, log: node.last });
   const granted = [...new Set(voters)].filter((voter) => voter === node.id || grantedBy(cluster, node, voter));
   const places = new Set(granted.map((voter) => cluster.nodes.get(voter)?.place));
   const has = (place: number) => places.has(place);
@@ -119,17 +110,16 @@ export function becomeLeader(
       'ElectionQuorum',
       `${node.id} became leader of term ${term} with ${electorate.tally('votes', has)}`,
       [node.id],
-      timeUs,
       [
         ...electorate.explain(node.id),
-        `${showTime(timeUs)}: ${node.id} became leader of term ${term}, by the votes of ${voters.join(', ')}.`,
+        `${showTime(cluster.nowUs)}: ${node.id} became leader of term ${term}, by the votes of ${voters.join(', ')}.`,
         `It had received votes in this term from: ${[...new Set([...granted, ...heard])].join(', ') || 'nobody'}.`,
       ],
     );
   }
-  quorumDistinct(cluster, node, term, voters, electorate.count(has), timeUs);
+  quorumDistinct(cluster, node, term, voters, electorate.count(has));
   for (const voter of voters) {
-    if (voter === node.id || grantedBy(cluster, node, voter)) certainVote(cluster, voter, term, node.id, timeUs);
+    if (voter === node.id || grantedBy(cluster, node, voter)) certainVote(cluster, voter, term, node.id);
   }
   node.leading = true;
 }
@@ -144,7 +134,6 @@ function quorumDistinct(
   term: number,
   voters: readonly NodeId[],
   distinct: number,
-  timeUs: Micros,
 ): void {
   const named = new Set(voters).size < voters.length;
   // Detect a candidate that has a majority only if duplicate grants are counted. The `+ 1` is its own vote, which needs
@@ -156,10 +145,9 @@ function quorumDistinct(
     'QuorumDistinct',
     `${node.id} became leader of term ${term} by counting a vote more than once`,
     [node.id],
-    timeUs,
     [
       `${node.id} had received ${count(node.grants, 'message that grants', 'messages that grant')} it a vote in term ${term}.`,
-      `${showTime(timeUs)}: it became leader, by the votes of ${voters.join(', ')}. ${distinct === 1 ? 'That is 1 node' : `These are ${distinct} different nodes`}; a majority is ${majority}.`,
+      `${showTime(cluster.nowUs)}: it became leader, by the votes of ${voters.join(', ')}. ${distinct === 1 ? 'That is 1 node' : `These are ${distinct} different nodes`}; a majority is ${majority}.`,
     ],
   );
 }
@@ -173,13 +161,7 @@ function grantedBy(cluster: Cluster, candidate: RaftNode, voter: NodeId): boolea
  * Checks CandidateLog: a vote request must say where the candidate's log really ends, because voters compare that with
  * their own logs (§5.4.1).
  */
-export function candidateLog(
-  cluster: Cluster,
-  node: RaftNode,
-  message: RaftMessageView,
-  term: number,
-  timeUs: Micros,
-): void {
+export function candidateLog(cluster: Cluster, node: RaftNode, message: RaftMessageView, term: number): void {
   const { preVote, lastLogIndex, lastLogTerm } = message;
   if (typeof lastLogIndex !== 'number' || typeof lastLogTerm !== 'number') return;
   // Compare a vote request with the log as of the candidacy. The request may have waited for the disk, and the log may
@@ -190,10 +172,9 @@ export function candidateLog(
     'CandidateLog',
     `${node.id} asked for votes in term ${term} and misreported where its log ends`,
     [node.id],
-    timeUs,
     [
       `The log of ${node.id} ended at ${describeCell(log)}.`,
-      `${showTime(timeUs)}: it asked for votes in term ${term} and reported that its log ends at index ${lastLogIndex} of term ${lastLogTerm}.`,
+      `${showTime(cluster.nowUs)}: it asked for votes in term ${term} and reported that its log ends at index ${lastLogIndex} of term ${lastLogTerm}.`,
     ],
   );
 }

@@ -1,29 +1,22 @@
 import type { EntryRef, TraceEvent } from '../../../core/history/trace.js';
 import { count } from '../../../core/kernel/count.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { sameVoters, snapshotEnd } from './configurations.js';
 import { describeCell, describeRange } from './describe-entry.js';
 import { ancestorAt, type Cell, firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
-export function append(
-  cluster: Cluster,
-  node: RaftNode,
-  from: number,
-  entries: readonly EntryRef[],
-  timeUs: Micros,
-): void {
+export function append(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
   const { last } = node;
   if (!node.leading && node.appendTerm !== 0 && node.appendTerm < node.term) {
     cluster.report(
       'StaleTerm',
       `${node.id} accepted entries from a leader of term ${node.appendTerm}, although it was in term ${node.term}`,
       [node.id],
-      timeUs,
       [
         `${node.id} was in term ${node.term}.`,
-        `${showTime(timeUs)}: it changed its log at index ${from} after a message from a leader of term ${node.appendTerm}. It must reject such a message (§5.1).`,
+        `${showTime(cluster.nowUs)}: it changed its log at index ${from} after a message from a leader of term ${node.appendTerm}. It must reject such a message (§5.1).`,
       ],
     );
   }
@@ -32,22 +25,15 @@ export function append(
       'LogMatching',
       `${node.id} has a gap in its log: it appended index ${from} after index ${last.index}`,
       [node.id],
-      timeUs,
-      [`${showTime(timeUs)}: ${node.id} appended index ${from} to a log that ended at index ${last.index}.`],
+      [`${showTime(cluster.nowUs)}: ${node.id} appended index ${from} to a log that ended at index ${last.index}.`],
     );
     return;
   }
-  if (from <= last.index) truncation(cluster, node, from, entries, timeUs);
-  extend(cluster, node, entries, timeUs);
+  if (from <= last.index) truncation(cluster, node, from, entries);
+  extend(cluster, node, entries);
 }
 
-function truncation(
-  cluster: Cluster,
-  node: RaftNode,
-  from: number,
-  entries: readonly EntryRef[],
-  timeUs: Micros,
-): void {
+function truncation(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
   const { last } = node;
   const removed = node.cellAt(from);
   if (removed === undefined || from === node.baseIndex) {
@@ -55,20 +41,18 @@ function truncation(
       'CommittedLogAppendOnly',
       `${node.id} changed its log at index ${from}, which its snapshot covers`,
       [node.id],
-      timeUs,
       [
-        `${showTime(timeUs)}: ${node.id} put entries at index ${from}; its snapshot extends to index ${node.baseIndex}.`,
+        `${showTime(cluster.nowUs)}: ${node.id} put entries at index ${from}; its snapshot extends to index ${node.baseIndex}.`,
       ],
     );
     return;
   }
-  const what = `${showTime(timeUs)}: ${node.id} removed ${describeRange(from, last.index)}; ${from === last.index ? 'it' : 'the first'} was ${describeCell(removed)}.`;
+  const what = `${showTime(cluster.nowUs)}: ${node.id} removed ${describeRange(from, last.index)}; ${from === last.index ? 'it' : 'the first'} was ${describeCell(removed)}.`;
   if (node.leading) {
     cluster.report(
       'LeaderAppendOnly',
       `${node.id} removed ${describeRange(from, last.index)} from its log while it led term ${node.term}`,
       [node.id],
-      timeUs,
       [what],
     );
   }
@@ -77,7 +61,6 @@ function truncation(
       'CommittedLogAppendOnly',
       `${node.id} removed entry ${from} from its log, although its commit index was ${node.commitIndex}`,
       [node.id],
-      timeUs,
       [`The commit index of ${node.id} was ${node.commitIndex}.`, what],
     );
   }
@@ -86,7 +69,6 @@ function truncation(
       'AckedEntryNotTruncated',
       `${node.id} removed entry ${from} from its log, although it had acknowledged everything up to ${node.ackedIndex} in term ${node.term}`,
       [node.id],
-      timeUs,
       [
         `${node.id} had acknowledged everything up to index ${node.ackedIndex} to the leader of term ${node.term}.`,
         what,
@@ -101,7 +83,6 @@ function truncation(
       'TruncateOnlyOnConflict',
       `${node.id} removed ${describeRange(from, last.index)} from its log without a conflict`,
       [node.id],
-      timeUs,
       [
         what,
         `They were replaced by ${replacement}. That is not a conflict, so it must keep them (§5.3); otherwise acknowledged entries may be lost.`,
@@ -111,10 +92,10 @@ function truncation(
   node.truncate(from);
 }
 
-export function extend(cluster: Cluster, node: RaftNode, entries: readonly EntryRef[], timeUs: Micros): void {
+export function extend(cluster: Cluster, node: RaftNode, entries: readonly EntryRef[]): void {
   let { last } = node;
   for (const entry of entries) {
-    last = cluster.tree.child(last, entry) ?? add(cluster, node, last, entry, timeUs);
+    last = cluster.tree.child(last, entry) ?? add(cluster, node, last, entry);
     node.push(last);
   }
 }
@@ -123,8 +104,8 @@ export function extend(cluster: Cluster, node: RaftNode, entries: readonly Entry
  * Adds a new cell to the tree, and checks LogMatching: if two logs have an entry with the same index and term, they
  * must be identical up to it (§5.3).
  */
-function add(cluster: Cluster, node: RaftNode, last: Cell, entry: EntryRef, timeUs: Micros): Cell {
-  const added = cluster.tree.add(last, entry, node.id, timeUs);
+function add(cluster: Cluster, node: RaftNode, last: Cell, entry: EntryRef): Cell {
+  const added = cluster.tree.add(last, entry, node.id, cluster.nowUs);
   for (let other = added.nextAtIndex; other !== null; other = other.nextAtIndex) {
     if (other.term !== added.term) continue;
     if (firstDifference(added, other) !== undefined) mismatch(cluster, added, other);
@@ -146,11 +127,11 @@ function mismatch(cluster: Cluster, added: Cell, other: Cell): void {
     'LogMatching',
     `${logs} both have index ${added.index} of term ${added.term}, but ${what}`,
     [other.node, added.node],
-    added.timeUs,
     [
       `${showTime(other.timeUs)}: ${other.node} had ${describeCell(other)}.`,
       `${showTime(added.timeUs)}: ${added.node} had ${describeCell(added)}; ${what}.`,
     ],
+    added.timeUs,
   );
 }
 
@@ -158,7 +139,6 @@ export function installSnapshot(
   cluster: Cluster,
   node: RaftNode,
   event: TraceEvent & { readonly name: 'InstallSnapshot' },
-  timeUs: Micros,
 ): void {
   const { index, term, log } = event;
   if (index < node.applied) {
@@ -166,10 +146,9 @@ export function installSnapshot(
       'AppliedMonotonic',
       `${node.id} had applied index ${node.applied} and went back to a snapshot that ends at index ${index}`,
       [node.id],
-      timeUs,
       [
         `${node.id} had applied everything up to index ${node.applied}.`,
-        `${showTime(timeUs)}: it installed a snapshot that ends at index ${index}.`,
+        `${showTime(cluster.nowUs)}: it installed a snapshot that ends at index ${index}.`,
       ],
     );
   }
@@ -179,10 +158,9 @@ export function installSnapshot(
       'StateMachineSafety',
       `${node.id} installed a snapshot that ends at index ${index} of term ${term}, but an entry of term ${known.cell.term} is committed there`,
       [node.id, known.node],
-      timeUs,
       [
         `${showTime(known.timeUs)}: ${known.node} committed ${describeCell(known.cell)}.`,
-        `${showTime(timeUs)}: ${node.id} installed a snapshot that ends at index ${index} of term ${term}.`,
+        `${showTime(cluster.nowUs)}: ${node.id} installed a snapshot that ends at index ${index} of term ${term}.`,
       ],
     );
   }
@@ -193,16 +171,15 @@ export function installSnapshot(
       'TruncateOnlyOnConflict',
       `${node.id} dropped ${describeRange(index + 1, before.index)} when it installed a snapshot that ends within its log`,
       [node.id],
-      timeUs,
       [
         `${node.id} had ${describeCell(same)}, and further entries up to index ${before.index}.`,
-        `${showTime(timeUs)}: it installed a snapshot that ends at index ${index} and kept ${count(log.length, 'entry')} after it. It must keep all of them (Figure 13).`,
+        `${showTime(cluster.nowUs)}: it installed a snapshot that ends at index ${index} and kept ${count(log.length, 'entry')} after it. It must keep all of them (Figure 13).`,
       ],
     );
   }
   const { durable, durableIndex, commitIndex } = node;
-  node.reset(snapshotEnd(cluster, node.id, event, timeUs));
-  extend(cluster, node, log, timeUs);
+  node.reset(snapshotEnd(cluster, node.id, event));
+  extend(cluster, node, log);
   // The snapshot becomes durable at the next sync. Until then, the log is durable only as far as it was before.
   const remains = ancestorAt(node.last, durable.index) === durable;
   node.becomeDurable(remains ? durableIndex : Math.min(durableIndex, commitIndex));

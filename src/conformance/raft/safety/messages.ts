@@ -17,56 +17,50 @@ export function send(
   node: RaftNode,
   to: NodeId,
   { type, term, message, peer: place }: RaftReader,
-  timeUs: Micros,
 ): void {
   switch (type) {
     case 'AppendEntriesResponse':
     case 'InstallSnapshotResponse': {
       const index = acknowledgedIndex(message);
-      acknowledges(cluster, node, { to, term, index }, timeUs);
+      acknowledges(cluster, node, { to, term, index });
       break;
     }
     case 'RequestVote':
-      candidateLog(cluster, node, message, term, timeUs);
+      candidateLog(cluster, node, message, term);
       break;
     case 'RequestVoteResponse':
       if (message.preVote === true) answerPreVote(cluster, node, place);
-      else if (term !== NONE && grantsVote(message)) grants(cluster, node, to, term, timeUs);
+      else if (term !== NONE && grantsVote(message)) grants(cluster, node, to, term);
       break;
   }
 }
 
-export function receive(
-  cluster: Cluster,
-  node: RaftNode,
-  { type, term, message, peer: place }: RaftReader,
-  timeUs: Micros,
-): void {
+export function receive(cluster: Cluster, node: RaftNode, { type, term, message, peer: place }: RaftReader): void {
   const peer = cluster.members[place];
   if (peer === undefined || term === NONE) return;
   node.appendTerm = 0;
   switch (type) {
     case 'AppendEntries':
       node.appendTerm = term;
-      receiveFromLeader(node, peer, term, timeUs);
+      receiveFromLeader(node, peer, term, cluster.nowUs);
       break;
     case 'InstallSnapshot':
     case 'TimeoutNow':
-      receiveFromLeader(node, peer, term, timeUs);
+      receiveFromLeader(node, peer, term, cluster.nowUs);
       break;
     case 'AppendEntriesResponse':
     case 'InstallSnapshotResponse':
-      learnTerm(node, peer, term, timeUs);
+      learnTerm(node, peer, term, cluster.nowUs);
       if (term === node.term) {
         const index = acknowledgedIndex(message);
         if (index > (node.acknowledged[place] as number)) node.acknowledged[place] = index;
       }
       break;
     case 'RequestVote':
-      receiveVoteRequest(cluster, node, peer, message, term, timeUs);
+      receiveVoteRequest(cluster, node, peer, message, term);
       break;
     case 'RequestVoteResponse':
-      if (!grantsPreVote(message)) learnTerm(node, peer, term, timeUs);
+      if (!grantsPreVote(message)) learnTerm(node, peer, term, cluster.nowUs);
       if (term === node.term && grantsVote(message)) {
         node.granted[place] = true;
         if (node.voters.includes(peer.id)) node.grants++;

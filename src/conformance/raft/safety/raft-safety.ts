@@ -119,59 +119,60 @@ class RaftSafety implements Checker {
     this.events++;
     cluster.violations.step = event;
     const { timeUs } = reader;
+    cluster.nowUs = timeUs;
     const timers = this.timers?.nodes[reader.node];
     timers?.beforeStep(event as BuiltInStep, reader);
     if (node.duty !== null) checkDuty(cluster, node, node.duty, event);
     switch (event.name) {
       case 'Send':
         this.messages++;
-        send(cluster, node, event.to, reader, timeUs);
+        send(cluster, node, event.to, reader);
         break;
       case 'Receive':
         this.messages++;
         this.inUse.receives(node, timeUs);
-        receive(cluster, node, reader, timeUs);
+        receive(cluster, node, reader);
         break;
       case 'Append':
-        enterTerm(cluster, node, event.term, timeUs);
-        append(cluster, node, event.from, event.entries, timeUs);
+        enterTerm(cluster, node, event.term);
+        append(cluster, node, event.from, event.entries);
         timers?.logChanged();
         break;
       case 'Durable':
-        durable(cluster, node, event.term, event.votedFor, event.lastIndex, timeUs);
+        durable(cluster, node, event.term, event.votedFor, event.lastIndex);
         break;
       case 'AdvanceCommit':
-        enterTerm(cluster, node, event.term, timeUs);
-        advanceCommit(cluster, node, event.commitIndex, event.leader, timeUs);
+        enterTerm(cluster, node, event.term);
+        advanceCommit(cluster, node, event.commitIndex, event.leader);
         timers?.logChanged();
         break;
       case 'Apply':
-        apply(cluster, node, event.from, event.entries, timeUs);
-        stateAfterApply(cluster, node, event.stateHash, timeUs);
+        apply(cluster, node, event.from, event.entries);
+        stateAfterApply(cluster, node, event.stateHash);
         break;
       case 'UpdateTerm':
-        enterTerm(cluster, node, event.term, timeUs);
+        enterTerm(cluster, node, event.term);
         break;
       case 'BecomeFollower':
-        enterTerm(cluster, node, event.term, timeUs);
+        enterTerm(cluster, node, event.term);
         node.leading = false;
         break;
       case 'BecomePreCandidate':
-        enterTerm(cluster, node, event.term, timeUs);
+        enterTerm(cluster, node, event.term);
         node.leading = false;
         break;
       case 'BecomeCandidate':
-        enterTerm(cluster, node, event.term, timeUs);
+        enterTerm(cluster, node, event.term);
         node.forgetPeers();
-        candidacy(cluster, node, event.term, timeUs);
+        candidacy(cluster, node, event.term);
         break;
       case 'Vote':
-        enterTerm(cluster, node, event.term, timeUs);
-        vote(cluster, node, event.term, event.candidate, timeUs);
+        enterTerm(cluster, node, event.term);
+        vote(cluster, node, event.term, event.candidate);
         break;
       case 'BecomeLeader':
-        enterTerm(cluster, node, event.term, timeUs);
-        becomeLeader(cluster, node, event.term, event.voters, timeUs);
+        enterTerm(cluster, node, event.term);
+        becomeLeader(cluster, node, event.term, event.voters);
         this.servedReads.elected(node.id, event.term, timeUs);
         break;
       case 'InitState':
@@ -180,29 +181,29 @@ class RaftSafety implements Checker {
         // A restarted node cannot know when it last renewed a leader's lease, so assume that it just did. In term 0 it
         // has renewed none.
         if (this.sticksOverRestarts && event.term > 0) node.heardFromLeaderUs = timeUs;
-        stateOfSnapshot(cluster, node, { ...event, index: event.snapshotIndex }, 'recovered', timeUs);
+        stateOfSnapshot(cluster, node, { ...event, index: event.snapshotIndex }, 'recovered');
         this.servedReads.forget(node.id);
         break;
       case 'UseConfiguration':
         this.inUse.adopts(node, event.configuration, timeUs);
         break;
       case 'TakeSnapshot':
-        stateOfSnapshot(cluster, node, event, 'took', timeUs);
+        stateOfSnapshot(cluster, node, event, 'took');
         break;
       case 'Compact':
         node.compact(event.index);
         this.forget();
         break;
       case 'InstallSnapshot':
-        installSnapshot(cluster, node, event, timeUs);
-        stateOfSnapshot(cluster, node, event, 'installed', timeUs);
+        installSnapshot(cluster, node, event);
+        stateOfSnapshot(cluster, node, event, 'installed');
         break;
       case 'ReadRequest':
-        enterTerm(cluster, node, event.term, timeUs);
-        this.servedReads.arrives(cluster, node.id, event.read, timeUs);
+        enterTerm(cluster, node, event.term);
+        this.servedReads.arrives(cluster, node.id, event.read);
         break;
       case 'ServeRead':
-        enterTerm(cluster, node, event.term, timeUs);
+        enterTerm(cluster, node, event.term);
         this.servedReads.serves(cluster, event);
         break;
     }

@@ -38,10 +38,10 @@ export class Reads {
     this.waiting.get(node)?.clear();
   }
 
-  arrives(cluster: Cluster, node: NodeId, read: number, timeUs: Micros): void {
+  arrives(cluster: Cluster, node: NodeId, read: number): void {
     if (!this.inOrder) return;
     const waiting = getOrAdd(this.waiting, node, () => new Map());
-    waiting.set(read, { committed: cluster.highestCommit, timeUs });
+    waiting.set(read, { committed: cluster.highestCommit, timeUs: cluster.nowUs });
   }
 
   serves(cluster: Cluster, event: Served): void {
@@ -74,12 +74,12 @@ export class Reads {
       'LeaseDisjoint',
       `${node} served a read by its lease of term ${term}, although ${latest.node} already led term ${latest.term}`,
       [node, latest.node],
-      timeUs,
       [
         `${showTime(latest.timeUs)}: ${latest.node} became leader of term ${latest.term}.`,
         `${showTime(timeUs)}: ${node} considered its lease of term ${term} valid and served a read at index ${index}.`,
         'A lease must end before the voters can elect another leader (thesis §6.4.1), on every clock within the drift bound.',
       ],
+      timeUs,
     );
   }
 
@@ -92,7 +92,6 @@ export class Reads {
       'ReadFreshness',
       `${node} served a read at index ${index}, although index ${arrival.committed} was committed before the read arrived`,
       [node, ...(commit ? [commit.node] : [])],
-      timeUs,
       [
         ...(commit
           ? [
@@ -102,6 +101,7 @@ export class Reads {
         `${showTime(arrival.timeUs)}: a read arrived at ${node}.`,
         `${showTime(timeUs)}: ${node} served it by ${how} from the state after index ${index}, so the read misses later writes (§8).`,
       ],
+      timeUs,
     );
   }
 

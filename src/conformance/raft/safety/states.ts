@@ -1,4 +1,4 @@
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import type { RecordedState, StateOrigin } from '../../state-hashes.js';
 import type { Cluster } from './cluster.js';
 import type { RaftNode } from './node.js';
@@ -7,14 +7,14 @@ import type { RaftNode } from './node.js';
  * Checks StateHash: nodes that have applied the log up to the same index must have the same state, even if some
  * restored a snapshot on the way.
  */
-export function stateAfterApply(cluster: Cluster, node: RaftNode, hash: number | undefined, timeUs: Micros): void {
+export function stateAfterApply(cluster: Cluster, node: RaftNode, hash: number | undefined): void {
   if (hash === undefined) {
     cluster.statesWithoutHash++;
     return;
   }
   const state = node.appliedState;
-  state.become(node.applied, hash, timeUs, 'applied');
-  const other = cluster.states.compare(state.index, hash, node.id, timeUs, 'applied');
+  state.become(node.applied, hash, cluster.nowUs, 'applied');
+  const other = cluster.states.compare(state.index, hash, node.id, cluster.nowUs, 'applied');
   if (other !== undefined) differs(cluster, state, other);
 }
 
@@ -27,7 +27,6 @@ export function stateOfSnapshot(
   node: RaftNode,
   { index, stateHash: hash }: { readonly index: number; readonly stateHash?: number | undefined },
   origin: StateOrigin,
-  timeUs: Micros,
 ): void {
   const { states } = cluster;
   if (hash === undefined) {
@@ -42,9 +41,9 @@ export function stateOfSnapshot(
   if (before.index === index) {
     states.compared++;
     if (before.hash !== hash) other = { ...before };
-  } else other = states.compare(index, hash, node.id, timeUs, origin);
-  snapshot.become(index, hash, timeUs, origin);
-  if (origin !== 'took') applied.become(index, hash, timeUs, origin);
+  } else other = states.compare(index, hash, node.id, cluster.nowUs, origin);
+  snapshot.become(index, hash, cluster.nowUs, origin);
+  if (origin !== 'took') applied.become(index, hash, cluster.nowUs, origin);
   if (other !== undefined) differs(cluster, snapshot, other);
 }
 
@@ -57,11 +56,11 @@ function differs(cluster: Cluster, state: RecordedState, other: RecordedState): 
       'StateHash',
       `${node} has a different state after index ${index} than ${other.node === node ? 'it had there before' : other.node}`,
       nodes,
-      timeUs,
       [
         ...story,
         'The same entries must give the same state on every node (§5.4.3), so applying them must be deterministic.',
       ],
+      timeUs,
     );
     return;
   }
@@ -70,8 +69,8 @@ function differs(cluster: Cluster, state: RecordedState, other: RecordedState): 
     'SnapshotContent',
     `the snapshot that ${snapshot.node} ${snapshot.origin} does not hold the state after index ${index}`,
     nodes,
-    timeUs,
     [...story, 'A snapshot replaces the entries up to its index (§7), so it must hold the state that they give.'],
+    timeUs,
   );
 }
 

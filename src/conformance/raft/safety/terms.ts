@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../core/history/trace.js';
-import { type Micros, showTime } from '../../../core/kernel/units.js';
+import { showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { snapshotEnd } from './configurations.js';
 import { describeRange } from './describe-entry.js';
@@ -9,13 +9,15 @@ import { ancestorAt, firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
 /** Moves the node to `term`, and checks TermMonotonic: a node's term must never decrease (§5.1). */
-export function enterTerm(cluster: Cluster, node: RaftNode, term: number, timeUs: Micros): void {
+export function enterTerm(cluster: Cluster, node: RaftNode, term: number): void {
   if (term === node.term) return;
   if (term < node.term) {
-    cluster.report('TermMonotonic', `${node.id} went back from term ${node.term} to term ${term}`, [node.id], timeUs, [
-      `${node.id} was in term ${node.term}.`,
-      `${showTime(timeUs)}: ${node.id} acted in term ${term}.`,
-    ]);
+    cluster.report(
+      'TermMonotonic',
+      `${node.id} went back from term ${node.term} to term ${term}`,
+      [node.id],
+      [`${node.id} was in term ${node.term}.`, `${showTime(cluster.nowUs)}: ${node.id} acted in term ${term}.`],
+    );
   }
   node.term = term;
   node.votedFor = null;
@@ -43,14 +45,13 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
   if (started) cluster.restarts++;
   node.started = true;
   if (term > 0) node.recovered = true;
-  node.reset(snapshotEnd(cluster, node.id, { ...event, index: event.snapshotIndex, term: event.snapshotTerm }, timeUs));
-  extend(cluster, node, event.log, timeUs);
+  node.reset(snapshotEnd(cluster, node.id, { ...event, index: event.snapshotIndex, term: event.snapshotTerm }));
+  extend(cluster, node, event.log);
   if (term < durableTerm) {
     cluster.report(
       'TermMonotonic',
       `${node.id} restarted in term ${term}, although term ${durableTerm} was durable`,
       [node.id],
-      timeUs,
       [`${node.id} had synced term ${durableTerm} to its disk.`, `${showTime(timeUs)}: it restarted in term ${term}.`],
     );
   } else if (term === durableTerm && durableVote !== null && votedFor !== durableVote) {
@@ -59,7 +60,6 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
       'VoteSurvivesRestart',
       `${node.id} restarted and forgot that it had voted for ${durableVote} in term ${term}`,
       [node.id, durableVote],
-      timeUs,
       [
         `${node.id} had synced its vote for ${durableVote} in term ${term} to its disk.`,
         `${showTime(timeUs)}: it restarted in the same term with ${remembered}, so it may vote twice.`,
@@ -77,7 +77,6 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
         'LogSurvivesRestart',
         `${node.id} lost the durable ${describeRange(node.last.index + 1, durable.index)} in a restart`,
         [node.id],
-        timeUs,
         [
           `${node.id} had synced its log up to index ${durable.index} (term ${durable.term}) to its disk.`,
           `${showTime(timeUs)}: it restarted with a log that ends at index ${node.last.index}.`,
@@ -99,5 +98,5 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
   node.becomeDurable(node.last.index);
   node.durableTerm = term;
   node.durableVote = votedFor;
-  if (votedFor !== null) certainVote(cluster, node.id, term, votedFor, timeUs);
+  if (votedFor !== null) certainVote(cluster, node.id, term, votedFor);
 }

@@ -44,7 +44,7 @@ export class Timers {
     const { cluster, findings, nodes } = this;
     cluster.violations.step = undefined;
     for (const lapse of findings.take(Math.max(...nodes.map(({ lastUs }) => lastUs))))
-      cluster.report(lapse.rule, lapse.title, lapse.nodes, lapse.atUs, lapse.story);
+      cluster.report(lapse.rule, lapse.title, lapse.nodes, lapse.story, lapse.atUs);
     return {
       electionTimeouts: nodes.reduce((sum, { election }) => sum + election.expiries, 0),
       ...(findings.excused > 0 && { timersExcusedByFaults: findings.excused }),

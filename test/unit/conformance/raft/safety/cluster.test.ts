@@ -9,7 +9,7 @@ describe('Cluster', () => {
     const cluster = new Cluster(['n1'], undefined, 2);
     const [node] = cluster.members as [RaftNode];
     const entries = Array.from({ length: 10 }, (_, place) => entry(1, 100 + place));
-    extend(cluster, node, entries, 0);
+    extend(cluster, node, entries);
     cluster.highestCommit = 10;
     for (const [place, each] of entries.entries()) {
       const cell = node.cellAt(place + 1);
