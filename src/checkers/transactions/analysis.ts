@@ -14,7 +14,7 @@ import { addRegisterDependencies } from './dependencies/register-dependencies.js
 import { addProcessOrder, addRealTimeOrder } from './dependencies/time-order.js';
 import { Findings, type TransactionAnomaly } from './findings.js';
 import { levelsExcludedBy } from './isolation-levels.js';
-import { keyAccessesOf } from './log/key-accesses.js';
+import { scanOf } from './log/key-accesses.js';
 import type { TransactionLog } from './log/transaction-log.js';
 import { describeCycle } from './stories/cycle.js';
 import { findContradictions } from './version-order/find-contradictions.js';
@@ -122,7 +122,7 @@ function dependencies(
   findings: Findings,
   pulse: Pulse,
 ): Dependencies | undefined {
-  const accesses = keyAccessesOf(log, pulse);
+  const scan = scanOf(log, pulse);
   // Expected edges: up to three real-time edges and one process edge for each transaction, and rarely more than two for
   // each micro-operation.
   const newGraph = () => new GraphBuilder(log.transactions, 1024 + 4 * log.transactions + 2 * log.operations);
@@ -130,22 +130,22 @@ function dependencies(
   let open: UnorderedPairs;
   if (log.model === 'list-append') {
     const order = listOrder(log, pulse);
-    findListAnomalies(log, accesses, order, findings, pulse);
-    findLostUpdates(log, accesses, order.states, findings, pulse);
-    const unseen = unseenAppends(log, accesses, order, pulse);
+    findListAnomalies(scan, order, findings);
+    findLostUpdates(scan, order.states, findings);
+    const unseen = unseenAppends(scan, order);
     const canBeFast = findings.isEmpty && log.ambiguous === 0;
-    if (canBeFast && haveSerializationPoints(log, accesses, order, unseen, pulse)) return undefined;
+    if (canBeFast && haveSerializationPoints(scan, order, unseen)) return undefined;
     graph = newGraph();
-    addListDependencies(log, accesses, order, unseen, graph, pulse);
-    open = unorderedAppends(log, accesses, order, pulse);
+    addListDependencies(scan, order, unseen, graph);
+    open = unorderedAppends(scan, order);
   } else {
-    findRegisterAnomalies(log, accesses, findings, pulse);
-    findLostUpdates(log, accesses, registerStates(log), findings, pulse);
+    findRegisterAnomalies(scan, findings);
+    findLostUpdates(scan, registerStates(log), findings);
     graph = newGraph();
-    const { cyclic, inRealTime } = addRegisterDependencies(log, accesses, options, graph, pulse);
+    const { cyclic, inRealTime } = addRegisterDependencies(scan, options, graph);
     reportCyclicVersions(log, cyclic, findings);
     const { isBefore } = new StateOrder(inRealTime);
-    open = unorderedWrites(log, accesses, registerStates(log), isBefore, pulse);
+    open = unorderedWrites(scan, registerStates(log), isBefore);
   }
   addProcessOrder(log, graph, pulse);
   addRealTimeOrder(log, graph, pulse);

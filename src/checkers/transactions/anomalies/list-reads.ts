@@ -1,20 +1,15 @@
 import { showList, showValue } from '../../formatting.js';
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
+import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
 import type { Scalar } from '../../linearizability-checker/index.js';
 import type { Findings } from '../findings.js';
-import { type KeyAccesses, previousWrite } from '../log/key-accesses.js';
+import { type KeyAccesses, previousWrite, type Scan } from '../log/key-accesses.js';
 import { DIVERGENT, NOBODY, type TransactionLog } from '../log/transaction-log.js';
 import { found, TransactionNames } from '../stories/transaction-names.js';
 import { isAmbiguous, type ListOrder } from '../version-order/list-order.js';
 
 /** Finds the anomalies of lists that a single read proves, without a dependency cycle. */
-export function findListAnomalies(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  order: ListOrder,
-  findings: Findings,
-  pulse: Pulse = unhurried,
-): void {
+export function findListAnomalies(scan: Scan, order: ListOrder, findings: Findings): void {
+  const { log, accesses, pulse } = scan;
   for (const { reader, key, list } of log.readsWithoutInitial) {
     findings.add('garbage-read', () => {
       const { name, initialList } = log.key(key);
@@ -40,7 +35,7 @@ export function findListAnomalies(
     if (log.writesAt(operation)) {
       const read = longestRead[operation] as number;
       if (read !== -1 && log.isCommitted(reader)) findFutureRead(log, order, read, operation, findings);
-      findReversed(log, accesses, order, operation, findings);
+      findReversed(scan, order, operation, findings);
       continue;
     }
     const value = log.valueAt(operation);
@@ -57,7 +52,7 @@ export function findListAnomalies(
         return `${names.of(reader)} read ${name} = ${found(log, operation)}, an intermediate state: ${names.of(writer)} appended more to ${name} after ${showValue(log.versionValues[version])}`;
       });
     }
-    if (before !== -1) findInternal(log, accesses, operation, reader, findings);
+    if (before !== -1) findInternal(scan, operation, reader, findings);
   }
 }
 
@@ -190,8 +185,7 @@ function findIncompatible(log: TransactionLog, operation: number, reader: number
 
 /** Finds appends of one transaction that a list shows in another order, or without the earlier one. */
 function findReversed(
-  log: TransactionLog,
-  accesses: KeyAccesses,
+  { log, accesses }: Scan,
   { positions, certain }: ListOrder,
   append: number,
   findings: Findings,
@@ -231,13 +225,7 @@ function findFutureRead(log: TransactionLog, order: ListOrder, read: number, app
  * Checks axiom INT (Cerone, Bernardi & Gotsman, CONCUR 2015): a read returns what the transaction's previous read of the
  * key returned, plus its own appends since.
  */
-function findInternal(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  operation: number,
-  reader: number,
-  findings: Findings,
-): void {
+function findInternal({ log, accesses }: Scan, operation: number, reader: number, findings: Findings): void {
   if (log.valueAt(operation) === -1) return;
   const { list, length } = log.listAt(operation);
   let end = length;

@@ -1,21 +1,14 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
+import { LOOK } from '../../linearizability-checker/budget/deadline.js';
 import type { Findings } from '../findings.js';
-import type { KeyAccesses } from '../log/key-accesses.js';
+import type { Scan } from '../log/key-accesses.js';
 import type { States } from '../log/readers.js';
-import type { TransactionLog } from '../log/transaction-log.js';
 import { found } from '../stories/transaction-names.js';
 
 /**
  * Finds committed transactions that read the same state of a key and then wrote the key: all but one of their updates are
  * lost. This does not need the order of the writes (Adya 1999, H_lu; Elle's `lost-update-cases`).
  */
-export function findLostUpdates(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  states: States,
-  findings: Findings,
-  pulse: Pulse = unhurried,
-): void {
+export function findLostUpdates({ log, accesses, pulse }: Scan, states: States, findings: Findings): void {
   const first = new Int32Array(states.count).fill(-1);
   const collisions = new Map<number, number[]>();
   for (let operation = 0; operation < log.operations; operation++) {

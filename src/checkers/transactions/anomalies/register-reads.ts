@@ -1,22 +1,18 @@
 import type { IsolationLevel } from '../../../core/contracts/isolation.js';
 import { showValue } from '../../formatting.js';
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
+import { LOOK } from '../../linearizability-checker/budget/deadline.js';
 import type { CyclicVersions } from '../dependencies/register-dependencies.js';
 import type { Findings } from '../findings.js';
 import type { AnomalyKind } from '../isolation-levels.js';
-import type { KeyAccesses } from '../log/key-accesses.js';
+import type { Scan } from '../log/key-accesses.js';
 import { INITIAL, NOBODY, SEVERAL, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
 import { found, TransactionNames } from '../stories/transaction-names.js';
 
 const FROM_ZERO = ' (if keys initially hold 0, give `assay check` --initial 0)';
 
 /** Finds the anomalies of registers that a single read proves, without a dependency cycle. */
-export function findRegisterAnomalies(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  findings: Findings,
-  pulse: Pulse = unhurried,
-): void {
+export function findRegisterAnomalies(scan: Scan, findings: Findings): void {
+  const { log, accesses, pulse } = scan;
   const intermediate = new Uint8Array(log.versionValues.length);
   const writtenBy = new Int32Array(log.versionValues.length).fill(-1);
   for (let operation = 0; operation < log.operations; operation++) {
@@ -30,7 +26,7 @@ export function findRegisterAnomalies(
     const version = log.valueAt(operation);
     if (log.writesAt(operation) || version === UNKNOWN) continue;
     const reader = accesses.transaction[operation] as number;
-    findInternal(log, accesses, operation, reader, findings);
+    findInternal(scan, operation, reader, findings);
     const writer = version < 0 ? SEVERAL : log.versionWriters.at(version);
     if (writer === SEVERAL) continue;
     const report = (kind: AnomalyKind, why: (names: TransactionNames) => string) =>
@@ -44,7 +40,7 @@ export function findRegisterAnomalies(
       if ((writtenBy[version] as number) > operation) report('future-read', () => 'before it wrote this value itself');
     } else if (log.isAborted(writer)) {
       report('G1a', (names) => `which the aborted ${names.of(writer)} had written`);
-      findDirtyUpdate(log, accesses, operation, writer, findings);
+      findDirtyUpdate(scan, operation, writer, findings);
     } else if (intermediate[version] === 1) {
       report('G1b', (names) => `an intermediate value, which ${names.of(writer)} overwrote itself`);
     }
@@ -52,13 +48,7 @@ export function findRegisterAnomalies(
 }
 
 /** Finds a committed transaction that overwrote an aborted write after reading it. */
-function findDirtyUpdate(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  read: number,
-  aborted: number,
-  findings: Findings,
-): void {
+function findDirtyUpdate({ log, accesses }: Scan, read: number, aborted: number, findings: Findings): void {
   const transaction = accesses.transaction[read] as number;
   const key = log.keyAt(read);
   for (let operation = read + 1; operation < log.start(transaction + 1); operation++) {
@@ -74,13 +64,7 @@ function findDirtyUpdate(
  * Checks axiom INT (Cerone, Bernardi & Gotsman, CONCUR 2015): a read returns what the same transaction last read from or
  * wrote to the key.
  */
-function findInternal(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  operation: number,
-  reader: number,
-  findings: Findings,
-): void {
+function findInternal({ log, accesses }: Scan, operation: number, reader: number, findings: Findings): void {
   const before = accesses.previous[operation] as number;
   if (before === -1) return;
   const value = (at: number) => {

@@ -3,7 +3,7 @@ import { type Deadline, LOOK, type Pulse } from '../../linearizability-checker/b
 import { findCycles } from '../cycles/find-cycles.js';
 import { GraphBuilder, WW } from '../dependencies/graph.js';
 import type { Findings } from '../findings.js';
-import { type KeyAccesses, keyAccessesOf, previousWrite } from '../log/key-accesses.js';
+import { type KeyAccesses, previousWrite, scanOf } from '../log/key-accesses.js';
 import type { TransactionLog } from '../log/transaction-log.js';
 import { describeCycle } from '../stories/cycle.js';
 
@@ -47,7 +47,7 @@ export function findWriteCycles(log: TransactionLog, findings: Findings, deadlin
 }
 
 function* overwrites(log: TransactionLog, pulse: Pulse): Generator<Overwrite> {
-  const accesses = keyAccessesOf(log, pulse);
+  const { accesses } = scanOf(log, pulse);
   const { previous, transaction } = accesses;
   const { installed, readAfterWriting } = survey(log, accesses, pulse);
   for (let write = 0; write < log.operations; write++) {

@@ -1,7 +1,7 @@
 import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
 import type { UnseenAppends } from '../dependencies/list-dependencies.js';
 import { countBelow, inOrderOfInvocation, Sessions, sortedInvocations } from '../dependencies/time-order.js';
-import type { KeyAccesses } from '../log/key-accesses.js';
+import type { Scan } from '../log/key-accesses.js';
 import { type Readers, readersOf } from '../log/readers.js';
 import { NOBODY, type TransactionLog } from '../log/transaction-log.js';
 import { appender, type ListOrder } from '../version-order/list-order.js';
@@ -22,14 +22,9 @@ const ROUNDS = 50;
  * @param unseen for each key, the transactions with an append that no read contains
  * @returns false if there may be a cycle
  */
-export function haveSerializationPoints(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  order: ListOrder,
-  unseen: UnseenAppends,
-  pulse: Pulse,
-): boolean {
-  return new SerializationPoints(log, order, readersOf(log, accesses, order.states, pulse), unseen, pulse).exist();
+export function haveSerializationPoints(scan: Scan, order: ListOrder, unseen: UnseenAppends): boolean {
+  const { log, pulse } = scan;
+  return new SerializationPoints(log, order, readersOf(scan, order.states), unseen, pulse).exist();
 }
 
 class SerializationPoints {

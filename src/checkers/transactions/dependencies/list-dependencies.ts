@@ -1,5 +1,5 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
-import { type KeyAccesses, previousWrite } from '../log/key-accesses.js';
+import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
+import { type KeyAccesses, previousWrite, type Scan } from '../log/key-accesses.js';
 import { readersOf } from '../log/readers.js';
 import { DIVERGENT, NOBODY, type TransactionLog } from '../log/transaction-log.js';
 import { appender, type ListOrder } from '../version-order/list-order.js';
@@ -13,15 +13,9 @@ import { type GraphBuilder, WR, WW } from './graph.js';
  * - WR: from the writer of a list's last element to the reader of the list.
  * - RW: from the reader of a list to the writer of the next element.
  */
-export function addListDependencies(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  order: ListOrder,
-  unseen: UnseenAppends,
-  graph: GraphBuilder,
-  pulse: Pulse = unhurried,
-): void {
-  const readers = readersOf(log, accesses, order.states, pulse);
+export function addListDependencies(scan: Scan, order: ListOrder, unseen: UnseenAppends, graph: GraphBuilder): void {
+  const { log, accesses, pulse } = scan;
+  const readers = readersOf(scan, order.states);
   let first = 0;
   for (let key = 0; key < log.keys.length; key++) {
     pulse();
@@ -86,12 +80,7 @@ export type UnseenAppends = readonly (readonly number[] | undefined)[];
  * the longest list ends with an earlier append of the same transaction: that read is an intermediate read (G1b), not a
  * dependency.
  */
-export function unseenAppends(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  { positions }: ListOrder,
-  pulse: Pulse,
-): UnseenAppends {
+export function unseenAppends({ log, accesses, pulse }: Scan, { positions }: ListOrder): UnseenAppends {
   const unseen: number[][] = [];
   for (let operation = 0; operation < log.operations; operation++) {
     if ((operation & LOOK) === 0) pulse();

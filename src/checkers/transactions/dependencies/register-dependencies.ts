@@ -1,5 +1,5 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
-import type { KeyAccesses } from '../log/key-accesses.js';
+import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
+import type { KeyAccesses, Scan } from '../log/key-accesses.js';
 import { readersOf } from '../log/readers.js';
 import { INITIAL, NOBODY, type TransactionLog } from '../log/transaction-log.js';
 import {
@@ -29,14 +29,13 @@ export interface CyclicVersions {
  * as far as it is known.
  */
 export function addRegisterDependencies(
-  log: TransactionLog,
-  accesses: KeyAccesses,
+  scan: Scan,
   assumptions: RegisterAssumptions,
   graph: GraphBuilder,
-  pulse: Pulse = unhurried,
 ): { readonly cyclic: readonly CyclicVersions[]; readonly inRealTime: ReadonlyMap<number, readonly VersionEdge[]> } {
+  const { log, accesses, pulse } = scan;
   const states = registerStates(log);
-  const readers = readersOf(log, accesses, states, pulse);
+  const readers = readersOf(scan, states);
   const versions = log.versionValues.length;
   const readersOfState = (state: number) =>
     readers.transactions.subarray(readers.offsets[state] as number, readers.offsets[state + 1] as number);
@@ -70,7 +69,7 @@ export function addRegisterDependencies(
     const cycle = cycleOfVersions(edges, pulse);
     return cycle ? [{ key, states: cycle, assumption: 'writes-follow-reads' }] : [];
   });
-  const visits = visitsOf(log, accesses, states, pulse);
+  const visits = visitsOf(scan, states);
   let inRealTime: ReadonlyMap<number, readonly VersionEdge[]> = certain;
   for (const assumption of ['sequential', 'linearizable'] as const) {
     const granted = assumption === 'sequential' ? assumptions.sequentialKeys : assumptions.linearizableKeys;

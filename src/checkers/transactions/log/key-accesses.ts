@@ -11,7 +11,14 @@ export interface KeyAccesses {
   readonly transaction: Int32Array;
 }
 
-export function keyAccessesOf(log: TransactionLog, pulse: Pulse = unhurried): KeyAccesses {
+/** What every pass over the micro-operations of a log needs. */
+export interface Scan {
+  readonly log: TransactionLog;
+  readonly accesses: KeyAccesses;
+  readonly pulse: Pulse;
+}
+
+export function scanOf(log: TransactionLog, pulse: Pulse = unhurried): Scan {
   const previous = new Int32Array(log.operations).fill(-1);
   const final = new Uint8Array(log.operations);
   const transactionOf = new Int32Array(log.operations);
@@ -36,7 +43,7 @@ export function keyAccessesOf(log: TransactionLog, pulse: Pulse = unhurried): Ke
       last[key] = -1;
     }
   }
-  return { previous, final, transaction: transactionOf };
+  return { log, accesses: { previous, final, transaction: transactionOf }, pulse };
 }
 
 /** The transaction's previous write of the same key, or -1. */

@@ -1,6 +1,5 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
-import type { KeyAccesses } from './key-accesses.js';
-import type { TransactionLog } from './transaction-log.js';
+import { LOOK } from '../../linearizability-checker/budget/deadline.js';
+import type { Scan } from './key-accesses.js';
 
 /** A numbering of all states in which a read can find a key. */
 export interface States {
@@ -15,12 +14,7 @@ export interface Readers {
   readonly transactions: Int32Array;
 }
 
-export function readersOf(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  states: States,
-  pulse: Pulse = unhurried,
-): Readers {
+export function readersOf({ log, accesses, pulse }: Scan, states: States): Readers {
   const offsets = new Int32Array(states.count + 1);
   for (let operation = 0; operation < log.operations; operation++) {
     if ((operation & LOOK) === 0) pulse();

@@ -1,7 +1,7 @@
 import { appendTo } from '../../../core/kernel/maps.js';
 import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
 import { inOrderOfInvocation, Sessions } from '../dependencies/time-order.js';
-import type { KeyAccesses } from '../log/key-accesses.js';
+import type { Scan } from '../log/key-accesses.js';
 import type { States } from '../log/readers.js';
 import { INITIAL, NOBODY, SEVERAL, type TransactionLog } from '../log/transaction-log.js';
 
@@ -76,12 +76,7 @@ export function assumedOrder(
 }
 
 /** For each key, the transactions that read or wrote it, in the order of invocation. */
-export function visitsOf(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  states: States,
-  pulse: Pulse,
-): Map<number, Visit[]> {
+export function visitsOf({ log, accesses, pulse }: Scan, states: States): Map<number, Visit[]> {
   const visits = new Map<number, Visit[]>();
   let step = 0;
   for (const transaction of inOrderOfInvocation(log, pulse)) {

@@ -1,5 +1,5 @@
 import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
-import type { KeyAccesses } from '../log/key-accesses.js';
+import type { Scan } from '../log/key-accesses.js';
 import { readersOf as readersOfAll, type States } from '../log/readers.js';
 import { NOBODY, type TransactionLog } from '../log/transaction-log.js';
 import { appender, type ListOrder } from './list-order.js';
@@ -33,43 +33,30 @@ export interface UnorderedPairs {
  * @param isKnown whether one state of a key is known to come before another in real time
  */
 export function unorderedWrites(
-  log: TransactionLog,
-  accesses: KeyAccesses,
+  scan: Scan,
   states: States,
   isKnown: (key: number, before: number, after: number) => boolean,
-  pulse: Pulse,
 ): UnorderedPairs {
-  const readers = readersOfAll(log, accesses, states, pulse);
+  const { log, pulse } = scan;
+  const readers = readersOfAll(scan, states);
   const readersOf = (version: number) =>
     readers.transactions.subarray(readers.offsets[version] as number, readers.offsets[version + 1] as number);
   const isRead = (version: number) => readersOf(version).length > 0;
   const happened = tookEffect(log, isRead, pulse);
-  const written = writesWithReaders(
-    log,
-    accesses,
-    (version) => happened[log.validWriter(version)] === 1,
-    readersOf,
-    pulse,
-  );
+  const written = writesWithReaders(scan, (version) => happened[log.validWriter(version)] === 1, readersOf);
   return { all: pairs(written, pulse), inRealTime: concurrentPairs(log, written, isKnown, pulse) };
 }
 
 /**
  * The pairs of appends that no read contains. Such appends came after all appends that were read, in an unknown order.
  */
-export function unorderedAppends(
-  log: TransactionLog,
-  accesses: KeyAccesses,
-  { positions }: ListOrder,
-  pulse: Pulse,
-): UnorderedPairs {
+export function unorderedAppends(scan: Scan, { positions }: ListOrder): UnorderedPairs {
+  const { log, pulse } = scan;
   const isRead = (version: number) => positions[version] !== -1;
   const happened = tookEffect(log, isRead, pulse);
   const isUnordered = (version: number) => !isRead(version) && happened[appender(log, version)] === 1;
-  const all = pairs(
-    writesWithReaders(log, accesses, isUnordered, () => [], pulse),
-    pulse,
-  );
+  const written = writesWithReaders(scan, isUnordered, () => []);
+  const all = pairs(written, pulse);
   return { all, inRealTime: all };
 }
 
@@ -89,11 +76,9 @@ function tookEffect(log: TransactionLog, isRead: (version: number) => boolean, p
 
 /** For each key, the writes whose order may be unknown. */
 function writesWithReaders(
-  log: TransactionLog,
-  accesses: KeyAccesses,
+  { log, accesses, pulse }: Scan,
   isUnordered: (version: number) => boolean,
   readersOf: (version: number) => ArrayLike<number>,
-  pulse: Pulse,
 ): WriteWithReaders[][] {
   const written: WriteWithReaders[][] = log.keys.map(() => []);
   for (let operation = 0; operation < log.operations; operation++) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Deadline, unhurried } from '../../../../src/checkers/linearizability-checker/budget/deadline.js';
+import { Deadline } from '../../../../src/checkers/linearizability-checker/budget/deadline.js';
 import { findListAnomalies } from '../../../../src/checkers/transactions/anomalies/list-reads.js';
 import { findCycles } from '../../../../src/checkers/transactions/cycles/find-cycles.js';
 import { haveSerializationPoints } from '../../../../src/checkers/transactions/cycles/serialization-points.js';
@@ -10,7 +10,7 @@ import {
 } from '../../../../src/checkers/transactions/dependencies/list-dependencies.js';
 import { addProcessOrder, addRealTimeOrder } from '../../../../src/checkers/transactions/dependencies/time-order.js';
 import { Findings } from '../../../../src/checkers/transactions/findings.js';
-import { keyAccessesOf } from '../../../../src/checkers/transactions/log/key-accesses.js';
+import { scanOf } from '../../../../src/checkers/transactions/log/key-accesses.js';
 import { TransactionLog } from '../../../../src/checkers/transactions/log/transaction-log.js';
 import { listOrder } from '../../../../src/checkers/transactions/version-order/list-order.js';
 import { execute, spoil } from './executions.js';
@@ -29,18 +29,18 @@ it('transactions have serialization points exactly if their graph has no cycle',
     });
     const log = new TransactionLog('list-append');
     for (const transaction of seed % 3 === 0 ? spoil(seed, executed) : executed) log.add(transaction);
-    const accesses = keyAccessesOf(log);
+    const scan = scanOf(log);
     const order = listOrder(log);
     const findings = new Findings(log);
-    findListAnomalies(log, accesses, order, findings);
+    findListAnomalies(scan, order, findings);
     if (!findings.isEmpty) continue;
-    const unseen = unseenAppends(log, accesses, order, unhurried);
+    const unseen = unseenAppends(scan, order);
     const graph = new GraphBuilder(log.transactions, 1024);
-    addListDependencies(log, accesses, order, unseen, graph);
+    addListDependencies(scan, order, unseen, graph);
     addProcessOrder(log, graph);
     addRealTimeOrder(log, graph);
     const { cycles } = findCycles(graph.build(), new Deadline(Number.POSITIVE_INFINITY));
-    expect(haveSerializationPoints(log, accesses, order, unseen, unhurried), `seed ${seed}`).toBe(cycles.length === 0);
+    expect(haveSerializationPoints(scan, order, unseen), `seed ${seed}`).toBe(cycles.length === 0);
     if (cycles.length === 0) seen.acyclic++;
     else seen.cyclic++;
   }
