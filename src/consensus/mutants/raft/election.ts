@@ -1,5 +1,5 @@
 import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, FAST, LONELY_LEADERS, SLOW_LINKS } from './triggers.js';
+import { BRIEF, FAST, LONELY_LEADERS, SLOW_LINKS, UNEVEN_LOGS } from './triggers.js';
 
 export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
   {
@@ -107,15 +107,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
 +    return isLonger;
    }
 `,
-    kill: {
-      nemesis: 'kill:target=leader,duration=300ms,interval=500ms,partition:duration=300ms,interval=500ms',
-      nodes: 3,
-      options: { preVote: false, checkQuorum: false, retries: false, electionTimeoutMs: 100, heartbeatMs: 30 },
-      load: { rate: 500, concurrency: 50 },
-      seeds: 10,
-      noticedBy: 'trace',
-      steps: { rule: 'HandleRequestVoteRequest' },
-    },
+    kill: { ...UNEVEN_LOGS, noticedBy: 'trace', steps: { rule: 'HandleRequestVoteRequest' } },
   },
   {
     name: 'elect-log-check-vector-order',
@@ -130,15 +122,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
 +    return lastLogTerm >= lastTerm && lastLogIndex >= lastIndex;
    }
 `,
-    kill: {
-      nemesis: 'kill:target=leader,duration=300ms,interval=500ms,partition:duration=300ms,interval=500ms',
-      nodes: 3,
-      options: { preVote: false, checkQuorum: false, retries: false, electionTimeoutMs: 100, heartbeatMs: 30 },
-      load: { rate: 500, concurrency: 50 },
-      seeds: 10,
-      noticedBy: 'trace',
-      steps: { rule: 'HandleRequestVoteRequest' },
-    },
+    kill: { ...UNEVEN_LOGS, noticedBy: 'trace', steps: { rule: 'HandleRequestVoteRequest' } },
   },
   {
     name: 'elect-duplicate-vote-response',

@@ -1,5 +1,5 @@
 import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, FAST, LONELY_LEADERS, LOSSY_JOINS, SLOW_LINKS } from './triggers.js';
+import { BRIEF, FAST, JOINT_SHRINKS, LEADER_LEAVES, LONELY_LEADERS, LOSSY_JOINS, SLOW_LINKS } from './triggers.js';
 
 export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
   {
@@ -181,10 +181,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
-      nemesis: 'membership:change=shrink,duration=300ms,interval=200ms',
-      nodes: 5,
-      options: { ...FAST, membershipChanges: 'joint' },
+      ...JOINT_SHRINKS,
       noticedBy: 'steps',
       steps: { rule: 'ChangeConfiguration', onlyIf: 'more than one voter changes' },
     },
@@ -204,10 +201,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
-      nemesis: 'membership:change=shrink,duration=300ms,interval=200ms',
-      nodes: 5,
-      options: { ...FAST, membershipChanges: 'joint' },
+      ...JOINT_SHRINKS,
       noticedBy: 'trace',
       steps: { rule: 'AdvanceCommitIndex', onlyIf: 'one of the two lists lacks its majority' },
     },
@@ -262,8 +256,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
      if (index - node.snapshot.index >= node.options.snapshotEntries)
 `,
     kill: {
-      ...BRIEF,
-      nemesis: 'membership:change=leader,duration=300ms,interval=200ms',
+      ...LEADER_LEAVES,
       noticedBy: 'trace',
       steps: { rule: 'AdvanceCommitIndex', onlyIf: 'the latest configuration lacks its majority' },
     },
@@ -288,12 +281,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
 +    else if (node.leadershipTransfer.isTransferring && needsLeader) node.reply(id, { type: 'redirect', leader: null });
      else if (isRead) this.read(id, operation);
 `,
-    kill: {
-      ...BRIEF,
-      nemesis: 'membership:change=leader,duration=300ms,interval=200ms',
-      noticedBy: 'availability',
-      steps: { rule: 'RemovedLeaderStepsDown' },
-    },
+    kill: { ...LEADER_LEAVES, noticedBy: 'availability', steps: { rule: 'RemovedLeaderStepsDown' } },
   },
   {
     name: 'member-remove-deletes-raft-state',
@@ -327,12 +315,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
 +  replaceLogFrom(from: number, entries: readonly Entry[]): void {
      const { node } = this;
 `,
-    kill: {
-      ...BRIEF,
-      nemesis: 'membership:change=leader,duration=300ms,interval=200ms',
-      noticedBy: 'trace',
-      steps: { rule: 'UpdateTerm' },
-    },
+    kill: { ...LEADER_LEAVES, noticedBy: 'trace', steps: { rule: 'UpdateTerm' } },
   },
   {
     name: 'member-promote-lagging-learner',

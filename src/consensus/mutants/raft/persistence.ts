@@ -1,5 +1,5 @@
 import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, FAST, RESTARTS, SLOW_DISKS, SLOW_LINKS } from './triggers.js';
+import { BRIEF, CRASHES_IN_SNAPSHOTS, FAST, SLOW_LINKS } from './triggers.js';
 
 export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
   {
@@ -203,9 +203,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
      this.machine = this.restore(this.snapshot.data);
 `,
     kill: {
-      ...BRIEF,
-      nemesis: `${SLOW_DISKS},${RESTARTS}`,
-      options: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
+      ...CRASHES_IN_SNAPSHOTS,
       noticedBy: 'trace',
       steps: {
         blind: 'a step does not show the state that a node recovers; invariants compare it with that of others',

@@ -1,5 +1,5 @@
 import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, FAST, LONELY_LEADERS, SLOW_LINKS } from './triggers.js';
+import { BRIEF, BUSY_NEW_LEADERS, FAST, LONELY_LEADERS, SLOW_LINKS } from './triggers.js';
 
 export const READS: readonly PatchedMutant<JudgedHint>[] = [
   {
@@ -39,13 +39,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
 +      reads.add(id, operation, node.commitIndex);
      }
 `,
-    kill: {
-      nemesis: 'kill:target=leader,duration=1s,interval=1s,packet:kind=loss,links=all',
-      workload: 'register:reads=0.5,keys=1,uses=100',
-      load: { concurrency: 50, rate: 500 },
-      noticedBy: 'history',
-      steps: { rule: 'ReadIndex' },
-    },
+    kill: { ...BUSY_NEW_LEADERS, noticedBy: 'history', steps: { rule: 'ReadIndex' } },
   },
   {
     name: 'read-index-no-wait-for-apply',
@@ -59,13 +53,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
 +      if (readIndex > this.node.lastApplied()) tookEffect();
        ready++;
 `,
-    kill: {
-      nemesis: 'kill:target=leader,duration=1s,interval=1s,packet:kind=loss,links=all',
-      workload: 'register:reads=0.5,keys=1,uses=100',
-      load: { concurrency: 50, rate: 500 },
-      noticedBy: 'trace',
-      steps: { rule: 'ReadIndex' },
-    },
+    kill: { ...BUSY_NEW_LEADERS, noticedBy: 'trace', steps: { rule: 'ReadIndex' } },
   },
   {
     name: 'read-index-old-heartbeat-acks',

@@ -1,5 +1,5 @@
 import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, FAST, RESTARTS, SLOW_DISKS, SLOW_LINKS } from './triggers.js';
+import { BRIEF, CRASHES_IN_SNAPSHOTS, FAST, LATE_SNAPSHOTS, RESTARTS, SLOW_LINKS } from './triggers.js';
 
 export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
   {
@@ -18,13 +18,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
 +    if (index <= node.commitIndex) tookEffect();
      const { nextOffset, snapshot } = this.incoming.add(message);
 `,
-    kill: {
-      nemesis: 'packet,partition',
-      options: { snapshotEntries: 50, trailingEntries: 0 },
-      seeds: 15,
-      noticedBy: 'trace',
-      steps: { rule: 'InstallSnapshot' },
-    },
+    kill: { ...LATE_SNAPSHOTS, noticedBy: 'trace', steps: { rule: 'InstallSnapshot' } },
   },
   {
     name: 'snap-discards-valid-suffix',
@@ -38,13 +32,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
 +    const matches = node.log.termAt(index) === term && !(node.log.lastIndex > index && tookEffect());
      const durableTo = matches ? node.log.lastIndex : Math.min(node.commitIndex, node.persistence.lastDurableIndex);
 `,
-    kill: {
-      nemesis: 'packet,partition',
-      options: { snapshotEntries: 50, trailingEntries: 0 },
-      seeds: 15,
-      noticedBy: 'trace',
-      steps: { rule: 'InstallSnapshot' },
-    },
+    kill: { ...LATE_SNAPSHOTS, noticedBy: 'trace', steps: { rule: 'InstallSnapshot' } },
   },
   {
     name: 'snap-last-term-zero-after-full-compaction',
@@ -164,9 +152,7 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
      node.trace({
 `,
     kill: {
-      ...BRIEF,
-      nemesis: `${SLOW_DISKS},${RESTARTS}`,
-      options: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
+      ...CRASHES_IN_SNAPSHOTS,
       seeds: 10,
       noticedBy: 'trace',
       steps: { rule: 'Restart', onlyIf: 'a node restarts without a term, a vote or an entry that was durable' },
