@@ -1,9 +1,10 @@
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { totalOf } from '../ledgers/balance-bounds.js';
 import type { Balances } from '../linearizability-checker/index.js';
 import { balancesOf } from '../models/bank-operations.js';
 import { unreadable } from '../models/event-pairs.js';
-import { anomaly, type CheckGuarantee, idle, type KeyResult, nameOf, type Operation, showShort } from './operation.js';
+import { type CheckGuarantee, idle, nameOf, type Operation, showShort, wrong } from './operation.js';
 
 /**
  * Checks that transfers neither create nor lose money: every read returns the same accounts, the same total and no
@@ -73,12 +74,4 @@ function opening(operations: readonly Operation[], initial: unknown): { readonly
 
 function hasGap({ answer }: Operation): boolean {
   return typeof answer === 'object' && answer !== null && Object.values(answer).includes(null);
-}
-
-function totalOf(balances: Balances): number {
-  return Object.values(balances).reduce((sum, balance) => sum + balance, 0);
-}
-
-function wrong(kind: string, title: string, shown: readonly Operation[]): KeyResult {
-  return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly(kind, title, shown)] };
 }

@@ -2,7 +2,7 @@ import type { Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { unreadable } from '../models/event-pairs.js';
 import { initialOf } from '../transactions/initial-value.js';
-import { anomaly, type CheckGuarantee, idle, type KeyResult, type Operation, showShort, tooFew } from './operation.js';
+import { type CheckGuarantee, idle, type Operation, showShort, tooFew, wrong } from './operation.js';
 
 type Step = readonly [f: string, key: Value, value: Value];
 
@@ -95,8 +95,4 @@ function stepsOf({ call, end }: Operation, value: Value): readonly Step[] {
     const [f, key = null, held = null] = step as readonly Value[];
     return [f as string, key, held];
   });
-}
-
-function wrong(kind: string, title: string, shown: readonly Operation[]): KeyResult {
-  return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly(kind, title, shown)] };
 }

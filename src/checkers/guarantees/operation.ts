@@ -149,3 +149,8 @@ export function showShort(value: Value): string {
 export function nameOf(key: string, object: string): string {
   return key === '' ? `the ${object}` : key;
 }
+
+/** The result for a key with one anomaly. */
+export function wrong(kind: string, title: string, shown: readonly Operation[]): KeyResult {
+  return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly(kind, title, shown)] };
+}

@@ -57,8 +57,6 @@ export class CatchUp implements ProgressRule {
   private leadership = { term: 0, sinceUs: 0 };
   private goal: Goal | undefined;
   private lastUs: Micros = 0;
-  /** A grace period: before this time, no node counts as overdue. */
-  private graceUntilUs: Micros = 0;
 
   /**
    * @param patienceMs how long a node may stay at one commit index, for example while it receives a snapshot
@@ -88,11 +86,6 @@ export class CatchUp implements ProgressRule {
   /** Whether any node has reported a commit index. */
   get applies(): boolean {
     return this.standings.size > 0;
-  }
-
-  /** Gives the nodes that are behind more time. */
-  waitUntil(timeUs: Micros): void {
-    this.graceUntilUs = timeUs;
   }
 
   /** The nodes that are behind and overdue. */
@@ -193,7 +186,7 @@ export class CatchUp implements ProgressRule {
   }
 
   private isOverdue({ waitedUs }: Laggard): boolean {
-    return waitedUs > this.patienceUs && this.lastUs >= this.graceUntilUs;
+    return waitedUs > this.patienceUs;
   }
 
   private laggards(): Laggard[] {

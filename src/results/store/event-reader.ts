@@ -1,6 +1,6 @@
 import { operationLine } from '../../checkers/importers/operation-line.js';
 import { EventScanner } from '../../core/history/event-scanner.js';
-import type { RunEvent } from '../../core/history/events.js';
+import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { Filler } from '../../core/reading/filler.js';
@@ -118,4 +118,11 @@ function tooLong(file: string, line: number): AssayError {
     `${file}, line ${line} does not end within ${MAX_LINE} bytes`,
     'Is this a history?',
   );
+}
+
+/** The faults in a history, whose last line may be cut off. */
+export async function readFaults(file: string): Promise<FaultEvent[]> {
+  const faults: FaultEvent[] = [];
+  for await (const event of readEvents(file, { onTornTail: () => {} })) if (event.kind === 'fault') faults.push(event);
+  return faults;
 }

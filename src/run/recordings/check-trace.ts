@@ -1,6 +1,5 @@
 import { dirname, join } from 'node:path';
 import { namesFile } from '../../conformance/model-checker/protocol-file.js';
-import type { Checker } from '../../core/contracts/checker.js';
 import { TRACE_LIMITS } from '../../core/history/trace-limits.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -8,7 +7,7 @@ import { inOrder, type NodeId, nodeIds } from '../../core/kernel/ids.js';
 import { notUsed } from '../../core/kernel/notes.js';
 import { isFolder } from '../../core/reading/files.js';
 import { fileOfRun, HISTORY_FILE, recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
-import { readEvents } from '../../results/store/event-reader.js';
+import { readFaults } from '../../results/store/event-reader.js';
 import { type Catalogue, find } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { checkOwnTrace } from './check-own-trace.js';
@@ -78,14 +77,9 @@ async function checkTraceOfRun(file: string, options: TraceOptions): Promise<Che
     notes.push(`checked against the specification of ${spec}, with the options of this run of ${system.name}`);
   }
   if (traceCheckers.length === 0) throw noTrace(system.name, '`assay check` judges the rest of the run.');
-  if (needsFaults) await passFaults(dirname(file), traceCheckers);
+  const faults = needsFaults ? await readFaults(recordedFile(join(dirname(file), HISTORY_FILE))) : [];
+  for (const fault of faults) for (const checker of traceCheckers) checker.afterFault?.(fault);
   return checkTraceSteps(new TraceFiles([file], notes), nodes, traceCheckers, options);
-}
-
-async function passFaults(folder: string, checkers: readonly Checker[]): Promise<void> {
-  for await (const event of readEvents(recordedFile(join(folder, HISTORY_FILE)), { onTornTail: () => {} })) {
-    if (event.kind === 'fault') for (const checker of checkers) checker.afterFault?.(event);
-  }
 }
 
 async function checkTraceOfSystem(file: string, name: string, options: TraceOptions): Promise<CheckedTrace> {

@@ -4,10 +4,9 @@ import type { Checker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
-import type { FaultEvent } from '../../core/history/events.js';
 import { type NodeId, runNodes } from '../../core/kernel/ids.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
-import { readEvents } from '../../results/store/event-reader.js';
+import { readFaults } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem, traitsOf } from '../catalogue/catalogue.js';
@@ -73,8 +72,5 @@ async function olderChanges(
     const wipes = nodes.flatMap((node) => Array.from({ length: removals }, () => ({ node, timeUs: 0 })));
     return { firstUs: 0, fewestVoters: 1, wipes };
   }
-  const faults: FaultEvent[] = [];
-  for await (const event of readEvents(history, { onTornTail: () => {} }))
-    if (event.kind === 'fault') faults.push(event);
-  return changesIn(faults, nodes.length, system);
+  return changesIn(await readFaults(history), nodes.length, system);
 }
