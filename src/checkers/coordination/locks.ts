@@ -173,16 +173,9 @@ class LeasedLocksChecker extends StepChecker {
     return getOrAdd(this.locks, key, () => ({ holdings: [], latest: undefined }));
   }
 
-  private report(
-    kind: string,
-    what: string,
-    violation: Step,
-    before: readonly Step[],
-    because: readonly string[],
-  ): void {
-    const { process, key = 'the lock' } = violation.invoke;
-    const title = `${key} at ${showTime(violation.completion.timeUs)}: process ${process} ${what}`;
-    this.add(kind, title, violation, before, because);
+  protected titleOf(what: string, { invoke, completion }: Step): string {
+    const { process, key = 'the lock' } = invoke;
+    return `${key} at ${showTime(completion.timeUs)}: process ${process} ${what}`;
   }
 }
 

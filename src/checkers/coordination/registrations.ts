@@ -139,7 +139,7 @@ class RegistrationsChecker extends StepChecker {
     for (const name of found) {
       const instance = service?.get(name);
       if (instance) this.requirePossible(instance, step);
-      else this.report(undefined, 'unknown-instance', `found ${name}, which no client had registered`, step, []);
+      else this.blame(undefined, 'unknown-instance', `found ${name}, which no client had registered`, step, []);
     }
     const names = new Set(found);
     const present = this.present.get(key) ?? [];
@@ -161,15 +161,15 @@ class RegistrationsChecker extends StepChecker {
     if (instance.isWrong) return;
     if (failed) {
       const because = [`The registration at ${showTime(registration.timeUs)} had failed.`];
-      this.report(instance, 'unknown-instance', `found ${name}, whose registration had failed`, step, known, because);
+      this.blame(instance, 'unknown-instance', `found ${name}, whose registration had failed`, step, known, because);
     } else if (unregistered && invoke.timeUs > unregistered.completion.timeUs) {
       const when = showTime(unregistered.completion.timeUs);
-      this.report(instance, 'outlived-lease', `found ${name}, which had been unregistered at ${when}`, step, [
+      this.blame(instance, 'outlived-lease', `found ${name}, which had been unregistered at ${when}`, step, [
         unregistered,
       ]);
     } else if (missing && invoke.timeUs > missing.completion.timeUs) {
       const title = `found ${name}, which had disappeared before`;
-      this.report(
+      this.blame(
         instance,
         'reappeared',
         title,
@@ -183,7 +183,7 @@ class RegistrationsChecker extends StepChecker {
       if (invoke.timeUs > fromUs + usFromMs(limitMs)) {
         const since = formatDuration(invoke.timeUs - instance.renewedUs);
         const title = `found ${name}, whose lease of ${formatDuration(usFromMs(instance.ttlMs))} was last renewed ${since} before`;
-        this.report(instance, 'outlived-lease', title, step, known, [
+        this.blame(instance, 'outlived-lease', title, step, known, [
           `The cluster had been undisturbed since ${showTime(this.calm.sinceUs)}, so ${name} had to disappear within ${formatDuration(usFromMs(limitMs))}.`,
         ]);
       }
@@ -198,7 +198,7 @@ class RegistrationsChecker extends StepChecker {
     const missedUs = missing.completion.timeUs;
     if (missedUs >= lease.untilUs || (unregisterUs ?? Number.POSITIVE_INFINITY) < missedUs) return;
     const title = `did not find ${name}, whose lease was valid until at least ${showTime(lease.untilUs)}`;
-    this.report(
+    this.blame(
       instance,
       'lost-instance',
       title,
@@ -215,17 +215,13 @@ class RegistrationsChecker extends StepChecker {
     return this.services.get(key)?.get(askedSchema.parse(value).instance);
   }
 
-  private report(
-    instance: Instance | undefined,
-    kind: string,
-    what: string,
-    violation: Step,
-    before: readonly Step[],
-    because: readonly string[] = [],
-  ): void {
+  private blame(instance: Instance | undefined, ...violation: Parameters<StepChecker['report']>): void {
     if (instance) instance.isWrong = true;
-    const { process, key = 'the registry' } = violation.invoke;
-    const title = `process ${process} ${what}, in ${key} at ${showTime(violation.completion.timeUs)}`;
-    this.add(kind, title, violation, before, because);
+    this.report(...violation);
+  }
+
+  protected titleOf(what: string, { invoke, completion }: Step): string {
+    const { process, key = 'the registry' } = invoke;
+    return `process ${process} ${what}, in ${key} at ${showTime(completion.timeUs)}`;
   }
 }

@@ -31,16 +31,19 @@ export abstract class StepChecker implements Checker {
   protected abstract begin(invoke: InvokeEvent): void;
   protected abstract end(pair: Required<PairedOperation>): void;
 
-  protected add(
+  /** The title of an anomaly, from what the process did. */
+  protected abstract titleOf(what: string, violation: Step): string;
+
+  protected report(
     kind: string,
-    title: string,
-    violation: Step,
+    what: string,
+    step: Step,
     before: readonly Step[],
-    because: readonly string[],
+    because: readonly string[] = [],
   ): void {
     this.violations++;
     if (!isWorthListing(kind, this.anomalies, MAX_ANOMALIES)) return;
-    this.anomalies.push({ kind, title, ...storyOf(violation, before, because) });
+    this.anomalies.push({ kind, title: this.titleOf(what, step), ...storyOf(step, before, because) });
   }
 
   /** @param wrong what the summary of a violation begins with: "Wrong locks" */

@@ -224,16 +224,9 @@ class WatchedEventsChecker extends StepChecker {
     return getOrAdd(this.topics, key, () => ({ changes: new Map(), watches: [], written: new Map(), reached: 0 }));
   }
 
-  private report(
-    kind: string,
-    what: string,
-    violation: Step,
-    before: readonly Step[],
-    because: readonly string[] = [],
-  ): void {
-    const { process, key = 'the topic' } = violation.invoke;
-    const title = `process ${process}, which watched ${key} until ${showTime(violation.completion.timeUs)}, ${what}`;
-    this.add(kind, title, violation, before, because);
+  protected titleOf(what: string, { invoke, completion }: Step): string {
+    const { process, key = 'the topic' } = invoke;
+    return `process ${process}, which watched ${key} until ${showTime(completion.timeUs)}, ${what}`;
   }
 }
 

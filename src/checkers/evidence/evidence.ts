@@ -49,8 +49,6 @@ export interface EvidenceOptions {
   readonly dropped?: () => number;
   /** Number of operations that must be acknowledged during the run. Default: 10. */
   readonly minOk?: number;
-  /** Number of operations that must be acknowledged while a fault is in force. Default: 10. */
-  readonly minOkDuringFaults?: number;
 }
 
 /** The share of the intended operations that must be acknowledged. With fewer, the cluster was hardly tested. */
@@ -192,7 +190,7 @@ class EvidenceChecker implements Checker {
   }
 
   private doubts(): string[] {
-    const { nemeses, expectLeaderChange, ratePerSecond = 0, minOkDuringFaults = LEAST_DURING_FAULTS } = this.options;
+    const { nemeses, expectLeaderChange, ratePerSecond = 0 } = this.options;
     const wanted = (ratePerSecond * (this.load.toUs - this.load.fromUs)) / 1e6;
     const minOk = Math.max(this.options.minOk ?? 10, Math.floor(LEAST_SHARE * wanted));
     const { ok, okDuringFaults, okAfterOutages, leaders } = this.counts;
@@ -220,9 +218,9 @@ class EvidenceChecker implements Checker {
         `the probe did not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${first.probe.detail}${others}`,
       );
     }
-    if (nemeses.length > 0 && this.confirmedFaults() > 0 && okDuringFaults + okAfterOutages < minOkDuringFaults) {
+    if (nemeses.length > 0 && this.confirmedFaults() > 0 && okDuringFaults + okAfterOutages < LEAST_DURING_FAULTS) {
       doubts.push(
-        `only ${count(okDuringFaults + okAfterOutages, 'operation')} succeeded while a fault was in force${okAfterOutages > 0 ? ' or after an outage' : ''}, at least ${minOkDuringFaults} are needed`,
+        `only ${count(okDuringFaults + okAfterOutages, 'operation')} succeeded while a fault was in force${okAfterOutages > 0 ? ' or after an outage' : ''}, at least ${LEAST_DURING_FAULTS} are needed`,
       );
     }
     // Doubt the run if an expected leader change is missing. Skip this if no fault was injected: that is already

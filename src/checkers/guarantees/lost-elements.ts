@@ -2,7 +2,7 @@ import type { Anomaly, Checker } from '../../core/contracts/checker.js';
 import type { CompletionEvent, InvokeEvent, ProcessId, Value } from '../../core/history/events.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count, grouped } from '../../core/kernel/count.js';
-import { appendTo } from '../../core/kernel/maps.js';
+import { groupBy } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
 
 /** Maximum number of elements to list for each node. */
@@ -66,11 +66,7 @@ export function lostElements(): Checker {
 /** One anomaly for all lost elements, with a sentence for each node that acknowledged some. */
 function story(lost: readonly Addition[], finalRead: InvokeEvent | undefined): Anomaly {
   const shown = [...lost.slice(0, MAX_LISTED).map(({ invoke }) => invoke), ...(finalRead ? [finalRead] : [])];
-  const byNode = new Map<string, Addition[]>();
-  for (const addition of lost) {
-    const { node = 'the cluster' } = addition.completion;
-    appendTo(byNode, node, addition);
-  }
+  const byNode = groupBy(lost, ({ completion }) => completion.node ?? 'the cluster');
   const nodes = [...byNode].sort(([left], [right]) => left.localeCompare(right));
   const times = lost.map(({ completion }) => completion.timeUs);
   return {

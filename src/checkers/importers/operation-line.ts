@@ -1,4 +1,5 @@
 import type { OperationEvent, Value } from '../../core/history/events.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { MAX_DEPTH } from './form-splitter.js';
 import { parseJson } from './read-form.js';
 
@@ -7,12 +8,8 @@ import { parseJson } from './read-form.js';
  * and to apply. Returns undefined for any other line, including a malformed one, which the codec then handles.
  */
 export function operationLine(text: string): OperationEvent | undefined {
-  let event: Partial<Record<string, Value>>;
-  try {
-    event = parseJson(text) as Partial<Record<string, Value>>;
-  } catch {
-    return undefined;
-  }
+  const event = orUndefined(() => parseJson(text) as Partial<Record<string, Value>>);
+  if (event === undefined) return undefined;
   if (typeof event !== 'object' || event === null) return undefined;
   const { kind, timeUs, process, f, key, value, dueUs, error, node } = event;
   if (kind !== 'invoke' && kind !== 'ok' && kind !== 'fail' && kind !== 'info') return undefined;

@@ -1,6 +1,7 @@
 import type { TracedNode } from '../../../spec/mapping.js';
 import type { Action, Addressed, Specification } from '../../../spec/specification.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { OF_EVERY_EVENT } from './refusals.js';
 
 /**
@@ -117,12 +118,8 @@ function fits(value: unknown, types: ReadonlySet<string>): boolean {
 }
 
 function learn(types: Map<string, Set<string>>, choices: () => readonly Fields[] | undefined): void {
-  let listed: readonly Fields[] = [];
-  try {
-    listed = choices() ?? [];
-  } catch {
-    // Ignore the error: `choices` is written for the model's bounds, so it may throw in a trace that exceeds them.
-  }
+  // Ignore the error: `choices` is written for the model's bounds, so it may throw in a trace that exceeds them.
+  const listed = orUndefined(choices) ?? [];
   for (const choice of listed) {
     if (typeOf(choice) !== 'an object') continue;
     const before = types.size === 0 ? [] : ['undefined'];

@@ -10,6 +10,7 @@ import type * as Context from '@informalsystems/quint/dist/src/runtime/impl/Cont
 import type * as Values from '@informalsystems/quint/dist/src/runtime/impl/runtimeValue.js';
 import type * as Trace from '@informalsystems/quint/dist/src/runtime/trace.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 
 /**
  * The one supported version of Quint. Quint does not export its evaluator, so Assay loads internal files, which another
@@ -92,10 +93,6 @@ export function importersFor(specification: string): string[] {
 
 function installedFor(importer: string, name: string): { manifest: string; version: string } | undefined {
   const load = createRequire(importer);
-  try {
-    const manifest = load.resolve(`${name}/package.json`);
-    return { manifest, version: load(manifest).version };
-  } catch {
-    return undefined;
-  }
+  const manifest = orUndefined(() => load.resolve(`${name}/package.json`));
+  return manifest === undefined ? undefined : orUndefined(() => ({ manifest, version: load(manifest).version }));
 }

@@ -4,7 +4,7 @@ import { STREAMS } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
 import { isWrongInput } from '../../core/kernel/errors.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
-import { appendTo } from '../../core/kernel/maps.js';
+import { groupBy } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { describeCaveats } from './marks.js';
@@ -30,11 +30,7 @@ export interface Finding {
  */
 export function findingsOf(checks: readonly Check[]): Finding[] {
   const findings = checks.flatMap(({ checker, anomalies, facts }) => {
-    const kinds = new Map<string, Anomaly[]>();
-    for (const anomaly of anomalies) {
-      const key = checker === CRASHES ? `${anomaly.kind} ${anomaly.place}` : anomaly.kind;
-      appendTo(kinds, key, anomaly);
-    }
+    const kinds = groupBy(anomalies, ({ kind, place }) => (checker === CRASHES ? `${kind} ${place}` : kind));
     return [...kinds.values()].map((alike): Finding => {
       const [anomaly, ...others] = inTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
       const counted = isRule(anomaly.kind) ? facts[anomaly.kind] : undefined;

@@ -9,14 +9,9 @@ export class LagMeter {
   private readonly lagsMs: number[] = [];
   private timer: NodeJS.Timeout;
 
-  /** @param windowMs over how much time the lag is averaged */
+  /** @param windowMs over how much time lags are kept */
   constructor(private readonly windowMs: number) {
     this.timer = this.tick();
-  }
-
-  /** The mean lag. The part of the window before the meter started counts as zero lag. */
-  meanMs(): number {
-    return this.lagsMs.reduce((sum, lagMs) => sum + lagMs, 0) / (this.windowMs / TICK_MS);
   }
 
   /** The 75th percentile of the lag. A single long task on this thread does not change it. */

@@ -32,14 +32,10 @@ export function explain<State, Input, Output>(
   // Use the core only if none of its operations returned after the failing return. The results of such operations were
   // not known yet, so they cannot explain this failure.
   const core = decision.core?.every((op) => endedBy(history, op, rank)) ? decision.core : undefined;
+  const inPart = model.answersKept ? undefined : core?.map((op) => members.indexOf(op));
   const found = model.answersKept
     ? smallContradiction(model, history, decision.core, deadline)
-    : smallContradiction(
-        model,
-        failing,
-        core?.map((op) => members.indexOf(op)),
-        deadline,
-      );
+    : smallContradiction(model, failing, inPart, deadline);
   const prefix = before && inBudget(() => prefixOf(model, history, before, rank, deadline.pulse));
   const back = (op: number) => (model.answersKept ? op : (members[op] as number));
   return {

@@ -25,6 +25,17 @@ const SHORT_HISTORY = 200;
 
 export type Contradiction = Pick<Explanation, 'operations' | 'minimal' | 'since' | 'origins'>;
 
+/** Whether these operations contradict each other; undefined if that stays undecided. */
+type Ask = (operations: readonly number[], since?: number) => boolean | undefined;
+
+/** What the steps of one search for a contradiction share. */
+interface Inquiry {
+  readonly history: PartitionHistory<unknown, unknown>;
+  readonly core: readonly number[] | undefined;
+  readonly ask: Ask;
+  readonly pulse: Pulse;
+}
+
 export function smallContradiction<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: PartitionHistory<Input, Output>,
@@ -51,23 +62,15 @@ function reduced<State, Input, Output>(
   const { pulse } = deadline;
   const register = registerHistory(history, model, pulse);
   if (register === undefined) {
-    const ask = contradictionTest(model, history, deadline);
-    if (model.anyBeginning === undefined) return { ...reduce(history, core, ask, pulse), origins: [] };
-    return {
-      ...windowContradiction(
-        history,
-        core,
-        inBudget(() => smallestWindow(history, ask, pulse)),
-        ask,
-        pulse,
-      ),
-      origins: [],
-    };
+    const inquiry = { history, core, ask: contradictionTest(model, history, deadline), pulse };
+    if (model.anyBeginning === undefined) return { ...reduce(inquiry), origins: [] };
+    const window = inBudget(() => smallestWindow(inquiry));
+    return { ...windowContradiction(inquiry, window), origins: [] };
   }
 
   const questions = new RegisterContradictions(register, pulse);
-  const ask = (operations: readonly number[], since?: number) => questions.contradict(operations, since, pulse);
-  const found = registerContradiction(history, register, core, ask, pulse);
+  const ask: Ask = (operations, since) => questions.contradict(operations, since, pulse);
+  const found = registerContradiction({ history, core, ask, pulse }, register);
   const named = new Set(found.operations);
   const origins = new Set<number>();
   for (const op of found.operations) {
@@ -80,36 +83,27 @@ function reduced<State, Input, Output>(
   return { ...found, origins: [...origins] };
 }
 
-function registerContradiction<Input, Output>(
-  history: PartitionHistory<Input, Output>,
-  register: RegisterHistory,
-  core: readonly number[] | undefined,
-  ask: (operations: readonly number[], since?: number) => boolean | undefined,
-  pulse: Pulse,
-): Omit<Contradiction, 'origins'> {
+function registerContradiction(inquiry: Inquiry, register: RegisterHistory): Omit<Contradiction, 'origins'> {
+  const { history, core, pulse } = inquiry;
   if ((core && core.length <= LARGE_CORE) || history.size <= SHORT_HISTORY) {
-    const whole = reduce(history, core, ask, pulse);
+    const whole = reduce(inquiry);
     if (whole.operations.length <= READABLE_SIZE) return whole;
   }
   const stale = inBudget(() => findStaleRead(register, pulse));
   const window =
     stale?.witness !== undefined
       ? { first: stale.witness, operations: [stale.witness, stale.op] }
-      : inBudget(() => smallestWindow(history, ask, pulse));
-  return windowContradiction(history, core, window, ask, pulse);
+      : inBudget(() => smallestWindow(inquiry));
+  return windowContradiction(inquiry, window);
 }
 
 /** Reduces the window's operations to a small contradiction. Without a window, reduces the whole history. */
-function windowContradiction<Input, Output>(
-  history: PartitionHistory<Input, Output>,
-  core: readonly number[] | undefined,
-  window: Window | undefined,
-  ask: (operations: readonly number[], since?: number) => boolean | undefined,
-  pulse: Pulse,
-): Omit<Contradiction, 'origins'> {
-  if (window === undefined) return reduce(history, core, ask, pulse);
+function windowContradiction(inquiry: Inquiry, window: Window | undefined): Omit<Contradiction, 'origins'> {
+  const { history, ask, pulse } = inquiry;
+  if (window === undefined) return reduce(inquiry);
   const since = history.callRank[window.first] as number;
-  return { ...reduce(history, window.operations, (operations) => ask(operations, since), pulse), since: window.first };
+  const found = reduce({ history, core: window.operations, ask: (operations) => ask(operations, since), pulse });
+  return { ...found, since: window.first };
 }
 
 /**
@@ -121,7 +115,7 @@ function contradictionTest<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: PartitionHistory<Input, Output>,
   deadline: Deadline,
-): (operations: readonly number[], since?: number) => boolean | undefined {
+): Ask {
   const isUpdate = (op: number) => !model.readOnly?.(history.inputs[op] as Input, history.outputs[op]);
   return (operations, since = -1) => {
     const certain = new Uint8Array(history.size);
@@ -156,11 +150,7 @@ interface Window {
  * Finds the shortest suffix of the history whose operations contradict each other whatever the object held before it.
  * Two or three recent operations may then be enough, where an explanation from the beginning needs hundreds.
  */
-function smallestWindow<Input, Output>(
-  history: PartitionHistory<Input, Output>,
-  ask: (operations: readonly number[], since: number) => boolean | undefined,
-  pulse: Pulse,
-): Window | undefined {
+function smallestWindow({ history, ask, pulse }: Inquiry): Window | undefined {
   const byCall = returnedInCallOrder(history, pulse);
   const from = (start: number): Window => {
     const first = byCall[start] as number;
@@ -204,23 +194,18 @@ function returnedInCallOrder(
  * Delta debugging: removes ever smaller groups of operations as long as the rest is still a contradiction. It tries to
  * remove the oldest operations first, because they matter least.
  */
-function reduce<Input, Output>(
-  history: PartitionHistory<Input, Output>,
-  core: readonly number[] | undefined,
-  contradict: (operations: readonly number[]) => boolean | undefined,
-  pulse: Pulse,
-): Pick<Explanation, 'operations' | 'minimal'> {
+function reduce({ history, core, ask, pulse }: Inquiry): Pick<Explanation, 'operations' | 'minimal'> {
   let kept = returnedInCallOrder(history, pulse);
   try {
     const members = new Set(core);
-    if (core && contradict(core) === true) kept = kept.filter((op) => members.has(op));
+    if (core && ask(core) === true) kept = kept.filter((op) => members.has(op));
     let chunk = Math.max(1, kept.length >> 1);
     while (true) {
       let released = false;
       let unsure = false;
       for (let start = 0; start < kept.length; ) {
         const rest = [...kept.slice(0, start), ...kept.slice(start + chunk)];
-        const illegal = rest.length > 0 && contradict(rest);
+        const illegal = rest.length > 0 && ask(rest);
         if (illegal) {
           kept = rest;
           released = true;

@@ -16,6 +16,8 @@ export interface PartialContext {
   readonly findings: Findings;
 }
 
+export type Recorded<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
+
 /** One event of a node, while the rules judge it. */
 export interface At extends PartialContext {
   readonly node: PartialNode;

@@ -1,6 +1,5 @@
-import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { type At, contradict, type PartialContext, take } from './context.js';
+import { type At, contradict, type PartialContext, type Recorded, take } from './context.js';
 import { NEEDS } from './needs.js';
 import type { PartialNode, RequestVote } from './node.js';
 import type { Role } from './possible-state.js';
@@ -333,10 +332,7 @@ export function inRole(at: At, role: Role): void {
  * many servers call themselves candidates while they only ask for pre-votes, still in their old term and with their old
  * vote.
  */
-export function roleOf(
-  { findings, node }: At,
-  event: Extract<PartialTraceEvent, { readonly name: 'State' }>,
-): Role | undefined {
+export function roleOf({ findings, node }: At, event: Recorded<'State'>): Role | undefined {
   const { role, votedFor } = event;
   if (role !== 'candidate' || (votedFor ?? node.id) === node.id) return role;
   const did = `was candidate with a vote for ${votedFor}`;

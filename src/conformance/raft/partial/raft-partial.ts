@@ -4,7 +4,7 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { doubtForeignEvents, verdictOnTrace } from '../../verdict.js';
 import { Cluster } from './cluster.js';
-import { type At, contradict, type PartialContext } from './context.js';
+import { type At, contradict, type PartialContext, type Recorded } from './context.js';
 import {
   campaign,
   compareTermAfterStart,
@@ -45,8 +45,6 @@ import { PARTIAL_RULES } from './rules.js';
 import { covers, install, mayInstall } from './snapshots.js';
 import { start } from './starts.js';
 import { allowancesInWords } from './unrecorded-changes.js';
-
-type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 
 /**
  * Checks a partial trace against the specification, as far as the trace allows. It keeps the set of states that each
@@ -215,7 +213,7 @@ export class RaftPartial {
   }
 
   /** Handles a `State` event: checks each variable that it records. */
-  private state(at: At, event: Step<'State'>): void {
+  private state(at: At, event: Recorded<'State'>): void {
     const { node } = at;
     if (event.voters !== undefined && node.voters !== undefined && `${event.voters}` !== `${node.voters}`) {
       // Note the change of voters, so that majority checks are relaxed. The previous voters may have elected the node,

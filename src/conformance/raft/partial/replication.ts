@@ -1,7 +1,7 @@
-import type { PartialMessage, PartialStep } from '../../../core/history/raft/schema.js';
+import type { PartialMessage } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import type { CommittedTerm } from './cluster.js';
-import { type At, contradict, onDisk, type PartialContext, take } from './context.js';
+import { type At, contradict, onDisk, type PartialContext, type Recorded, take } from './context.js';
 import { termOf } from './elections.js';
 import { KnownLog } from './known-log.js';
 import { ownTerm } from './leaderships.js';
@@ -11,7 +11,6 @@ import { atLeast, exactly, hull, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 
 export type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntries' }>;
-type Step<Name> = Extract<PartialStep, { readonly name: Name }>;
 type Entries = readonly { readonly term?: number | undefined; readonly digest?: number | undefined }[];
 
 /** Index of the last entry of a message; undefined if it is not recorded, as in etcd's heartbeats. */
@@ -101,7 +100,7 @@ function opened(state: PossibleState): PossibleState {
  * Handles an `Append` (§5.3). A leader may append only entries of its own term, at the end of its log. A follower may
  * append only what its leader sent.
  */
-export function append(at: At, event: Step<'Append'>): void {
+export function append(at: At, event: Recorded<'Append'>): void {
   const { node } = at;
   const { from, entries } = event;
   if (from !== undefined && node.durable?.lastIndex !== undefined && from <= node.durable.lastIndex)
@@ -269,7 +268,7 @@ export function endsWith(at: At, term: number): void {
  * Checks a leader's recorded last entry: if its log has grown since its election, that entry must be of its own term
  * (§5.3).
  */
-export function leaderEndsWith(at: At, { term, lastIndex, lastTerm }: Step<'State'>): void {
+export function leaderEndsWith(at: At, { term, lastIndex, lastTerm }: Recorded<'State'>): void {
   const { node } = at;
   if (term === undefined || lastIndex === undefined || lastTerm === undefined || lastTerm >= term) return;
   const election = at.cluster.leaders.get(term);
@@ -483,7 +482,7 @@ export function applied(
   });
 }
 
-export function appliedEntries(at: At, event: Step<'Apply'>): void {
+export function appliedEntries(at: At, event: Recorded<'Apply'>): void {
   const { cluster, findings, node } = at;
   const { from, entries } = event;
   if (from === undefined || entries === undefined) {

@@ -1,5 +1,4 @@
-import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
-import { type At, take } from './context.js';
+import { type At, type Recorded, take } from './context.js';
 import { KnownLog } from './known-log.js';
 import { NEEDS } from './needs.js';
 import type { PossibleState } from './possible-state.js';
@@ -7,13 +6,11 @@ import { ANY, atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 import { logAfter } from './starts.js';
 
-type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
-
 /**
  * Handles an `InstallSnapshot`: the node must have received the snapshot, and the snapshot must not end before its
  * commit index (Figure 13).
  */
-export function install(at: At, event: Step<'InstallSnapshot'>): void {
+export function install(at: At, event: Recorded<'InstallSnapshot'>): void {
   const { node } = at;
   const { index, term, log } = event;
   if (index === undefined) {
@@ -84,7 +81,7 @@ export function mayInstall(at: At, index: number): void {
  * Handles a `TakeSnapshot` or `Compact`: a snapshot may cover only committed entries, and only those may be dropped
  * from the log (§7).
  */
-export function covers(at: At, event: Step<'TakeSnapshot' | 'Compact'>): void {
+export function covers(at: At, event: Recorded<'TakeSnapshot' | 'Compact'>): void {
   const { node } = at;
   const { index, term } = event;
   if (index === undefined) return;

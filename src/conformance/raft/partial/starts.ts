@@ -1,18 +1,15 @@
-import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
-import { type At, contradict, take } from './context.js';
+import { type At, contradict, type Recorded, take } from './context.js';
 import { KnownLog } from './known-log.js';
 import { ANYTHING } from './possible-state.js';
 import { ANY, atLeast, exactly } from './range.js';
 import { noteEntries } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
 
-type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
-
 /**
  * Handles a node's start. It must recover everything that was durable (Figure 2, "persistent state"). Its volatile
  * state starts from zero.
  */
-export function start(at: At, event: Step<'InitState'>): void {
+export function start(at: At, event: Recorded<'InitState'>): void {
   const { node } = at;
   if (returnsEmpty(at, event)) {
     node.joinedIndex = event.joinedIndex ?? 0;
@@ -80,7 +77,7 @@ export function start(at: At, event: Step<'InitState'>): void {
 }
 
 /** Whether the node may start with an empty disk. It says so with a higher `joinedIndex`, or Assay has wiped it. */
-function returnsEmpty({ observations, node }: At, event: Step<'InitState'>): boolean {
+function returnsEmpty({ observations, node }: At, event: Recorded<'InitState'>): boolean {
   if ((event.joinedIndex ?? 0) > node.joinedIndex) return true;
   const before = { term: Math.min(...node.states.map(({ term }) => term.from)), durableTerm: node.durable?.term ?? 0 };
   return node.eventNumber > 1 && observations.unrecorded.explainsStart(node.id, event.term, before);
