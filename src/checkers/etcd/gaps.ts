@@ -1,3 +1,4 @@
+import { appendTo } from '../../core/kernel/maps.js';
 import type { Pulse } from '../linearizability-checker/budget/deadline.js';
 import type { EtcdCondition } from '../models/etcd-requests.js';
 import { Contradiction, type EtcdOperation } from './contradiction.js';
@@ -67,9 +68,7 @@ export function gapsOf(known: Known): Gap[] {
   const timedOut = fillersOf(order.timedOut, known);
   const byKey = new Map<string, Filler[]>();
   for (const filler of timedOut) {
-    for (const { key } of filler.writes) {
-      if (!byKey.get(key)?.push(filler)) byKey.set(key, [filler]);
-    }
+    for (const { key } of filler.writes) appendTo(byKey, key, filler);
   }
   let last = order.revisions.at(-1)?.revision ?? 1;
   for (const revision of facts.byRevision.keys()) last = Math.max(last, revision);

@@ -228,7 +228,7 @@ export class PartitionDecider<State, Input, Output> {
   }
 }
 
-function hasCrashes({ returnRank }: PartitionHistory<unknown, unknown>): boolean {
+function hasCrashes({ returnRank }: PartitionHistory): boolean {
   return returnRank.includes(NEVER);
 }
 

@@ -3,7 +3,7 @@ import { numbers, sortedBy } from './budget/interruptible-sort.js';
 import { type Model, NEVER, type Operation, type RankedHistory } from './model.js';
 
 /** One partition: the operations of one key, with ranks instead of times. */
-export interface PartitionHistory<Input, Output> extends RankedHistory<Input, Output> {
+export interface PartitionHistory<Input = unknown, Output = unknown> extends RankedHistory<Input, Output> {
   /** The index of each operation in the caller's array. */
   readonly sources: Int32Array;
 }

@@ -261,7 +261,7 @@ class CrashedClasses {
   private readonly uses = new Map<number, number>();
 
   constructor(
-    private readonly history: PartitionHistory<unknown, unknown>,
+    private readonly history: PartitionHistory,
     private readonly model: Pick<CompiledModel<unknown, unknown, unknown>, 'classOf' | 'step' | 'finite'>,
   ) {
     for (let op = 0; op < history.size; op++) {
@@ -317,7 +317,7 @@ class CrashedClasses {
    * Turns the trail into a linearization by assigning a crashed operation to every use of a class. Returns `undefined`
    * if a class was used more often than it had been called by then. That class is counted from now on.
    */
-  resolve(trail: readonly number[], history: PartitionHistory<unknown, unknown>): number[] | undefined {
+  resolve(trail: readonly number[], history: PartitionHistory): number[] | undefined {
     const order: number[] = [];
     const used = new Map<number, number>();
     // For each position in the trail, compute the earliest return from there on. A crashed operation used at that
@@ -358,7 +358,7 @@ class CrashedClasses {
   }
 }
 
-function returnedOf(history: PartitionHistory<unknown, unknown>, pulse: Pulse): Int32Array {
+function returnedOf(history: PartitionHistory, pulse: Pulse): Int32Array {
   const events = eventsInOrder(history, pulse);
   let kept = 0;
   for (let index = 0; index < events.length; index++) {

@@ -1,5 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { messageOf } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { MemoryBudget } from '../linearizability-checker/budget/memory-budget.js';
 import type { PartitionResult } from '../linearizability-checker/index.js';
 import { ResumableCheck } from '../linearizability-checker/resumable-check.js';
@@ -75,9 +77,5 @@ function answer(message: Answer): void {
 
 /** Makes an error safe to post: a user's error may have properties that cannot be cloned. */
 function sendable(error: unknown): unknown {
-  try {
-    return structuredClone(error);
-  } catch {
-    return new Error(error instanceof Error ? error.message : String(error));
-  }
+  return orUndefined(() => structuredClone(error)) ?? new Error(messageOf(error));
 }

@@ -23,7 +23,7 @@ const SLICE = 256;
  * Returns `undefined` if time runs out, or if a failed compare-and-set leaves open what happened.
  */
 export function interleave(
-  history: SessionHistory<unknown, unknown>,
+  history: SessionHistory,
   places: readonly (readonly number[])[],
   versions: readonly Versions[],
   deadline: Deadline,
@@ -46,7 +46,7 @@ export function interleave(
 class OutOfTime extends Error {}
 
 function joinVersions(
-  history: SessionHistory<unknown, unknown>,
+  history: SessionHistory,
   places: readonly (readonly number[])[],
   versions: readonly Versions[],
 ): SeenVersions {
@@ -116,7 +116,7 @@ class Schedule {
   private uncertain = false;
 
   constructor(
-    private readonly history: SessionHistory<unknown, unknown>,
+    private readonly history: SessionHistory,
     private readonly seen: SeenVersions,
     private readonly precedence: Precedence,
   ) {

@@ -46,7 +46,7 @@ export class Precedence {
   private contradiction = false;
 
   private constructor(
-    private readonly history: SessionHistory<unknown, unknown>,
+    private readonly history: SessionHistory,
     private readonly seen: SeenVersions,
     private readonly chains: readonly (readonly number[])[],
     private readonly chain: Int32Array,
@@ -70,12 +70,7 @@ export class Precedence {
    *
    * @param pulse called regularly; may throw to end the work
    */
-  static of(
-    history: SessionHistory<unknown, unknown>,
-    seen: SeenVersions,
-    memory: number,
-    pulse: () => void,
-  ): Precedence | undefined {
+  static of(history: SessionHistory, seen: SeenVersions, memory: number, pulse: () => void): Precedence | undefined {
     const { size } = history;
     const last = new Int32Array(history.processes).fill(-1);
     for (let op = 0; op < size; op++) if (seen.of[op] !== UNSEEN) last[history.process[op] as number] = op;

@@ -4,7 +4,7 @@ import type { Model, Operation } from '../linearizability-checker/model.js';
 import { type Guarantee, OBSERVES, UPDATES } from './guarantees.js';
 
 /** The operations of one key or of all keys, in the order of their calls, with the data that the weaker models need. */
-export interface SessionHistory<Input, Output> {
+export interface SessionHistory<Input = unknown, Output = unknown> {
   readonly size: number;
   readonly inputs: readonly Input[];
   /** `undefined` if the result is unknown. */
@@ -145,7 +145,7 @@ export function pick<Input, Output>(
 }
 
 /** The operations of each key. */
-export function byKey(history: SessionHistory<unknown, unknown>, pulse: Pulse = unhurried): number[][] {
+export function byKey(history: SessionHistory, pulse: Pulse = unhurried): number[][] {
   const places: number[][] = Array.from({ length: history.keys }, () => []);
   for (let op = 0; op < history.size; op++) {
     if ((op & LOOK) === 0) pulse();
@@ -167,7 +167,7 @@ export interface Prerequisites {
  * but is never a prerequisite itself: it may take effect at any later time, even after its process has continued.
  */
 export function prerequisitesOf(
-  history: SessionHistory<unknown, unknown>,
+  history: SessionHistory,
   { before, after }: Guarantee,
   pulse: Pulse = unhurried,
 ): Prerequisites {

@@ -20,7 +20,7 @@ export type Decision =
  * fit.
  */
 export function orderVersions(
-  history: SessionHistory<unknown, unknown>,
+  history: SessionHistory,
   versions: Versions,
   guarantee: Guarantee,
   pulse: Pulse,
@@ -46,7 +46,7 @@ class Blocks {
   private readonly readers: number[][];
 
   constructor(
-    history: SessionHistory<unknown, unknown>,
+    history: SessionHistory,
     private readonly source: Versions,
     pulse: Pulse,
   ) {
@@ -109,7 +109,7 @@ class Blocks {
 
 /** Finds two operations of one process in one block that are in the wrong order. */
 function goesBack(
-  history: SessionHistory<unknown, unknown>,
+  history: SessionHistory,
   blocks: Blocks,
   { before, after }: Guarantee,
   pulse: Pulse,
@@ -152,7 +152,7 @@ class Emission {
   private readonly waitsFor: ({ readonly awaited: number; readonly asker: number } | undefined)[];
 
   constructor(
-    history: SessionHistory<unknown, unknown>,
+    history: SessionHistory,
     private readonly blocks: Blocks,
     private readonly source: Prerequisites,
     private readonly pulse: Pulse,
@@ -309,7 +309,7 @@ function withMakers(operations: readonly number[], versions: Versions, blocks: B
  * compare-and-set comes earlier.
  */
 function placeFailedCas(
-  history: SessionHistory<unknown, unknown>,
+  history: SessionHistory,
   versions: Versions,
   { awaited, needs }: Prerequisites,
   order: readonly number[],

@@ -178,7 +178,7 @@ class Builder {
  * read.
  */
 function listVersions(
-  history: SessionHistory<unknown, unknown>,
+  history: SessionHistory,
   accesses: readonly Access[],
   pulse: Pulse,
 ): Versions | Contradiction | undefined {
@@ -236,7 +236,7 @@ function listVersions(
  * that they changed. An append that was never read is followed by a write that hides it, or by nothing.
  */
 function valueVersions(
-  history: SessionHistory<unknown, unknown>,
+  history: SessionHistory,
   accesses: readonly Access[],
   initial: Scalar,
   pulse: Pulse,

@@ -116,7 +116,8 @@ export function deleteResult(store: ResultsStore, id: string): void {
 
 function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   const folder = join(store.path, id);
-  const record = RECORDS.map((name) => recordIn(join(folder, name))).find((found) => found !== undefined);
+  const read = (name: string) => orUndefined<AnyRecord>(() => JSON.parse(readFileSync(join(folder, name), 'utf8')));
+  const record = RECORDS.map(read).find((found) => found !== undefined);
   // Require the record's id to match the folder's name. This excludes foreign files with the same name, and copies that
   // the user has renamed.
   if (record?.format !== 1 || record.id !== id) return undefined;
@@ -141,10 +142,6 @@ interface AnyRecord extends RunOwner {
   readonly format?: unknown;
   readonly id?: unknown;
   readonly finished?: unknown;
-}
-
-function recordIn(file: string): AnyRecord | undefined {
-  return orUndefined(() => JSON.parse(readFileSync(file, 'utf8')) as AnyRecord);
 }
 
 function measure(folder: string): { bytes: number; changedMs: number } {

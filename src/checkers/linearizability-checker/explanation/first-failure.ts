@@ -65,7 +65,7 @@ export function firstFailure<State, Input, Output>(
 }
 
 /** The ranks of all returns, in ascending order. */
-function returnsInOrder({ size, returnRank }: PartitionHistory<unknown, unknown>, pulse: Pulse): Int32Array {
+function returnsInOrder({ size, returnRank }: PartitionHistory, pulse: Pulse): Int32Array {
   const ranks: number[] = [];
   for (let op = 0; op < size; op++) {
     if ((op & LOOK) === 0) pulse();

@@ -30,7 +30,7 @@ type Ask = (operations: readonly number[], since?: number) => boolean | undefine
 
 /** What the steps of one search for a contradiction share. */
 interface Inquiry {
-  readonly history: PartitionHistory<unknown, unknown>;
+  readonly history: PartitionHistory;
   readonly core: readonly number[] | undefined;
   readonly ask: Ask;
   readonly pulse: Pulse;
@@ -177,10 +177,7 @@ function smallestWindow({ history, ask, pulse }: Inquiry): Window | undefined {
   return from(start);
 }
 
-function returnedInCallOrder(
-  { size, callRank, returnRank }: PartitionHistory<unknown, unknown>,
-  pulse: Pulse,
-): number[] {
+function returnedInCallOrder({ size, callRank, returnRank }: PartitionHistory, pulse: Pulse): number[] {
   const certain: number[] = [];
   for (let op = 0; op < size; op++) {
     if ((op & LOOK) === 0) pulse();

@@ -151,13 +151,9 @@ export class RequestFacts {
 
   private executesOne(cluster: Replicas, replica: Replica, sequence: number, request: RequestRef): void {
     const { client, timestamp, digest } = request;
+    const timeUs = cluster.nowUs;
     const of = this.client(client);
-    const known = getOrAdd(of.requests, timestamp, () => ({
-      digest,
-      by: replica,
-      timeUs: cluster.nowUs,
-      executedAt: 0,
-    }));
+    const known = getOrAdd(of.requests, timestamp, () => ({ digest, by: replica, timeUs, executedAt: 0 }));
     if (known.executedAt === 0 && timestamp > of.past) {
       known.executedAt = sequence;
       return;

@@ -1,6 +1,6 @@
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import type { Cluster } from './cluster.js';
-import type { Findings } from './findings.js';
+import type { Finding, Findings } from './findings.js';
 import { ownTerm } from './leaderships.js';
 import { NEEDS } from './needs.js';
 import type { PartialNode, Variable } from './node.js';
@@ -106,9 +106,6 @@ export function onDisk(
 }
 
 /** Reports that a step contradicts a fact about the cluster. The node's states stay as they are. */
-export function contradict(
-  { findings, node, event }: At,
-  finding: { readonly rule: PartialRule; readonly allowed: string; readonly did: string },
-): void {
+export function contradict({ findings, node, event }: At, finding: Finding): void {
   findings.add(node, event, finding);
 }

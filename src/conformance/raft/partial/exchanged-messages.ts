@@ -35,7 +35,7 @@ export class ExchangedMessages {
   private readonly received = new Map<string, Map<string, Receipt>>();
 
   send(from: PartialNode, to: NodeId, message: PartialMessage): void {
-    const known = inner(this.sent, sentKey(from.id, to, message));
+    const known = getOrAdd(this.sent, sentKey(from.id, to, message), () => new Map());
     const text = JSON.stringify(message);
     if (known.has(text)) return;
     known.set(text, { message, number: from.eventNumber });
@@ -44,7 +44,7 @@ export class ExchangedMessages {
   }
 
   receive(node: PartialNode, from: NodeId, message: PartialMessage, event: PartialTraceEvent): void {
-    const known = inner(this.received, `${node.id} ${from}`);
+    const known = getOrAdd(this.received, `${node.id} ${from}`, () => new Map());
     const text = JSON.stringify(message);
     if (!known.has(text)) known.set(text, { from, message, number: node.eventNumber, event, states: node.states });
   }
@@ -116,10 +116,6 @@ function placeOf(message: PartialMessage): number | undefined {
     default:
       return undefined;
   }
-}
-
-function inner<Value>(outer: Map<string, Map<string, Value>>, key: string): Map<string, Value> {
-  return getOrAdd(outer, key, () => new Map());
 }
 
 function compatible(left: unknown, right: unknown): boolean {
