@@ -4,10 +4,10 @@ import { MULTI_RAFT_MUTANTS } from '../consensus/mutants/multiraft.js';
 import { withBug } from '../consensus/patches/effects.js';
 import { patched } from '../consensus/patches/load.js';
 import { MultiRaftClient } from './multiraft/client.js';
+import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
 import { hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
-import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './shared/reference-options.js';
 
 const defaults = DEFAULT_MULTI_RAFT_OPTIONS;
 

@@ -4,9 +4,9 @@ import { createParallelRaft, DEFAULT_PARALLEL_RAFT_OPTIONS } from '../consensus/
 import { withBug } from '../consensus/patches/effects.js';
 import { patched } from '../consensus/patches/load.js';
 import { RaftClient } from './raft/client.js';
+import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
 import { hostedStatus } from './shared/hosted-status.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
-import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './shared/reference-options.js';
 
 const defaults = DEFAULT_PARALLEL_RAFT_OPTIONS;
 

@@ -23,7 +23,6 @@ import {
 import { PbftClient } from './pbft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { hostedStatus } from './shared/hosted-status.js';
-import { mutantOption } from './shared/reference-options.js';
 
 const defaults = DEFAULT_PBFT_OPTIONS;
 
@@ -46,7 +45,10 @@ const options = z
     lateDuplicates: flag(false).describe(
       'clients send some answered requests again, and report the answer to that copy',
     ),
-    mutant: mutantOption(PBFT_MUTANTS),
+    mutant: z
+      .enum(PBFT_MUTANTS.map(({ name }) => name))
+      .optional()
+      .describe('a known bug to enable'),
     viewChangeTimeoutMs: durationMs(defaults.viewChangeTimeoutMs).describe(
       'time without the execution of a request after which a replica changes the view; doubles with each failed view',
     ),

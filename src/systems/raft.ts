@@ -4,11 +4,11 @@ import { withBug } from '../consensus/patches/effects.js';
 import { patched } from '../consensus/patches/load.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, READ_MODES } from '../consensus/raft/index.js';
 import { RaftClient } from './raft/client.js';
+import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
 import { hostedMembership } from './shared/hosted-membership.js';
 import { hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
-import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './shared/reference-options.js';
 
 const defaults = DEFAULT_RAFT_OPTIONS;
 

@@ -1,5 +1,5 @@
 import { durationMs, type RunBounds, type Unfit, z } from 'assay/plugin';
-import { electionTimeoutUnfit } from './election-timeout.js';
+import { electionTimeoutUnfit } from '../shared/election-timeout.js';
 
 interface Timeouts {
   readonly electionTimeoutMs: number;
