@@ -35,6 +35,7 @@ function namesOfChecks(source: string): string[] {
     /\bchecker: ('[a-z-]+'|[A-Z_]+\b)/g,
     /\bname(?::| =) ('[a-z-]+'|[A-Z_]+)[,;]\s+(?:readonly )?reads\b/g,
     /\bname: ('[a-z-]+-(?:steps|safety)')/g,
+    /extends StepChecker \{\s+readonly name = ('[a-z-]+')/g,
   ].flatMap((pattern) => captured(text, pattern));
   return named.map((name) => {
     if (name.startsWith("'")) return name.slice(1, -1);
