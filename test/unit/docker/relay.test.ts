@@ -11,6 +11,7 @@ import { HEARING, hear, type Part, speak, speech } from '../../support/conversat
 import { freePort, until } from '../../support/net.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn } from '../../support/turns.js';
 
 type Delay = { meanMs: number; jitterMs: number };
 const NONE: Delay = { meanMs: 0, jitterMs: 0 };
@@ -126,7 +127,7 @@ describe('the relay', () => {
     });
   });
 
-  it('relays 100 MB unchanged while its delay changes', async () => {
+  inTurn(it)('relays 100 MB unchanged while its delay changes', async () => {
     const [near, far] = await open();
     const sent = createHash('sha256');
     const received = createHash('sha256');

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { sized } from '../../support/nightly.js';
 import { PACKAGE_ROOT } from '../../support/program.js';
 import { PYTHON_RAFT_BUGS } from '../../support/python-raft.js';
+import { inTurn } from '../../support/turns.js';
 
 async function trials(wanted: readonly string[]): Promise<string[]> {
   return (
@@ -12,7 +13,7 @@ async function trials(wanted: readonly string[]): Promise<string[]> {
 }
 
 describe.concurrent('the Raft in Python, judged without Assay', () => {
-  it('breaks safety with each of its ten bugs', async () => {
+  inTurn(it)('breaks safety with each of its ten bugs', async () => {
     const results = await trials(Object.entries(PYTHON_RAFT_BUGS).map(([bug, seed]) => `${bug}:${seed}:1`));
     const harm = expect.stringMatching(/two different entries were applied|a read was stale/);
     expect(results).toEqual(Array(10).fill(harm));

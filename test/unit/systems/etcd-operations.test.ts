@@ -21,6 +21,7 @@ import uniqueIds from '../../../workloads/unique-ids.js';
 import { FakeEtcd, type Fate } from '../../support/fake-etcd.js';
 import { sized } from '../../support/nightly.js';
 import { noAddress } from '../../support/no-address.js';
+import { sampled, seeds } from '../../support/samples.js';
 
 function clientOf(requests: Requests, id: number, nowUs: () => number = () => 0) {
   return etcd.client({
@@ -174,11 +175,11 @@ async function perform(workload: Workload, seed: number, count = 400) {
 }
 
 describe('clients of etcd that compete, with requests that get lost', () => {
-  it.each([
+  sampled(it).each([
     ...[append, counter, listAppend, longFork, monotonic, queue, register, rwRegister, set, transfer, uniqueIds],
   ] as Workload[])('keep every promise of the workload $name', async (workload) => {
     let unknown = 0;
-    for (let seed = 1; seed <= 10; seed++) {
+    for (const seed of seeds(10)) {
       const { acknowledged, results } = await perform(workload, seed);
       const wrong = results.filter(({ verdict }) => verdict !== 'valid');
       expect(wrong, `seed ${seed}: ${JSON.stringify(wrong).slice(0, 3000)}`).toEqual([]);

@@ -7,6 +7,7 @@ import watch from '../../../../workloads/watch.js';
 import { PLANTED_BUGS } from '../../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../../support/coordination/simulated-run.js';
 import { sized } from '../../../support/nightly.js';
+import { sampled, seeds } from '../../../support/samples.js';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = { registry, watch, lock };
 
@@ -33,8 +34,8 @@ describe.each([
 });
 
 describe.each(Object.entries(PLANTED_BUGS))('a server that %s', (_, { workload, kind, proxy }) => {
-  it('is found out, with a story that ends at the violation', () => {
-    for (let seed = 1; seed <= sized(4, 10); seed++) {
+  sampled(it)('is found out, with a story that ends at the violation', () => {
+    for (const seed of seeds(sized(4, 10))) {
       const { result } = simulateRun(WORKLOADS[workload] as Workload, seed, { proxy: proxy() });
       expect(result.verdict).toBe('invalid');
       expect(result.anomalies[0]).toMatchObject({ kind });

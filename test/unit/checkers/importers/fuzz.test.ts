@@ -4,6 +4,7 @@ import { linearizability } from '../../../../src/checkers/linearizability/checke
 import { inferModel } from '../../../../src/checkers/models/infer-model.js';
 import { OBJECT_NAMES } from '../../../../src/checkers/models/linearizable-objects.js';
 import { AssayError } from '../../../../src/core/kernel/errors.js';
+import { inTurn } from '../../../support/turns.js';
 import { imported } from './import.js';
 
 /** A short undamaged history in each format. */
@@ -127,7 +128,7 @@ describe.each(Object.keys(SEEDS) as Format[])('a damaged history in %s', (format
     );
   });
 
-  it('takes time proportional to its length', () => {
+  inTurn(it)('takes time proportional to its length', () => {
     const took = (times: number) => {
       const text = SEEDS[format].replaceAll(/^(\[|; a comment)|\]$/gm, '').repeat(times);
       const began = performance.now();

@@ -8,6 +8,7 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
+import { sampled } from '../../../support/samples.js';
 import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal, monitored } from './core.js';
 import { anyShape, type CounterHistory, counterHistory, spoilCounter } from './object-histories.js';
@@ -57,7 +58,7 @@ const read: CounterInput = { f: 'read' };
 
 describe('a counter', () => {
   for (const [family, deltas] of Object.entries(families)) {
-    it(`${family} gets the same verdict as from a search through all orders`, () => {
+    sampled(it)(`${family} gets the same verdict as from a search through all orders`, () => {
       const census = compareWithBruteForce(
         CASES,
         (seed) => counter(seed % 3),

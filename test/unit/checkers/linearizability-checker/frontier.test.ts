@@ -11,6 +11,7 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Frontier } from '../../../../src/checkers/linearizability-checker/streaming/frontier.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { inTurn } from '../../../support/turns.js';
 import { registerHistory, spoilRegister } from './histories.js';
 import { lossy, lossyHistory } from './lossy-register.js';
 import { follow } from './online.js';
@@ -32,7 +33,7 @@ describe('the frontier', () => {
     expect(seen.gaveUp).toBe(0);
   });
 
-  it('does the same for a model that compares its states', () => {
+  inTurn(it)('does the same for a model that compares its states', () => {
     const seen = { illegal: 0, certain: 0, uncertain: 0, gaveUp: 0 };
     for (let seed = 1; seed <= 400; seed++)
       follow(lossy, new Frontier(lossy, lossy.init, 1000), lossyHistory(seed), seen, `seed ${seed}`);

@@ -11,6 +11,8 @@ import { PartitionDecider } from '../../../../src/checkers/linearizability-check
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
+import { sampled, seeds } from '../../../support/samples.js';
+import { inTurn } from '../../../support/turns.js';
 import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal, monitored } from './core.js';
 import { type KeyValueHistory, type KeyValueShape, keyValueHistory, spoilKeyValue } from './key-value-histories.js';
@@ -53,21 +55,21 @@ describe('a key-value store gets the same verdict as from a search through all o
     return census;
   };
 
-  it('with puts and compare-and-sets of unique values', () => {
+  sampled(it)('with puts and compare-and-sets of unique values', () => {
     const census = judged(() => ({ put: 0.25, append: 0, cas: 0.35, delete: 0, tokens: UNIQUE }));
     expect(census.monitored).toBeGreaterThan(0.9 * CASES);
   });
 
-  it('with puts, compare-and-sets and deletes', () => {
+  sampled(it)('with puts, compare-and-sets and deletes', () => {
     const census = judged(() => ({ put: 0.25, append: 0, cas: 0.15, delete: 0.25, tokens: UNIQUE }));
     expect(census.monitored).toBeGreaterThan(CASES / 4);
   });
 
-  it('with repeated values', () => {
+  sampled(it)('with repeated values', () => {
     judged((random) => ({ put: 0.25, append: 0, cas: 0.2, delete: 0.1, tokens: UNIQUE.slice(0, random.int(1, 3)) }));
   });
 
-  it('with appends of distinguishable texts, even after puts and compare-and-sets', () => {
+  sampled(it)('with appends of distinguishable texts, even after puts and compare-and-sets', () => {
     const census = judged((random) => {
       const put = random.pick([0, 0.1]);
       return { put, append: 0.45 - put, cas: random.pick([0, 0, 0.1]), delete: 0, tokens: UNIQUE };
@@ -75,7 +77,7 @@ describe('a key-value store gets the same verdict as from a search through all o
     expect(census.monitored).toBeGreaterThan(0.9 * CASES);
   });
 
-  it('with appends of texts that are appended or put more than once', () => {
+  sampled(it)('with appends of texts that are appended or put more than once', () => {
     const census = judged((random) => ({
       put: random.pick([0, 0.1]),
       append: 0.4,
@@ -86,7 +88,7 @@ describe('a key-value store gets the same verdict as from a search through all o
     expect(census.monitored).toBeGreaterThanOrEqual(sized(885, 2_692));
   });
 
-  it('with appends to any initial value', () => {
+  inTurn(it)('with appends to any initial value', () => {
     // Initial values, and how many histories the monitor must decide. It leaves appends to a number to the search.
     const monitored = [
       ['z', sized(233, 702)],
@@ -111,7 +113,7 @@ describe('a key-value store gets the same verdict as from a search through all o
     }
   });
 
-  it('with appends of texts that can be split in several ways', () => {
+  sampled(it)('with appends of texts that can be split in several ways', () => {
     judged((random) => ({
       put: random.pick([0, 0.15]),
       append: 0.4,
@@ -239,10 +241,10 @@ it('the contradiction in a growing string does not depend on whether the other o
   expect(verdicts.filter((verdict) => verdict === true).length).toBeGreaterThan(CORES / 10);
 });
 
-it('failed compare-and-sets among many concurrent values find their places without the general search', () => {
+sampled(it)('failed compare-and-sets among many concurrent values find their places without the general search', () => {
   const tokens = Array.from({ length: 1_000 }, (_, index) => `${index};`);
   let monitored = 0;
-  for (let seed = 1; seed <= 100; seed++) {
+  for (const seed of seeds(100)) {
     const shape = { operations: 1_000, clients: 3, crashes: 0, times: 60, put: 0.4, append: 0, cas: 0.3, delete: 0 };
     const history = keyValueHistory(seed, { ...shape, tokens });
     // Call the decider directly, because `check` would first guess the order.

@@ -27,6 +27,7 @@ import { sets } from '../../../support/history-families/sets.js';
 import type { Shape } from '../../../support/history-families/shape.js';
 import type { Subject } from '../../../support/history-families/subject.js';
 import { sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 
 const SIZE = 20_000;
 const SHAPE = { operations: SIZE, clients: 5, overlap: 'light' } as const;
@@ -149,21 +150,24 @@ describe('a time limit', () => {
       expect((clock.looks() * LOOK) / SIZE).toBeGreaterThan(passes);
     });
 
-    it(`ends the check of ${name} at any point`, () => {
-      const whole = counting();
-      run({ now: whole.now });
-      for (let part = 1; part < 12; part += sized(5, 1)) {
-        const clock = counting();
-        const timeoutMs = Math.floor((whole.looks() * part) / 12);
-        expect(run({ now: clock.now, timeoutMs })).toBe(false);
-        // The final report may read the clock once more for each key.
-        expect(clock.looks()).toBeLessThan(timeoutMs + 300);
-      }
-    });
+    (name === 'a queue' || name === 'transactions over lists' ? it : inTurn(it))(
+      `ends the check of ${name} at any point`,
+      () => {
+        const whole = counting();
+        run({ now: whole.now });
+        for (let part = 1; part < 12; part += sized(5, 1)) {
+          const clock = counting();
+          const timeoutMs = Math.floor((whole.looks() * part) / 12);
+          expect(run({ now: clock.now, timeoutMs })).toBe(false);
+          // The final report may read the clock once more for each key.
+          expect(clock.looks()).toBeLessThan(timeoutMs + 300);
+        }
+      },
+    );
   }
 
   for (const [name, run] of Object.entries(VIOLATED)) {
-    it(`ends the explanation of ${name} at any point`, () => {
+    (name === 'a set' ? inTurn(it) : it)(`ends the explanation of ${name} at any point`, () => {
       const whole = counting();
       expect(run({ now: whole.now }).partitions[0]?.violation?.minimal).toBe(true);
       let told = 0;

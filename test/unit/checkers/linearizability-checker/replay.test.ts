@@ -3,6 +3,7 @@ import { casRegister } from '../../../../src/checkers/linearizability-checker/in
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { isLinearization, isLinearizationOfRecorded } from '../../../../src/checkers/linearizability-checker/replay.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sampled, seeds } from '../../../support/samples.js';
 import type { RegisterHistory } from './histories.js';
 
 test('a linearization contains each returned operation once, in an order that the times and the model allow', () => {
@@ -33,10 +34,10 @@ test('a linearization contains each returned operation once, in an order that th
   expect(isLinearization(casRegister(), writes, [2, 0, 1])).toBe(false);
 });
 
-test('a replay of recorded operations accepts the same orders as a replay with ranks', () => {
+sampled(test)('a replay of recorded operations accepts the same orders as a replay with ranks', () => {
   const model = casRegister();
   const seen = { accepted: 0, refused: 0 };
-  for (let seed = 0; seed < 5000; seed++) {
+  for (const seed of seeds(4999, 0)) {
     const random = new Random(seed);
     const history: RegisterHistory = Array.from({ length: 3 }, () => {
       const call = random.int(-2, 2);

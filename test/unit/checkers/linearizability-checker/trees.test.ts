@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { CoverageTree } from '../../../../src/checkers/linearizability-checker/monitors/coverage-tree.js';
 import { MaximumTree } from '../../../../src/checkers/linearizability-checker/monitors/maximum-tree.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sampled, seeds } from '../../../support/samples.js';
 
 describe('a tree of places', () => {
-  it('finds the first place that no interval covers, while intervals are removed', () => {
-    for (let seed = 1; seed <= 300; seed++) {
+  sampled(it)('finds the first place that no interval covers, while intervals are removed', () => {
+    for (const seed of seeds(300)) {
       const random = new Random(seed);
       const places = random.int(1, 40);
       const intervals = Array.from({ length: random.int(0, 30) }, () => {
@@ -25,8 +26,8 @@ describe('a tree of places', () => {
     }
   });
 
-  it('finds the greatest number of a range', () => {
-    for (let seed = 1; seed <= 300; seed++) {
+  sampled(it)('finds the greatest number of a range', () => {
+    for (const seed of seeds(300)) {
       const random = new Random(seed);
       const numbers = new Int32Array(random.int(1, 40));
       const tree = new MaximumTree(numbers.length);

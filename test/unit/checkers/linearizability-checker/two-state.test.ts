@@ -13,6 +13,7 @@ import {
 import { ObjectSweep, Trail } from '../../../../src/checkers/linearizability-checker/monitors/two-state-sweep.js';
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { inTurn } from '../../../support/turns.js';
 import { monitored } from './core.js';
 import { mutexHistory, type SetHistory, setHistory, spoilMutex, spoilSet } from './object-histories.js';
 
@@ -65,7 +66,7 @@ describe('a sweep over an object of two states', () => {
     expect({ sum, returns }).toEqual({ sum: 14_919, returns: 5_773 });
   });
 
-  it('gives up at more than 1,024 configurations, and checks the time limit more often from 100 on', () => {
+  inTurn(it)('gives up at more than 1,024 configurations, and checks the time limit more often from 100 on', () => {
     const random = new Random(66);
     const shape = {
       operations: 400,

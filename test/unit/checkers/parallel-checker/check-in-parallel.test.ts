@@ -14,6 +14,7 @@ import {
 import { checkInParallel } from '../../../../src/checkers/parallel-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { nightly, sized } from '../../../support/nightly.js';
+import { inTurn, restInTurn } from '../../../support/turns.js';
 import { isLinearizable } from '../linearizability-checker/brute-force.js';
 import { registerHistory, spoilRegister } from '../linearizability-checker/histories.js';
 import { hardQueue } from './hard-queue.js';
@@ -119,7 +120,7 @@ describe('checkInParallel', () => {
     expect(partitions[1]?.violation?.operations).not.toContain(0);
   });
 
-  it('a violation stops the search of the other keys', async () => {
+  inTurn(it)('a violation stops the search of the other keys', async () => {
     const operations = [...hardQueue('hours', 24), ...hardQueue('hours too', 24), ...hardQueue('seconds', 11)];
     const result = await checkInParallel(fifoQueue(), operations, { workers: 2, explain: 0 });
     expect(result.verdict).toBe('illegal');
@@ -209,7 +210,7 @@ describe('checkInParallel', () => {
     expect(result.partitions[1]?.violation).toMatchObject({ operations: [1, 2], prefixOrder: [1], prefixState: 1 });
   });
 
-  it.each([
+  restInTurn(it).each([
     ['throws', throwingRegister, 'model "superstitious register", key "b": 13 is not a value'],
     ['ends its thread', quittingRegister, 'model "quitting register", key "b": the worker ended by itself'],
   ])('a model that %s is an error that names model and key', async (_, make, message) => {
@@ -218,7 +219,7 @@ describe('checkInParallel', () => {
     await expect(checkInParallel(make(), operations, { source, workers: 2 })).rejects.toThrow(message);
   });
 
-  it('names a missing factory, and asks for the source of a model that it cannot create', async () => {
+  inTurn(it)('names a missing factory, and asks for the source of a model that it cannot create', async () => {
     const operations = [write('a', 1, 0)];
     const source = { module: USERS, factory: 'nobody' };
     await expect(checkInParallel(usersRegister(0), operations, { source })).rejects.toThrow(
@@ -233,7 +234,7 @@ describe('checkInParallel', () => {
     expect((await locked).verdict).toBe('legal');
   });
 
-  it("partitions by the given model, even if the workers' own model would not", async () => {
+  inTurn(it)("partitions by the given model, even if the workers' own model would not", async () => {
     const together = { ...fifoQueue(), partition: () => 'all' };
     const operations: Operation<QueueInput, QueueOutput>[] = hardQueue('one', 11).map((operation, index) => ({
       ...operation,

@@ -18,6 +18,8 @@ import { Random } from '../../../../src/core/kernel/random.js';
 import { keyValues, registers } from '../../../support/history-families/cells.js';
 import { generate } from '../../../support/history-families/generate.js';
 import { lists } from '../../../support/history-families/lists.js';
+import { sampled, seeds } from '../../../support/samples.js';
+import { inTurn } from '../../../support/turns.js';
 import { laggingHistory } from './histories.js';
 
 type Register = Operation<RegisterInput, RegisterOutput>;
@@ -228,8 +230,8 @@ describe('a sentence', () => {
 describe('correct histories satisfy all models', () => {
   const shape = { operations: 60, clients: 4, overlap: 'heavy', crashed: 3 } as const;
 
-  it('linearizable ones', () => {
-    for (let seed = 1; seed <= 200; seed++) {
+  sampled(it)('linearizable ones', () => {
+    for (const seed of seeds(200)) {
       const values = seed % 4 === 0 ? 'few' : 'unique';
       const store = { ...shape, values, keys: 3 } as const;
       expect(verdicts(casRegister(), generate(registers, { ...shape, values }, seed)), `seed ${seed}`).toEqual(HOLDS);
@@ -238,8 +240,8 @@ describe('correct histories satisfy all models', () => {
     }
   });
 
-  it('sequentially consistent ones', () => {
-    for (let seed = 1; seed <= 400; seed++) {
+  sampled(it)('sequentially consistent ones', () => {
+    for (const seed of seeds(400)) {
       const random = new Random(seed);
       let written = 0;
       // The operations run one after another, but their times are in another order.
@@ -267,12 +269,12 @@ describe('large histories', () => {
     expect(Object.values(verdicts(keyValue(), store))).not.toContain('unknown');
   });
 
-  it('of few values are decided, with one stale read among them', () => {
+  inTurn(it)('of few values are decided, with one stale read among them', () => {
     const history = generate(registers, { ...shape, operations: 5000, values: 'few' }, 1);
     expect(Object.values(verdicts(casRegister(), history))).not.toContain('unknown');
   });
 
-  it('a contradiction over several keys is explained with few operations', () => {
+  inTurn(it)('a contradiction over several keys is explained with few operations', () => {
     const history = generate(keyValues, { ...shape, operations: 30_000, keys: 100 }, 1);
     const [all, each] = weakerModels(keyValue(), history);
     expect([all?.verdict, each?.verdict]).toEqual(['violated', 'holds']);

@@ -6,6 +6,7 @@ import {
 } from '../../../../src/conformance/model-checker/check-specification.js';
 import type { Model } from '../../../../src/conformance/model-checker/model.js';
 import { nightly, sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 
 const SMALL: Model = { protocol: 'raft', bounds: { nodes: 3, terms: 2, log: 1, restarts: 0 } };
 /** A model with so many states that the memory for visited states has to grow. */
@@ -34,7 +35,7 @@ describe('the exploration with several workers', () => {
     expect([total('distinct'), total('generated')]).toEqual([distinct, generated]);
   });
 
-  it('finds the same states as one worker with symmetry', async () => {
+  inTurn(it)('finds the same states as one worker with symmetry', async () => {
     const { distinct, generated } = await check(SMALL, { workers: 2, symmetry: true });
     expect({ distinct, generated }).toEqual({ distinct: 6247, generated: 15_570 });
   });
@@ -73,12 +74,12 @@ describe.each([1, 2])('limits with %i worker(s)', (workers) => {
     expect(distinct).toBeGreaterThanOrEqual(20_000);
   });
 
-  it('end the exploration after a time', async () => {
+  (workers === 1 ? it : inTurn(it))('end the exploration after a time', async () => {
     const { verdict, endedBy } = await check(large, { workers, timeoutMs: 300 });
     expect({ verdict, endedBy }).toEqual({ verdict: 'unknown', endedBy: 'timeout' });
   });
 
-  it('end the exploration on a signal, after it has reported its progress', async () => {
+  (workers === 1 ? it : inTurn(it))('end the exploration on a signal, after it has reported its progress', async () => {
     const abort = new AbortController();
     let distinct = 0;
     const ended = await check(large, {

@@ -5,6 +5,7 @@ import type { Checker } from '../../../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { sized } from '../../../support/nightly.js';
+import { inTurn, restInTurn } from '../../../support/turns.js';
 import type { ChaosOptions } from '../../consensus/pbft/chaos.js';
 import { traceChaos, traceTraitors } from './chaos-run.js';
 import { nodeByNode } from './trace.js';
@@ -37,7 +38,7 @@ async function readings(
 }
 
 describe.each(AUTHENTICATIONS)('the core with %s under kills, partitions and loss', (authentication) => {
-  it.each(sized([4, 5], [4, 5, 6, 7]))(
+  (authentication === 'macs' ? inTurn(it) : restInTurn(it)).each(sized([4, 5], [4, 5, 6, 7]))(
     'violates no rule with %d replicas, in whichever order the trace is read',
     async (size) => {
       const nodes = nodeIds(size);
@@ -50,7 +51,7 @@ describe.each(AUTHENTICATIONS)('the core with %s under kills, partitions and los
     },
   );
 
-  it.each(sized([4], [4, 7]))(
+  (authentication === 'macs' ? it : inTurn(it)).each(sized([4], [4, 7]))(
     'honest replicas violate no rule, even with traitors among the %d replicas',
     async (size) => {
       const nodes = nodeIds(size);

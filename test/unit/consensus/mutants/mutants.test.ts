@@ -4,6 +4,7 @@ import { RECEIVED_WAS_SENT } from '../../../../src/conformance/engine/receipts.j
 import { KINDS } from '../../../../src/conformance/raft/describe-step.js';
 import { RAFT_MUTANTS } from '../../../../src/consensus/mutants/raft.js';
 import type { RaftOptions } from '../../../../src/consensus/raft/index.js';
+import { restInTurn } from '../../../support/turns.js';
 import { runChaos } from '../raft/chaos.js';
 
 /**
@@ -56,7 +57,7 @@ describe('known bugs', () => {
     }
   });
 
-  it.each(SEEN)(
+  restInTurn(it, 3).each(SEEN)(
     '$name leads to the violation $violation',
     ({ name, violation, options = {} }) => {
       const mutant = RAFT_MUTANTS.find((each) => each.name === name);

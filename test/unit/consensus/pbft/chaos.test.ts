@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { AUTHENTICATIONS } from '../../../../src/consensus/pbft/index.js';
 import { sized } from '../../../support/nightly.js';
+import { restInTurn } from '../../../support/turns.js';
 import { runChaos } from './chaos.js';
 
 describe.each(AUTHENTICATIONS)('PBFT with %s under kills, partitions and loss', (authentication) => {
-  it.each([4, 5, 6, 7])('violates no safety property and recovers with %d replicas', (size) => {
+  restInTurn(it).each([4, 5, 6, 7])('violates no safety property and recovers with %d replicas', (size) => {
     let highestView = 0;
     let statesInstalled = 0;
     for (let seed = 1; seed <= sized(3, 5); seed++) {

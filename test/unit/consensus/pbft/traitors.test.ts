@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { BEHAVIOURS } from '../../../../src/core/ports/traitors.js';
 import { sized } from '../../../support/nightly.js';
+import { restInTurn } from '../../../support/turns.js';
 import { runWithTraitors } from './traitor-run.js';
 
 const SEEDS = Array.from({ length: sized(6, 50) }, (_, index) => index + 1);
@@ -49,7 +50,7 @@ describe('a cluster with f+1 traitors', () => {
     return found;
   }
 
-  it.each([4, 6, 7])(
+  restInTurn(it).each([4, 6, 7])(
     'violates agreement and gives a client a wrong result within ten runs, with %d replicas',
     (size) => {
       const found = violationsOf(size);
@@ -64,7 +65,7 @@ describe('a cluster with f+1 traitors', () => {
     expect(found).not.toContain('Agreement');
   });
 
-  it.each(['equivocate', 'wrong-digest', 'tamper-request'] as const)(
+  restInTurn(it).each(['equivocate', 'wrong-digest', 'tamper-request'] as const)(
     'also violates a property if the traitors do not collude: %s',
     (behaviour) => {
       const violates = (seed: number) =>

@@ -8,6 +8,7 @@ import type { Limits } from '../../../../src/guests/limits.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { nightly } from '../../../support/nightly.js';
 import { temporaryFolder } from '../../../support/program.js';
+import { inTurn } from '../../../support/turns.js';
 import { runScript, writeProgram } from './run-script.js';
 
 const EXITED = { kind: 'exited', code: 0 };
@@ -103,7 +104,7 @@ describe('modules', () => {
     await expect(loadScript(main)).rejects.toMatchObject({ wayOut: expect.stringMatching(/npm install @some\/raft$/) });
   });
 
-  it('survive a collection of garbage between their linking and their evaluation', async () => {
+  inTurn(it)('survive a collection of garbage between their linking and their evaluation', async () => {
     const main = writeProgram({
       'main.mjs': "import './garbage.mjs'; import { sep } from 'node:path'; console.log(sep);",
       'garbage.mjs': 'for (let round = 0; round < 40; round++) globalThis.junk = new Array(2e6).fill(0);',
@@ -160,7 +161,7 @@ it("`util.parseArgs` reads the guest's own arguments", async () => {
   expect(lines).toEqual(["{ values: [Object: null prototype] { id: '7' }, positionals: [] }"]);
 });
 
-it('a process that freezes a prototype does not pass it on', async () => {
+inTurn(it)('a process that freezes a prototype does not pass it on', async () => {
   const program = await load('console.log(Object.isFrozen(Map.prototype)); Object.freeze(Map.prototype)');
   for (const _ of [1, 2]) expect((await runScript(program)).lines).toEqual(['false']);
 });

@@ -12,6 +12,7 @@ import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
+import { inTurn } from '../../../support/turns.js';
 
 const folder = buildFolder();
 const built = (name: string, compiler: string, ...args: string[]) =>
@@ -66,35 +67,36 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
     ]);
   });
 
-  it.skipIf(lacksTool('c++'))('a release of C++ is said to hide its inlined functions', async () => {
+  inTurn(it.skipIf(lacksTool('c++')))('a release of C++ is said to hide its inlined functions', async () => {
     const file = await built('cas', 'c++', '-std=c++17', '-O2', '-pthread', 'races/cas.cc');
     expect(saidOf(file)).toMatch(/^cas has no debug information, so inlined functions are unseen.* with `-g`/);
   });
 
-  it.skipIf(lacksTool('c++')).each(sized([['-g', '-static']], [['-g', '-static'], ['-g'], ['-static-libstdc++']]))(
-    'each overload and instance in C++ is a function of its own: %s',
-    async (...flags) => {
-      const file = await built(`names${flags.join('')}`, 'c++', '-O1', ...flags, 'names/names.cc');
-      const names = [...byName(file).keys()];
-      const found = (given: string) => functionsNamed(given, names).sort();
-      expect(found('put')).toEqual([
-        'kv::Store::put(int)',
-        'kv::Store::put(std::string const&, int)',
-        'kv::Store::put(std::vector<int, std::allocator<int> > const&)',
-      ]);
-      expect(found('get')).toEqual(['kv::Store::get()', 'kv::Store::get() const']);
-      expect(found('flush')).toEqual(['flush(char const*)', 'flush(int)']);
-      expect(found('Store::Store')).toEqual(['kv::Store::Store']);
-      expect(found('twice')).toEqual(['kv::twice<int>', 'kv::twice<long>']);
-      expect(found('Table<string, int>::insert')).toHaveLength(1);
-      if (flags.includes('-g')) expect(found('Reader::run')).toEqual(['(anonymous namespace)::Reader::run']);
-      expect(names.filter((name) => !/^(kv::|main$|flush|\(anonymous namespace\)::(Read|Writ)er)/.test(name))).toEqual(
-        [],
-      );
-    },
-  );
+  inTurn(it.skipIf(lacksTool('c++'))).each(
+    sized([['-g', '-static']], [['-g', '-static'], ['-g'], ['-static-libstdc++']]),
+  )('each overload and instance in C++ is a function of its own: %s', async (...flags) => {
+    const file = await built(`names${flags.join('')}`, 'c++', '-O1', ...flags, 'names/names.cc');
+    const names = [...byName(file).keys()];
+    const found = (given: string) => functionsNamed(given, names).sort();
+    expect(found('put')).toEqual([
+      'kv::Store::put(int)',
+      'kv::Store::put(std::string const&, int)',
+      'kv::Store::put(std::vector<int, std::allocator<int> > const&)',
+    ]);
+    expect(found('get')).toEqual(['kv::Store::get()', 'kv::Store::get() const']);
+    expect(found('flush')).toEqual(['flush(char const*)', 'flush(int)']);
+    expect(found('Store::Store')).toEqual(['kv::Store::Store']);
+    expect(found('twice')).toEqual(['kv::twice<int>', 'kv::twice<long>']);
+    expect(found('Table<string, int>::insert')).toHaveLength(1);
+    if (flags.includes('-g')) expect(found('Reader::run')).toEqual(['(anonymous namespace)::Reader::run']);
+    expect(names.filter((name) => !/^(kv::|main$|flush|\(anonymous namespace\)::(Read|Writ)er)/.test(name))).toEqual(
+      [],
+    );
+  });
 
-  it.skipIf(lacksTool('rustc')).each(sized([['-Csymbol-mangling-version=v0']], [['-Csymbol-mangling-version=v0'], []]))(
+  inTurn(it.skipIf(lacksTool('rustc'))).each(
+    sized([['-Csymbol-mangling-version=v0']], [['-Csymbol-mangling-version=v0'], []]),
+  )(
     "a method in Rust has the name of its type, and the standard library's debug information is not the program's: %s",
     async (...flags) => {
       const file = await built(
@@ -113,36 +115,39 @@ describe.skipIf(await lacksSupervisor())('the functions of a program', () => {
     },
   );
 
-  it.skipIf(lacksTool('go'))("Go's tables are read wherever they prove to be, and any doubt is said", async () => {
-    const file = await built('tables', 'go', '-ldflags=-s -w');
-    const [elf, original] = [Elf.open(file) as Elf, readFileSync(file)];
-    const table = Buffer.from(BigUint64Array.of(BigInt(elf.section('.gopclntab')?.address ?? 0)).buffer);
-    const module = original.indexOf(table, (elf.section('.go.module') ?? elf.section('.noptrdata'))?.offset);
-    const word = (number: number): number => module + 8 * number;
-    const changed = (name: string, change: (bytes: Buffer) => unknown): string => {
-      const bytes = Buffer.from(original);
-      change(bytes);
-      writeFileSync(join(folder, name), bytes);
-      return join(folder, name);
-    };
-    const inlinedIn = (path: string) => goBodies(Elf.open(path) as Elf)?.flatMap(({ inlined = [] }) => inlined);
-    expect(inlinedIn(file)?.length).toBeGreaterThan(1000);
+  inTurn(it.skipIf(lacksTool('go')))(
+    "Go's tables are read wherever they prove to be, and any doubt is said",
+    async () => {
+      const file = await built('tables', 'go', '-ldflags=-s -w');
+      const [elf, original] = [Elf.open(file) as Elf, readFileSync(file)];
+      const table = Buffer.from(BigUint64Array.of(BigInt(elf.section('.gopclntab')?.address ?? 0)).buffer);
+      const module = original.indexOf(table, (elf.section('.go.module') ?? elf.section('.noptrdata'))?.offset);
+      const word = (number: number): number => module + 8 * number;
+      const changed = (name: string, change: (bytes: Buffer) => unknown): string => {
+        const bytes = Buffer.from(original);
+        change(bytes);
+        writeFileSync(join(folder, name), bytes);
+        return join(folder, name);
+      };
+      const inlinedIn = (path: string) => goBodies(Elf.open(path) as Elf)?.flatMap(({ inlined = [] }) => inlined);
+      expect(inlinedIn(file)?.length).toBeGreaterThan(1000);
 
-    // Go 1.27 has three more words before `gofunc`.
-    const moved = changed('moved', (bytes) => bytes.copyWithin(word(38), word(35), word(45)));
-    expect(inlinedIn(moved)).toEqual(inlinedIn(file));
-    const lost = changed('lost', (bytes) => bytes.fill(table, word(37), word(49)));
-    expect(inlinedIn(lost)).toEqual([]);
-    expect(saidOf(lost)).toMatch(/cannot read where lost has inlined functions.*-gcflags=all=-l/);
-    const shifted = changed('shifted', (bytes) => bytes.copyWithin(word(21), word(20), word(45)));
-    expect(saidOf(shifted)).toMatch(/cannot read Go's table of functions in shifted/);
-    const later = changed('later', (bytes) =>
-      bytes.write('go1.99', bytes.indexOf('go1.', elf.section('.go.buildinfo')?.offset)),
-    );
-    expect(saidOf(later)).toMatch(/^Assay knows Go 1\.18 to 1\.\d+, but later was built with go1\.99/);
-  });
+      // Go 1.27 has three more words before `gofunc`.
+      const moved = changed('moved', (bytes) => bytes.copyWithin(word(38), word(35), word(45)));
+      expect(inlinedIn(moved)).toEqual(inlinedIn(file));
+      const lost = changed('lost', (bytes) => bytes.fill(table, word(37), word(49)));
+      expect(inlinedIn(lost)).toEqual([]);
+      expect(saidOf(lost)).toMatch(/cannot read where lost has inlined functions.*-gcflags=all=-l/);
+      const shifted = changed('shifted', (bytes) => bytes.copyWithin(word(21), word(20), word(45)));
+      expect(saidOf(shifted)).toMatch(/cannot read Go's table of functions in shifted/);
+      const later = changed('later', (bytes) =>
+        bytes.write('go1.99', bytes.indexOf('go1.', elf.section('.go.buildinfo')?.offset)),
+      );
+      expect(saidOf(later)).toMatch(/^Assay knows Go 1\.18 to 1\.\d+, but later was built with go1\.99/);
+    },
+  );
 
-  it('a damaged file has none, and throws nothing', async () => {
+  inTurn(it)('a damaged file has none, and throws nothing', async () => {
     const bytes = readFileSync(await compiled('whole', '-g'));
     for (let at = 16; at < bytes.length; at += 211) {
       const file = join(folder, `damaged-${at}`);

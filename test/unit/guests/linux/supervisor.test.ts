@@ -10,6 +10,7 @@ import { messagesHeader } from '../../../support/messages-header.js';
 import { buildFolder, compileC, lacksSupervisor, outcomeOf, takeLog, withGuests } from '../../../support/native.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { ELSEWHERE, HERE } from '../../../support/platform.js';
+import { inTurn, restInTurn } from '../../../support/turns.js';
 
 it("the supervisor's header has the messages as they are defined", () => {
   const path = 'src/guests/linux/supervisor/wire/messages.h';
@@ -116,12 +117,13 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
         expect(takeLog(guests.n1)).toEqual(['naming: done', '3 bytes, 2 names, mode 640']);
       }));
 
-    it('starts with more files than the pipes to its supervisor hold', () =>
+    inTurn(it)('starts with more files than the pipes to its supervisor hold', () =>
       withGuests(1, async (guests) => {
         for (let number = 0; number < 4000; number++) guests.n1.putFile(`/assay/data/${number}`, 'x'.repeat(100));
         await guests.start(guests.n1, await act('names'));
         expect(takeLog(guests.n1)).toEqual(['naming: done']);
-      }));
+      }),
+    );
 
     it('meets a full, an unreadable and a slow disk', () =>
       withGuests(1, async (guests) => {
@@ -154,18 +156,17 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
   });
 
   describe('at its limits', () => {
-    it.each(sized(['long', 'lock', 'swap', 'memory'], ['short', 'swap', 'long', 'lock', 'memory', 'register']))(
-      'is preempted while it spins for another thread, after the same number of rounds each time: %s',
-      async (way) => {
-        const first = await outcomeOf(await act('spin', way), 1);
-        expect(first.log).toEqual([expect.stringMatching(/^raised after/)]);
-        for (let again = 0; again < sized(1, 10); again++) {
-          expect(await outcomeOf(await act('spin', way), 1)).toEqual(first);
-        }
-      },
-    );
+    restInTurn(it, 3).each(
+      sized(['long', 'lock', 'swap', 'memory'], ['short', 'swap', 'long', 'lock', 'memory', 'register']),
+    )('is preempted while it spins for another thread, after the same number of rounds each time: %s', async (way) => {
+      const first = await outcomeOf(await act('spin', way), 1);
+      expect(first.log).toEqual([expect.stringMatching(/^raised after/)]);
+      for (let again = 0; again < sized(1, 10); again++) {
+        expect(await outcomeOf(await act('spin', way), 1)).toEqual(first);
+      }
+    });
 
-    it('is preempted in any other loop too, and the run says where it may not replay', async () => {
+    inTurn(it)('is preempted in any other loop too, and the run says where it may not replay', async () => {
       const { log, doubts } = await outcomeOf(await act('spin', 'hash'), 1);
       expect(log).toEqual([expect.stringMatching(/^raised after/)]);
       expect(doubts).toEqual([expect.stringMatching(/^computed for seconds .* at (spin|main) \(acts\+0x/)]);
@@ -285,7 +286,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     }
   });
 
-  it('leaves no process when the simulator is killed', async () => {
+  inTurn(it)('leaves no process when the simulator is killed', async () => {
     const family = () => readdirSync('/proc').filter((pid) => commandOf(pid).endsWith(`\0family\0${folder}\0`));
     const script = `
       import { loadGuest } from './src/guests/load.ts';

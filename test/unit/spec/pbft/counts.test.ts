@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import { explore } from '../../../../spec/search/explore.js';
+import { getOrAdd } from '../../../../src/core/kernel/maps.js';
 import { nightly, sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 import { exploreNaively } from '../twin.js';
 
 interface Counted {
@@ -48,17 +50,24 @@ const COUNTED: readonly Counted[] = [
   { bounds: { ...bounds(PRIMARY, 1, 1), macs: true }, distinct: 18_935, generated: 69_029 },
 ];
 
+const results = new Map<PbftBounds, Pick<ReturnType<typeof explore>, 'coverage'>>();
+const explored = (model: PbftBounds) => getOrAdd(results, model, () => explore(pbft(model), { symmetry: true }));
+
 describe('PBFT', () => {
-  const taken = new Set<string>();
-  for (const { bounds, distinct, generated } of COUNTED.filter(({ distinct }) => distinct < sized(30_000, Infinity))) {
-    it(`has ${distinct} states with symmetry, and all invariants hold in them: ${JSON.stringify(bounds)}`, () => {
-      const found = explore(pbft(bounds), { symmetry: true });
-      expect(found).toMatchObject({ verdict: 'valid', distinct, generated });
-      for (const action of found.coverage) if (action.generated > 0) taken.add(action.name);
-    });
+  const models = COUNTED.filter(({ distinct }) => distinct < sized(30_000, Infinity));
+  for (const { bounds, distinct, generated } of models) {
+    // The larger model that always runs has a view change with a request.
+    (distinct < 3000 || distinct === 18_603 ? it : inTurn(it))(
+      `has ${distinct} states with symmetry, and all invariants hold in them: ${JSON.stringify(bounds)}`,
+      () => {
+        expect(explored(bounds)).toMatchObject({ verdict: 'valid', distinct, generated });
+      },
+    );
   }
 
-  it('takes every action in these models together', () => {
+  inTurn(it)('takes every action in these models together', () => {
+    const coverage = models.flatMap(({ bounds }) => explored(bounds).coverage);
+    const taken = new Set(coverage.filter(({ generated }) => generated > 0).map(({ name }) => name));
     const { actions, handlers } = pbft({ ...bounds(PRIMARY, 0, 0), decisions: true });
     expect([...actions, ...handlers].map(({ name }) => name).filter((name) => !taken.has(name))).toEqual([]);
   });
@@ -71,7 +80,7 @@ describe('PBFT', () => {
     { ...bounds(PRIMARY, 0, 2), sequences: 1, decisions: true },
   ];
   for (const small of sized(plain.slice(0, 2), plain)) {
-    it(`has the states that a simple search finds, with and without symmetry: ${JSON.stringify(small)}`, () => {
+    inTurn(it)(`has the states that a simple search finds, with and without symmetry: ${JSON.stringify(small)}`, () => {
       for (const symmetry of [false, true]) {
         const { broken, ...counts } = exploreNaively(pbft(small), symmetry);
         expect(explore(pbft(small), { symmetry })).toMatchObject({ ...counts, verdict: 'valid' });

@@ -6,6 +6,7 @@ import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 import { expectReplay } from '../expect-replay.js';
 import { asItIs, BACKUP, bounds, CONFLICT, EXPECTED, NEXT, PRIMARY } from './expected-defects.js';
 
@@ -24,7 +25,7 @@ describe('the invariants of PBFT', () => {
     expect(Object.keys(EXPECTED).sort()).toEqual(Object.keys(DEFECTS).sort());
   });
 
-  it('hold without a defect in the same models', () => {
+  inTurn(it)('hold without a defect in the same models', () => {
     const seen = new Set<string>();
     for (const { bounds, from = asItIs } of Object.values(EXPECTED)) {
       const model = JSON.stringify(bounds);
@@ -51,7 +52,7 @@ describe('Agreement alone', () => {
     'votes-after-view-change': bounds(NEXT, 1, CONFLICT),
   };
   for (const [defect, model] of Object.entries(cases)) {
-    it(`notices ${defect} on walks with ${JSON.stringify(model)}`, () => {
+    inTurn(it)(`notices ${defect} on walks with ${JSON.stringify(model)}`, () => {
       const specification = agreementAlone(pbft(model, defect as Defect));
       const random = new Random(1).fork('walks');
       const options = { walks: 5000, steps: 60, random: () => random.float() };
@@ -70,7 +71,7 @@ describe('Agreement alone', () => {
     ]);
   });
 
-  it('holds with two traitors among seven replicas (f = 2)', () => {
+  inTurn(it)('holds with two traitors among seven replicas (f = 2)', () => {
     const specification = agreementAlone(pbft({ ...bounds([0, 1], 0, CONFLICT), replicas: 7 }));
     expect(explore(specification, { symmetry: true }).verdict).toBe('valid');
   });

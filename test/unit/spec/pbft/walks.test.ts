@@ -4,6 +4,7 @@ import type { PbftBounds } from '../../../../spec/pbft/setting.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { nightly, sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 
 /**
  * Six views, so that every replica is primary at least once, with checkpoints and a narrow window between the
@@ -19,7 +20,7 @@ describe('walks through a larger model of PBFT', () => {
     expect([...actions, ...handlers].map(({ name }) => name).filter((name) => !taken.has(name))).toEqual([]);
   });
 
-  it.for([false, true])('do the same with the steps of real replicas (MACs: %s)', (macs) => {
+  inTurn(it).each([false, true])('do the same with the steps of real replicas (MACs: %s)', (macs) => {
     const real = { ...LARGE, views: 2, restarts: 2, decisions: true, macs };
     const taken = new Set([0, 1].flatMap((traitor) => walk({ ...real, traitors: [traitor] }, sized(30, 2000))));
     const { actions, handlers } = pbft({ ...real, traitors: [0] });

@@ -8,6 +8,7 @@ import { difference, diskOf, durableIndexOf, range, type Server } from '../../..
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 import { committed, lagging, type Start, startingFrom } from './starts.js';
 import { stepsBy } from './taken.js';
 
@@ -48,7 +49,7 @@ function reading(): Start {
 }
 
 describe('a model with all features', () => {
-  it.each<[string, Start]>([
+  inTurn(it).each<[string, Start]>([
     ['a read that waits', reading()],
     ['conflicting logs', lagging()],
   ])('violates no invariant on random walks with restarts, from %s', (_, start) => {

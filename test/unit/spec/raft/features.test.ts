@@ -6,6 +6,7 @@ import { raft } from '../../../../spec/raft/raft.js';
 import type { Server } from '../../../../spec/raft/server.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { sized } from '../../../support/nightly.js';
+import { inTurn } from '../../../support/turns.js';
 import { exploreNaively } from '../twin.js';
 import { elected, type Start, shrunk, startingFrom } from './starts.js';
 import { handledBy } from './taken.js';
@@ -97,7 +98,7 @@ describe('a model with features', () => {
   }
 
   for (const feature of sized(['reads', 'durability'], Object.keys(FEATURES)) as Feature[]) {
-    it(`has the states that a simple search finds, with and without symmetry: ${feature}`, () => {
+    inTurn(it)(`has the states that a simple search finds, with and without symmetry: ${feature}`, () => {
       const specification = raft({ ...having([feature], 2, 1, 1, 1), ...SMALLER[feature], ticks: 0, retries: 0 });
       for (const symmetry of [false, true]) {
         const { broken, ...counts } = exploreNaively(specification, symmetry);

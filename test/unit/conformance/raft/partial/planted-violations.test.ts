@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { PARTIAL_RULES } from '../../../../../src/conformance/raft/partial/rules.js';
 import { brokenRules, judgePartial, judgeTrusted } from '../../../../support/partial-traces.js';
+import { inTurn } from '../../../../support/turns.js';
 import { LEGAL, PLANTED } from './planted-traces.js';
 import { allSteps, traceKinds } from './trace-kinds.js';
 
@@ -37,8 +38,11 @@ describe('a violation in a partial trace', () => {
     ]);
   });
 
-  it.each(CASES)('fails, or its rule is listed as not checked: %s, %s', (rule, _, lines) => {
+  it.each(CASES)('fails if all steps are recorded: %s, %s', (rule, _, lines) => {
     expect(brokenRules(judgePartial(allSteps(lines)))).toContain(rule);
+  });
+
+  inTurn(it).each(CASES)('fails, or its rule is listed as not checked: %s, %s', (rule, _, lines) => {
     const hidden = KINDS.filter(([, kind]) => {
       const { verdict, facts, summary } = judgeTrusted(kind(lines));
       const isListed = /^needs ./.test(String(facts[`not checked: ${rule}`])) && !(`checked ${rule}` in facts);

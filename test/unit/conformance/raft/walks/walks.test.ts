@@ -7,6 +7,7 @@ import type { Anomaly, CheckResult } from '../../../../../src/core/contracts/che
 import { Random } from '../../../../../src/core/kernel/random.js';
 import { sized } from '../../../../support/nightly.js';
 import { judgeTrusted, type TraceLine } from '../../../../support/partial-traces.js';
+import { inTurn } from '../../../../support/turns.js';
 import { damage } from './damage.js';
 import { judgeFile, judgeSteps, nodeByNode } from './judge.js';
 import { leaveOut, omissions, SMALLEST, withHeader } from './leave-out.js';
@@ -121,7 +122,7 @@ describe('a walk with parts left out', () => {
 
   // Here `assay spec trace` surveys the trace to choose a checker. It must not mistake what is left for a complete
   // trace.
-  it.for(sized([0], [0, 300, 600]))(
+  inTurn(it).each(sized([0], [0, 300, 600]))(
     'is accepted by `assay spec trace`, whichever one thing is left out: seed %i',
     async (seed) => {
       const lines = record(walkWith([installs, 'ReadIndex', 'ResumeLeadership'], { preVote: true }, seed).moves);
@@ -186,7 +187,7 @@ function outcome(lines: readonly TraceLine[], plan: Plan): string | undefined {
 }
 
 describe('raft-partial, with nothing left out,', () => {
-  it('refuses the walks of a specification with a defect, or says that it ignores the rule', () => {
+  inTurn(it)('refuses the walks of a specification with a defect, or says that it ignores the rule', () => {
     const refused = new Set<Defect>();
     for (const defect of Object.keys(DEFECTS) as Defect[]) {
       for (let seed = 0; seed < sized(1, 6); seed++) {
@@ -201,18 +202,21 @@ describe('raft-partial, with nothing left out,', () => {
     expect(refused.size).toBeGreaterThanOrEqual(sized(8, 14));
   });
 
-  it('refuses a walk with one event changed, dropped or inserted, unless other implementations may do that', () => {
-    const random = new Random(1);
-    const outcomes = WALKS.filter(({ plan }) => plan.servers > 2).flatMap(({ plan, moves }) =>
-      Array.from({ length: sized(5, 8) }, () => {
-        const { lines, what } = damage(record(moves), plan.servers, random);
-        return { found: outcome(lines, plan), what, plan };
-      }).filter(({ found }) => found !== undefined),
-    );
-    const passed = outcomes.filter(({ found = '' }) => !['refused', 'unknown', 'ignored'].includes(found));
-    expect(
-      passed.filter(({ found, what }) => !Object.values(ALLOWED).some((step) => step.test(`${found} after ${what}`))),
-    ).toEqual([]);
-    expect(outcomes.filter(({ found }) => found === 'refused').length).toBeGreaterThan(0.4 * outcomes.length);
-  });
+  inTurn(it)(
+    'refuses a walk with one event changed, dropped or inserted, unless other implementations may do that',
+    () => {
+      const random = new Random(1);
+      const outcomes = WALKS.filter(({ plan }) => plan.servers > 2).flatMap(({ plan, moves }) =>
+        Array.from({ length: sized(5, 8) }, () => {
+          const { lines, what } = damage(record(moves), plan.servers, random);
+          return { found: outcome(lines, plan), what, plan };
+        }).filter(({ found }) => found !== undefined),
+      );
+      const passed = outcomes.filter(({ found = '' }) => !['refused', 'unknown', 'ignored'].includes(found));
+      expect(
+        passed.filter(({ found, what }) => !Object.values(ALLOWED).some((step) => step.test(`${found} after ${what}`))),
+      ).toEqual([]);
+      expect(outcomes.filter(({ found }) => found === 'refused').length).toBeGreaterThan(0.4 * outcomes.length);
+    },
+  );
 });

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { raftObserver } from '../../../../../src/systems/maelstrom/raft/observer.js';
 import { sized } from '../../../../support/nightly.js';
 import { simulatedTrace } from '../../../../support/simulated-trace.js';
+import { restInTurn } from '../../../../support/turns.js';
 import { DIALECTS } from './dialects.js';
 import { overhear } from './overheard.js';
 import { type Bug, runThreaded, type Trial, type Variant } from './threaded-raft.js';
@@ -20,14 +21,17 @@ function judge(seed: number, quirk?: Trial['quirk'], dialect: Trial['dialect'] =
 const SEEDS = Array.from({ length: sized(2, 100) }, (_, at) => at + 1);
 
 describe('nodes with threads, under loss, duplication, reordering and kills', () => {
-  it.each(Object.entries(DIALECTS))('break no rule if they are correct, and show a bug: %s', (_name, dialect) => {
-    for (const seed of SEEDS) {
-      const result = judge(seed, undefined, dialect);
-      expect(result?.summary).toContain('agree with Raft');
-      expect(result?.facts['in part: AdvanceCommitIndex']).toBeGreaterThan(0);
-    }
-    expect(judge(1, 'ignores logs when it votes', dialect)?.anomalies[0]?.kind).toBe('LeaderCompleteness');
-  });
+  restInTurn(it).each(Object.entries(DIALECTS))(
+    'break no rule if they are correct, and show a bug: %s',
+    (_name, dialect) => {
+      for (const seed of SEEDS) {
+        const result = judge(seed, undefined, dialect);
+        expect(result?.summary).toContain('agree with Raft');
+        expect(result?.facts['in part: AdvanceCommitIndex']).toBeGreaterThan(0);
+      }
+      expect(judge(1, 'ignores logs when it votes', dialect)?.anomalies[0]?.kind).toBe('LeaderCompleteness');
+    },
+  );
 
   it.each<[Variant, number]>([
     ['commits what all have', 5],
