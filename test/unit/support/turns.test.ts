@@ -40,9 +40,9 @@ describe('tests that take turns', () => {
 
   it('may follow cases that run at every commit', () => {
     const runs = TURNS.map((turn) => defined(turn, 2).run);
-    for (const run of runs) expect(run.slice(0, 2)).toEqual(['case 0', 'case 1']);
-    expect(runs.flatMap((run) => run.slice(2)).sort()).toEqual(defined('all', 2).run.slice(2));
-    expect(defined('all', 2).run).toHaveLength(10);
+    for (const run of runs) expect(run[0]).toBe('case 0,1');
+    expect(runs.flatMap((run) => run.slice(1)).sort()).toEqual(defined('all', 2).run.slice(1));
+    expect(defined('all', 2).run).toHaveLength(9);
   });
 
   it('have all turns in ten commits, and in a shallow clone the turn of the hash', () => {
