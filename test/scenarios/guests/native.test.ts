@@ -85,7 +85,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
       nodes: 3,
       workload: 'lin-kv',
       // The rounds end before the load. A nemesis that is still busy then takes more microtasks to end than a schedule,
-      // so the heal would begin an event later (TURNS in world.ts).
+      // so the recovery would begin an event later (TURNS in world.ts).
       nemeses: [{ name: 'stall', options: { duration: '300ms', interval: '300ms', rounds: 3 } }],
       timeLimitMs: 3000,
       rate: sized(20, 200),

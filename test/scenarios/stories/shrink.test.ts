@@ -2,54 +2,109 @@ import { describe, expect, it } from 'vitest';
 import { attempt, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { shrinkOptions, shrinkSchedule } from '../../../src/campaign/shrink/shrink-run.js';
+import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import { FAULT_KINDS } from '../../../src/core/ports/faults.js';
+import { FAULT_KINDS, type FaultKind } from '../../../src/core/ports/faults.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { type ScheduledFault, scheduleSchema } from '../../../src/results/store/schedule.js';
-import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { defineSystem } from '../../../src/systems/plugin/index.js';
+import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
+import { REGISTERS } from '../../support/short-adapters.js';
 
 const catalogue = await loadCatalogue('.');
 const environment = { catalogue, signal: new AbortController().signal };
 const briefly = (...names: string[]) => names.map((name) => ({ name, options: { duration: '1s', interval: '1s' } }));
-const LATE_REQUESTS = { name: 'packet', options: { kind: 'late-requests', duration: '1s', interval: '1s' } };
-const FAILED_SYNC = { name: 'disk', options: { kind: 'sync-error', duration: '1s', interval: '1s' } };
+
+/** The nemesis that injects each kind of fault, and the system if it is not Raft. */
+const SOURCES: Readonly<Record<FaultKind, readonly [nemesis: string, system?: string]>> = {
+  cut: ['partition'],
+  kill: ['kill'],
+  // `stall` pauses one thread. guests/native.test.ts replays its schedule.
+  pause: ['pause'],
+  power: ['power'],
+  'disk-full': ['disk:kind=full'],
+  'disk-slow': ['disk:kind=slow'],
+  'disk-unreadable': ['disk:kind=unreadable'],
+  'bit-flip': ['disk:kind=bit-flip'],
+  'disk-error': ['disk:kind=sync-error'],
+  'slow-apply': ['disk:kind=slow-apply', 'slowed'],
+  'clock-jump': ['clock:kind=jump'],
+  'clock-rate': ['clock:kind=rate'],
+  'transfer-leadership': ['transfer'],
+  'remove-member': ['membership'],
+  upgrade: ['upgrade'],
+  byzantine: ['byzantine', 'pbft'],
+  delay: ['packet:kind=delay'],
+  loss: ['packet:kind=loss'],
+  duplicate: ['packet:kind=duplicate'],
+  reorder: ['packet:kind=reorder'],
+  'late-requests': ['packet:kind=late-requests'],
+  reset: ['packet:kind=reset', 'registers'],
+};
 
 describe('the schedule of a simulated run', () => {
-  it('repeats its faults and the steps of its nodes, and can be stored, for every kind of fault', async () => {
-    const kinds = new Set<string>();
-    // Skip `stall`, which needs nodes with threads. guests/native.test.ts replays its schedule.
-    const names = [...catalogue.nemeses.keys()].filter((name) => name !== 'stall');
-    for (const nemesis of [...briefly(...names), LATE_REQUESTS, FAILED_SYNC]) {
-      const { name } = nemesis;
-      const cluster = name === 'byzantine' ? { system: 'pbft', nodes: 4 } : { system: 'raft', nodes: 3 };
-      const options = runOptions({ ...cluster, nemeses: [nemesis], timeLimitMs: 12_000, rate: 5, concurrency: 40 });
-      const [original, repeated]: [RunEvent[], RunEvent[]] = [[], []];
-      await performTrial(options, { ...environment, onEvent: (event) => original.push(event) });
-      const recorder = new ScheduleRecorder();
-      original.forEach(recorder.observe);
-      const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
-      const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
-      await performTrial({ ...scheduled, schedule }, { ...environment, onEvent: (event) => repeated.push(event) });
-      const steps = (events: RunEvent[]) =>
-        events
-          .filter(({ timeUs }) => timeUs < 12_000_000)
-          .flatMap((event) => {
-            if (event.kind === 'fault') return `${event.beganUs} ${event.phase} ${event.fault.kind}`;
-            return event.kind === 'trace' ? `${event.timeUs} ${event.node} ${event.name}` : [];
-          });
-      // Skip transfers: they begin in the same microsecond as other events, and a schedule does not keep the order
-      // within a microsecond.
-      if (name !== 'transfer') expect.soft(steps(repeated), name).toEqual(steps(original));
-      for (const { fault } of schedule.faults) kinds.add(fault.kind);
-    }
-    // The references have no connections, and no state machine that an adapter can slow.
-    expect([...kinds, 'reset', 'slow-apply'].sort()).toEqual([...FAULT_KINDS].sort());
+  // The references have no connections, and no adapter that can ask for a slow state machine.
+  const slowApply = async () => ({ confirmed: true, detail: 'it agrees' });
+  const added = [defineSystem(REGISTERS), { ...find('system', 'raft', catalogue.systems), name: 'slowed', slowApply }];
+  const systems = new Map([...catalogue.systems, ...added.map((system) => [system.name, system] as const)]);
+
+  async function eventsOf(options: RunOptions): Promise<RunEvent[]> {
+    const events: RunEvent[] = [];
+    const onEvent = (event: RunEvent) => events.push(event);
+    await performTrial(options, { ...environment, catalogue: { ...catalogue, systems }, onEvent });
+    return events;
+  }
+
+  /** The events of the load of a run with this kind of fault, and those of its schedule after that was stored. */
+  async function playedTwice(kind: FaultKind): Promise<RunEvent[][]> {
+    const [nemesis, system = 'raft'] = SOURCES[kind];
+    const nemeses = parsePluginSpecs('nemesis', nemesis).map(({ name, options }) => ({
+      name,
+      options: { ...options, duration: '1s', interval: '1s' },
+    }));
+    const [nodes, timeLimitMs] = [system === 'pbft' ? 4 : 3, sized(4000, 12_000)];
+    const options = runOptions({ system, nodes, nemeses, timeLimitMs, rate: 5, concurrency: 40 });
+    const original = await eventsOf(options);
+    const recorder = new ScheduleRecorder();
+    original.forEach(recorder.observe);
+    const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+    const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
+    expect(schedule.faults.map(({ fault }) => fault.kind)).toContain(kind);
+    const runs = [original, await eventsOf({ ...scheduled, schedule })];
+    return runs.map((events) => events.filter(({ timeUs }) => timeUs < 1000 * timeLimitMs));
+  }
+
+  it.each(FAULT_KINDS.filter((kind) => kind !== 'transfer-leadership'))(
+    'can be stored, and repeats its faults, the steps of its nodes and their answers: %s',
+    async (kind) => {
+      const [original, repeated] = (await playedTwice(kind)).map((events) => ({
+        steps: events.flatMap((event) => {
+          if (event.kind === 'fault') return `${event.beganUs} ${event.phase} ${event.fault.kind}`;
+          return event.kind === 'trace' ? `${event.timeUs} ${event.node} ${event.name}` : [];
+        }),
+        answers: events.flatMap((event) => ('process' in event ? `${event.timeUs} ${event.kind}` : [])),
+      }));
+      expect(repeated).toEqual(original);
+    },
+  );
+
+  // A transfer begins in the same microsecond as other events, and a schedule does not keep the order within one. So the
+  // later steps may differ. That can also happen to an upgrade, but not with this seed.
+  it('can be stored, and begins its transfers at the same times', async () => {
+    const [original, repeated] = (await playedTwice('transfer-leadership')).map((events) =>
+      events.flatMap((event) =>
+        event.kind === 'fault' && event.phase === 'inject' ? [[event.beganUs, event.fault]] : [],
+      ),
+    );
+    expect(original).not.toEqual([]);
+    expect(repeated).toEqual(original);
   });
 });
 
