@@ -88,7 +88,7 @@ describe('installing Assay', () => {
     expect(stdout).toBe('function function');
   });
 
-  inTurn(it)('adds the same files with npm as with the copy that tests use', async () => {
+  inTurn(it)('with npm adds the same files as the copy that tests use', async () => {
     expect((await packedFiles()).map(({ path }) => path).sort()).toEqual(listedFiles().sort());
   });
 

@@ -14,6 +14,7 @@ const steps = (...numbers: number[]) =>
   PAGE.split(/^(?=## )/m)
     .filter((section) => numbers.some((number) => section.startsWith(`## ${number}. `)))
     .join('');
+const TO_FIRST_RUN = steps(1, 2, 4).replace(/^A hunt chooses .*/ms, '');
 
 /** Expects that the specification refused the first run: its report says so, and so does a check of its stored trace. */
 async function expectRefusal(folder: string): Promise<void> {
@@ -27,7 +28,7 @@ async function expectRefusal(folder: string): Promise<void> {
 
 describe("the manual's path from a specification", () => {
   it('leads from an empty folder to a run that the specification refuses', async () => {
-    const { folder, verdicts } = await followTutorial(steps(1, 2, 4).replace(/^A hunt chooses .*/ms, ''));
+    const { folder, verdicts } = await followTutorial(TO_FIRST_RUN);
     expect(verdicts).toEqual(['invalid']);
     expect(existsSync(join(folder, 'node_modules/assay/src/manual/README.md'))).toBe(true);
     await expectRefusal(folder);
@@ -37,11 +38,15 @@ describe("the manual's path from a specification", () => {
     expect((await followTutorial(steps(1, 2, 3))).verdicts).toEqual(['valid', 'invalid']);
   });
 
+  inTurn(it)('leads to the story of a hunt that it announces', async () => {
+    expect((await followTutorial(steps(1, 2, 4))).verdicts).toEqual(['invalid', 'invalid']);
+  });
+
   inTurn(it)(
-    'leads to the story that it announces, and to a fix after which the stored run is still refused',
+    'leads to a fix, after which the stored run is still refused',
     async () => {
-      const { folder, verdicts } = await followTutorial(steps(1, 2, 4, 5));
-      expect(verdicts).toEqual(['invalid', 'invalid', 'valid', 'valid']);
+      const { folder, verdicts } = await followTutorial(TO_FIRST_RUN + steps(5));
+      expect(verdicts).toEqual(['invalid', 'valid', 'valid']);
       await expectRefusal(folder);
 
       if (!IS_NIGHTLY) return;
