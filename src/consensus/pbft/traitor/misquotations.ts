@@ -109,7 +109,8 @@ export class Misquotations implements Lies {
     const sequences = free <= stable + options.logWindow ? [free] : [];
     const moves = [{}, {}, ...views.map((view) => ({ view })), ...sequences.map((sequence) => ({ sequence }))];
     const { proof, ...place } = { ...real, ...random.pick(moves) };
-    if (proof === null) return undefined;
+    // No view comes before 0, for which a traitor may send a VIEW-CHANGE too.
+    if (proof === null || place.view < 0) return undefined;
     for (const vote of proof.prepares) this.quotes.record(vote);
     const primary = primaryOf(place.view, context.nodes);
     const backups = random.shuffle(context.nodes.filter((node) => node !== primary));

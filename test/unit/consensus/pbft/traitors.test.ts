@@ -28,6 +28,10 @@ describe('a cluster with f traitors under kills, partitions and loss', () => {
     },
   );
 
+  it('bears a traitor that misquotes a VIEW-CHANGE for view 0', () => {
+    expect(runWithTraitors({ seed: 35, behaviours: ['misquote'] }).violations).toEqual([]);
+  });
+
   it('tolerates traitors with different behaviours at the same time', () => {
     for (const seed of SEEDS) {
       const behaviours = new Random(seed).fork('behaviours').shuffle(BEHAVIOURS);
