@@ -114,12 +114,13 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
   // Nightly only, because `docker.test.ts` covers the simple case.
   nightly(
     it.each([
-      ['kills', 137, (n2: Docker.Container) => n2.kill()],
-      ['stops', 0, (n2: Docker.Container) => n2.stop()],
+      ['kills', [137], (n2: Docker.Container) => n2.kill()],
+      // If the pause comes first, the server cannot handle SIGTERM, and Docker kills it.
+      ['stops', [0, 137], (n2: Docker.Container) => n2.stop()],
     ]),
   )(
     'is distinguished from one that another program %s, even during the injection of a pause',
-    async (_, exitCode, end) => {
+    async (_, exitCodes, end) => {
       const { cluster, crashes } = await start({});
       const n2 = await containerOf(new Engine().docker, 'n2');
       await cluster.run(async () => {
@@ -128,7 +129,7 @@ describe.skipIf(await lacksDocker())('a server in a container that ends by itsel
         await until(() => crashes.length > 0);
       });
       await cluster[Symbol.asyncDispose]();
-      expect(crashes).toMatchObject([{ node: 'n2', cause: 'killed', exitCode }]);
+      expect(crashes).toMatchObject([{ node: 'n2', cause: 'killed', exitCode: expect.toBeOneOf(exitCodes) }]);
     },
   );
 

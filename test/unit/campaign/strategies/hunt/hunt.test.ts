@@ -305,7 +305,10 @@ describe('a hunt', () => {
     const start: typeof simBackend.start = (options) =>
       simBackend.start({ ...options, systemOptions: raft.options.parse(clusters++ === 0 ? mutant : {}) });
     const once = { ...catalogue, backends: new Map([['sim', { ...simBackend, start }]]) };
-    const { file } = await hunted({ nodes: 3, systemOptions: mutant }, { runs: 1, catalogue: once, shrinks: true });
+    const { file } = await hunted(
+      { nodes: 3, systemOptions: mutant },
+      { runs: 1, catalogue: once, pool: new RunPool(0, once), shrinks: true },
+    );
     const { story, smallest, rule, reproduced } = file.failures[0] ?? {};
     expect([file.verdict, reproduced, story?.runId]).toEqual(['invalid', false, smallest?.runId]);
     expect(story?.events.at(-1)).toContain(rule);
