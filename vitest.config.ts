@@ -42,7 +42,8 @@ const sharedModules = { isolate: false, unstubEnvs: true };
 const env = { NO_COLOR: '1' };
 const execArgv = [...COMPILER_FLAGS];
 const GIVE_WAY = 'test/support/give-way.ts';
-const setupFiles = [GIVE_WAY, 'test/support/seed-properties.ts'];
+const UNSTUB = 'test/support/unstub-envs.ts';
+const setupFiles = [GIVE_WAY, UNSTUB, 'test/support/seed-properties.ts'];
 const globalSetup = ['test/support/build.ts'];
 
 export default defineConfig({
@@ -89,7 +90,7 @@ export default defineConfig({
           include: ['test/e2e/**/*.test.ts'],
           exclude: [...DOCKER, ...LEFT_OUT],
           globalSetup,
-          setupFiles: [GIVE_WAY],
+          setupFiles: [GIVE_WAY, UNSTUB],
           // These tests must not reach a Docker engine: what the program does depends on whether it finds one.
           env: { ...env, DOCKER_HOST: 'unix:///no/docker.sock', ASSAY_DEBUG: '0' },
           // `quickAssay` loads the built program as Node does.
@@ -105,7 +106,7 @@ export default defineConfig({
           pool: inLanes,
           env,
           execArgv,
-          setupFiles: ['test/support/own-scope.ts'],
+          setupFiles: [UNSTUB, 'test/support/own-scope.ts'],
           include: DOCKER,
           exclude: LEFT_OUT,
           globalSetup,
