@@ -243,7 +243,6 @@ it('the contradiction in a growing string does not depend on whether the other o
 
 sampled(it)('failed compare-and-sets among many concurrent values find their places without the general search', () => {
   const tokens = Array.from({ length: 1_000 }, (_, index) => `${index};`);
-  let monitored = 0;
   for (const seed of seeds(100)) {
     const shape = { operations: 1_000, clients: 3, crashes: 0, times: 60, put: 0.4, append: 0, cas: 0.3, delete: 0 };
     const history = keyValueHistory(seed, { ...shape, tokens });
@@ -253,7 +252,6 @@ sampled(it)('failed compare-and-sets among many concurrent values find their pla
       partitionHistory(keyValue(), history, Int32Array.from(history.keys())),
     );
     expect(decider.run(0, new Deadline(Number.POSITIVE_INFINITY))?.verdict).toBe('legal');
-    if (decider.algorithm === 'unique-writes monitor') monitored++;
+    expect(decider.algorithm, `seed ${seed}`).toBe('unique-writes monitor');
   }
-  expect(monitored).toBe(100);
 });
