@@ -129,19 +129,18 @@ describe.each(Object.keys(SEEDS) as Format[])('a damaged history in %s', (format
   });
 
   inTurn(it)('takes time proportional to its length', () => {
-    const took = (times: number) => {
-      const text = SEEDS[format].replaceAll(/^(\[|; a comment)|\]$/gm, '').repeat(times);
-      const began = performance.now();
+    const cpuSecondsFor = (text: string) => {
+      const began = process.cpuUsage();
       // The repeated invocations are rejected in the end. This test only measures the time until then.
       readAndJudge(text, format, 65_536);
-      return performance.now() - began;
+      const { user, system } = process.cpuUsage(began);
+      return (user + system) / 1e6;
     };
-    took(200);
-    expect(took(1000)).toBeLessThan(5000);
+    const records = SEEDS[format].replaceAll(/^(\[|; a comment)|\]$/gm, '');
+    cpuSecondsFor(records.repeat(200));
+    expect(cpuSecondsFor(records.repeat(1000))).toBeLessThan(5);
     for (const hard of ['[', '{', '"', '\\', '#', ';', ' ', '\n', '9', ':a ', '1 :ok ', '#_']) {
-      const began = performance.now();
-      readAndJudge(SEEDS[format] + hard.repeat(200_000), format, 65_536);
-      expect(performance.now() - began, hard).toBeLessThan(5000);
+      expect(cpuSecondsFor(SEEDS[format] + hard.repeat(200_000)), hard).toBeLessThan(5);
     }
   });
 });
