@@ -48,8 +48,8 @@ export interface CampaignEnvironment extends BudgetOptions {
     progress: Progress,
     position: { readonly number: number; readonly of: number; readonly title: string },
   ) => void;
-  /** Reports, about twice a second, how long the campaign will still take, or that nobody can tell. */
-  readonly onOutlook?: (outlook: Outlook | undefined) => void;
+  /** Reports, about twice a second, how long the campaign will still take. */
+  readonly onOutlook?: (outlook: Outlook) => void;
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
   readonly onRun?: (record: RunRecord, title: string) => void;
   /** Called as soon as a run of a search has a violation, before the run is repeated or counted. */

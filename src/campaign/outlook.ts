@@ -9,6 +9,8 @@ export const ANY_TIME: TimeRange = { leastMs: 0, mostMs: Number.POSITIVE_INFINIT
 export interface Outlook {
   readonly spentMs: number;
   readonly leftMs: number;
+  /** Whether `leftMs` is right within a factor of two. Otherwise it is only the least time, and is not shown. */
+  readonly isSettled: boolean;
 }
 
 /** The middle of a range this wide is wrong by a factor of 1.7 at most. That leaves room for rounding. */
@@ -17,8 +19,7 @@ const WIDEST = 3;
 /** The last run and the report may take a few seconds more than expected, which would double a shorter time. */
 const SHORTEST_MS = 10_000;
 
-/** The time left to show. Undefined if it may be wrong by more than a factor of two. */
-export function outlookOf(spentMs: number, { leastMs, mostMs }: TimeRange): Outlook | undefined {
-  const isClose = leastMs >= SHORTEST_MS && Number.isFinite(mostMs) && mostMs <= WIDEST * leastMs;
-  return isClose ? { spentMs, leftMs: Math.sqrt(leastMs * mostMs) } : undefined;
+export function outlookOf(spentMs: number, { leastMs, mostMs }: TimeRange): Outlook {
+  const isSettled = leastMs >= SHORTEST_MS && Number.isFinite(mostMs) && mostMs <= WIDEST * leastMs;
+  return { spentMs, leftMs: isSettled ? Math.sqrt(leastMs * mostMs) : Math.max(0, leastMs), isSettled };
 }

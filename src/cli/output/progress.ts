@@ -9,8 +9,8 @@ export interface ProgressView {
   update(progress: Progress, label?: string): void;
   /** Shows any text in the same way. */
   show(text: string): void;
-  /** From now on, each line begins with the time left, and on a terminal with a bar. Undefined ends that. */
-  expect(outlook: Outlook | undefined): void;
+  /** From now on, each line begins with the time left, and on a terminal with a bar. An unsettled one ends that. */
+  expect(outlook: Outlook): void;
   /** Removes the line. The next update draws it again. */
   clear(): void;
 }
@@ -87,12 +87,13 @@ function plainLines(stream: ProgressStream, time: ProgressTime): ProgressView {
  * Counts an estimate down until the next one comes. None may come for long, as while a failure is shrunk. The error of
  * an estimate then grows against what is left of it, so it is dropped.
  */
-function countdown(outlook: Outlook | undefined, time: ProgressTime, show: (left: Outlook) => string): () => string {
-  const { spentMs = 0, leftMs = 0 } = outlook ?? {};
+function countdown(outlook: Outlook, time: ProgressTime, show: (left: Outlook) => string): () => string {
+  const { spentMs, leftMs, isSettled } = outlook;
   const fromMs = time.nowMs();
   return () => {
     const passedMs = time.nowMs() - fromMs;
-    return passedMs < leftMs * FRESH_SHARE ? show({ spentMs: spentMs + passedMs, leftMs: leftMs - passedMs }) : '';
+    const isShown = isSettled && passedMs < leftMs * FRESH_SHARE;
+    return isShown ? show({ spentMs: spentMs + passedMs, leftMs: leftMs - passedMs, isSettled }) : '';
   };
 }
 

@@ -26,10 +26,10 @@ afterEach(() => vi.unstubAllEnvs());
 describe('progress', () => {
   it('counts the time left down, and shows none once the estimate is old or withdrawn', () => {
     const { written, time, view } = screen({ isTTY: false });
-    view.expect({ spentMs: 0, leftMs: 60_000 });
+    view.expect({ spentMs: 0, leftMs: 60_000, isSettled: true });
     for (time.ms = 0; time.ms <= 8000; time.ms += 4000) view.show('shrinking');
-    view.expect({ spentMs: 0, leftMs: 60_000 });
-    view.expect(undefined);
+    view.expect({ spentMs: 0, leftMs: 60_000, isSettled: true });
+    view.expect({ spentMs: 0, leftMs: 60_000, isSettled: false });
     view.show('run 3');
     expect(written).toEqual(['60 s left · shrinking\n', '55 s left · shrinking\n', 'shrinking\n', 'run 3\n']);
   });
@@ -77,7 +77,7 @@ describe('progress', () => {
   it('of a campaign has the time left, and on a terminal a bar', () => {
     const [terminal, log] = [screen({ isTTY: true }), screen({ isTTY: false })];
     for (const { view } of [terminal, log]) {
-      view.expect({ spentMs: 60_000, leftMs: 180_000 });
+      view.expect({ spentMs: 60_000, leftMs: 180_000, isSettled: true });
       view.show('run 3');
     }
     expect(terminal.written.map(visible)).toEqual(['████░░░░░░░░░░░░ 3 min left · run 3']);

@@ -59,7 +59,7 @@ function errorsOf(...lanes: { runs: Timed[]; width: number }[]): (number | undef
       else forecast.began(run, atMs);
     }
     const outlook = outlookOf(nowMs, forecast.left(nowMs));
-    return outlook && outlook.leftMs / (endMs - nowMs);
+    return outlook.isSettled ? outlook.leftMs / (endMs - nowMs) : undefined;
   });
 }
 
@@ -88,11 +88,11 @@ it('the time left of a search is that of its budget, unless one run in Docker co
   let nowMs = 0;
   const budget = new TimeBudget({ budgetMs: 300_000, nowMs: () => nowMs });
   const endless = { leastMs: Number.POSITIVE_INFINITY, mostMs: Number.POSITIVE_INFINITY };
-  const leftMs = () => outlookOf(nowMs, budget.capped(endless))?.leftMs;
-  expect(leftMs()).toBeUndefined();
+  const outlook = () => outlookOf(nowMs, budget.capped(endless));
+  expect(outlook()).toEqual({ spentMs: 0, leftMs: 0, isSettled: false });
   nowMs = 50_000;
   budget.took(runOptions({ system: 'raft', backend: 'docker' }), nowMs, REAL_TIME_TRAITS);
-  expect(leftMs()).toBeCloseTo(245_000, -3);
+  expect(outlook()).toMatchObject({ leftMs: expect.closeTo(245_000, -3), isSettled: true });
   nowMs = 260_000;
-  expect(leftMs()).toBeUndefined();
+  expect(outlook()).toEqual({ spentMs: 260_000, leftMs: 0, isSettled: false });
 });
