@@ -77,7 +77,11 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
   const cause = causeNameOf(run);
   const failure = firstFailureOf(run);
   const doubt = doubtOf(run);
-  const judgedSteps = Math.max(0, ...run.checks.map(({ facts }) => Number(facts.consumed) || 0));
+  // Other checks may have consumed something too, but only that of a specification also counts foreign events.
+  const judgedSteps = Math.max(
+    0,
+    ...run.checks.map(({ facts }) => ('foreign' in facts && Number(facts.consumed)) || 0),
+  );
   const has = (reason: DoubtReason): boolean => run.checks.some((check) => check.reason === reason);
   return {
     runId: run.id,

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
+import { summaryOfRun } from '../../../../src/campaign/run-summary.js';
 import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../../src/cli/session.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
@@ -14,7 +15,8 @@ import { writeSampleRun } from './sample-run.js';
 const root = mkdtempSync(join(tmpdir(), 'assay-screen-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-const sample = sampleCampaign([writeSampleRun(root, { verdict: 'valid', seconds: 1, rate: 10 }).record]);
+const { record: stored } = writeSampleRun(root, { verdict: 'valid', seconds: 1, rate: 10 });
+const sample = sampleCampaign([stored]);
 const run = sample.runs[0] as CampaignRun;
 const idle = { checker: 'idle', verdict: 'valid', summary: 'Nothing to see.' } as const;
 const VALID: CampaignRecord = {
@@ -59,6 +61,15 @@ describe('the end of a campaign on the terminal', () => {
       '1 of them was unknown (1 with too little evidence). The verdict rests on the other 2.',
       'Tested: 2,000 operations, 6 faults of 1 kind and 4 leader changes. The specification judged 10,000 steps of the nodes.',
     ]);
+  });
+
+  it('counts the steps that the specification judged, and not what another check consumed', () => {
+    const checks = [
+      { ...idle, anomalies: [], facts: { consumed: 70, foreign: 0, unjudged: 30 } },
+      { ...idle, anomalies: [], facts: { consumed: 100 } },
+    ];
+    const runs = [summaryOfRun({ ...stored, checks }, 'one', false)];
+    expect(screenOf({ ...VALID, runs })[1]).toContain('The specification judged 70 steps');
   });
 
   it('has the rest with --verbose', () => {
