@@ -49,8 +49,8 @@ const globalSetup = ['test/support/build.ts'];
 export default defineConfig({
   test: {
     globalSetup: ['test/support/announce-turn.ts'],
-    // One for each core, beside those that mostly wait for containers.
-    maxWorkers: availableParallelism() + LANES,
+    // The lanes mostly wait, and together keep about one core busy. Each further worker compiles all hot code again.
+    maxWorkers: Math.max(1, availableParallelism() - 1) + LANES,
     // The projects share the workers, in the order of their names. The short files of `unit` leave no core idle at the end.
     sequence: { sequencer: LanesFirst },
     projects: [

@@ -118,7 +118,7 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     }
   });
 
-  it('sets up its cluster, writes files once, and starts helpers with every start of the server', async () => {
+  inTurn(it)('sets up its cluster, writes files once, and starts helpers with every start of the server', async () => {
     const seen: unknown[] = [];
     const system = counter(
       { files: { '/app/server.js': SERVER } },

@@ -460,8 +460,8 @@ describe('assay certify', () => {
       const valid = record.runs.filter(({ verdict }: { verdict: string }) => verdict === 'valid');
       expect(valid.length + record.varied.length).toBe(done);
       // The output states the number of completed runs exactly once.
-      expect(stdout.match(/\d+ of \d+ runs? of raft|\d+ runs? (were|was) made|after \d+ of/g)).toEqual([
-        expect.stringContaining(` of ${record.runs.length + record.varied.length} run`),
+      expect(stdout.match(/in \d+ runs? of raft|\d+ runs? (were|was) made|after \d+ of/g)).toEqual([
+        expect.stringContaining(`in ${record.runs.length + record.varied.length} run`),
       ]);
       expect(stdout).toContain(`Stopped with ${of - done} runs still to make. The results are kept.`);
       expect(exitCode).toBe(255);
@@ -469,7 +469,7 @@ describe('assay certify', () => {
   );
 
   it('exits with 1 if a run found a violation, and prints that run and its replay command', async () => {
-    const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower', '--shard', sized('1/40', '1/6')];
+    const args = [...CERTIFY, '--nodes', '3', '--rate', '10', '--reads', 'follower', '--shard', sized('1/20', '1/6')];
     const { exitCode, stdout } = await quickAssay(temporaryFolder(), [
       ...args,
       ...sized(['--fail-fast', '--jobs', '1'], []),

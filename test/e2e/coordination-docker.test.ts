@@ -38,7 +38,7 @@ async function expectValid(workload: string): Promise<void> {
 }
 
 describe.skipIf(await lacksDocker())('a real etcd behind a proxy', () => {
-  it('that changes nothing is valid: lock', () => expectValid('lock'));
+  inTurn(it)('that changes nothing is valid: lock', () => expectValid('lock'));
   inTurn(it)('that changes nothing is valid: watch', () => expectValid('watch'));
 
   nightly(it.each(['skips an event', 'lets two clients hold a lock']))('that %s is found out', async (bug) => {

@@ -323,7 +323,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       }
     });
 
-    it('by an exit during a run, its containers are still removed', async () => {
+    inTurn(it)('by an exit during a run, its containers are still removed', async () => {
       const { exitCode, stdout } = await harness('exit');
       expect(stdout).toContain('ready');
       expect(exitCode).toBe(3);
@@ -352,34 +352,37 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     beforeAll(() => mkdirSync(folder));
     afterAll(() => rmSync(folder, { recursive: true }));
 
-    it('the run fails at once with engine-lost, and its containers are removed once the engine is back', async () => {
-      await new Promise<void>((resolve) => server.listen(socketPath, resolve));
-      const usual = process.env.DOCKER_HOST;
-      process.env.DOCKER_HOST = `unix://${socketPath}`;
-      let cluster: Cluster;
-      try {
-        cluster = await dockerBackend.start(optionsFor(etcd, PLAIN));
-      } finally {
-        if (usual === undefined) delete process.env.DOCKER_HOST;
-        else process.env.DOCKER_HOST = usual;
-      }
-      const [container] = await ownContainers(docker);
-      const run = container?.Labels[LABEL.run] ?? 'none';
-      let lostAt = 0;
-      const main = cluster.run(() => sleep(cluster.clock, 60 * SECOND_US));
-      setTimeout(() => {
-        lostAt = performance.now();
-        server.close();
-        for (const socket of open) socket.destroy();
-      }, 200);
-      await expect(main).rejects.toMatchObject({ code: 'engine-lost' });
-      // A busy machine may need more than a second to notice, but far less than the minute that the run would sleep.
-      expect(performance.now() - lostAt).toBeLessThan(sized(30_000, 1000));
-      await expect(cluster.faults.inject({ kind: 'kill', nodes: ['n1'] })).rejects.toMatchObject({
-        code: 'engine-lost',
-      });
-      await expect(cluster[Symbol.asyncDispose]()).rejects.toMatchObject({ code: 'engine-lost' });
-      expect(await removeRun(new Engine(), run)).toHaveLength(3);
-    });
+    inTurn(it)(
+      'the run fails at once with engine-lost, and its containers are removed once the engine is back',
+      async () => {
+        await new Promise<void>((resolve) => server.listen(socketPath, resolve));
+        const usual = process.env.DOCKER_HOST;
+        process.env.DOCKER_HOST = `unix://${socketPath}`;
+        let cluster: Cluster;
+        try {
+          cluster = await dockerBackend.start(optionsFor(etcd, PLAIN));
+        } finally {
+          if (usual === undefined) delete process.env.DOCKER_HOST;
+          else process.env.DOCKER_HOST = usual;
+        }
+        const [container] = await ownContainers(docker);
+        const run = container?.Labels[LABEL.run] ?? 'none';
+        let lostAt = 0;
+        const main = cluster.run(() => sleep(cluster.clock, 60 * SECOND_US));
+        setTimeout(() => {
+          lostAt = performance.now();
+          server.close();
+          for (const socket of open) socket.destroy();
+        }, 200);
+        await expect(main).rejects.toMatchObject({ code: 'engine-lost' });
+        // A busy machine may need more than a second to notice, but far less than the minute that the run would sleep.
+        expect(performance.now() - lostAt).toBeLessThan(sized(30_000, 1000));
+        await expect(cluster.faults.inject({ kind: 'kill', nodes: ['n1'] })).rejects.toMatchObject({
+          code: 'engine-lost',
+        });
+        await expect(cluster[Symbol.asyncDispose]()).rejects.toMatchObject({ code: 'engine-lost' });
+        expect(await removeRun(new Engine(), run)).toHaveLength(3);
+      },
+    );
   });
 });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const GUEST = [
   'maelstrom',
@@ -38,7 +39,7 @@ for count, step in enumerate(map(json.loads, sys.stdin)):
 
 const flat = ({ stdout }: { stdout: string }) => stdout.replace(/\s+/g, ' ');
 
-it('a hunt of a guest that reads the real clock is not valid, and names the event and the cause', async () => {
+inTurn(it)('a hunt of a guest that reads the real clock is not valid, and names the event and the cause', async () => {
   const hunted = await quickAssay(folderWith('time.time_ns() // 1000'), [
     'hunt',
     ...GUEST,

@@ -5,6 +5,7 @@ import { huntFileSchema } from '../../src/campaign/strategies/hunt/hunt-file.js'
 import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const HUNT = ['hunt', 'raft', '--jobs', sized('1', '2'), '--json'];
 
@@ -33,7 +34,7 @@ it('a hunt stores a run that shows the bug, and its replay has the same events',
   expect((await quickAssay(folder, story?.replay.split(' ').slice(2) ?? [])).exitCode).toBe(1);
 });
 
-it('a hunt continues where an earlier one ended', async () => {
+inTurn(it)('a hunt continues where an earlier one ended', async () => {
   const folder = temporaryFolder();
   const first = await quickAssay(folder, [...HUNT, '--runs', '3', '--seed', '2', '--nodes', '3', '--without-traces']);
   expect(first.exitCode).toBe(0);
@@ -64,7 +65,7 @@ export default defineWorkload({
 });
 `;
 
-it('a hunt in which most runs are inconclusive is unknown, says why, and how to replay one', async () => {
+inTurn(it)('a hunt in which most runs are inconclusive is unknown, says why, and how to replay one', async () => {
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'workloads'));
   writeFileSync(join(folder, 'workloads/thin.ts'), THIN_WORKLOAD);

@@ -75,20 +75,23 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('an adapter 
     expect(named.stderr).toMatch(/the image of etcd needs a Docker engine once/);
   });
 
-  it('runs from its image, and replays without an engine from a copy, which `assay clean` removes', async () => {
-    const { folder, command, run } = await project();
-    const { id, verdict, facts, streamHash } = await run([]);
-    expect([verdict, facts.program]).toEqual(['invalid', expect.stringMatching(/^assay-forgetful:\w+ \(an image/)]);
-    const log = readFileSync(join(folder, 'results', id, 'nodes/n1.log'), 'utf8');
-    expect(log).toMatch(/^hello from n1\nhelper: set up: true 4 GREETING="hello from n1"\n/);
+  inTurn(it)(
+    'runs from its image, and replays without an engine from a copy, which `assay clean` removes',
+    async () => {
+      const { folder, command, run } = await project();
+      const { id, verdict, facts, streamHash } = await run([]);
+      expect([verdict, facts.program]).toEqual(['invalid', expect.stringMatching(/^assay-forgetful:\w+ \(an image/)]);
+      const log = readFileSync(join(folder, 'results', id, 'nodes/n1.log'), 'utf8');
+      expect(log).toMatch(/^hello from n1\nhelper: set up: true 4 GREETING="hello from n1"\n/);
 
-    // Replay from another folder. The clients' Node process then makes other system calls, which must not change the
-    // run.
-    const elsewhere = join(temporaryFolder(), 'a/longer/path');
-    cpSync(folder, elsewhere, { recursive: true });
-    const again = await command(['replay', id, '--json'], NO_ENGINE, elsewhere);
-    expect(JSON.parse(again.stdout).streamHash).toBe(streamHash);
+      // Replay from another folder. The clients' Node process then makes other system calls, which must not change the
+      // run.
+      const elsewhere = join(temporaryFolder(), 'a/longer/path');
+      cpSync(folder, elsewhere, { recursive: true });
+      const again = await command(['replay', id, '--json'], NO_ENGINE, elsewhere);
+      expect(JSON.parse(again.stdout).streamHash).toBe(streamHash);
 
-    expect((await command(['clean', '--images'])).stdout).toMatch(/^Removed 1:\n {2}assay-forgetful:/);
-  });
+      expect((await command(['clean', '--images'])).stdout).toMatch(/^Removed 1:\n {2}assay-forgetful:/);
+    },
+  );
 });

@@ -62,14 +62,15 @@ async function expectFindInSummary(pattern: string): Promise<void> {
   expect(exitCode).toBe(1);
 }
 
-it('Ctrl-C ends a hunt that repeats its find, and the summary has the find', () =>
-  expectFindInSummary('*-sim-*/run.json'));
+inTurn(it)('Ctrl-C ends a hunt that repeats its find, and the summary has the find', () =>
+  expectFindInSummary('*-sim-*/run.json'),
+);
 
 inTurn(it)('Ctrl-C ends a hunt that shrinks its find, and the summary has the find', () =>
   expectFindInSummary('*-sim-*/report.html'),
 );
 
-it('Ctrl-C keeps the smallest schedule in a file if its run is still being stored', async () => {
+inTurn(it)('Ctrl-C keeps the smallest schedule in a file if its run is still being stored', async () => {
   const folder = folderWithNode('*-sim-*/run.json', 2);
   await quickAssay(folder, ['run', ...GUEST, '--nemesis', 'none', '--time-limit', '1s', '--rate', '10']);
   const { exitCode, stdout } = await interrupted(folder, ['shrink', 'latest', '--jobs', '1']);

@@ -5,6 +5,7 @@ import { nightly } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { PYTHON_RAFT } from '../support/python-raft.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 /** A node whose ids collide: each process counts from 1 by itself. */
 const COUNTER = `#!/usr/bin/env python3
@@ -38,19 +39,22 @@ async function failedRun(flags: string) {
   return { folder, results: `--results ${join(folder, 'results')}` };
 }
 
-it('a failed run is replayed from another folder, and says how often it failed, or which file is missing', async () => {
-  const { folder, results } = await failedRun('--nemesis none --time-limit 1');
-  const replay = words(`replay latest --times 2 ${results}`);
-  expect(await quickAssay(temporaryFolder(), replay)).toMatchObject({
-    exitCode: 1,
-    stdout: expect.stringContaining('The failure came back in 2 of 2 repetitions.'),
-  });
-  rmSync(join(folder, 'node.py'));
-  expect(await quickAssay(temporaryFolder(), replay)).toMatchObject({
-    exitCode: 254,
-    stderr: expect.stringContaining(`there is no file ${join(folder, 'node.py')}`),
-  });
-});
+inTurn(it)(
+  'a failed run is replayed from another folder, and says how often it failed, or which file is missing',
+  async () => {
+    const { folder, results } = await failedRun('--nemesis none --time-limit 1');
+    const replay = words(`replay latest --times 2 ${results}`);
+    expect(await quickAssay(temporaryFolder(), replay)).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining('The failure came back in 2 of 2 repetitions.'),
+    });
+    rmSync(join(folder, 'node.py'));
+    expect(await quickAssay(temporaryFolder(), replay)).toMatchObject({
+      exitCode: 254,
+      stderr: expect.stringContaining(`there is no file ${join(folder, 'node.py')}`),
+    });
+  },
+);
 
 nightly(it)('a failed run loses the faults that it does not need', { timeout: NIGHT_MS }, async () => {
   const { results } = await failedRun('--nemesis partition:interval=500ms,duration=500ms --time-limit 6');

@@ -49,7 +49,7 @@ describe('assay docs', () => {
     expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });
   });
 
-  it('says that the manual is missing from a stripped installation, which still prints verdicts', async () => {
+  inTurn(it)('says that the manual is missing from a stripped installation, which still prints verdicts', async () => {
     const cwd = temporaryFolder();
     for (const name of ['dist', 'package.json']) cpSync(join(PACKAGE_ROOT, name), join(cwd, name), { recursive: true });
     symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(cwd, 'node_modules'));

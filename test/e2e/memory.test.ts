@@ -4,6 +4,7 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { sized } from '../support/nightly.js';
 import { MAIN, temporaryFolder } from '../support/program.js';
+import { inTurn } from '../support/turns.js';
 
 /** Starts the program without the tests' compiler flags, with which a nearly full heap takes several times as long. */
 function withHeap(megabytes: number, folder: string, line: string) {
@@ -46,7 +47,7 @@ describe('assay check with a small heap', () => {
 });
 
 describe('assay spec trace with a small heap', () => {
-  it('refuses a trace that does not fit, and names the way out', async () => {
+  inTurn(it)('refuses a trace that does not fit, and names the way out', async () => {
     const folder = temporaryFolder();
     const megabytes = sized(40, 64);
     // Many applied entries fill the heap, because the checker remembers the term and the digest of each.

@@ -72,7 +72,7 @@ describe.skipIf(await lacksDocker())('an unmodified image that an adapter names'
 
   afterAll(removeTheirImages);
 
-  it('loses unsynced writes under power, and gets the faults of disks and clocks', async () => {
+  inTurn(it)('loses unsynced writes under power, and gets the faults of disks and clocks', async () => {
     const name = await theirImage(DATABASE, { 'server.js': SERVER, entrypoint: ENTRYPOINT });
     const volumes = new Set<string | undefined>();
     {

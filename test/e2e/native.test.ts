@@ -6,6 +6,7 @@ import { lacksSupervisor } from '../support/native.js';
 import { folderWith } from '../support/plugin-folder.js';
 import { PACKAGE_ROOT } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 /** Registers in memory, behind lines over TCP. A kill loses them. */
 const SERVER = `
@@ -62,16 +63,19 @@ export default defineSystem({
 });`;
 
 describe.skipIf(await lacksSupervisor())('a Linux server', () => {
-  it('is reached by clients with sockets of their own, and finds its code in a folder that a path names', async () => {
-    const folder = folderWith({ 'systems/lines.mjs': ADAPTER, 'code/server.py': SERVER });
-    const run = async (nemesis: string) => {
-      const flags = `lines --workload register:cas=0,keys=20 --nemesis ${nemesis} --time-limit 2s --rate 60 --seed 1`;
-      const { stdout, stderr } = await quickAssay(folder, ['run', ...flags.split(' ')]);
-      const record = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
-      return { verdict: record.verdict, output: stdout + stderr };
-    };
-    const calm = await run('none');
-    expect(calm.verdict, calm.output).toBe('valid');
-    expect((await run('kill:target=all,interval=500ms,duration=100ms')).output).toMatch(/that write is lost/);
-  });
+  inTurn(it)(
+    'is reached by clients with sockets of their own, and finds its code in a folder that a path names',
+    async () => {
+      const folder = folderWith({ 'systems/lines.mjs': ADAPTER, 'code/server.py': SERVER });
+      const run = async (nemesis: string) => {
+        const flags = `lines --workload register:cas=0,keys=20 --nemesis ${nemesis} --time-limit 2s --rate 60 --seed 1`;
+        const { stdout, stderr } = await quickAssay(folder, ['run', ...flags.split(' ')]);
+        const record = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
+        return { verdict: record.verdict, output: stdout + stderr };
+      };
+      const calm = await run('none');
+      expect(calm.verdict, calm.output).toBe('valid');
+      expect((await run('kill:target=all,interval=500ms,duration=100ms')).output).toMatch(/that write is lost/);
+    },
+  );
 });

@@ -7,6 +7,7 @@ import { nightly } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
 import { installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const FILE = 'specs/vote.mts';
 const TEST = 'test/vote-spec.test.mts';
@@ -25,7 +26,7 @@ async function project() {
   return { folder, created, write, spec, source: readFileSync(join(folder, FILE), 'utf8') };
 }
 
-it('the specification of `assay new spec` is explored, walked through, and judges a trace', async () => {
+inTurn(it)('the specification of `assay new spec` is explored, walked through, and judges a trace', async () => {
   const { created, write, spec } = await project();
   expect(created.stdout).toContain(`npx assay spec check ${FILE}`);
   const sound = await spec('check', FILE, '--nodes', '2', '--bound', 'terms=2', '--workers', '2', '--json');
@@ -60,7 +61,7 @@ it('a mistake in the file or its options is named, with exit code 254', async ()
   }
 });
 
-it('the test of `assay new spec` and the examples of the manual pass with the installed package', async () => {
+inTurn(it)('the test of `assay new spec` and the examples of the manual pass with the installed package', async () => {
   const { folder, write, spec } = await project();
   installAssay(folder);
   write('specs/token.ts', TOKEN);
@@ -76,7 +77,7 @@ it('the test of `assay new spec` and the examples of the manual pass with the in
   expect((await spec('trace', 't.ndjson', '--spec', 'mapped.ts')).stdout).toMatch(/^valid: 3 trace events of 3/);
 });
 
-it("the manual's feature of Raft is model checked, and judges the trace of a run", async () => {
+inTurn(it)("the manual's feature of Raft is model checked, and judges the trace of a run", async () => {
   const folder = folderWith({ 'drain.ts': DRAIN, 'weak.ts': DRAIN.replace('=> !drained', '=> true') });
   expect((await quickAssay(folder, ['spec', 'check', 'drain.ts', '--symmetry'])).stdout).toMatch(
     /^valid.*^Drain +[1-9]/ms,

@@ -46,7 +46,7 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
   });
 });
 
-it('a protocol that waits for real timers is not invalid, and is pointed to guests', async () => {
+inTurn(it)('a protocol that waits for real timers is not invalid, and is pointed to guests', async () => {
   // The node waits for a real timer of ten minutes, so it never starts an election.
   const node = `{ kind: 'hosted', create(context) {
     const protocol = own.node.create(context);
@@ -62,7 +62,7 @@ it('a protocol that waits for real timers is not invalid, and is pointed to gues
   expect(exitCode).toBe(2);
 });
 
-it('a certification names its plugins on its page and in its certificate', async () => {
+inTurn(it)('a certification names its plugins on its page and in its certificate', async () => {
   const folder = folderWith({
     'systems/mine.mjs': copyOf('src/systems/raft', "name: 'mine', offers: ['read', 'write']", true),
     'workloads/mine.mjs': copyOf('workloads/register', "name: 'register', onlyTogether: true", true),

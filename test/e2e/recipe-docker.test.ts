@@ -41,19 +41,23 @@ describe.skipIf(await lacksDocker())('an image that an adapter describes', () =>
     240_000,
   );
 
-  it('may come from a Dockerfile, which copies files of its folder', async () => {
-    const folder = join(temporaryFolder(), 'image');
-    mkdirSync(join(folder, 'deep'), { recursive: true });
-    writeFileSync(join(folder, 'deep', 'greeting'), 'hello\n');
-    const dockerfile = join(folder, 'server.dockerfile');
-    writeFileSync(dockerfile, 'ARG ASSAY_TOOLS\nFROM $ASSAY_TOOLS\nCOPY deep/greeting /\n');
-    const { tag } = await build({ dockerfile: pathToFileURL(dockerfile) });
-    expect(await output(tag, 'cat /greeting')).toBe('hello\n');
-    expect((await build({ dockerfile })).tag).toBe(tag);
+  inTurn(it)(
+    'may come from a Dockerfile, which copies files of its folder',
+    async () => {
+      const folder = join(temporaryFolder(), 'image');
+      mkdirSync(join(folder, 'deep'), { recursive: true });
+      writeFileSync(join(folder, 'deep', 'greeting'), 'hello\n');
+      const dockerfile = join(folder, 'server.dockerfile');
+      writeFileSync(dockerfile, 'ARG ASSAY_TOOLS\nFROM $ASSAY_TOOLS\nCOPY deep/greeting /\n');
+      const { tag } = await build({ dockerfile: pathToFileURL(dockerfile) });
+      expect(await output(tag, 'cat /greeting')).toBe('hello\n');
+      expect((await build({ dockerfile })).tag).toBe(tag);
 
-    writeFileSync(dockerfile, 'FROM scratch\nCOPY deep/greeting /\n');
-    await expect(build({ dockerfile })).rejects.toThrow("does not extend the image with Assay's tools");
-  }, 120_000);
+      writeFileSync(dockerfile, 'FROM scratch\nCOPY deep/greeting /\n');
+      await expect(build({ dockerfile })).rejects.toThrow("does not extend the image with Assay's tools");
+    },
+    120_000,
+  );
 
   it('reports the system, the step and the last lines of output if its build fails', async () => {
     const attempt = build({ files: { '/app/x': '' }, run: ['true', 'echo no such luck; exit 3'] });

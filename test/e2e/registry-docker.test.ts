@@ -11,6 +11,7 @@ import { ELSEWHERE, HERE } from '../support/platform.js';
 import { temporaryFolder } from '../support/program.js';
 import { IDENTITY_TOKEN, LOGIN, Registry } from '../support/registry.js';
 import { lacksDocker } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 
 const NAME = 'registry-test';
 const ON_TOOLS = 'ARG ASSAY_TOOLS\nFROM $ASSAY_TOOLS\n';
@@ -58,28 +59,31 @@ describe.skipIf(await lacksDocker())('images from a private registry and from Do
     expect(engine.docker.modem).toMatchObject({ version: expect.stringMatching(/^v1\.\d+$/) });
   });
 
-  it("are pulled for this machine's architecture, and refused with the right command if they are for the other", async () => {
-    logIn();
-    const named = (repository: string) => `${registry.host}/${repository}:1`;
-    const forSimulator = (repository: string) => describeImage(engine, NAME, { name: named(repository) }, () => {});
-    await forSimulator(`for-${ELSEWHERE.go}-${HERE.go}`);
-    await expect(forSimulator(`for-${ELSEWHERE.go}`)).rejects.toMatchObject({
-      message: expect.stringContaining(`but not for linux/${HERE.go}`),
-      wayOut: expect.stringContaining(`docker build --platform linux/${HERE.go}`),
-    });
-    const only = `only-${ELSEWHERE.go}`;
-    const refusal = {
-      message: expect.stringContaining(`is for linux/${ELSEWHERE.go}`),
-      wayOut: expect.stringContaining(`docker pull --platform linux/${HERE.go} ${named(only)}`),
-    };
-    await expect(forSimulator(only)).rejects.toMatchObject(refusal);
-    const command = () => ({ command: ['/from-registry'] });
-    await expect(startWith(systemOf(named(only), { command }), { kinds: [], onCrash() {} })).rejects.toMatchObject(
-      refusal,
-    );
-    vi.stubEnv('ASSAY_BASE_IMAGE', named(only));
-    await expect(ensureImage(engine, 'tools', () => undefined)).rejects.toMatchObject(refusal);
-  });
+  inTurn(it)(
+    "are pulled for this machine's architecture, and refused with the right command if they are for the other",
+    async () => {
+      logIn();
+      const named = (repository: string) => `${registry.host}/${repository}:1`;
+      const forSimulator = (repository: string) => describeImage(engine, NAME, { name: named(repository) }, () => {});
+      await forSimulator(`for-${ELSEWHERE.go}-${HERE.go}`);
+      await expect(forSimulator(`for-${ELSEWHERE.go}`)).rejects.toMatchObject({
+        message: expect.stringContaining(`but not for linux/${HERE.go}`),
+        wayOut: expect.stringContaining(`docker build --platform linux/${HERE.go}`),
+      });
+      const only = `only-${ELSEWHERE.go}`;
+      const refusal = {
+        message: expect.stringContaining(`is for linux/${ELSEWHERE.go}`),
+        wayOut: expect.stringContaining(`docker pull --platform linux/${HERE.go} ${named(only)}`),
+      };
+      await expect(forSimulator(only)).rejects.toMatchObject(refusal);
+      const command = () => ({ command: ['/from-registry'] });
+      await expect(startWith(systemOf(named(only), { command }), { kinds: [], onCrash() {} })).rejects.toMatchObject(
+        refusal,
+      );
+      vi.stubEnv('ASSAY_BASE_IMAGE', named(only));
+      await expect(ensureImage(engine, 'tools', () => undefined)).rejects.toMatchObject(refusal);
+    },
+  );
 
   it('are refused without credentials, with the way to get them', async () => {
     configure({});
@@ -103,7 +107,7 @@ describe.skipIf(await lacksDocker())('images from a private registry and from Do
     await expect(pull('damaged')).rejects.toThrow(/cannot be pulled: .*(verification failed|unexpected commit digest)/);
   });
 
-  it('are built with BuildKit, from private images and without the files of .dockerignore', async () => {
+  inTurn(it)('are built with BuildKit, from private images and without the files of .dockerignore', async () => {
     logIn();
     const folder = folderWith({
       Dockerfile: `# syntax=docker/dockerfile:1

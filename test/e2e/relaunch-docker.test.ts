@@ -112,7 +112,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
     expect(stdout).toMatch(/missing Linux programs.*user namespaces.*No container helps: no Docker engine.*\n.*sysctl/);
   });
 
-  it('more rights are tried only if fewer fail, and the user stays the same', async () => {
+  inTurn(it)('more rights are tried only if fewer fail, and the user stays the same', async () => {
     const rightsFor: typeof rightsToTry = (user, engine) => {
       const [least, ...more] = rightsToTry(user, engine);
       return [

@@ -6,6 +6,7 @@ import { sized } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 
 const OFTEN = 'interval=400ms,duration=300ms';
 
@@ -41,16 +42,21 @@ async function runIn(folder: string, flags: string, start: typeof quickAssay = q
   return { verdict, output: stdout + stderr, events: { streamHash, log: read('nodes/n1.log') } };
 }
 
-it('a server with its own transport keeps its file, and a seed gives the same events in every process', async () => {
-  const folder = folderWith({ 'systems/registers.mjs': ADAPTER });
-  const flags = `registers --backend sim --nodes 3 --nemesis power:${OFTEN},partition:${OFTEN} --time-limit 4s --rate 30`;
-  const first = await runIn(folder, `${flags} --seed 1`);
-  expect(first.verdict, first.output).toBe('valid');
-  expect(first.events.log.match(/listening/g)?.length).toBeGreaterThan(1);
-  for (let run = 1; run < sized(2, 20); run++)
-    expect((await runIn(folder, `${flags} --seed 1`, assay)).events).toEqual(first.events);
-  expect((await runIn(folder, `${flags} --seed 1 --sync false`)).output).toMatch(/✗ linearizability +Not linearizable/);
-});
+inTurn(it)(
+  'a server with its own transport keeps its file, and a seed gives the same events in every process',
+  async () => {
+    const folder = folderWith({ 'systems/registers.mjs': ADAPTER });
+    const flags = `registers --backend sim --nodes 3 --nemesis power:${OFTEN},partition:${OFTEN} --time-limit 4s --rate 30`;
+    const first = await runIn(folder, `${flags} --seed 1`);
+    expect(first.verdict, first.output).toBe('valid');
+    expect(first.events.log.match(/listening/g)?.length).toBeGreaterThan(1);
+    for (let run = 1; run < sized(2, 20); run++)
+      expect((await runIn(folder, `${flags} --seed 1`, assay)).events).toEqual(first.events);
+    expect((await runIn(folder, `${flags} --seed 1 --sync false`)).output).toMatch(
+      /✗ linearizability +Not linearizable/,
+    );
+  },
+);
 
 it("the stored schedule shows liferaft's stale read", async () => {
   const schedule = join(PACKAGE_ROOT, 'src/systems/libraries/liferaft/stale-read.json');

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
 import { COMMIT } from '../unit/conformance/quint/support.js';
 
 const MANUAL = readFileSync(join(PACKAGE_ROOT, 'src/manual/21-models.md'), 'utf8');
@@ -16,7 +17,7 @@ function check(log: string, ...args: string[]) {
 }
 
 describe('assay spec trace --spec FILE.qnt', () => {
-  it('accepts the example of the manual', async () => {
+  inTurn(it)('accepts the example of the manual', async () => {
     const invariants = ['--invariant', 'Agreement', '--invariant', 'NobodyAborts'];
     const { stdout, stderr, exitCode } = await check(EXAMPLE, '--spec', 'commit.qnt', '--main', 'two', ...invariants);
     expect(stderr + stdout).toBe(`valid: 4 trace events of 2 nodes in log.ndjson

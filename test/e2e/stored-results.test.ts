@@ -109,7 +109,7 @@ describe('what 0b95538 stored', () => {
     expect(JSON.parse(replay.stdout)).toMatchObject({ verdict: 'invalid', streamHash });
   });
 
-  it('has a hunt that keeps its failure when it is resumed', async () => {
+  inTurn(it)('has a hunt that keeps its failure when it is resumed', async () => {
     const folder = await stored();
     const { exitCode } = await quickAssay(
       folder,
@@ -132,7 +132,7 @@ describe('what 0b95538 stored', () => {
     expect(await resumed('hunt', 'hunt-valid', 'hunt.json')).toEqual({ exitCode: 0, runs: 66 + 2 });
   });
 
-  it('has an exploration that is resumed', async () => {
+  inTurn(it)('has an exploration that is resumed', async () => {
     expect(await resumed('explore', 'exploration', 'exploration.json')).toEqual({ exitCode: 2, runs: 20 + 2 });
   });
 

@@ -4,23 +4,28 @@ import { describe, expect, it } from 'vitest';
 import { IS_NIGHTLY, nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT } from '../support/program.js';
 import { lacksGo } from '../support/requirements.js';
+import { inTurn } from '../support/turns.js';
 import { followTutorial, shell } from '../support/tutorial.js';
 
 const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/01-binary.md'), 'utf8');
 
 describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
-  it('builds a server from the installed package, whose run another process replays', async () => {
-    const withoutHunts = PAGE.replace(/^## 4\. .*(?=^## A library)/ms, '');
-    const { folder, verdicts } = await followTutorial(withoutHunts);
-    expect(verdicts).toEqual(['valid']);
-    const run = 'npx assay run quorum-store --nemesis kill:interval=500ms --time-limit 2s --rate 30 --seed 1';
-    expect(await shell(folder, 'npx assay replay latest')).toMatch(/^The events are the same .* to the byte/m);
-    if (!IS_NIGHTLY) return;
-    expect(await shell(folder, 'npx assay certify quorum-store --budget 1s')).toMatch(/^Report: /m);
-    expect(
-      await shell(folder, `GOOS=wasip1 GOARCH=wasm go build -trimpath -o server.wasm ./cmd/server; ${run}`),
-    ).toMatch(/^error: server.wasm cannot listen .*\n.*assay build go/m);
-  }, 600_000);
+  inTurn(it)(
+    'builds a server from the installed package, whose run another process replays',
+    async () => {
+      const withoutHunts = PAGE.replace(/^## 4\. .*(?=^## A library)/ms, '');
+      const { folder, verdicts } = await followTutorial(withoutHunts);
+      expect(verdicts).toEqual(['valid']);
+      const run = 'npx assay run quorum-store --nemesis kill:interval=500ms --time-limit 2s --rate 30 --seed 1';
+      expect(await shell(folder, 'npx assay replay latest')).toMatch(/^The events are the same .* to the byte/m);
+      if (!IS_NIGHTLY) return;
+      expect(await shell(folder, 'npx assay certify quorum-store --budget 1s')).toMatch(/^Report: /m);
+      expect(
+        await shell(folder, `GOOS=wasip1 GOARCH=wasm go build -trimpath -o server.wasm ./cmd/server; ${run}`),
+      ).toMatch(/^error: server.wasm cannot listen .*\n.*assay build go/m);
+    },
+    600_000,
+  );
 
   nightly(it)(
     'leads to a failure, and to a hunt that finds nothing after the fix',

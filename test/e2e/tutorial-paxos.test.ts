@@ -27,7 +27,7 @@ async function expectRefusal(folder: string): Promise<void> {
 }
 
 describe("the manual's path from a specification", () => {
-  it('leads from an empty folder to a run that the specification refuses', async () => {
+  inTurn(it)('leads from an empty folder to a run that the specification refuses', async () => {
     const { folder, verdicts } = await followTutorial(TO_FIRST_RUN);
     expect(verdicts).toEqual(['invalid']);
     expect(existsSync(join(folder, 'node_modules/assay/src/manual/README.md'))).toBe(true);

@@ -45,18 +45,21 @@ for (const language of ['go', 'rust', 'c'] as const) {
   );
 }
 
-it.skipIf(LACKS.go)('an unknown version of Go runs on a worker, with the same events as on the fast path', async () => {
-  const module = await compileWasi('go', NODES.go);
-  const future = join(temporaryFolder(), 'node.wasm');
-  writeFileSync(future, fromFutureGo(readFileSync(module)));
-  for (const seed of sized(['1'], ['1', '2', '3', '4', '5'])) {
-    const fast = await runNode(module, [...UNDER_FAULTS, '--seed', seed]);
-    const slow = await runNode(future, [...UNDER_FAULTS, '--seed', seed]);
-    expect(fast.read('run.json')).toContain("by Go's own unwinding");
-    expect(slow.read('run.json')).toMatch(/on a worker \(the fast path knows .*, not go1\.99/);
-    expect(slow.events()).toEqual(fast.events());
-  }
-});
+inTurn(it.skipIf(LACKS.go))(
+  'an unknown version of Go runs on a worker, with the same events as on the fast path',
+  async () => {
+    const module = await compileWasi('go', NODES.go);
+    const future = join(temporaryFolder(), 'node.wasm');
+    writeFileSync(future, fromFutureGo(readFileSync(module)));
+    for (const seed of sized(['1'], ['1', '2', '3', '4', '5'])) {
+      const fast = await runNode(module, [...UNDER_FAULTS, '--seed', seed]);
+      const slow = await runNode(future, [...UNDER_FAULTS, '--seed', seed]);
+      expect(fast.read('run.json')).toContain("by Go's own unwinding");
+      expect(slow.read('run.json')).toMatch(/on a worker \(the fast path knows .*, not go1\.99/);
+      expect(slow.events()).toEqual(fast.events());
+    }
+  },
+);
 
 it.skipIf(LACKS.c)('files, folders, clocks, pipes, bad pointers and sockets behave as POSIX says', async () => {
   const { read } = await runNode(await compileWasi('c', 'calls.c'), BRIEFLY);

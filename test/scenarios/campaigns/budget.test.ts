@@ -80,7 +80,7 @@ describe('with slow guests', () => {
     },
   );
 
-  it('a hunt that learns how costly they are makes its next run as short and as light as it may', async () => {
+  inTurn(it)('a hunt that learns how costly they are makes its next run as short and as light as it may', async () => {
     const pool = imaginaryPool(
       1,
       () => 'valid',
@@ -108,7 +108,7 @@ describe('with slow guests', () => {
   });
 });
 
-it('a run of a certification that the budget cuts off counts as left out, and is made again', async () => {
+inTurn(it)('a run of a certification that the budget cuts off counts as left out, and is made again', async () => {
   const { clock, environment } = await slowNodes(100, { catalogue: (await smallEnvironment()).catalogue });
   const { record, folder } = await certify(SMALL, environment);
   expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);

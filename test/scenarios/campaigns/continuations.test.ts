@@ -54,26 +54,29 @@ inTurn(describe.skipIf(await lacksSupervisor()))('with a Raft in Python', () => 
   });
 });
 
-it('a hunt of guests continues a run from its warning until a continuation fails, or four have not', async () => {
-  const checks = [{ checker: 'messages', verdict: 'valid', summary: '', suspect: { timeUs: 7, node: 'n1' } }];
-  const runs: RunSummary[] = [];
-  const pool = imaginaryPool(
-    1,
-    (_, { title }) => (title === 'run 1, continuation 2' ? { rule: 'lost-write', checker: 'any' } : 'valid'),
-    (_, request) => {
-      const record = { verdict: 'valid', checks, options: request.options, counts: { leaderChanges: 0 } };
-      return situationsObserver(request, catalogue).conclude(record as unknown as RunRecord);
-    },
-  );
-  const environment = await smallEnvironment({ catalogue, pool, runs: 9, onCounted: (_, run) => runs.push(run) });
-  await hunt({ ...QUARRY, systemOptions: { bin: DURABLE_RAFT }, nodes: 3 }, environment);
-  const turn = (run: number, length: number) => [
-    `run ${run}`,
-    ...Array.from({ length }, (_, place) => `run ${run}, continuation ${place + 1}`),
-  ];
-  expect(runs.map(({ title }) => title)).toEqual([...turn(1, 2), ...turn(2, 4), 'run 3']);
-  expect(runs[1]?.options.schedule?.faults[0]).toMatchObject({ fromUs: 8, fault: { kind: 'cut' } });
-});
+inTurn(it)(
+  'a hunt of guests continues a run from its warning until a continuation fails, or four have not',
+  async () => {
+    const checks = [{ checker: 'messages', verdict: 'valid', summary: '', suspect: { timeUs: 7, node: 'n1' } }];
+    const runs: RunSummary[] = [];
+    const pool = imaginaryPool(
+      1,
+      (_, { title }) => (title === 'run 1, continuation 2' ? { rule: 'lost-write', checker: 'any' } : 'valid'),
+      (_, request) => {
+        const record = { verdict: 'valid', checks, options: request.options, counts: { leaderChanges: 0 } };
+        return situationsObserver(request, catalogue).conclude(record as unknown as RunRecord);
+      },
+    );
+    const environment = await smallEnvironment({ catalogue, pool, runs: 9, onCounted: (_, run) => runs.push(run) });
+    await hunt({ ...QUARRY, systemOptions: { bin: DURABLE_RAFT }, nodes: 3 }, environment);
+    const turn = (run: number, length: number) => [
+      `run ${run}`,
+      ...Array.from({ length }, (_, place) => `run ${run}, continuation ${place + 1}`),
+    ];
+    expect(runs.map(({ title }) => title)).toEqual([...turn(1, 2), ...turn(2, 4), 'run 3']);
+    expect(runs[1]?.options.schedule?.faults[0]).toMatchObject({ fromUs: 8, fault: { kind: 'cut' } });
+  },
+);
 
 it('every second continuation silences the warned node from before its step, and lets it hear the others', () => {
   const pause = { nemesis: 'pause', fault: { kind: 'pause', nodes: ['n2'] } } as const;

@@ -16,6 +16,7 @@ import { planRun } from '../../../src/run/plan/plan-run.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { type FaultSpan, spansOf } from '../../support/fault-spans.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 import { unreliable } from '../../support/unreliable-backend.js';
 
 const all = await loadCatalogue('.');
@@ -35,7 +36,7 @@ async function environmentWith(more: Partial<CampaignEnvironment> = {}, backend:
 }
 
 describe('a certification of servers', () => {
-  it('measures them first, and its command repeats the same runs without measuring', async () => {
+  inTurn(it)('measures them first, and its command repeats the same runs without measuring', async () => {
     const first = await environmentWith();
     const { record } = await certify({ ...SERVERS, systemOptions: { electionTimeoutMs: '2s' } }, first.environment);
     const { calibration = {} } = record;

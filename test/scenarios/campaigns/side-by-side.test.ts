@@ -72,35 +72,38 @@ async function perform(runs: readonly Partial<RunOptions>[], catalogue: Catalogu
 }
 
 describe('runs side by side', () => {
-  it('have the records and the order of runs one after the other, overlap no run that threads cannot perform, and name the run whose thread died', async () => {
-    const loaded = await withNemeses("throw new Error('loads on the main thread only')", 'process.exit(3)');
-    const catalogue: Catalogue = {
-      ...loaded,
-      backends: new Map(loaded.backends).set('other', Object.create(find('backend', 'sim', loaded.backends))),
-      workloads: new Map(loaded.workloads).set('set', {
-        ...find('workload', 'register', loaded.workloads),
-        name: 'set',
-      }),
-    };
-    const runs = [
-      { timeLimitMs: 20_000 },
-      { systemOptions: { reads: 'follower' } },
-      MINE,
-      { backend: 'other' },
-      { workload: 'set' },
-    ];
-    const threads = new RunPool(2, catalogue);
-    onTestFinished(() => threads.close());
-    const { events, records, error } = await perform(runs, catalogue, threads);
-    expect(error).toBeUndefined();
-    expect(events.slice(0, 2)).toEqual(['begin 0', 'begin 1']);
-    expect(events.slice(-5)).toEqual(['end 2', 'begin 3', 'end 3', 'begin 4', 'end 4']);
-    expect(records).toEqual((await perform(runs, catalogue, new RunPool(0, catalogue))).records);
+  inTurn(it)(
+    'have the records and the order of runs one after the other, overlap no run that threads cannot perform, and name the run whose thread died',
+    async () => {
+      const loaded = await withNemeses("throw new Error('loads on the main thread only')", 'process.exit(3)');
+      const catalogue: Catalogue = {
+        ...loaded,
+        backends: new Map(loaded.backends).set('other', Object.create(find('backend', 'sim', loaded.backends))),
+        workloads: new Map(loaded.workloads).set('set', {
+          ...find('workload', 'register', loaded.workloads),
+          name: 'set',
+        }),
+      };
+      const runs = [
+        { timeLimitMs: 20_000 },
+        { systemOptions: { reads: 'follower' } },
+        MINE,
+        { backend: 'other' },
+        { workload: 'set' },
+      ];
+      const threads = new RunPool(2, catalogue);
+      onTestFinished(() => threads.close());
+      const { events, records, error } = await perform(runs, catalogue, threads);
+      expect(error).toBeUndefined();
+      expect(events.slice(0, 2)).toEqual(['begin 0', 'begin 1']);
+      expect(events.slice(-5)).toEqual(['end 2', 'begin 3', 'end 3', 'begin 4', 'end 4']);
+      expect(records).toEqual((await perform(runs, catalogue, new RunPool(0, catalogue))).records);
 
-    // Threads take seconds to start from the sources, so these go on.
-    const fatal = await perform([{ nemeses: [{ name: 'other', options: {} }] }], catalogue, threads);
-    expect(fatal.error).toMatchObject({ code: 'harness', wayOut: expect.stringContaining('--nemesis other') });
-  });
+      // Threads take seconds to start from the sources, so these go on.
+      const fatal = await perform([{ nemeses: [{ name: 'other', options: {} }] }], catalogue, threads);
+      expect(fatal.error).toMatchObject({ code: 'harness', wayOut: expect.stringContaining('--nemesis other') });
+    },
+  );
 
   inTurn(it)('of a hunt go on after a thread has died, and leave it unknown', async () => {
     const loaded = await withNemeses('process.exit(3)');

@@ -11,6 +11,7 @@ import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { find } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await smallCatalogue();
 const raft = find('system', 'raft', catalogue.systems);
@@ -34,7 +35,7 @@ function brokenWhen(name: string, isBroken: (nodes: number) => boolean, broken: 
 }
 
 describe('a varied run', () => {
-  it('makes a campaign invalid whose matrix is valid, and only then has a folder', async () => {
+  inTurn(it)('makes a campaign invalid whose matrix is valid, and only then has a folder', async () => {
     const environment = await brokenWhen('sizes', (nodes) => nodes !== raft.defaultNodes);
     const { record } = await certify(
       { ...SMALL, nodes: undefined, variedRuns: 4, drawnLoad: LOAD_OPTIONS },

@@ -77,7 +77,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     },
   );
 
-  it('the stored schedule of a run with stalls repeats its calls', async () => {
+  inTurn(it)('the stored schedule of a run with stalls repeats its calls', async () => {
     const options = runOptions({
       system: 'maelstrom',
       systemOptions: { bin: THREADED_RAFT },
@@ -101,7 +101,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     expect(repeated.facts.systemCalls).toBe(original.facts.systemCalls);
   });
 
-  it('two runs that differ only in their calls are told apart, by the first of them', async () => {
+  inTurn(it)('two runs that differ only in their calls are told apart, by the first of them', async () => {
     const [bin, switchFile] = [join(folder, 'node.sh'), join(folder, 'switch')];
     const echo = join(process.cwd(), 'test/nodes/python/echo.py');
     writeFileSync(bin, `#!/bin/sh\nif [ -s ${switchFile} ]; then exec 3</dev/null; fi\nexec ${echo}\n`, {

@@ -24,30 +24,33 @@ const refusing: System = {
 const catalogue = { ...all, systems: new Map([['maelstrom', refusing]]) };
 const STUCK = { checker: 'membership', rule: 'change-stuck' };
 
-it('a standstill ends a run of guests after its episode and its final reads, unless a schedule is to show something else', async () => {
-  const { store } = await smallEnvironment({ catalogue });
-  const recorder = new ScheduleRecorder();
-  const nemeses = ['membership', 'pause'].map((name, at) => ({ name, options: { episode: at + 1, duration: '1s' } }));
-  const options = { system: 'maelstrom', systemOptions: { bin: DURABLE_RAFT }, backend: 'sim', nodes: 3, nemeses };
-  const given = { ...options, rate: 2, timeLimitMs: 1000, seed: 1 };
-  const phases: string[] = [];
-  const onEvent = (event: RunEvent) => {
-    recorder.observe(event);
-    if (event.kind === 'phase') phases.push(event.phase);
-  };
-  const record = await run(given, { catalogue, store, onEvent });
-  expect(phases).toContain('final');
-  expect([record.cutOff?.reason, firstFailureOf(record)]).toEqual(['standstill', STUCK]);
-  expect(record.counts.faults).not.toHaveProperty('pause');
-  const again = await checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), {
-    catalogue,
-    budgetMs: 5000,
-  });
-  expect(firstFailureOf({ checks: [...again.checks] })).toEqual(STUCK);
+inTurn(it)(
+  'a standstill ends a run of guests after its episode and its final reads, unless a schedule is to show something else',
+  async () => {
+    const { store } = await smallEnvironment({ catalogue });
+    const recorder = new ScheduleRecorder();
+    const nemeses = ['membership', 'pause'].map((name, at) => ({ name, options: { episode: at + 1, duration: '1s' } }));
+    const options = { system: 'maelstrom', systemOptions: { bin: DURABLE_RAFT }, backend: 'sim', nodes: 3, nemeses };
+    const given = { ...options, rate: 2, timeLimitMs: 1000, seed: 1 };
+    const phases: string[] = [];
+    const onEvent = (event: RunEvent) => {
+      recorder.observe(event);
+      if (event.kind === 'phase') phases.push(event.phase);
+    };
+    const record = await run(given, { catalogue, store, onEvent });
+    expect(phases).toContain('final');
+    expect([record.cutOff?.reason, firstFailureOf(record)]).toEqual(['standstill', STUCK]);
+    expect(record.counts.faults).not.toHaveProperty('pause');
+    const again = await checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), {
+      catalogue,
+      budgetMs: 5000,
+    });
+    expect(firstFailureOf({ checks: [...again.checks] })).toEqual(STUCK);
 
-  const other = recorder.scheduled(record.options, { checker: 'linearizability', rule: 'lost-write' });
-  expect((await run(other, { catalogue })).cutOff).toBeUndefined();
-});
+    const other = recorder.scheduled(record.options, { checker: 'linearizability', rule: 'lost-write' });
+    expect((await run(other, { catalogue })).cutOff).toBeUndefined();
+  },
+);
 
 inTurn(it)('so does a healed majority that is stuck', async () => {
   const bin = join(temporaryFolder(), 'node.cjs');

@@ -174,7 +174,7 @@ describe.skipIf(await lacksGo())('a Raft in Go', () => {
     nemeses: [{ name: 'partition', options: { shape: 'isolate-one', interval: '1s', duration: '2s' } }],
   };
 
-  it('is a Raft of the specification, although it syncs its term before it votes', async () => {
+  inTurn(it)('is a Raft of the specification, although it syncs its term before it votes', async () => {
     const nemeses = ['partition', 'kill', 'power'].map((name) => ({ name, options: { interval: '1s' } }));
     const { record, checks, trace } = await runOf(goRaft, { nemeses, timeLimitMs: 8000, rate: 10 });
     expect(checks.map(({ verdict, summary }) => (verdict === 'valid' ? verdict : summary))).toEqual(['valid', 'valid']);

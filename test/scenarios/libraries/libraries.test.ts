@@ -77,26 +77,38 @@ describe.skipIf(LACKS.libraries)('a node', () => {
     return record;
   }
 
-  it('over etcd-raft stays in a joint configuration, demotes a voter, and applies slowly on another goroutine', async () => {
-    const { counts, checks } = await runWith('etcd-raft', { loop: 'apart', changes: 'joint', syncCommit: 'false' }, [
-      'membership:change=joint,interval=1ms',
-      'membership:change=learner,interval=4s',
-      'disk:kind=slow-apply,delay=50ms,interval=7s',
-    ]);
-    expect(counts.faults).toMatchObject({ 'remove-member': { confirmed: 2 }, 'slow-apply': { confirmed: 1 } });
-    expect(checks.find(({ checker }) => checker === 'membership')?.facts).toMatchObject({ changes: 4, unfinished: 0 });
-  });
+  inTurn(it)(
+    'over etcd-raft stays in a joint configuration, demotes a voter, and applies slowly on another goroutine',
+    async () => {
+      const { counts, checks } = await runWith('etcd-raft', { loop: 'apart', changes: 'joint', syncCommit: 'false' }, [
+        'membership:change=joint,interval=1ms',
+        'membership:change=learner,interval=4s',
+        'disk:kind=slow-apply,delay=50ms,interval=7s',
+      ]);
+      expect(counts.faults).toMatchObject({ 'remove-member': { confirmed: 2 }, 'slow-apply': { confirmed: 1 } });
+      expect(checks.find(({ checker }) => checker === 'membership')?.facts).toMatchObject({
+        changes: 4,
+        unfinished: 0,
+      });
+    },
+  );
 
-  it("over hashicorp-raft uses the library's transport, returns with its disk, and survives a failed write", async () => {
-    const options = { transport: 'tcp', logStore: 'monotonic', chores: 'calls', electionTimeoutMs: '300ms' };
-    const { counts, checks } = await runWith('hashicorp-raft', options, [
-      'membership:change=remove,interval=1ms',
-      'packet:kind=reset,interval=4s',
-      'disk:kind=write-error,interval=6s',
-    ]);
-    expect(counts.faults).toMatchObject({ reset: { confirmed: 1 }, 'disk-error': { confirmed: 1 } });
-    expect(checks.find(({ checker }) => checker === 'membership')?.facts).toMatchObject({ changes: 2, unfinished: 0 });
-  });
+  inTurn(it)(
+    "over hashicorp-raft uses the library's transport, returns with its disk, and survives a failed write",
+    async () => {
+      const options = { transport: 'tcp', logStore: 'monotonic', chores: 'calls', electionTimeoutMs: '300ms' };
+      const { counts, checks } = await runWith('hashicorp-raft', options, [
+        'membership:change=remove,interval=1ms',
+        'packet:kind=reset,interval=4s',
+        'disk:kind=write-error,interval=6s',
+      ]);
+      expect(counts.faults).toMatchObject({ reset: { confirmed: 1 }, 'disk-error': { confirmed: 1 } });
+      expect(checks.find(({ checker }) => checker === 'membership')?.facts).toMatchObject({
+        changes: 2,
+        unfinished: 0,
+      });
+    },
+  );
 });
 
 describe.skipIf(LACKS.libraries)('a checkout', () => {

@@ -11,6 +11,7 @@ import { catalogueForRun, withBuiltIns } from '../../../src/run/catalogue/namesa
 import { copyOf, folderWith } from '../../support/plugin-folder.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const own = await loadCatalogue(undefined);
 const SHORT = { system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50 };
@@ -48,7 +49,7 @@ describe("a plugin with the name of one of Assay's own", () => {
     );
   });
 
-  it('is not needed to judge a run again if it is a nemesis', async () => {
+  inTurn(it)('is not needed to judge a run again if it is a nemesis', async () => {
     const all = await loadCatalogue(folderWith({ 'nemeses/kill.mjs': copyOf('nemeses/pause', "name: 'kill'") }));
     const catalogue = withPlugins(all, ({ name }) => ['register', 'kill'].includes(name));
     const { signal, ...environment } = await smallEnvironment({ catalogue });

@@ -23,6 +23,7 @@ import { lacksSupervisor } from '../../support/native.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 import { catalogueOf, pathOf, REGISTERS, SEALED, SINGLE, whenReady } from '../../support/short-adapters.js';
+import { inTurn } from '../../support/turns.js';
 
 type Adapter = { readonly name: string; readonly [field: string]: unknown };
 
@@ -38,7 +39,7 @@ async function runOf(adapter: Adapter, options: Partial<RunOptions> = {}) {
 }
 
 describe('an adapter with only the required fields', () => {
-  it('runs three nodes, and says what it leaves unchecked', async () => {
+  inTurn(it)('runs three nodes, and says what it leaves unchecked', async () => {
     const record = await runOf(REGISTERS, { nemeses: KILLS, timeLimitMs: 4000 });
     expect([record.verdict, record.options.nodes]).toEqual(['valid', 3]);
     expect(record.checks.find(({ checker }) => checker === 'reported-status')).toMatchObject({
@@ -232,7 +233,7 @@ describe('the doctor', () => {
     expect(steps.filter(({ result }) => result !== 'ok' && result !== 'skipped')).toEqual([]);
   });
 
-  it('warns of what the requests and clients give in vain, and goes on', async () => {
+  inTurn(it)('warns of what the requests and clients give in vain, and goes on', async () => {
     expect(await complaints({ ...SINGLE, client: careless.client })).toMatchObject([
       { name: 'ignored', result: 'warning', detail: expect.stringMatching(/`retries`.*`timeout`/s) },
     ]);

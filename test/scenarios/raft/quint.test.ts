@@ -6,7 +6,7 @@ import { checkEvents } from '../../../src/conformance/quint/checker.js';
 import { QuintSpecification } from '../../../src/conformance/quint/specification.js';
 import { nightly } from '../../support/nightly.js';
 import { simulatedTrace } from '../../support/simulated-trace.js';
-import { restInTurn } from '../../support/turns.js';
+import { inTurn, restInTurn } from '../../support/turns.js';
 import { COMMIT, told, written } from '../../unit/conformance/quint/support.js';
 import { RAFT_MIRROR } from '../../unit/spec/quint.js';
 
@@ -37,7 +37,7 @@ function fileOf(trace: readonly unknown[]): string[] {
 }
 
 describe('a trace of the reference, against Raft in Quint,', () => {
-  it('takes every action under partitions and kills, and satisfies the invariants', async () => {
+  inTurn(it)('takes every action under partitions and kills, and satisfies the invariants', async () => {
     const { events, end } = converted(await traceOf(`${PARTITIONS},${KILLS}`, 1));
     expect(end).toBeUndefined();
     expect(new Set(events.map(({ action }) => action)).size).toBe(12);
@@ -53,7 +53,7 @@ describe('a trace of the reference, against Raft in Quint,', () => {
     expect(told(checkEvents(twin, [events], {})).join(' ')).toMatch(story);
   });
 
-  it('is unknown from a step on that plain Raft does not have, and needs that specification', async () => {
+  inTurn(it)('is unknown from a step on that plain Raft does not have, and needs that specification', async () => {
     const files = fileOf(await traceOf(KILLS, 1, { snapshotEntries: 2, trailingEntries: 0 }));
     const { verdict, checks, notes } = await checkQuintTrace(files, { spec: RAFT_MIRROR });
     expect(verdict).toBe('unknown');

@@ -13,6 +13,7 @@ import { performTrial, type TrialEnvironment } from '../../../src/run/trial.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { sized } from '../../support/nightly.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const FAULTS = ['partition', 'kill'].map((name) => ({ name, options: { interval: '300ms', duration: '800ms' } }));
@@ -144,7 +145,7 @@ describe('a violation ends a run of a minute early', () => {
     expect(record.cutOff?.events).toBeLessThan(300);
   });
 
-  it('and the watch for one changes no event of a correct run', async () => {
+  inTurn(it)('and the watch for one changes no event of a correct run', async () => {
     const guests = {
       system: 'maelstrom',
       workload: 'lin-kv',

@@ -122,20 +122,23 @@ describe('a hunt in real time', () => {
     expect(story?.events.at(-1)).toContain('PreVote');
   });
 
-  it('tells the story of a new violation, and names those that follow in its run without counting them', async () => {
-    const own = lightPool();
-    const later = [{ failure: { rule: 'unexpected-exit', checker: 'crashes' }, headline: 'n3 exited.' }];
-    const pool: Pool = {
-      ...own,
-      perform: async (request, environment) => ({ ...(await own.perform(request, environment)), later }),
-    };
-    const { campaign, runs } = await hunted({ runs: 1, systemOptions: WITHOUT_PRE_VOTE }, undefined, pool);
-    expect(campaign.failures).toMatchObject([{ rule: 'PreVote' }]);
-    const { smallest, story } = campaign.failures?.[0] ?? {};
-    expect(new Set(runs)).toEqual(new Set([smallest?.runId, story?.runId]));
-    expect(story?.events.at(-1)).toContain('PreVote');
-    expect(failuresSection(campaign)?.text).toContain('Its first run also had unexpected-exit (crashes)');
-  });
+  inTurn(it)(
+    'tells the story of a new violation, and names those that follow in its run without counting them',
+    async () => {
+      const own = lightPool();
+      const later = [{ failure: { rule: 'unexpected-exit', checker: 'crashes' }, headline: 'n3 exited.' }];
+      const pool: Pool = {
+        ...own,
+        perform: async (request, environment) => ({ ...(await own.perform(request, environment)), later }),
+      };
+      const { campaign, runs } = await hunted({ runs: 1, systemOptions: WITHOUT_PRE_VOTE }, undefined, pool);
+      expect(campaign.failures).toMatchObject([{ rule: 'PreVote' }]);
+      const { smallest, story } = campaign.failures?.[0] ?? {};
+      expect(new Set(runs)).toEqual(new Set([smallest?.runId, story?.runId]));
+      expect(story?.events.at(-1)).toContain('PreVote');
+      expect(failuresSection(campaign)?.text).toContain('Its first run also had unexpected-exit (crashes)');
+    },
+  );
 
   it('gives up after three runs that could not start, and keeps them', async () => {
     const { record, runs } = await hunted({ runs: 10 }, () => Promise.reject(new Error('no image')));

@@ -84,20 +84,23 @@ it('a run of Raft with traitors is refused, with the reason', async () => {
   });
 });
 
-it('reports an answer that a checker cannot read, beside the violation that another checker found', async () => {
-  const options = {
-    systemOptions: { mutant: 'pbft-client-request-not-verified' },
-    workload: 'set',
-    nemeses: [byzantine({ behaviour: 'tamper-request', nodes: 'n1' })],
-    rate: 200,
-    timeLimitMs: 3000,
-  };
-  const record = await run(options, new ResultsStore(temporaryFolder()));
-  const printed = renderVerdict(record, { color: false, columns: 200 });
-  expect(printed).toMatch(/^INVALID +\d+ acknowledged elements of the cluster were lost/);
-  expect(printed).toMatch(/The harness stopped: .* a read of a set must return a list/);
-  expect(record.error?.wayOut).toMatch(/^Look up that operation in the report/);
-});
+inTurn(it)(
+  'reports an answer that a checker cannot read, beside the violation that another checker found',
+  async () => {
+    const options = {
+      systemOptions: { mutant: 'pbft-client-request-not-verified' },
+      workload: 'set',
+      nemeses: [byzantine({ behaviour: 'tamper-request', nodes: 'n1' })],
+      rate: 200,
+      timeLimitMs: 3000,
+    };
+    const record = await run(options, new ResultsStore(temporaryFolder()));
+    const printed = renderVerdict(record, { color: false, columns: 200 });
+    expect(printed).toMatch(/^INVALID +\d+ acknowledged elements of the cluster were lost/);
+    expect(printed).toMatch(/The harness stopped: .* a read of a set must return a list/);
+    expect(record.error?.wayOut).toMatch(/^Look up that operation in the report/);
+  },
+);
 
 it('a run waits for a node that is behind, even if clients ask for a new kind of operation after the recovery', async () => {
   const record = await run({

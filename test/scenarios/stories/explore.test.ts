@@ -12,6 +12,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { nightly } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 
@@ -62,7 +63,7 @@ it.each(['isolate', 'lose', 'overtake', 'hold'])('the move %s hits the very mess
 });
 
 describe('an exploration', () => {
-  it('finds nothing in the correct Raft with any one fault', async () => {
+  inTurn(it)('finds nothing in the correct Raft with any one fault', async () => {
     const { verdict, complete, runs } = await explored({ faults: 1 });
     expect({ verdict, complete }).toEqual({ verdict: 'valid', complete: { faults: 1, schedules: runs.valid } });
     expect(runs.valid).toBeGreaterThan(100);
@@ -88,7 +89,7 @@ describe('an exploration', () => {
     expect((await explored({ systemOptions, faults: 1, runs: 2 })).runs.valid).toBe(2);
   });
 
-  it('keeps the options of a system that does not say which are safe', async () => {
+  inTurn(it)('keeps the options of a system that does not say which are safe', async () => {
     const { intolerable: _, ...raft } = find('system', 'raft', catalogue.systems);
     const seen = new Set<string>();
     const client: typeof raft.client = (context) => {

@@ -17,6 +17,7 @@ import { defineSystem } from '../../../src/systems/plugin/index.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 import { REGISTERS } from '../../support/short-adapters.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const environment = { catalogue, signal: new AbortController().signal };
@@ -153,32 +154,35 @@ describe('shrinking', () => {
     return (await attempt(options, failure, where)) ?? expect.unreachable('the run does not fail');
   }
 
-  it('moves a failure of another backend to the simulator, and leaves only what the violation needs', async () => {
-    const store = new ResultsStore(temporaryFolder());
-    const options = runOptions({
-      system: 'raft',
-      backend: 'other',
-      systemOptions,
-      nemeses: briefly('partition', 'disk', 'clock'),
-      timeLimitMs: 9000,
-      rate: 20,
-    });
-    const { id } = await performTrial(options, { ...withOther(), store });
-    const found = await readFailingRun(store.open(id), failure);
-    expect(found.scheduled.schedule.faults.length).toBeGreaterThan(5);
-    expect(await shrinkOptions(found, withOther())).toBeUndefined();
-    const told = await shrinkSchedule(found, { ...withOther(), store, mostRuns: 150 });
-    expect(told?.options).toMatchObject({
-      backend: 'sim',
-      nodes: 3,
-      schedule: { faults: [{ fault: { kind: 'disk-full' } }] },
-    });
-    expect(told?.options.schedule?.operations?.length).toBeLessThan(10);
-    expect(told?.record.story?.join('\n')).toMatch(
-      /becomes leader.* out of disk space.* restart.*LogSurvivesRestart\.$/s,
-    );
-    expect(store.names()).toEqual([id]);
-  });
+  inTurn(it)(
+    'moves a failure of another backend to the simulator, and leaves only what the violation needs',
+    async () => {
+      const store = new ResultsStore(temporaryFolder());
+      const options = runOptions({
+        system: 'raft',
+        backend: 'other',
+        systemOptions,
+        nemeses: briefly('partition', 'disk', 'clock'),
+        timeLimitMs: 9000,
+        rate: 20,
+      });
+      const { id } = await performTrial(options, { ...withOther(), store });
+      const found = await readFailingRun(store.open(id), failure);
+      expect(found.scheduled.schedule.faults.length).toBeGreaterThan(5);
+      expect(await shrinkOptions(found, withOther())).toBeUndefined();
+      const told = await shrinkSchedule(found, { ...withOther(), store, mostRuns: 150 });
+      expect(told?.options).toMatchObject({
+        backend: 'sim',
+        nodes: 3,
+        schedule: { faults: [{ fault: { kind: 'disk-full' } }] },
+      });
+      expect(told?.options.schedule?.operations?.length).toBeLessThan(10);
+      expect(told?.record.story?.join('\n')).toMatch(
+        /becomes leader.* out of disk space.* restart.*LogSurvivesRestart\.$/s,
+      );
+      expect(store.names()).toEqual([id]);
+    },
+  );
 
   it('stays on the other backend if the simulator shows nothing, and lessens faults and load', async () => {
     const other = withOther((options) => simBackend.start({ ...options, systemOptions }));
@@ -211,7 +215,7 @@ describe('shrinking', () => {
     expect(told?.options.schedule?.faults).toMatchObject([{ fault: { nodes: [expect.any(String)] } }]);
   });
 
-  it('drops needless options that follow a needed one, and keeps those of the user', async () => {
+  inTurn(it)('drops needless options that follow a needed one, and keeps those of the user', async () => {
     const options = runOptions({
       system: 'raft',
       systemOptions: { ...systemOptions, preVote: false, reads: 'log', retries: false },

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { nightly } from '../../support/nightly.js';
+import { inTurn } from '../../support/turns.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** The folders that `npm run layers` reads. */
@@ -39,7 +40,7 @@ describe('npm run layers', () => {
     expect(exitCode).not.toBe(0);
   });
 
-  it('fails on an import that points up', async () => {
+  inTurn(it)('fails on an import that points up', async () => {
     const { exitCode, text } = await layersOf({
       'src/core/egg.ts': EGG.replace('./hen.js', '../cli/hen.js'),
       'src/cli/hen.ts': 'export const hen = 1;\n',
