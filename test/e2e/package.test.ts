@@ -78,7 +78,9 @@ describe('installing Assay', () => {
     await install(folder);
     const filesOf = (path: string) => readdirSync(join(folder, 'node_modules/assay', path), { recursive: true }).sort();
     expect(filesOf('src/guests/go/example')).toEqual(expect.arrayContaining(['go.mod', 'cmd/server/main.go']));
-    expect(filesOf('src/backends/sim/guests/go/example')).toEqual(filesOf('src/guests/go/example'));
+    for (const example of ['guests/go/example', 'guests/lock-step/examples']) {
+      expect(filesOf(`src/backends/sim/${example}`)).toEqual(filesOf(`src/${example}`));
+    }
     const examples = ['paxos/paxos.ts', 'paxos/Paxos.tla', 'traced-raft.mjs'];
     expect(filesOf('src/manual/examples')).toEqual(expect.arrayContaining(examples));
 
