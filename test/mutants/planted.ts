@@ -34,10 +34,9 @@ async function plant(number: number): Promise<() => void> {
   const { stdout: file } = await execa('git', ['grep', '-lF', line, '--', `src/*${ending}`], { reject: false });
   if (file === '' || file.includes('\n')) throw new Error(`Fault ${number}: not exactly one ${ending} has "${line}".`);
   const source = readFileSync(file, 'utf8');
-  writeFileSync(
-    file,
-    source.replace(line, () => `// ${line}`),
-  );
+  // An `else` may follow.
+  const lines = source.split('\n').map((each) => (each.trimStart().startsWith(line) ? 'if (false) {}' : each));
+  writeFileSync(file, lines.join('\n'));
   return () => writeFileSync(file, source);
 }
 
