@@ -47,7 +47,9 @@ export async function addPackageTests(work: string): Promise<string> {
   await $`node .tooling/bundle.mjs`;
   await $`npm pack --ignore-scripts --pack-destination ${project}`;
   const packed = readdirSync(project).find((name) => name.endsWith('.tgz'));
-  await $({ cwd: project })`npm install --cpu=arm64 --ignore-scripts --prefer-offline --no-audit --no-fund ./${packed as string}`;
+  await $({
+    cwd: project,
+  })`npm install --cpu=arm64 --ignore-scripts --prefer-offline --no-audit --no-fund ./${packed as string}`;
   for (const tool of ['cc', 'go'] as const) await buildRaces(tool, project);
   await bundle('test/arm/inside/package.ts', join(project, 'tests.mjs'));
   return '(cd project && node --test-reporter=spec tests.mjs)';
