@@ -199,7 +199,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     );
   });
 
-  inTurn(it)('a hunt holds threads, and tells what never ran', async () => {
+  it('a hunt holds threads, and tells what never ran', async () => {
     const quarry = { system: 'races', systemOptions: { bin }, seed: 1 };
     const runs: RunSummary[] = [];
     const environment = await smallEnvironment({ catalogue, runs: 2 });
