@@ -9,7 +9,7 @@ import {
   z,
 } from 'assay/plugin';
 
-const DAMAGES = ['none', 'usual', 'all-usual', 'any', 'all', ...POWER_DAMAGES] as const;
+const DAMAGES = ['none', 'usual', 'all-usual', 'any', 'all', 'unsynced', 'posix-unsynced', ...POWER_DAMAGES] as const;
 
 /** Every kind of damage that POSIX allows. `recent-names` is left out because `names` includes it. */
 const POSIX_DAMAGES = POWER_DAMAGES.filter((each) => each !== 'recent-names');
@@ -55,6 +55,10 @@ function drawDamage(choice: (typeof DAMAGES)[number], random: Random): readonly 
       return POSIX_DAMAGES;
     case 'all-usual':
       return USUAL_DAMAGES;
+    case 'unsynced':
+      return ['unsynced', 'recent-names'];
+    case 'posix-unsynced':
+      return ['unsynced', 'names'];
     case 'any':
     case 'usual':
       return (choice === 'any' ? POSIX_DAMAGES : USUAL_DAMAGES).filter(() => random.chance(0.6));

@@ -31,6 +31,7 @@ export default defineWorkload({
         ]);
       },
       renewKeys: () => keys.renew(),
+      readsOf: ({ key = '' }) => [{ f: 'read', key }],
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers() {
         if (promise === 'eventual') return [afterFinalReads(guarantee('set-full'))];

@@ -32,6 +32,7 @@ export default defineWorkload({
         ]);
       },
       renewKeys: () => keys.renew(),
+      readsOf: ({ key = '' }) => [{ f: 'read', key }],
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers() {
         if (promise === 'linearizable') return [linearizability({ model: 'counter' })];

@@ -51,6 +51,7 @@ export default defineWorkload({
         seen.set(key, held ?? null);
       },
       renewKeys: () => keys.renew(),
+      readsOf: ({ key = '' }) => [{ f: 'read', key }],
       finalReads: () => keys.all().map((key) => ({ f: 'read', key: named(key) })),
       checkers() {
         const checker = linearizability({ model: 'cas-register', promise });

@@ -26,6 +26,7 @@ export default defineWorkload({
     return {
       next: () => generator.next(),
       renewKeys: () => generator.renewKeys(),
+      readsOf: (update) => generator.readsOf(update),
       finalReads: () => generator.finalReads(),
       checkers() {
         const isolated = transactions({

@@ -40,6 +40,7 @@ export default defineWorkload({
         if (f === 'open' && type === 'ok') open.add(key);
       },
       renewKeys: () => keys.renew(),
+      readsOf: ({ key = '' }) => [{ f: 'read', key }],
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers() {
         if (promise !== 'linearizable') return [guarantee('bank-totals')];

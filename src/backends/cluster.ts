@@ -119,6 +119,8 @@ export interface Cluster extends AsyncDisposable {
    * starts the node again if it has exited. Only in the simulator.
    */
   letLeave?(node: NodeId): () => Promise<void>;
+  /** Whether a power failure could lose a write of this node now. Only in the simulator. */
+  hasUnsyncedWrites?(node: NodeId): boolean;
   /** Only for guests of the simulator. */
   readonly functions?: Functions | undefined;
   /** Creates keys for clients, if the system uses keys. */

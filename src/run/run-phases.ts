@@ -12,6 +12,7 @@ import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import { nodesOf, TAKES_AWAY } from '../core/ports/faults.js';
 import { processesOf } from '../results/store/run-record.js';
+import { Audit } from './audit/audit.js';
 import { Aim } from './faults/aim.js';
 import { ChangedMembers } from './faults/changed-members.js';
 import { CrashRestarts } from './faults/crash-restarts.js';
@@ -99,6 +100,7 @@ export class RunPhases {
   episodes: Episodes | undefined;
   /** Undefined before the load, and unless the run restarts crashed nodes. */
   restarts: CrashRestarts | undefined;
+  private readonly audit: Audit | undefined;
   /** Only in a run with episodes. */
   private readonly faultLoad: FaultLoad | undefined;
   /** Adds operations that race with held threads. */
@@ -176,6 +178,8 @@ export class RunPhases {
         load: () => this.load as ClientLoad,
         leader: () => this.poller.leader() ?? this.poller.lastLeader,
       });
+    const audit = plan.options.audits && faultLoad ? this.newAudit(faultLoad) : undefined;
+    this.audit = audit;
     this.nemeses = new NemesisRounds(
       {
         clock,
@@ -188,6 +192,7 @@ export class RunPhases {
         note,
         signal,
         beforeFault: faultLoad && (() => faultLoad.beforeFault()),
+        beforeHeal: audit && ((healed) => audit.reads.beforeHeal(healed)),
         majorityFirst: this.majorityFirst,
       },
       this.injector,
@@ -212,6 +217,25 @@ export class RunPhases {
       this.injector,
       this.nemeses,
     );
+  }
+
+  private newAudit(faultLoad: FaultLoad): Audit {
+    const { plan, cluster, workload, cues, liveness, random, note, signal } = this.context;
+    return new Audit({
+      cluster,
+      workload,
+      cues,
+      faultLoad,
+      note,
+      signal,
+      injector: this.injector,
+      random: random.fork('audit'),
+      load: () => this.load as ClientLoad,
+      leader: () => this.leader(),
+      quorum: liveness.quorumRule.quorum,
+      recoveryMs: plan.options.recoveryMs,
+      awaitsVerdict: () => liveness.healedMajority?.awaits(cluster.clock.nowUs()) === 'service',
+    });
   }
 
   /** Time for a few elections. The clients' timeout is all that every run knows of that. */
@@ -289,6 +313,7 @@ export class RunPhases {
     // Even an idle `await` can change the order of events, and a run that needed no restart is replayed without them.
     if (this.restarts?.wasUsed) await restartsEnded;
     this.aimLoad?.stop();
+    this.audit?.reads.stop();
     if (this.faultLoad || this.restarts?.wasUsed || (this.majorityFirst && !schedule)) {
       this.faultLoad?.stop();
       // End on a whole millisecond, as the time limit of this run's schedule does.
@@ -366,6 +391,7 @@ export class RunPhases {
       play: (nemeses, untilUs) => Promise.all(this.play(nemeses, untilUs)),
       isInOrder: (sinceUs) => !hasLeader || this.poller.hasLeaderSince(sinceUs),
       addOperation: () => this.faultLoad?.add(1),
+      audit: this.audit,
       mayGoOn: (played) => !signal.aborted && !this.injector.hasLostNode && !isStuck() && isWithinLimits(played),
     });
     return this.episodes.run();
@@ -475,6 +501,7 @@ export class RunPhases {
       if (answer.type === 'ok') this.faultLoad?.onSuccess();
       if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
       if (this.firstOperations.length < LONE_OPERATIONS) this.firstOperations.push(operation);
+      this.audit?.reads.onOutcome(operation, answer);
       this.sequences.onOutcome(operation, answer, invokedUs);
       this.tellWorkload(operation, answer);
     };
@@ -502,7 +529,7 @@ export class RunPhases {
     };
     clock.setTimer(EXPIRY_INTERVAL_US, expire);
     const listed = options.schedule?.operations;
-    const draw = listedOperations(workload, listed, skip);
+    const draw = listedOperations(workload, options.schedule ?? {}, skip);
     if (options.nodeClients) {
       this.nodeClients = new NodeClients({
         clock,

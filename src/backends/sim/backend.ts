@@ -190,6 +190,10 @@ class SimCluster implements Cluster {
     return this.population.checks?.() ?? [];
   }
 
+  hasUnsyncedWrites(node: NodeId): boolean {
+    return this.simNodes.get(node)?.disk.system.hasUnsyncedWrites ?? false;
+  }
+
   letLeave(node: NodeId): () => Promise<void> {
     return this.faults.letLeave(node);
   }

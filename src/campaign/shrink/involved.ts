@@ -1,6 +1,7 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
+import { isOnOtherKey } from './schedule-recorder.js';
 import type { Candidate, Simplification } from './shrinker.js';
 import { endingAt, withoutTime, withSchedule } from './simpler-schedules.js';
 
@@ -101,6 +102,8 @@ function longEnough(shorter: ScheduledRun, { timeLimitMs }: ScheduledRun): Sched
 function onInvolvedKeys(run: ScheduledRun, { involved }: Failing): ScheduledRun | undefined {
   const { operations: all = [] } = run.schedule;
   const others = new Set(involved?.onOtherKeys);
-  const operations = all.filter(({ number }) => !others.has(number));
+  const operations = all.filter(({ number = -1, operation }) =>
+    operation ? !isOnOtherKey(operation, involved?.keys ?? []) : !others.has(number),
+  );
   return operations.length < all.length ? withSchedule(run, { operations }) : undefined;
 }

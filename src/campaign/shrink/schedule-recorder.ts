@@ -1,10 +1,10 @@
 import type { OperationRef } from '../../core/contracts/checker.js';
 import { traitsByName } from '../../core/contracts/traits.js';
-import type { InvokeEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
+import type { InvokeEvent, Operation, RunEvent, StatusEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
-import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
+import type { Schedule, ScheduledFault, ScheduledOperation } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { REVISION } from '../../run/record/corrections.js';
@@ -15,10 +15,16 @@ export interface Involved {
   readonly invokedUs: readonly Micros[];
   /** The number of client processes that invoked them. */
   readonly clients: number;
-  /** The operations on keys that none of them has, by their numbers in the schedule. */
+  /** The keys of the violation's operations. Empty if one of them has none. */
+  readonly keys: readonly string[];
+  /** The drawn operations on other keys, by their numbers in the schedule. */
   readonly onOtherKeys: readonly number[];
   /** Each node that began to lead, oldest first. */
   readonly leaders: readonly { readonly fromUs: Micros; readonly node: NodeId }[];
+}
+
+export function isOnOtherKey({ key }: Operation, keys: Involved['keys']): boolean {
+  return keys.length > 0 && key !== undefined && !keys.includes(key);
 }
 
 /** Turns a run's history into a schedule with the same faults and operations at the same times. */
@@ -73,14 +79,14 @@ export class ScheduleRecorder {
     const own = invocations.filter(({ process, timeUs }) =>
       operations.some((each) => each.process === process && each.invokeUs === timeUs),
     );
-    const keys = new Set(own.map(({ key }) => key));
-    const isOther = ({ key }: InvokeEvent) =>
-      own.length > 0 && !keys.has(undefined) && key !== undefined && !keys.has(key);
+    const keys = own.some(({ key }) => key === undefined) ? [] : own.map(({ key = '' }) => key);
+    const entries = listed ?? this.operations();
     return {
       invokedUs: own.map(({ timeUs }) => timeUs - startUs),
       clients: new Set(own.map(({ process }) => process)).size,
+      keys,
       onOtherKeys: invocations.flatMap((each, place) =>
-        isOther(each) ? (listed ? (listed[place]?.number ?? []) : place) : [],
+        isOnOtherKey(each, keys) ? (entries[place]?.number ?? []) : [],
       ),
       leaders: this.leaders.map(({ fromUs, node }) => ({ fromUs: fromUs - startUs, node })),
     };
@@ -110,17 +116,30 @@ export class ScheduleRecorder {
       timeLimitMs: Math.max(options.timeLimitMs, Math.ceil(msFromUs((this.healUs ?? this.lastUs + 1) - this.startUs))),
     };
     const loadUs = usFromMs((longer || options).timeLimitMs);
-    const operations = this.dueUs.flatMap((atUs, number) => (atUs < loadUs ? [{ atUs, number }] : []));
-    const schedule: Schedule = { shows, faults, operations };
+    const all = this.operations();
+    const renewals = all.flatMap(({ number = [] }, place) => (this.invocations[place]?.renewsKeys ? number : []));
+    const operations = all.filter(({ atUs }) => atUs < loadUs);
+    const schedule: Schedule = { shows, faults, operations, ...(renewals.length > 0 && { renewals }) };
     const changesMembers = faults.some(({ fault }) => fault.kind === 'remove-member');
+    const { audits: _, ...others } = options;
     return {
-      ...options,
+      ...others,
       ...longer,
       ...(options.nemeses.some(({ name, options: own }) => name === 'stall' && own.at) && { holdsThreads: true }),
       nemeses: [],
       ...(!options.schedule?.shows && changesMembers && { judgesChanges: options.judgesChanges ?? true }),
       schedule: { ...schedule, ...options.schedule, shows, ...(programHash && { programHash }), revision: REVISION },
     };
+  }
+
+  private operations(): ScheduledOperation[] {
+    let drawn = 0;
+    return this.invocations.map((event, place) => {
+      const atUs = this.dueUs[place] as Micros;
+      if (!event.isAdded) return { atUs, number: drawn++ };
+      const { kind: _, timeUs: _t, process: _p, dueUs: _d, isAdded: _a, ...operation } = event;
+      return { atUs, operation };
+    });
   }
 
   private followLeader({ timeUs, node, status: { up, role, term = 0 } }: StatusEvent): void {

@@ -201,7 +201,7 @@ export function withoutTime(options: ScheduledRun, fromUs: Micros, toUs: Micros)
         fromUs: moved(each.fromUs),
         untilUs: each.untilUs && moved(each.untilUs),
       })),
-      ...(left && { operations: left.map(({ atUs, number }) => ({ atUs: moved(atUs), number })) }),
+      ...(left && { operations: left.map((each) => ({ ...each, atUs: moved(each.atUs) })) }),
     },
   );
 }
@@ -217,5 +217,10 @@ function withNodes(options: ScheduledRun, kept: readonly NodeId[]): ScheduledRun
     if (!fault || (each.at && !at)) return [];
     return [{ ...others, fault, ...(at && { at }), ...(leader !== undefined && { leader }) }];
   });
-  return withSchedule({ ...options, nodes: kept.length }, { faults });
+  const operations = options.schedule.operations?.flatMap((each) => {
+    const { operation } = each;
+    if (operation?.node === undefined) return [each];
+    return renamed(operation.node).map((node) => ({ ...each, operation: { ...operation, node } }));
+  });
+  return withSchedule({ ...options, nodes: kept.length }, { faults, ...(operations && { operations }) });
 }

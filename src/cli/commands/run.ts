@@ -32,6 +32,7 @@ interface RunFlags extends LoadFlags {
   readonly timeLimit: number;
   readonly recovery: number;
   readonly heal?: RunOptions['heal'];
+  readonly audit?: boolean;
   readonly restartCrashed?: boolean;
   readonly holdsThreads?: boolean;
   readonly startTimeout?: number;
@@ -68,6 +69,7 @@ export function addRun(program: Command, session: Session): void {
     .addOption(durationFlag('time-limit', 'duration of load and faults', RUN_DEFAULTS.timeLimitMs))
     .addOption(recoveryFlag())
     .addOption(choiceFlag('heal', 'majority-first also checks that a healed majority makes progress alone', HEALS))
+    .option('--audit', 'after each episode, read its keys at every node')
     .option('--restart-crashed', 'start a node again if it crashes under load')
     .option('--holds-threads', 'give Go a second processor, even if no nemesis holds a thread at a function')
     .optionsGroup('Verdict and results:')
@@ -109,6 +111,7 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     rate: chosen('rate', own.rate),
     operationTimeoutMs: chosen('operationTimeout', own.operationTimeoutMs),
     ...(flags.heal && { heal: flags.heal }),
+    ...(flags.audit && { audits: true }),
     ...(flags.restartCrashed && { restartsCrashed: true }),
     ...(flags.holdsThreads && { holdsThreads: true }),
     ...(nodeClients && { nodeClients }),

@@ -34,10 +34,15 @@ export interface WorkloadRun {
    */
   learn?(operation: Operation, outcome: Outcome): void;
   /**
-   * Called between two sequences of faults. Later operations should use fresh keys, so that they do not overwrite
-   * damage from the earlier sequence before the final reads see it. Default: the keys stay the same.
+   * Called between two sequences of faults, and before an audit. Later operations should use fresh keys, so that they
+   * do not overwrite damage from the earlier faults before a read sees it. Default: the keys stay the same.
    */
   renewKeys?(): void;
+  /**
+   * The reads that show the effect of this update. An audit sends them to each node, also while the load goes on.
+   * Default: none, so only the workload's own reads can show a loss.
+   */
+  readsOf?(update: Operation): Operation[];
   /**
    * How long to wait before the final reads, in milliseconds, for example until all leases have expired. Called once
    * the last operation before the wait has ended. Default: no wait.

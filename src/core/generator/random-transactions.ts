@@ -47,8 +47,17 @@ export class RandomTransactions {
     this.keys.renew();
   }
 
+  /** One read of each key that this transaction writes. */
+  readsOf({ value }: Operation): Operation[] {
+    return (value as [string, string, Value][]).flatMap(([f, key]) => (f === 'r' ? [] : readOf(key)));
+  }
+
   /** One read of every key that the transactions have used. */
   finalReads(): Operation[] {
-    return this.keys.all().map((key) => ({ f: 'txn', value: [['r', key, null]] }));
+    return this.keys.all().map(readOf);
   }
+}
+
+function readOf(key: string): Operation {
+  return { f: 'txn', value: [['r', key, null]] };
 }

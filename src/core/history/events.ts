@@ -43,6 +43,10 @@ export interface InvokeEvent extends Operation {
   readonly process: ProcessId;
   /** The scheduled time. It is earlier than `timeUs` if all processes were busy. */
   readonly dueUs?: Micros;
+  /** Whether the run added it, as an audit adds reads. Otherwise the workload drew it. */
+  readonly isAdded?: true;
+  /** Whether the workload took fresh keys just before it drew this one. */
+  readonly renewsKeys?: true;
 }
 
 export interface CompletionEvent extends Operation {

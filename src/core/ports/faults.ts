@@ -20,7 +20,11 @@ export interface Link {
  * - `appends`: an append is cut at any byte. `reorder` and `sectors` then also apply to appends, and leave zeros.
  */
 export const POWER_DAMAGES = ['reorder', 'sectors', 'names', 'backlog', 'recent-names', 'appends'] as const;
-export type PowerDamage = (typeof POWER_DAMAGES)[number];
+
+/** Leaves nothing to chance: every unsynced write is lost, and every change of a name that the other damage may undo. */
+export const ALL_UNSYNCED = 'unsynced';
+
+export type PowerDamage = (typeof POWER_DAMAGES)[number] | typeof ALL_UNSYNCED;
 
 /** The damage that is possible on common Linux file systems. Campaigns draw only these kinds, unless asked for more. */
 export const USUAL_DAMAGES: readonly PowerDamage[] = ['reorder', 'sectors', 'recent-names', 'backlog'];
@@ -238,4 +242,12 @@ export function stallsThread(fault: Fault): boolean {
 export function nodesOf(fault: Fault): NodeId[] {
   if ('nodes' in fault) return [...fault.nodes];
   return [...new Set(fault.links.flatMap((link) => [link.from, link.to]))];
+}
+
+/** The nodes of a fault. For a fault of links, those that have most of these links. */
+export function mostHitBy(fault: Fault): NodeId[] {
+  if ('nodes' in fault) return [...fault.nodes];
+  const linksOf = (node: NodeId) => fault.links.filter(({ from, to }) => from === node || to === node).length;
+  const most = Math.max(...nodesOf(fault).map(linksOf));
+  return nodesOf(fault).filter((node) => linksOf(node) === most);
 }

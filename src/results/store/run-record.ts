@@ -128,6 +128,8 @@ export const runOptionsSchema = z.object({
    * restarts among its faults, and ignores the option. Default: false.
    */
   restartsCrashed: z.boolean().optional(),
+  /** Whether each episode ends with an audit. A schedule has its faults and reads. Default: only with a nemesis for one. */
+  audits: z.boolean().optional(),
   concurrency: z.number().int().min(1),
   /** Number of extra clients per node that are pinned to that node. Absent: none. */
   nodeClients: z.number().int().min(0).max(100).optional(),

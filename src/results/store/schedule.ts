@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { DISK_ERRORS, type Fault, POWER_DAMAGES, RESET_MOMENTS } from '../../core/ports/faults.js';
+import type { Value } from '../../core/history/events.js';
+import { ALL_UNSYNCED, DISK_ERRORS, type Fault, POWER_DAMAGES, RESET_MOMENTS } from '../../core/ports/faults.js';
 import { CHANGE_STAGES } from '../../core/ports/membership.js';
 import { BEHAVIOURS } from '../../core/ports/traitors.js';
 
@@ -12,7 +13,14 @@ const timeUs = z.number().int().nonnegative();
 
 const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   z.object({ kind: z.enum(['kill', 'disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
-  z.object({ kind: z.literal('power'), nodes, damage: z.array(z.enum(POWER_DAMAGES)).readonly().optional() }),
+  z.object({
+    kind: z.literal('power'),
+    nodes,
+    damage: z
+      .array(z.enum([...POWER_DAMAGES, ALL_UNSYNCED]))
+      .readonly()
+      .optional(),
+  }),
   z.object({
     kind: z.literal('pause'),
     nodes,
@@ -71,25 +79,45 @@ const scheduledFaultSchema = z
 /** Which rule a run broke (`CommitQuorum`, `stale-read`), which checker noticed it, and at which kind of step. */
 export const failureSchema = z.object({ rule: z.string(), checker: z.string(), place: z.string().optional() });
 
+const scheduledOperationSchema = z
+  .strictObject({
+    atUs: timeUs,
+    /** Its zero-based index among the operations that the workload draws. */
+    number: z.number().int().min(0).max(10_000_000).optional(),
+    /** One that the workload does not draw, such as a read of an audit. */
+    operation: z
+      .strictObject({
+        f: z.string(),
+        key: z.string().exactOptional(),
+        value: z.custom<Value>().exactOptional(),
+        node: z.string().exactOptional(),
+      })
+      .optional(),
+  })
+  .refine(({ number, operation }) => (number === undefined) !== (operation === undefined), {
+    path: ['number'],
+    message: 'must be given, or else "operation", but not both',
+  });
+
+function isRising(numbers: readonly number[], by: number): boolean {
+  return numbers.every((number, place) => number >= (numbers[place - 1] ?? -by) + by);
+}
+
 /** Faults and operations at fixed times, relative to the start of the load. A schedule replaces a run's nemeses. */
 export const scheduleSchema = z.strictObject({
   /** The violation that the schedule is meant to show. The run's story ends with it. */
   shows: failureSchema.strict().optional(),
   faults: z.array(scheduledFaultSchema),
-  /**
-   * The operations to invoke, each by its zero-based index among those that the workload draws. The workload is told
-   * that the others failed. Absent: all, at the run's rate.
-   */
+  /** The operations to invoke. The workload is told that the others that it draws failed. Absent: all, at the run's rate. */
   operations: z
-    .array(z.strictObject({ atUs: timeUs, number: z.number().int().min(0).max(10_000_000) }))
-    .refine(
-      (all) =>
-        all
-          .slice(1)
-          .every(({ atUs, number }, before) => atUs >= (all[before]?.atUs ?? 0) && number > (all[before]?.number ?? 0)),
-      'must be in the order of time, with rising numbers',
-    )
+    .array(scheduledOperationSchema)
+    .refine((all) => {
+      const [times, numbers] = [all.map(({ atUs }) => atUs), all.flatMap(({ number }) => number ?? [])];
+      return isRising(times, 0) && isRising(numbers, 1);
+    }, 'must be in the order of time, with rising numbers')
     .optional(),
+  /** The numbers of the operations before which the workload takes fresh keys. */
+  renewals: z.array(z.number().int().min(0)).optional(),
   /** Changing this number gives the cluster different timeouts and delays, but the same operations. */
   timing: z.number().int().nonnegative().optional(),
   /** The hash of the guest's program with which the schedule showed its violation. */
@@ -100,4 +128,5 @@ export const scheduleSchema = z.strictObject({
 
 export type Schedule = z.infer<typeof scheduleSchema>;
 export type ScheduledFault = Schedule['faults'][number];
+export type ScheduledOperation = z.infer<typeof scheduledOperationSchema>;
 export type Failure = z.infer<typeof failureSchema>;

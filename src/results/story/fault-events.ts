@@ -119,6 +119,7 @@ const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {
   names: 'names in a folder that was not synced may revert',
   'recent-names': "names that have changed since the journal's last commit may revert",
   appends: 'unsynced appends may be torn anywhere, as POSIX allows',
+  unsynced: 'all unsynced writes are lost',
   backlog: 'missed messages arrive right after the restart',
 };
 

@@ -1,7 +1,8 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { Audit } from '../audit/audit.js';
 import type { RecoveryWatch } from '../load/recovery-watch.js';
-import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import { isOfAudit, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import { LONGEST_ROUND_MS } from './round-options.js';
 
 interface EpisodesContext {
@@ -14,6 +15,8 @@ interface EpisodesContext {
   readonly isInOrder: (sinceUs: Micros) => boolean;
   /** Makes one more operation due at once. */
   readonly addOperation: () => void;
+  /** Undefined if the episodes have no audits. */
+  readonly audit: Audit | undefined;
   /** Asked after each episode. False leaves out the remaining ones. */
   readonly mayGoOn: (played: number) => boolean;
 }
@@ -34,7 +37,7 @@ const SHORTEST_MS = 1000;
 
 /**
  * Plays the nemeses that have the option `episode`, one episode after another on the same cluster. An episode is its
- * faults, their heal, and the wait until the cluster has served a read and an update again.
+ * faults, their heal, and the wait until the cluster has served a read and an update again. Then comes its audit.
  */
 export class Episodes {
   readonly progress = { begun: 0, of: 0 };
@@ -60,7 +63,7 @@ export class Episodes {
   }
 
   async run(): Promise<void> {
-    const { clock, play, mayGoOn } = this.context;
+    const { clock, play, mayGoOn, audit } = this.context;
     // A fault shows more once the cluster has something to lose. If it never serves, the first episode is still played.
     await this.untilRecovered();
     while (this.unplayed.length > 0) {
@@ -68,8 +71,11 @@ export class Episodes {
       const own = this.unplayed.filter(({ episode }) => episode === number);
       this.unplayed = this.unplayed.filter(({ episode }) => episode !== number);
       this.progress.begun++;
-      await play(own, clock.nowUs() + usFromMs(Math.max(SHORTEST_MS, ...own.map(longestMsOf))));
-      if (!(await this.untilRecovered()) || !mayGoOn(this.progress.begun)) return;
+      const faults = own.filter((each) => !isOfAudit(each));
+      await play(faults, clock.nowUs() + usFromMs(Math.max(SHORTEST_MS, ...faults.map(longestMsOf))));
+      const recover = () => this.untilRecovered();
+      if (!(await (audit ? audit.run(own.find(isOfAudit), recover) : recover()))) return;
+      if (!mayGoOn(this.progress.begun)) return;
     }
   }
 

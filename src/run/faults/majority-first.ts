@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { type Fault, type FaultKind, linksBetween, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { type Fault, type FaultKind, linksBetween, mostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { ClientLoad } from '../load/client-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import { stageOf } from './change-stages.js';
@@ -169,12 +169,4 @@ function isStop(fault: Fault): boolean {
 function cutOff(minority: readonly NodeId[], nodes: readonly NodeId[]): Fault {
   const majority = nodes.filter((node) => !minority.includes(node));
   return { kind: 'cut', links: linksBetween(minority, majority) };
-}
-
-/** The nodes of a fault. For a fault of links, those that have most of these links. */
-function mostHitBy(fault: Fault): NodeId[] {
-  if ('nodes' in fault) return [...fault.nodes];
-  const linksOf = (node: NodeId) => fault.links.filter(({ from, to }) => from === node || to === node).length;
-  const most = Math.max(...nodesOf(fault).map(linksOf));
-  return nodesOf(fault).filter((node) => linksOf(node) === most);
 }

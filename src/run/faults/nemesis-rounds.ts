@@ -25,6 +25,8 @@ interface RoundsContext {
   readonly signal: AbortSignal;
   /** Awaited before each round of an episode that waits for no cue. */
   readonly beforeFault?: (() => Promise<void>) | undefined;
+  /** Awaited before a round's faults are healed. */
+  readonly beforeHeal?: ((faults: readonly ActiveFault[]) => Promise<void>) | undefined;
   /** Heals the rounds' faults, if the run heals a majority first. */
   readonly majorityFirst?: MajorityFirst | undefined;
 }
@@ -208,7 +210,7 @@ export class NemesisRounds {
     hold?: () => Promise<void>,
     entered?: Entered,
   ): Promise<void> {
-    const { majorityFirst } = this.context;
+    const { majorityFirst, beforeHeal } = this.context;
     const injected: ActiveFault[] = [];
     majorityFirst?.beginRound(planned);
     try {
@@ -225,6 +227,7 @@ export class NemesisRounds {
       if (hold) await hold();
       else if (episode.moves) await this.holdMoving(planned, episode, injected, holdUs);
       else await this.injector.hold(holdUs);
+      if (beforeHeal) await beforeHeal(injected);
     } finally {
       await (majorityFirst ?? this.injector).healAll(injected);
     }

@@ -59,15 +59,19 @@ export async function playFaults(faults: readonly ScheduledFault[], context: Sch
  */
 export function listedOperations(
   workload: WorkloadRun,
-  listed: Schedule['operations'],
+  { operations: listed, renewals = [] }: Pick<Schedule, 'operations' | 'renewals'>,
   onSkipped: (operation: Operation) => void,
 ): () => Operation {
   let drawn = 0;
   let taken = 0;
-  return () => {
-    const wanted = listed?.[taken++]?.number ?? drawn;
-    for (; drawn < wanted; drawn++) onSkipped(workload.next());
-    drawn++;
+  const draw = (): Operation => {
+    if (renewals.includes(drawn++)) workload.renewKeys?.();
     return workload.next();
+  };
+  return () => {
+    const { operation, number = drawn } = listed?.[taken++] ?? {};
+    if (operation) return operation;
+    while (drawn < number) onSkipped(draw());
+    return draw();
   };
 }

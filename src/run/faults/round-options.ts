@@ -42,10 +42,10 @@ export const ROUND_OPTIONS = {
     .optional()
     .describe('with at: which entry of the function on one node begins the round; default: the next'),
   after: z
-    .enum(['none', 'calm', 'fault', 'heal', 'election', 'rounds'])
+    .enum(['none', 'calm', 'fault', 'heal', 'election', 'rounds', 'episode'])
     .default('none')
     .describe(
-      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, at the next leader, or after all rounds',
+      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, at the next leader, or after all rounds; episode: as the crash of its audit',
     ),
   until: z
     .enum(['none', 'served', 'previous', 'end', 'evidence'])

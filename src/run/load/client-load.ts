@@ -70,6 +70,18 @@ interface Worker {
   outstanding: Invocation | undefined;
 }
 
+/** An operation that waits for a free process. */
+interface Due {
+  readonly dueUs: Micros;
+  /** Default: the workload's next. */
+  readonly operation?: Operation;
+  /** Called with its answer, or without one if it is dropped. */
+  readonly done?: (answer?: Answer) => void;
+}
+
+/** What a schedule needs to know of an operation, beside its time. */
+type Origin = Pick<InvokeEvent, 'isAdded' | 'renewsKeys' | 'node'>;
+
 interface Invocation {
   readonly operation: Operation;
   readonly invokedUs: Micros;
@@ -86,7 +98,9 @@ interface Invocation {
 export class ClientLoad {
   private readonly workers: Worker[];
   private readonly idle: Worker[];
-  private backlog: Micros[] = [];
+  private readonly backlog: Due[] = [];
+  /** Called before the next operation is drawn. */
+  private renewal: (() => void) | undefined;
   /** Draws the next operation; undefined unless the schedule is running. */
   private nextOperation: (() => Operation) | undefined;
   /** While positive, the schedule's operations are skipped. */
@@ -121,7 +135,7 @@ export class ClientLoad {
       // Takes every arrival that is due by now: real timers fire up to 1 ms late, so one arrival per timer would limit
       // the rate to 1000 a second.
       do {
-        if (this.pauses === 0) this.backlog.push(next);
+        if (this.pauses === 0) this.backlog.push({ dueUs: next });
         next = arrivals.next();
       } while (next <= clock.nowUs());
       this.startWaiting();
@@ -133,14 +147,31 @@ export class ClientLoad {
 
   /** Makes one more operation due now, beside those of the schedule. */
   addOperation(): void {
-    this.backlog.push(this.context.clock.nowUs());
+    this.backlog.push({ dueUs: this.context.clock.nowUs() });
     this.startWaiting();
+  }
+
+  /**
+   * Makes this operation due now, which the workload has not drawn. Resolves with its answer, or without one if it is
+   * dropped. Call it from a timer of its own, because a schedule replays it from one.
+   */
+  ask(operation: Operation): Promise<Answer | undefined> {
+    if (!this.nextOperation) return Promise.resolve(undefined);
+    return new Promise((done) => {
+      this.backlog.push({ dueUs: this.context.clock.nowUs(), operation, done });
+      this.startWaiting();
+    });
+  }
+
+  /** Calls `renew` just before the next operation is drawn, so that a schedule can do the same. */
+  renewKeys(renew: () => void): void {
+    this.renewal = renew;
   }
 
   /** Invokes only added operations until `work` has ended. */
   async pausedFor(work: () => Promise<void>): Promise<void> {
     this.pauses++;
-    this.backlog = [];
+    this.dropBacklog();
     try {
       await work();
     } finally {
@@ -170,7 +201,7 @@ export class ClientLoad {
   /** Ends the schedule and waits until no operation is outstanding. */
   async stop(): Promise<void> {
     this.nextOperation = undefined;
-    this.backlog = [];
+    this.dropBacklog();
     await this.allIdle();
   }
 
@@ -247,13 +278,31 @@ export class ClientLoad {
     while (this.idle.length > 0 && this.nextOperation) {
       const due = this.backlog.shift();
       if (due === undefined) return;
-      if (clock.nowUs() - due > MAX_WAIT_US) {
+      const { dueUs, operation, done } = due;
+      if (clock.nowUs() - dueUs > MAX_WAIT_US) {
         this.dropped++;
+        done?.();
         continue;
       }
       const worker = (choice ? this.idle.splice(choice.int(0, this.idle.length - 1), 1)[0] : this.idle.pop()) as Worker;
-      this.perform(worker, this.nextOperation(), () => this.release(worker), due);
+      const release = (answer: Answer): void => {
+        this.release(worker);
+        done?.(answer);
+      };
+      const origin = operation ? asAdded(operation) : this.renew();
+      this.perform(worker, operation ?? this.nextOperation(), release, dueUs, origin);
     }
+  }
+
+  private renew(): Origin | undefined {
+    if (!this.renewal) return undefined;
+    this.renewal();
+    this.renewal = undefined;
+    return { renewsKeys: true };
+  }
+
+  private dropBacklog(): void {
+    for (const { done } of this.backlog.splice(0)) done?.();
   }
 
   private release(worker: Worker): void {
@@ -262,13 +311,20 @@ export class ClientLoad {
     else if (this.idle.length === this.workers.length) this.onAllIdle?.();
   }
 
-  private perform(worker: Worker, operation: Operation, done: Invocation['done'], dueUs?: Micros): void {
+  private perform(
+    worker: Worker,
+    operation: Operation,
+    done: Invocation['done'],
+    dueUs?: Micros,
+    origin?: Origin,
+  ): void {
     const { clock, recorder } = this.context;
     const timeUs = clock.nowUs();
     const late = dueUs !== undefined && timeUs > dueUs;
     const invocation = { operation, invokedUs: timeUs, done };
     worker.outstanding = invocation;
-    recorder.record(invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined));
+    const event = invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined);
+    recorder.record(origin ? { ...event, ...origin } : event);
     answerOf(worker.client, operation, (answer) => this.complete(worker, invocation, answer));
   }
 
@@ -294,6 +350,10 @@ export class ClientLoad {
       this.onAllIdle = resolve;
     });
   }
+}
+
+function asAdded({ node }: Operation): Origin {
+  return { isAdded: true, ...(node !== undefined && { node }) };
 }
 
 function pauseAfter(failures: number, { pauseUs, longestPauseUs = pauseUs }: Retries): Micros {

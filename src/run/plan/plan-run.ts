@@ -13,7 +13,7 @@ import { usersPluginsAmong } from '../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import { fileOf, isBuiltInFile } from '../catalogue/plugin-files.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
-import { type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
+import { isOfAudit, type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
 import { validateRunOptions } from './validate-run-options.js';
@@ -89,6 +89,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
       ...names,
       ...(pacesFinalReads && areGuests(system, traits) && { pacesFinalReads }),
       ...(nemeses.some(({ episode }) => episode) && { lean: true }),
+      ...(nemeses.some(isOfAudit) && { audits: true }),
       ...(holdsThreads(options, nemeses) && { holdsThreads: true }),
       ...(usersPlugins.length > 0 && { usersPlugins }),
     },

@@ -1,7 +1,7 @@
 import type { System } from '../../core/contracts/system.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type RunOptions, runOptionsSchema } from '../../results/store/run-record.js';
+import { episodesIn, type RunOptions, runOptionsSchema } from '../../results/store/run-record.js';
 import { asWritten } from '../catalogue/parse-options.js';
 
 /** Shortest operation timeout, by network: a shorter one ends operations that a correct cluster would answer. */
@@ -24,6 +24,10 @@ export function validateRunOptions(
   if (options.heal === 'majority-first' && !virtualTime) {
     const message = '--heal majority-first needs the simulator: a busy machine would look like a standstill';
     throw new AssayError('bad-argument', message, 'Try --backend sim, or leave it out.');
+  }
+  if (options.audits && episodesIn(options) === 0) {
+    const wayOut = 'Give each nemesis its episode, as in --nemesis partition:episode=1,kill:episode=2.';
+    throw new AssayError('bad-argument', '--audit needs episodes', wayOut);
   }
   const place = virtualTime ? 'simulated' : 'real';
   const minimumMs = MIN_OPERATION_TIMEOUT_MS[place];

@@ -12,6 +12,7 @@ export function replayCommand(options: RunOptions): string {
     ['time-limit', `${options.timeLimitMs / 1000}`],
     ['recovery', `${options.recoveryMs}ms`],
     ...(options.heal ? [['heal', options.heal] satisfies Flag] : []),
+    ...(options.audits ? [['audit'] satisfies Flag] : []),
     ...(options.restartsCrashed ? [['restart-crashed'] satisfies Flag] : []),
     ...(options.holdsThreads ? [['holds-threads'] satisfies Flag] : []),
     ['concurrency', String(options.concurrency)],

@@ -60,7 +60,7 @@ export function failoverClient(context: ClientContext<unknown>, ask: AskNode): C
 
 /**
  * Picks a node for each operation. It sticks to one node as long as that node answers, and retries an operation on
- * another only if it is a read or no node can have executed it.
+ * another only if it is a read or no node can have executed it. An operation that names a node goes there first.
  */
 class Failover {
   private readonly silent: SilentNodes;
@@ -90,8 +90,9 @@ class Failover {
     while (untried.length > 0) {
       const nowUs = clock.nowUs();
       if (nowUs >= operationUs) break;
+      const named = untried.find((each) => each === operation.node);
       // Prefer a node that is not being avoided. Fall back to a silent one only if no node has answered this operation.
-      const node = this.silent.firstOther(untried, nowUs) ?? (someAnswered ? undefined : untried[0]);
+      const node = named ?? this.silent.firstOther(untried, nowUs) ?? (someAnswered ? undefined : untried[0]);
       if (node === undefined) break;
       const repeatableUs = nowUs + Math.floor((operationUs - nowUs) / untried.length);
       const reply = withoutUnknownOutcome(await this.ask(node, operation, { repeatableUs, operationUs }));

@@ -79,6 +79,7 @@ export class RaftClient implements Client {
     const { id, clock, nodes, random, options: chosen, timeoutMs, home } = this.context;
     const deadlineUs = clock.nowUs() + usFromMs(timeoutMs);
     if (chosen.roaming && home === undefined) this.target = random.pick(nodes);
+    this.target = operation.node ?? this.target;
     if (operation.f === 'read') return this.send({ operation }, deadlineUs);
     if (this.registers) return this.updateRegistered(operation, deadlineUs);
     this.session ??= { client: `${id}.${this.sessions++}`, serial: 1 };

@@ -1,13 +1,8 @@
 import { expect, it } from 'vitest';
-import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import { episodesIn, type RunOptions } from '../../../src/results/store/run-record.js';
-import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import type { RunLimits } from '../../../src/run/cut-off.js';
+import { episodesIn } from '../../../src/results/store/run-record.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { performTrial } from '../../../src/run/trial.js';
-
-const catalogue = await loadCatalogue('.');
+import { played } from './played.js';
 
 const FAULTS = [
   { name: 'partition', options: { shape: 'isolate-leader', duration: '1500ms' } },
@@ -25,19 +20,6 @@ const RUN = runOptions({
     options: { ...options, interval: '200ms', episode: String(place + 1) },
   })),
 });
-
-async function played(options: RunOptions, limits?: RunLimits) {
-  const events: RunEvent[] = [];
-  const allEvents: RunEvent[] = [];
-  const recorder = new ScheduleRecorder();
-  const onEvent = (event: RunEvent) => {
-    allEvents.push(event);
-    if (event.kind !== 'trace') events.push(event);
-    recorder.observe(event);
-  };
-  const signal = new AbortController().signal;
-  return { events, allEvents, recorder, record: await performTrial(options, { catalogue, signal, limits, onEvent }) };
-}
 
 const whole = await played(RUN);
 

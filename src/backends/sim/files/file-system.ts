@@ -3,7 +3,7 @@ import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
 import type { DiskLoss } from '../../../core/ports/disk-loss.js';
-import type { PowerDamage } from '../../../core/ports/faults.js';
+import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
 import { Folder, type Inode, UnsyncedNames } from './names.js';
@@ -96,11 +96,17 @@ export class FileSystem {
     for (const [, file] of this.files()) file.sync(this.lastNumber);
   }
 
+  /** Whether a power failure could lose a write now. */
+  get hasUnsyncedWrites(): boolean {
+    return this.files().some(([, file]) => !file.isSynced);
+  }
+
   /** Simulates a power failure. Call it after the process has died. */
   losePower(damage: readonly PowerDamage[], random: Random, nowUs: Micros): Losses {
     const { names } = this;
     const before = this.files();
-    const someAfter = (least: number) => random.pick([least, random.int(least, names.length)]);
+    const someAfter = (least: number) =>
+      damage.includes(ALL_UNSYNCED) ? least : random.pick([least, random.int(least, names.length)]);
     const least = damage.includes('names') ? 0 : damage.includes('recent-names') ? names.committed(nowUs) : undefined;
     const each = names.keep(least === undefined ? names.length : someAfter(least), nowUs);
     const kept = new Map(this.files().map(([path, file]) => [file, path]));

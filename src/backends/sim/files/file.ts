@@ -47,6 +47,10 @@ export class File {
     public modifiedUs: Micros,
   ) {}
 
+  get isSynced(): boolean {
+    return this.unsynced.length === 0;
+  }
+
   /** @returns a function that undoes the change, valid while it is the latest change and unsynced */
   change(change: FileChange): () => void {
     const { current } = this;

@@ -4,7 +4,7 @@
  */
 import type { Random } from '../../../core/kernel/random.js';
 import type { LostBytes } from '../../../core/ports/disk-loss.js';
-import type { PowerDamage } from '../../../core/ports/faults.js';
+import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
 import type { Bytes } from './bytes.js';
 import {
   type Append,
@@ -29,6 +29,10 @@ export interface UnsyncedFile {
 /** Applies the changes that survive to the file's durable content, and returns what was lost. */
 export function keepSurvivors(file: UnsyncedFile, damage: readonly PowerDamage[], random: Random): LostBytes {
   const outcome = new Outcome(file);
+  if (damage.includes(ALL_UNSYNCED)) {
+    for (const change of withOffsets(file.unsynced, file.durable)) outcome.split(change, 0);
+    return outcome.lost;
+  }
   const keep = damage.includes('appends') ? keepAsPosix : keepAsLinux;
   keep(file, { reorders: damage.includes('reorder'), tears: damage.includes('sectors'), random }, outcome);
   return outcome.lost;

@@ -22,6 +22,7 @@ const options: ScheduledRun = {
 const involved = {
   invokedUs: [31 * SECOND, 33 * SECOND],
   clients: 2,
+  keys: ['k1'],
   onOtherKeys: Array.from({ length: 30 }, (_, half) => 2 * half),
   leaders: [
     { fromUs: 0, node: 'n1' },

@@ -1,0 +1,80 @@
+import { expect, it } from 'vitest';
+import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import type { RunEvent } from '../../../src/core/history/events.js';
+import { nodesOf } from '../../../src/core/ports/faults.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { scheduleSchema } from '../../../src/results/store/schedule.js';
+import { runOptions } from '../../../src/run/plan/defaults.js';
+import { planRun } from '../../../src/run/plan/plan-run.js';
+import { CATALOGUE, played } from './played.js';
+
+const PAUSE = { name: 'pause', options: { target: 'leader', after: 'calm', until: 'served', duration: '100ms' } };
+const CUT = { name: 'partition', options: { shape: 'isolate-leader', duration: '2500ms' } };
+const KILL = { name: 'kill', options: { after: 'episode' } };
+const POWER = { name: 'power', options: { after: 'episode', damage: 'unsynced' } };
+
+function run(episodes: RunOptions['nemeses'][], others: Partial<RunOptions> = {}): RunOptions {
+  const nemeses = episodes.flatMap((own, place) =>
+    own.map(({ name, options }) => ({ name, options: { ...options, interval: '200ms', episode: String(place + 1) } })),
+  );
+  return runOptions({ system: 'raft', nodes: 3, rate: 2, timeLimitMs: 3000, seed: 1, nemeses, ...others });
+}
+
+const whole = await played(run([[CUT, POWER], [PAUSE], [KILL], [CUT, KILL]]));
+
+const isUpdate = (event: RunEvent) => 'f' in event && event.f !== 'read';
+
+it('an audit has a bare majority acknowledge an update, crashes it at once, and lets the others return first', () => {
+  expect(whole.record.verdict, whole.record.narrative.join(' ')).toBe('valid');
+  const faults = whole.events.filter((event) => event.kind === 'fault').filter(({ nemesis }) => nemesis === 'power');
+  const [absent, witness, last] = faults.filter(({ phase }) => phase === 'inject').toSorted((a, b) => a.id - b.id);
+  expect([absent, witness, last].flatMap((each) => (each ? nodesOf(each.fault) : [])).sort()).toEqual([
+    'n1',
+    'n2',
+    'n3',
+  ]);
+  expect(witness?.beganUs).toBe(last?.beganUs);
+  const acknowledged = whole.events.find((event) => event.kind === 'ok' && event.timeUs + 1 === witness?.beganUs);
+  expect(acknowledged).toSatisfy(isUpdate);
+  expect(acknowledged).toHaveProperty('node', last && nodesOf(last.fault)[0]);
+
+  const [firstUs = 0, alsoUs, lastUs = 0] = [absent, witness, last].map(
+    (each) => faults.find(({ id, phase }) => id === each?.id && phase === 'heal')?.beganUs,
+  );
+  expect(alsoUs).toBe(firstUs);
+  const meanwhile = whole.events.filter(({ timeUs }) => timeUs > firstUs && timeUs <= lastUs);
+  const { key } = acknowledged as { key: string };
+  expect(meanwhile).toContainEqual(expect.objectContaining({ kind: 'ok', f: 'read', key }));
+  const later = whole.events.filter(({ kind, timeUs }) => kind === 'invoke' && timeUs > (witness?.beganUs ?? 0));
+  expect(later.filter(isUpdate)).not.toContainEqual(expect.objectContaining({ key }));
+});
+
+it('an audit asks every node', () => {
+  const asked = whole.events.flatMap((event) => (event.kind === 'invoke' && event.isAdded ? (event.node ?? []) : []));
+  expect(new Set(asked)).toEqual(new Set(['n1', 'n2', 'n3']));
+});
+
+it('the stored schedule of a run with audits gives the same history', async () => {
+  const { schedule, ...options } = whole.recorder.scheduled(whole.record.options, { rule: 'any', checker: 'any' });
+  const again = await played({ ...options, schedule: scheduleSchema.parse(JSON.parse(JSON.stringify(schedule))) });
+  const history = (events: RunEvent[]) =>
+    events.map((event) => ({ ...event, ...(event.kind === 'invoke' && { isAdded: 0, renewsKeys: 0, node: 0 }) }));
+  expect(history(again.events)).toEqual(history(whole.events));
+});
+
+it.each([
+  ['persist-nothing', [[KILL]]],
+  ['read-leader-local', [[{ ...PAUSE, options: { ...PAUSE.options, resume: 'requests-first' } }]]],
+])('with an audit, clients see %s without a trace', async (mutant, episodes) => {
+  const options = run(episodes, { systemOptions: { mutant }, audits: true });
+  const { record } = await played(options, undefined, withoutTraceCheckers(CATALOGUE));
+  expect(record.checks).toContainEqual(expect.objectContaining({ checker: 'linearizability', verdict: 'invalid' }));
+});
+
+it.each([
+  [run([], { audits: true }), '--audit needs episodes'],
+  [run([], { nemeses: [KILL] }), 'nemesis kill with after=episode needs its episode'],
+  [run([[{ name: 'pause', options: KILL.options }]]), 'nemesis pause with after=episode must crash nodes'],
+])('an audit that cannot be played is refused (%#)', async (options, message) => {
+  await expect(planRun(options, CATALOGUE)).rejects.toThrow(message);
+});
