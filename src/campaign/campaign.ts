@@ -142,7 +142,7 @@ class Loop {
     await this.until(() => this.begun.length === 0);
     stopWatch();
     if (this.pool !== environment.pool) await this.pool.close();
-    await this.ledger.settled();
+    await this.ledger.settle();
     record.finished = !environment.signal.aborted && this.errors.length === 0 && !this.wrongInput.isHopeless();
     record.wallMs = this.elapsedMs();
     const campaign = await finishCampaign(folder, record, strategy.rules, environment).catch((error: unknown) => {
@@ -192,16 +192,28 @@ class Loop {
       const mayBegin = () =>
         turn !== 'wait' && begun.length < ahead && (begun.length + 1) * runsPerTurn <= this.runsLeft;
       await this.until(() => begun.length === 0 || mayBegin());
+      await this.shrinkUnless(() => this.budget.hasTime());
       if (this.isEnding() || (turn !== 'wait' && !(await this.begin(turn)))) return;
     }
   }
 
+  /** Shrinks the failures once the search has only their time left. It then goes on, if they have not needed all of it. */
+  private async shrinkUnless(hasTime: () => boolean): Promise<void> {
+    if (this.budget.reservedMs === 0 || this.isStopped() || hasTime()) return;
+    await this.until(() => this.begun.length === 0);
+    await this.ledger.settle();
+    this.write();
+  }
+
   private isEnding(): boolean {
+    // Only a search ends when its time is up. A certification continues, so that it can list each run that it skips.
+    return this.isStopped() || (this.record.search !== undefined && !this.budget.hasTime());
+  }
+
+  private isStopped(): boolean {
     const { signal, failFast = false } = this.environment;
     return (
       signal.aborted ||
-      // Only a search ends when its time is up. A certification continues, so that it can list each run that it skips.
-      (this.record.search !== undefined && !this.budget.hasTime()) ||
       this.errors.length > 0 ||
       this.wrongInput.isHopeless() ||
       this.runsLeft <= 0 ||
@@ -231,10 +243,11 @@ class Loop {
     const untilRoom = () =>
       polls ? this.until(() => this.isEnding() || hasRoom(), HEADROOM_POLL_MS) : this.until(hasRoom);
     await untilRoom();
-    // Wait until earlier failures are shrunk, because shrinking needs the whole machine.
-    if (runsServers(traits)) await this.ledger.settled();
+    const fits = () =>
+      turn.leaveOut ? budget.hasTimeFor(request.options, traits) : budget.admits(request.options, traits);
+    await this.shrinkUnless(fits);
     if (this.isEnding()) return false;
-    if (!(turn.leaveOut ? budget.hasTimeFor(request.options, traits) : budget.admits(request.options, traits))) {
+    if (!fits()) {
       turn.leaveOut?.();
       this.strategy.forecast?.end(request, undefined);
       return turn.leaveOut !== undefined;

@@ -152,6 +152,10 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     .sort((left, right) => left.firstRun - right.firstRun)) {
     const known = failures.find((each) => sameFailure(each, seen));
     if (known && known.after !== seen.after) delete known.after;
+    if (known?.awaitsShrinking && seen.story && !seen.awaitsShrinking) {
+      const { smallest, story, headline, unstored } = seen;
+      Object.assign(known, { smallest, story, headline, unstored, awaitsShrinking: undefined });
+    }
     if (known) addPlaces(known, seen.places);
     if (known) known.runs += seen.runs;
     else failures.push(seen);

@@ -10,7 +10,7 @@ import type { RunEnvironment } from '../run/environment.js';
 import { executeRun } from '../run/execute-run.js';
 import { comparing } from '../run/judge/determinism.js';
 import { performTrial, type Repeating } from '../run/trial.js';
-import { type TriedRun, tryRun } from '../run/try-run.js';
+import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
 import { readingOf } from './keeping.js';
 import { FunctionsObserver } from './observers/functions.js';
 import { momentsObserver } from './observers/moments.js';
@@ -111,7 +111,7 @@ async function performOnce(
       if (isKept && record.verdict === 'invalid') onViolation?.(violationOf(news, failures));
       return isKept;
     };
-    const tried = await tryRun(options, { ...environment, keeps: tellsAndKeeps });
+    const tried = await (request.isOnce ? tryRunOnce : tryRun)(options, { ...environment, keeps: tellsAndKeeps });
     return { ...tried, observed: observedIn(tried.record) };
   }
   const record = await (replayable ? executeRun : performTrial)(options, environment);

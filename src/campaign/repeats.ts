@@ -1,13 +1,14 @@
-import type { RunRecord } from '../results/store/run-record.js';
+import { episodesIn, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import type { RunLimits } from '../run/cut-off.js';
 import type { TimeBudget } from './time-budget.js';
 
 // When a campaign performs a run more than once:
 //
-// - A run that is kept is performed again into its folder, which also confirms its failure (`tryRun`).
+// - A run that is kept is performed again into its folder, which also confirms its failure (`tryRun`). A search
+//   that goes on after a failure writes a costly run to its folder at once instead: `isTooCostlyToRepeat`.
 // - A run that was ended early on a suspicion is performed in full: `limitsInFull`.
 // - A few runs of guests are compared with a second execution: `SpotChecks`.
-// - A failure of guests that was not confirmed is compared before it is shrunk: `isConfirmed`.
+// - A failure of guests that was not confirmed is compared when it is shrunk: `isConfirmed`.
 //
 // The time of all these counts as `repeats`.
 
@@ -19,6 +20,14 @@ const SHARES = { ofBudget: 0.08, forOne: 0.5 } as const;
 
 /** However short the budget is, the first check has the time to start a small program. */
 const LEAST_MS = 1500;
+
+/** The share of the budget from which a run is costly. */
+const COSTLY_SHARE = 1 / 200;
+
+/** Whether it is cheaper to write the events of each such run than to repeat those that fail. */
+export function isTooCostlyToRepeat(options: RunOptions, budget: TimeBudget): boolean {
+  return episodesIn(options) > 0 || (budget.usualMs(options.backend) ?? 0) > COSTLY_SHARE * budget.limitMs;
+}
 
 /** Decides which runs of guests are checked for determinism. A guest is a user's program, so it may lack that. */
 export class SpotChecks {

@@ -18,6 +18,8 @@ export interface RunRequest {
    * A run that cannot be replayed always has a folder while it is in progress, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
+  /** Whether a replayable run writes its folder as it goes, so that keeping it takes no second execution. Default: false. */
+  readonly isOnce?: boolean | undefined;
   /** Failures that do not end the run. Only its other failures count. */
   readonly known?: readonly KnownFailure[] | undefined;
   /**

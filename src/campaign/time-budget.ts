@@ -39,6 +39,8 @@ interface Costs {
 export class TimeBudget {
   readonly limitMs: number;
   readonly slackMs: number;
+  /** The time at the end that runs must leave for shrinking. */
+  reservedMs = 0;
   private readonly nowMs: () => number;
   private readonly startedMs: number;
   /** The cost of the runs so far, by backend. */
@@ -57,11 +59,11 @@ export class TimeBudget {
   }
 
   hasTime(forMs = 0): boolean {
-    return this.spentMs() + forMs < this.limitMs;
+    return this.spentMs() + forMs < this.limitMs - this.reservedMs;
   }
 
   /** Time until the runs in progress are cut off. */
-  readonly leftMs = (): number => this.limitMs + this.slackMs - this.spentMs();
+  readonly leftMs = (): number => this.limitMs - this.reservedMs + this.slackMs - this.spentMs();
 
   /** Limits a time to the budget. A campaign may end one run before its budget does, or one run after it. */
   capped(needed: TimeRange): TimeRange {
@@ -74,7 +76,7 @@ export class TimeBudget {
 
   /** Whether it is time to abandon a run that has still not ended. Its nodes may be in an endless loop. */
   isOverdue(): boolean {
-    return this.leftMs() + Math.max(JUDGING_MS, this.slackMs) <= 0;
+    return this.leftMs() + this.reservedMs + Math.max(JUDGING_MS, this.slackMs) <= 0;
   }
 
   /**
@@ -92,13 +94,18 @@ export class TimeBudget {
     if (!this.hasTime()) return false;
     if (isFirst || runsServers(traits)) return true;
     return traits.virtualTime
-      ? (this.costs.get(backend)?.usualMs ?? 0) < this.leftMs()
+      ? (this.usualMs(backend) ?? 0) < this.leftMs()
       : timeLimitMs < this.longestLoadMs(backend) + this.slackMs;
   }
 
   /** The longest time limit that lets a real-time run, started now, end within the budget. */
   longestLoadMs(backend: string): number {
-    return this.limitMs - this.spentMs() - (this.costs.get(backend)?.usualMs ?? USUAL_OVERHEAD_MS);
+    return this.limitMs - this.reservedMs - this.spentMs() - (this.usualMs(backend) ?? USUAL_OVERHEAD_MS);
+  }
+
+  /** See {@link Costs}. Undefined before the first run has ended. */
+  usualMs(backend: string): number | undefined {
+    return this.costs.get(backend)?.usualMs;
   }
 
   /** The real time after which a simulated run is an outlier. Undefined before the first run has ended. */

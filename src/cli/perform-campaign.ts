@@ -18,7 +18,7 @@ import { EXIT, exitCodeOfCampaign, exitCodeOfError } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';
 import { CampaignSummary } from './output/campaign-summary.js';
-import { printCampaign, reportLine } from './output/print-campaign.js';
+import { printCampaign, reportLine, shrinkCommand } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
 import { suggestSimulator } from './output/suggest-simulator.js';
 import { withProgress } from './output/with-progress.js';
@@ -106,7 +106,13 @@ export async function performCampaign(
         for (const failure of failures)
           tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${title}`, headline, steps);
       },
-      onFailure: (failure) => tellOnce(failure, `in run ${grouped(failure.firstRun)}`, failure.headline),
+      onFailure(failure) {
+        tellOnce(failure, `in run ${grouped(failure.firstRun)}`, failure.headline);
+        const runId = failure.awaitsShrinking && !failFast && failure.smallest?.runId;
+        if (!runId) return;
+        const command = shrinkCommand(failure, resolve(results), runId);
+        tell(pc.dim(`  The search goes on. To shrink ${nameOf(failure)} now: ${command}`));
+      },
       onCounted(record, run) {
         search = record.search && record;
         if (search) return view.show(describeSearch(search));

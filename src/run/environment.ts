@@ -53,6 +53,8 @@ export interface RunEnvironment {
     error: RunRecord['error'],
     played: Pick<RunRecord, 'options' | 'cutOff'>,
   ) => CheckResult[] | Promise<CheckResult[]>;
+  /** If it returns false, the run's folder is left unfinished, for the caller to delete. */
+  readonly needsReport?: (record: RunRecord) => boolean;
   /** Changes the finished record before it is stored. */
   readonly amend?: (record: RunRecord) => RunRecord;
 }

@@ -199,6 +199,8 @@ class Run {
       if (this.writeError !== undefined) this.error ??= recordedError(this.writeError);
       const finished = this.record(true, checks);
       const record = this.environment.amend?.(finished) ?? finished;
+      this.environment.onUse?.('assay');
+      if (this.environment.needsReport?.(record) === false) return record;
       this.progress.enter('reporting');
       try {
         await this.writeFiles(record);
@@ -229,7 +231,7 @@ class Run {
     }
     await this.keepingError(() => this.recorder.close());
     this.progress.enter('checking');
-    this.environment.onUse?.('assay');
+    this.environment.onUse?.('checks');
     let checks = await this.check();
     if (virtualTime) {
       await this.rest(checks);
@@ -459,7 +461,7 @@ class Run {
       } catch (error) {
         if (!hasThrown()) this.keepError(error);
       }
-      this.environment.onUse?.('assay');
+      this.environment.onUse?.('checks');
       skipped = hasThrown() ? 'a plugin threw' : this.whyNoRest([]);
     }
     if (skipped !== undefined) livenessLog.skip(skipped, this.durationUs);

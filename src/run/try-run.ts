@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LivenessEvent } from '../core/history/liveness-events.js';
 import { RunWriter } from '../results/run-writer.js';
+import { deleteResult } from '../results/store/clean-results.js';
 import { asWriteError, type ResultsStore } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { STORY_FILE } from '../results/store/schedule-file.js';
@@ -18,6 +19,27 @@ export interface TriedRun {
   readonly isStored: boolean;
 }
 
+type KeepingEnvironment = TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean };
+
+/**
+ * Performs a run into a folder, and deletes that unless `keeps` wants it. Nothing confirms the run's failure.
+ *
+ * @throws AssayError as `executeRun` does
+ */
+export async function tryRunOnce(
+  options: RunOptions,
+  { keeps, ...environment }: KeepingEnvironment,
+): Promise<TriedRun> {
+  let isStored = true;
+  const needsReport = (record: RunRecord): boolean => {
+    isStored = keeps(record);
+    return isStored;
+  };
+  const record = await performTrial(options, { ...environment, needsReport });
+  if (!isStored) deleteResult(environment.store, record.id);
+  return { record, isStored };
+}
+
 /**
  * Performs a replayable run in memory, and gives it a folder only if `keeps` says so, because a report costs more than
  * a short run.
@@ -31,7 +53,7 @@ export interface TriedRun {
  */
 export async function tryRun(
   options: RunOptions,
-  { store, keeps, ...environment }: TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean },
+  { store, keeps, ...environment }: KeepingEnvironment,
 ): Promise<TriedRun> {
   const {
     catalogue,

@@ -8,6 +8,6 @@ export interface Ledger {
   count(run: RunSummary): void;
   /** Number of the runs so far. */
   made(): number;
-  /** Resolves when no failure is being shrunk. */
-  settled(): Promise<unknown>;
+  /** Shrinks the failures that wait for that. */
+  settle(): Promise<void>;
 }

@@ -37,7 +37,7 @@ export class ListingLedger implements Ledger {
     return runs.length + replaced.length + varied.length;
   }
 
-  async settled(): Promise<void> {}
+  async settle(): Promise<void> {}
 }
 
 /** The fields of a run that a campaign stores. */

@@ -2,58 +2,52 @@ import { messageOf } from '../../core/kernel/errors.js';
 import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import type { RunFolder } from '../../results/store/results.js';
-import { type RunRecord, sequencesIn } from '../../results/store/run-record.js';
+import { sequencesIn } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
 import { mayRepeat } from '../../results/verdict/doubt.js';
-import { type Failure, failureOf, nameOf, sameFailure } from '../../results/verdict/failure.js';
+import { type Failure, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { addPlaces } from '../../results/verdict/known.js';
 import { readingOf, sumOfReadings } from '../../results/verdict/read-messages.js';
 import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DETERMINISM } from '../../run/judge/determinism.js';
-import type { Headroom } from '../../run/machine/headroom.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
-import type { CampaignEnvironment } from '../environment.js';
-import { withoutTraceCheckers } from '../perform-request.js';
+import { isTooCostlyToRepeat } from '../repeats.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary, suspicionsOf } from '../run-summary.js';
-import { shrinkFailure } from '../shrink/shrink-failure.js';
-import { ShrinkThreads } from '../shrink/shrink-threads.js';
-import { addTime } from '../stopwatch.js';
-import type { TimeBudget } from '../time-budget.js';
 import type { Ledger } from './ledger.js';
-
-/**
- * How many of a hunt's failures are shrunk, and how many get a story. Later failures are mostly consequences of the
- * first ones.
- */
-const MOST = { shrunk: 8, stories: 3 } as const;
-
-/** The share of the budget for shrinking all failures, unless the search ends at its first. `assay shrink` can go on. */
-const SHRINKING_SHARE = 1 / 3;
+import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
 
 const UNENDED = { reason: 'cut-off', summary: 'The run was still in progress when the search ended.' } as const;
 
-interface SearchEnvironment extends CampaignEnvironment {
-  readonly headroom: Headroom;
+interface SearchEnvironment extends QueueEnvironment {
   elapsedMs(): number;
-  readonly budget: TimeBudget;
 }
 
-/** Counts the runs of a hunt or an exploration, which are too many to list. It keeps and shrinks one run for each failure. */
+/** Counts the runs of a hunt or an exploration, which are too many to list. It keeps one run for each failure. */
 export class SearchLedger implements Ledger {
-  /** Failures are shrunk one after another, so that the first has its story soon. */
-  private shrinking = Promise.resolve();
-  private shrinkingMs = 0;
+  private readonly queue: ShrinkQueue;
 
   constructor(
     private readonly folder: RunFolder,
     private readonly record: CampaignRecord,
     private readonly environment: SearchEnvironment,
-  ) {}
+  ) {
+    // The page of the search that this one continues links to these.
+    const inherited = storedRunsOf(record);
+    this.queue = new ShrinkQueue(folder, record, environment, (runId) => {
+      if (!inherited.includes(runId)) this.discardUnused(runId);
+    });
+  }
 
   prepare(request: RunRequest): RunRequest {
-    return { ...request, keeps: { unless: (this.record.failures ?? []).filter(isStored).map(failureOf) } };
+    const { catalogue, budget, failFast } = this.environment;
+    const { options } = request;
+    return {
+      ...request,
+      keeps: { unless: (this.record.failures ?? []).filter(isStored).map(failureOf) },
+      ...(!failFast && hasGuests(options, catalogue) && isTooCostlyToRepeat(options, budget) && { isOnce: true }),
+    };
   }
 
   count(run: RunSummary): void {
@@ -72,14 +66,15 @@ export class SearchLedger implements Ledger {
     }
     if (run.verdict !== 'invalid') this.addWarnings(run);
     this.discardUnused(run.runId);
+    this.queue.update(run.failures.length > 0);
   }
 
   made(): number {
     return runsIn(this.record.tally ?? []);
   }
 
-  settled(): Promise<unknown> {
-    return this.shrinking;
+  settle(): Promise<void> {
+    return this.queue.shrinkAll();
   }
 
   private addToTally(run: RunSummary): void {
@@ -158,49 +153,10 @@ export class SearchLedger implements Ledger {
     // Test `isStored`, not the number of runs: an earlier search may have recorded this failure and been killed before
     // it stored the run.
     if (isStored(failure)) return;
-    failure.smallest = { options, runId, replay };
+    const isLater = found && !sameFailure(seen, firstFailureOf(found));
+    failure.smallest = { options, runId, replay, ...(isLater && { isLater }) };
+    if (found && environment.shrinks) failure.awaitsShrinking = true;
     environment.onFailure?.(failure);
-    if (found && environment.shrinks) this.shrinking = this.shrinking.then(() => this.shrink(failure, found));
-  }
-
-  private async shrink(failure: FoundFailure, found: RunRecord): Promise<void> {
-    const { record } = this;
-    const { catalogue, store, signal, budget, headroom, onProgress, failFast, jobs = 1 } = this.environment;
-    // Only hunts limit how many failures are shrunk. An exploration also looks for the consequences of a failure, so it
-    // shrinks all of them.
-    const rank = record.hunt ? (record.failures?.indexOf(failure) ?? 0) : 0;
-    // After Ctrl-C, even reading the events of each waiting failure would take too long.
-    if (rank >= MOST.shrunk || (signal.aborted && this.shrinkingMs > 0)) return;
-    const fromMs = budget.spentMs();
-    const shareMs = failFast ? Number.POSITIVE_INFINITY : SHRINKING_SHARE * budget.limitMs - this.shrinkingMs;
-    // Leave time to perform the smallest run once more, which stores it.
-    const hasTime = () => budget.hasTime(budget.slackMs) && budget.spentMs() - fromMs + budget.slackMs < shareMs;
-    // Only a search that has ended leaves the other cores free.
-    const threads = ShrinkThreads.of(found.options, failFast ? jobs : 1, catalogue, record.hunt?.traces);
-    const position = { number: failure.firstRun, of: 0, title: `shrinking ${nameOf(failure)}` };
-    try {
-      const shrunk = await shrinkFailure(found, failureOf(failure), {
-        catalogue: record.hunt?.traces === false ? withoutTraceCheckers(catalogue) : catalogue,
-        store,
-        signal,
-        hasTime,
-        headroom,
-        threads,
-        onProgress: (progress) => onProgress?.(progress, position),
-        limits: { leftMs: budget.leftMs },
-        keptOptions: Object.keys(record.search?.systemOptions ?? {}),
-        leastNodes: record.search?.nodes,
-        tellsStory: rank < MOST.stories,
-        unstoredFile: this.folder.file(`smallest-${record.failures?.indexOf(failure)}.schedule.json`),
-      });
-      Object.assign(failure, shrunk);
-      this.discardUnused(found.id);
-    } catch (error) {
-      record.leftOut.push(`smaller runs with ${nameOf(failure)} (shrinking failed: ${messageOf(error)})`);
-    }
-    await threads?.close();
-    this.shrinkingMs += budget.spentMs() - fromMs;
-    addTime(record, { shrinking: budget.spentMs() - fromMs });
   }
 
   private discardUnused(runId: string | undefined): void {

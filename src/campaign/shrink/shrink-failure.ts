@@ -15,16 +15,19 @@ import { ownStepsOf } from '../../run/judge/own-steps.js';
 import { type FailingRun, readFailingRun } from './attempt.js';
 import { keepUnstored, shrinkOptions, shrinkSchedule, stored, whyNotShrinkable } from './shrink-run.js';
 import type { ShrinkEnvironment } from './shrinker.js';
+import { hasLess } from './size.js';
 
 export interface ShrinkSettings
   extends Pick<
     ShrinkEnvironment,
-    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'hasTime' | 'limits' | 'headroom' | 'threads' | 'onProgress'
+    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'limits' | 'headroom' | 'threads' | 'onProgress'
   > {
   readonly store: ResultsStore;
   /** Whether the failure also gets a schedule and its story. */
   readonly tellsStory: boolean;
-  /** The file for the smallest schedule, if Ctrl-C leaves no time to store its run. */
+  /** The time for the tries and for storing the best. Only `limits` cut the storing off. Default: no limit. */
+  readonly leftMs?: () => number;
+  /** The file for the smallest schedule, if no time is left to store its run. */
   readonly unstoredFile?: string;
 }
 
@@ -32,7 +35,7 @@ export interface ShrinkSettings
  * The stored runs that show a failure best. `headline` describes `smallest`, and is absent if that is the original run.
  */
 export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
-  Pick<FoundFailure, 'story' | 'cameBack' | 'divergence' | 'unstored'> & { headline?: string };
+  Pick<FoundFailure, 'story' | 'cameBack' | 'divergence' | 'unstored' | 'awaitsShrinking'> & { headline?: string };
 
 /** The maximum number of runs to spend on one story. */
 const STORY_RUNS = 1000;
@@ -54,16 +57,25 @@ export async function shrinkFailure(
   failure: Failure,
   settings: ShrinkSettings,
 ): Promise<ShrunkFailure> {
-  const { store, signal, unstoredFile } = settings;
+  const { store, signal, unstoredFile, limits, leftMs = () => Number.POSITIVE_INFINITY } = settings;
   const untilMs = performance.now() + STORY_MS;
-  const { virtualTime } = traitsOf(found.options.backend, settings.catalogue);
+  const { virtualTime, replayable } = traitsOf(found.options.backend, settings.catalogue);
+  // Leave the time for one more run, which stores the best.
+  let lastRunMs = Math.min(found.wallMs, Math.max(0, leftMs() / 2));
+  const triesLeftMs = () => leftMs() - lastRunMs;
+  const hasTime = () => triesLeftMs() > 0 && (virtualTime || performance.now() < untilMs);
   const trials: RunRecord[] = [];
   const repeated = { failed: 0, runs: 0 };
   const unfinished: { isUnfinished?: true } = {};
   const environment: ShrinkEnvironment = {
     ...settings,
     mostRuns: STORY_RUNS,
-    hasTime: () => settings.hasTime?.() !== false && (virtualTime || performance.now() < untilMs),
+    hasTime,
+    // A try in real time that is cut off would count as one in which the failure did not come back.
+    ...(virtualTime && { limits: { ...limits, leftMs: triesLeftMs } }),
+    onStep({ wallMs }) {
+      lastRunMs = wallMs;
+    },
     onStored: (record) => trials.push(record),
     onRepeated({ failed, runs }) {
       repeated.failed += failed;
@@ -71,9 +83,12 @@ export async function shrinkFailure(
     },
   };
   const given = await readFailingRun(store.open(found.id), failure);
-  const divergence = await whyNotShrinkable(given, environment);
+  const storing = { ...environment, limits };
+  // Comparing takes two whole runs. So a run that was never repeated is compared only if its failure does not come back.
+  const wasRepeated = found.reproduced !== undefined;
+  let divergence = wasRepeated && hasTime() ? await whyNotShrinkable(given, environment) : undefined;
   const simpler = divergence ? undefined : await shrinkOptions(given, environment);
-  const smallest = (await stored(simpler, environment)) ?? given;
+  const smallest = (await stored(simpler, storing)) ?? given;
   // Skip the story if the checker named no anomaly, which can happen with a user's checker. A story must end with an
   // anomaly.
   const tellsStory = settings.tellsStory && findingOf(smallest.record.checks, failure) !== undefined;
@@ -82,20 +97,26 @@ export async function shrinkFailure(
   };
   const scheduled =
     tellsStory && !divergence ? await shrinkSchedule(smallest, { ...environment, onUnfinished }, true) : undefined;
-  const told = (await stored(scheduled, environment)) ?? smallest;
+  const told = (await stored(scheduled, storing)) ?? smallest;
+  if (!wasRepeated && tellsStory && told === given && hasTime())
+    divergence = await whyNotShrinkable(given, environment);
+  const isCutShort = signal.aborted || !hasTime();
   const unstored = scheduled ? told === smallest && scheduled : smallest === given && simpler;
   for (const trial of trials) {
     const isNeedless = sameFailure(failure, firstFailureOf(trial) ?? failure);
     if (isNeedless && trial.id !== smallest.record.id && trial.id !== told.record.id) deleteResult(store, trial.id);
   }
   const events = tellsStory ? await storyOf(told, settings) : undefined;
+  const { options, id: runId, replay } = smallest.record;
+  const whole = told !== smallest && !hasLess(told, smallest) && { isWhole: true };
   return {
-    smallest: { options: smallest.record.options, runId: smallest.record.id, replay: smallest.record.replay },
+    smallest: { options, runId, replay, ...(!smallest.isFirst && { isLater: true }) },
+    ...(told === given && isCutShort && { awaitsShrinking: true }),
     ...(smallest !== given && smallest.isFirst && { headline: leadOf(smallest.record).join(' ') }),
-    ...(repeated.runs > 0 && !traitsOf(found.options.backend, settings.catalogue).replayable && { cameBack: repeated }),
+    ...(repeated.runs > 0 && !replayable && { cameBack: repeated }),
     ...(divergence && { divergence }),
-    ...(unstored && signal.aborted && unstoredFile && { unstored: keepUnstored(unstored, unstoredFile) }),
-    ...(events && { story: { runId: told.record.id, replay: told.record.replay, events, ...unfinished } }),
+    ...(unstored && isCutShort && unstoredFile && { unstored: keepUnstored(unstored, unstoredFile) }),
+    ...(events && { story: { runId: told.record.id, replay: told.record.replay, events, ...unfinished, ...whole } }),
   };
 }
 

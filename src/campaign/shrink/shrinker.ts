@@ -57,7 +57,7 @@ export interface ShrinkEnvironment extends SideBySideEnvironment, Pick<Limits, '
   /** Called if the stage ends while it still has simplifications to try. */
   readonly onUnfinished?: () => void;
   /** Called after each successful simplification, with the number of runs since the previous one. */
-  readonly onStep?: (step: { name: string; runs: number; options: RunOptions }) => void;
+  readonly onStep?: (step: { name: string; runs: number; options: RunOptions; wallMs: number }) => void;
 }
 
 /**
@@ -127,7 +127,7 @@ export async function shrink<Options extends RunOptions>(
   }
 
   function success(name: string, failing: FailingRun<Options>): FailingRun<Options> {
-    onStep?.({ name, runs: runs - runsAtSuccess, options: failing.options });
+    onStep?.({ name, runs: runs - runsAtSuccess, options: failing.options, wallMs: failing.record.wallMs });
     runsAtSuccess = runs;
     isSmallEnough = stage.isSmallEnough?.(failing.options) ?? false;
     return failing;

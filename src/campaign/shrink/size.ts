@@ -27,3 +27,17 @@ export function sizeOf({ options, record, operations, isFirst, atUs }: FailingRu
   const told = (record.story?.length ?? 0) + (operations + (schedule.operations?.length ?? 0)) / 20;
   return cluster + faults + (isReplayable ? told : 0);
 }
+
+/** Whether shrinking has removed anything before the violation. What came after it was never part of the story. */
+export function hasLess(shrunk: FailingRun, original: FailingRun): boolean {
+  const partsOf = ({ scheduled, atUs, operations }: FailingRun) => {
+    const { nodes, concurrency, rate, systemOptions, schedule } = scheduled;
+    const faults = schedule.faults.filter(({ fromUs }) => fromUs <= atUs);
+    const strength = faults.reduce((sum, { fault }) => sum + strengthOf(fault), 0);
+    // In real time, the number of operations varies by itself.
+    const load = shrunk.record.virtualTime ? operations : rate;
+    return [faults.length, strength, load, nodes, concurrency, Object.keys(systemOptions).length];
+  };
+  const before = partsOf(original);
+  return partsOf(shrunk).some((size, place) => size < (before[place] ?? 0));
+}

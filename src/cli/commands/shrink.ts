@@ -13,6 +13,7 @@ import {
 import { ShrinkThreads } from '../../campaign/shrink/shrink-threads.js';
 import type { ShrinkEnvironment } from '../../campaign/shrink/shrinker.js';
 import { attemptAll, MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
+import { hasLess } from '../../campaign/shrink/size.js';
 import { TimeBudget } from '../../campaign/time-budget.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
@@ -21,7 +22,15 @@ import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import { type Failure, findingOf, firstFailureOf, sameFailure, sameName } from '../../results/verdict/failure.js';
+import {
+  type Failure,
+  failureIn,
+  findingOf,
+  firstFailureOf,
+  nameOf,
+  sameFailure,
+  sameName,
+} from '../../results/verdict/failure.js';
 import { describeComeback, findingsOf } from '../../results/verdict/findings.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueForRun } from '../../run/catalogue/namesakes.js';
@@ -31,6 +40,7 @@ import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
+import { runWord } from '../output/print-campaign.js';
 import { printRun } from '../output/print-run.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -48,7 +58,10 @@ export function addShrink(program: Command, session: Session): void {
   const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
   program
     .command('shrink <run>')
-    .option('--rule <name>', 'the violation to keep, such as stale-read (default: the first of the run)')
+    .option(
+      '--rule <name>',
+      'the violation to keep, such as stale-read or "panic at apply" (default: the first of the run)',
+    )
     .addOption(
       durationFlag(
         'budget',
@@ -82,6 +95,7 @@ export function addShrink(program: Command, session: Session): void {
       const budget = new TimeBudget({ budgetMs: flags.budget, startedMs: 0 });
       const threads = ShrinkThreads.of(found.options, flags.jobs ?? defaultJobs(), catalogue);
       let divergence: string | undefined;
+      const end = { isUnfinished: false, isWhole: false };
       const smallest = await withProgress(session, async (signal, view) => {
         const environment: ShrinkEnvironment = {
           catalogue,
@@ -99,6 +113,9 @@ export function addShrink(program: Command, session: Session): void {
           onRepeated({ failed, runs }) {
             cameBack.failed += failed;
             cameBack.runs += runs;
+          },
+          onUnfinished() {
+            end.isUnfinished = true;
           },
           // Keep the system options of the failed run, because the user chose them.
           keptOptions: Object.keys(record.options.systemOptions),
@@ -118,6 +135,7 @@ export function addShrink(program: Command, session: Session): void {
         if (divergence) return undefined;
         const best = await shrinkSchedule(found, environment);
         const told = await stored(best, { ...environment, limits: {} });
+        end.isWhole = best !== undefined && !hasLess(best, found);
         if (best && !told && signal.aborted)
           return {
             ...best.record,
@@ -150,6 +168,9 @@ export function addShrink(program: Command, session: Session): void {
         session.print(
           `${divergence ?? `The faults of ${folder.id} did not lead to ${rule} again, so nothing was shrunk.`} Its verdict stands.`,
         );
+      if (smallest && end.isWhole) session.print('Nothing before the violation was removed.');
+      if (smallest && end.isUnfinished && store.names().includes(smallest.id))
+        session.print(`Shrink further: npx assay shrink ${runWord(store.path, smallest.id)}`);
       const isCounted = waits && cameBack.runs > 0;
       if (isCounted) session.print(describeComeback(cameBack));
       session.printJson({
@@ -169,6 +190,12 @@ function chosenFailure({ id, checks, options }: RunRecord, wanted: string | unde
   if (first === undefined) {
     throw new AssayError('bad-argument', `${id} has no anomaly`, 'Name a run whose verdict is invalid.');
   }
+  const placed = findingsOf(checks)
+    .flatMap(({ checker, anomaly, others }) =>
+      [anomaly, ...others].map((each) => failureIn({ checker, anomaly: each })),
+    )
+    .find((each) => each.place !== undefined && nameOf(each) === wanted);
+  if (placed) return placed;
   const shown = options.schedule?.shows && findingOf(checks, options.schedule.shows)?.anomaly.kind;
   const chosen = broken.find(({ rule }) => sameName(rule, wanted ?? shown ?? ''));
   if (chosen || wanted === undefined) return chosen ?? first;

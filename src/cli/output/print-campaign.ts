@@ -164,12 +164,18 @@ export function reportLine(results: string, runId: string): string {
   return `  Report: ${shortPath(`${results}/${runId}/${REPORT_FILE}`)}`;
 }
 
+/** The command that shrinks the smallest run with this failure. */
+export function shrinkCommand(failure: FoundFailure, results: string, runId: string): string {
+  const rule = failure.smallest?.isLater ? ` --rule ${quote(nameOf(failure))}` : '';
+  return `npx assay shrink ${runWord(results, runId)}${rule}`;
+}
+
 function pathWord(path: string): string {
   return quote(shortPath(path) || '.');
 }
 
 /** The argument that names the run in another command: its id, or its path if `--results` put it elsewhere. */
-function runWord(results: string, runId: string): string {
+export function runWord(results: string, runId: string): string {
   return isUsual(results) ? runId : pathWord(`${results}/${runId}`);
 }
 
@@ -215,11 +221,11 @@ function failureLines({ failures = [] }: CampaignRecord, place: Place): Line[] {
       shown && replayLine(shown, place),
       origin &&
         (shown?.runId === origin
-          ? `  Shrink: npx assay shrink ${runWord(results, origin)}`
-          : `  Shrunk from: ${origin}`),
+          ? `  Shrink: ${shrinkCommand(failure, results, origin)}`
+          : `  ${story?.isWhole ? 'Nothing was removed from' : 'Shrunk from'}: ${origin}`),
       story?.isUnfinished &&
         story.runId !== origin &&
-        `  Shrink further: npx assay shrink ${runWord(results, story.runId)}`,
+        `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx assay shrink ${runWord(results, story.runId)}`,
       failure.unstored && `  Smallest so far: ${failure.unstored}`,
     ];
   };

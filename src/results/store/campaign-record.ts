@@ -70,10 +70,20 @@ export const foundFailureSchema = failureSchema.extend({
    * For a run that cannot be replayed: how often it was retried before shrinking, and how often the failure recurred.
    */
   cameBack: z.object({ failed: z.number().int(), runs: z.number().int() }).optional(),
-  /** The command that repeats a run which is smaller than the stored ones. Ctrl-C left no time to store it. */
+  /** The command that repeats a run which is smaller than the stored ones. Ctrl-C or the budget left no time to store it. */
   unstored: z.string().optional(),
+  /** Present if no time has been found yet to shrink it. `--resume` then does that. */
+  awaitsShrinking: z.boolean().optional(),
   /** The smallest run with this failure that was found. */
-  smallest: z.object({ options: runOptionsSchema, runId: z.string().optional(), replay: z.string() }).optional(),
+  smallest: z
+    .object({
+      options: runOptionsSchema,
+      runId: z.string().optional(),
+      replay: z.string(),
+      /** Present if another failure comes first in that run. */
+      isLater: z.boolean().optional(),
+    })
+    .optional(),
   /**
    * The smallest run, converted to a schedule and shrunk further, with its story. If no schedule reproduces the
    * failure, this is the smallest run itself.
@@ -85,6 +95,8 @@ export const foundFailureSchema = failureSchema.extend({
       events: z.array(z.string()),
       /** Present if `assay shrink` may find a smaller run. */
       isUnfinished: z.boolean().optional(),
+      /** Present if the schedule has all that the smallest run had before its violation. */
+      isWhole: z.boolean().optional(),
     })
     .optional(),
 });

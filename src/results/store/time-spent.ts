@@ -9,17 +9,22 @@ const USES = {
   load: 'load',
   /** Everything in a run after its last fault: recovery, final reads and the last phase. */
   rest: 'rest',
+  /** Judging a run. Records of older versions count that as `assay`. */
+  checks: 'checks',
   repeats: 'repeats',
   /** Runs that only measure the nodes. */
   measuring: 'measuring',
   shrinking: 'shrinking',
-  /** Loading programs, planning, checking and writing reports. */
+  /** Loading programs, planning and writing reports. */
   assay: 'Assay itself',
 } as const;
 
 export type Use = keyof typeof USES;
 
 const ALL = Object.keys(USES) as [Use, ...Use[]];
+
+/** The parts of a run that is performed for the first time. */
+export const NEW_RUNS: readonly Use[] = ['starts', 'load', 'rest', 'checks'];
 
 /** Milliseconds of real time, added up over all threads. */
 export const timeSpentSchema = z.partialRecord(z.enum(ALL), z.number().nonnegative());
@@ -31,10 +36,22 @@ export function sumOfTimes(times: readonly (TimeSpent | undefined)[]): TimeSpent
   return Object.fromEntries(ALL.map((use) => [use, Math.round(100 * sumOf(use)) / 100]));
 }
 
-/** "Time: 2.00 min of work, of which starts 8 %, load 71 %, …" Undefined if none was recorded. */
+function totalOf(uses: readonly Use[], spent: TimeSpent): number {
+  return uses.reduce((sum, use) => sum + (spent[use] ?? 0), 0);
+}
+
+/** From 0 to 1. Undefined if no time was recorded. */
+export function shareOf(uses: readonly Use[], spent: TimeSpent): number | undefined {
+  const totalMs = totalOf(ALL, spent);
+  return totalMs === 0 ? undefined : totalOf(uses, spent) / totalMs;
+}
+
+/** "Time: 2.00 min of work: new runs 84 % (starts 8 %, load 71 %, …), repeats 2 %, …" Undefined if none was recorded. */
 export function describeTimeSpent(spent: TimeSpent = {}): string | undefined {
-  const totalMs = ALL.reduce((sum, use) => sum + (spent[use] ?? 0), 0);
+  const totalMs = totalOf(ALL, spent);
   if (totalMs === 0) return undefined;
-  const shares = ALL.map((use) => `${USES[use]} ${Math.round((100 * (spent[use] ?? 0)) / totalMs)} %`);
-  return `Time: ${formatDuration(usFromMs(Math.round(totalMs)))} of work: ${shares.join(', ')}.`;
+  const percent = (uses: readonly Use[]) => `${Math.round((100 * totalOf(uses, spent)) / totalMs)} %`;
+  const listed = (uses: readonly Use[]) => uses.map((use) => `${USES[use]} ${percent([use])}`).join(', ');
+  const others = ALL.filter((use) => !NEW_RUNS.includes(use));
+  return `Time: ${formatDuration(usFromMs(Math.round(totalMs)))} of work: new runs ${percent(NEW_RUNS)} (${listed(NEW_RUNS)}), ${listed(others)}.`;
 }

@@ -134,3 +134,64 @@ it('a hunt tells of a violation before it repeats the run, and shrinks only with
   expect(clock.ms).toBeGreaterThan(0.9 * BUDGET_MS);
   expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);
 });
+
+describe('a hunt that goes on after a failure', () => {
+  const BUG = { system: 'raft', systemOptions: { mutant: 'persist-ack-before-fsync' }, nodes: 3, seed: 1 };
+
+  /** Only the first run is real, and fails. Each other takes a fiftieth of the budget. */
+  async function withOneFailure(messageMs: number, overrides: Partial<CampaignEnvironment> = {}) {
+    const { clock, environment } = await slowNodes(messageMs, { shrinks: true, ...overrides });
+    const real = environment.pool as Pool;
+    const imaginary = imaginaryPool(1, () => {
+      clock.ms += BUDGET_MS / 50;
+      return 'valid';
+    });
+    const perform: Pool['perform'] = (request, given) =>
+      (request.number === 1 ? real : imaginary).perform(request, given);
+    const shrunkAtMs: number[] = [];
+    const onProgress: CampaignEnvironment['onProgress'] = (_, { title }) => {
+      if (title.startsWith('shrinking')) shrunkAtMs.push(clock.ms);
+    };
+    return { clock, shrunkAtMs, environment: { ...environment, pool: { ...real, perform }, onProgress } };
+  }
+
+  inTurn(it)('stores its run at once, and shrinks it in the last fifth of the budget', async () => {
+    const { clock, shrunkAtMs, environment } = await withOneFailure(4);
+    const stored: [number, string[]][] = [];
+    const onFailure = () => stored.push([clock.ms, environment.store.named('')]);
+    const { record } = await hunt(BUG, { ...environment, onFailure });
+    expect(stored).toEqual([[expect.toSatisfy((ms) => ms < BUDGET_MS / 2), [expect.any(String)]]]);
+    expect(shrunkAtMs[0]).toBeGreaterThanOrEqual(0.78 * BUDGET_MS);
+    expect(record.search?.spentMs?.shrinking).toBeLessThanOrEqual(0.22 * BUDGET_MS);
+    expect(record.failures?.[0]?.story).toBeDefined();
+  });
+
+  inTurn(it)('searches on if shrinking leaves time', async () => {
+    const { clock, shrunkAtMs, environment } = await withOneFailure(0);
+    await hunt(BUG, environment);
+    expect(shrunkAtMs.at(-1)).toBeLessThan(0.95 * BUDGET_MS);
+    expect(clock.ms).toBe(BUDGET_MS);
+  });
+
+  inTurn(it)('shrinks it when it is resumed after Ctrl-C, and keeps the run of the earlier hunt', async () => {
+    const stop = new AbortController();
+    const { environment } = await withOneFailure(0);
+    const first = await hunt(BUG, { ...environment, signal: stop.signal, onFailure: () => stop.abort() });
+    const [found] = first.record.failures ?? [];
+    expect(found).toMatchObject({ awaitsShrinking: true, story: { runId: found?.smallest?.runId } });
+    const { record } = await hunt(BUG, { ...environment, earlier: first.record, runs: 1 });
+    expect(record.failures?.[0]?.awaitsShrinking).toBeUndefined();
+    expect(record.failures?.[0]?.story?.replay).toContain('schedule.json');
+    expect(environment.store.names()).toContain(found?.smallest?.runId);
+  });
+
+  it('has the whole budget for its search as long as it has no failure', async () => {
+    let nowMs = 0;
+    const pool = imaginaryPool(1, () => {
+      nowMs += BUDGET_MS / 10;
+      return 'valid';
+    });
+    await hunt(BUG, await smallEnvironment({ pool, shrinks: true, budgetMs: BUDGET_MS, nowMs: () => nowMs }));
+    expect(nowMs).toBe(BUDGET_MS);
+  });
+});

@@ -12,7 +12,7 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { HeldEvents } from '../../../src/run/record/held-events.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import type { Repeating } from '../../../src/run/trial.js';
-import { tryRun } from '../../../src/run/try-run.js';
+import { tryRun, tryRunOnce } from '../../../src/run/try-run.js';
 
 const all = await loadCatalogue(process.cwd());
 const raft = find('system', 'raft', all.systems);
@@ -43,6 +43,7 @@ async function tried(
   performances: readonly number[],
   change: (client: Client) => Client,
   environment: Partial<Parameters<typeof tryRun>[1]> = {},
+  perform = tryRun,
 ) {
   let performed = 0;
   const system: System = {
@@ -55,7 +56,7 @@ async function tried(
   };
   const store = newStore();
   const heard: RunEvent[] = [];
-  const result = await tryRun(options, {
+  const result = await perform(options, {
     catalogue: { ...all, systems: new Map([['raft', system]]) },
     store,
     signal: new AbortController().signal,
@@ -80,6 +81,14 @@ async function tried(
   };
   return { ...result, performed, store, file, expectStoredAsHeard };
 }
+
+it('a run that writes its folder at once is performed once, and has a folder only if it is kept', async () => {
+  const valid = await tried([], lying, {}, tryRunOnce);
+  expect([valid.isStored, valid.store.names()]).toEqual([false, []]);
+  const { record, performed, expectStoredAsHeard } = await tried([1], lying, {}, tryRunOnce);
+  expect([record.verdict, record.streamHash, performed]).toEqual(['invalid', expect.any(String), 1]);
+  await expectStoredAsHeard();
+});
 
 describe('a run that is tried in memory', () => {
   it('leaves no folder unless it is kept', async () => {

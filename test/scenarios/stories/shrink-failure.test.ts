@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
+import { readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { type ShrinkSettings, shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
@@ -66,13 +67,32 @@ describe('a failure that a campaign found', () => {
     ['the user has stopped the campaign', simBackend, { signal: AbortSignal.abort() }],
     ['the smaller runs fail only until they are stored', changing((run, kept) => (run > 0 && kept ? {} : BUG)), {}],
     ['no run in real time shows it again', inRealTime(changing((run) => (run > 0 ? {} : BUG))), {}],
-    ['there is no time for another run', inRealTime(simBackend), { hasTime: () => false }],
+    ['there is no time for another run', inRealTime(simBackend), { leftMs: () => 0 }],
   ])('keeps its run and is told from its events if %s', async (_, backend, settings) => {
     const { found, store, shrink } = await foundOn(backend);
     const { smallest, story } = await shrink(settings);
     expect([smallest?.runId, story?.runId]).toEqual([found.id, found.id]);
     expect(story?.events.join('\n')).toMatch(STORY);
     expect(store.names()).toEqual([found.id]);
+  });
+
+  it('is not called shrunk if the time suffices only to repeat it', async () => {
+    const { found, store } = await foundOn(simBackend);
+    const environment = { catalogue: all, store, signal: new AbortController().signal };
+    const whole = await performTrial((await readFailingRun(store.open(found.id), failure)).scheduled, environment);
+    const storyAfter = async (most: number) => {
+      let checked = 0;
+      const { story } = await shrinkFailure(whole, failure, {
+        ...environment,
+        keptOptions: ['mutant'],
+        tellsStory: true,
+        onProgress: ({ phase }) => void (phase === 'reporting' && checked++),
+        leftMs: () => (checked < most ? Number.POSITIVE_INFINITY : 0),
+      });
+      return [story?.isWhole, story?.isUnfinished];
+    };
+    expect(await storyAfter(1)).toEqual([true, true]);
+    expect(await storyAfter(10)).toEqual([undefined, true]);
   });
 
   it('stores the best run so far when the user stops the campaign', async () => {
