@@ -42,13 +42,15 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly spentMs?: TimeSpent;
 }
 
-/** A run of guests, converted to a schedule, and the step at which a checker warned. */
+/** A run of guests or processes, converted to a schedule, and the step at which a checker warned. */
 export interface Warned {
   readonly run: ScheduledRun;
   readonly nodes: readonly NodeId[];
   /** The time of that step, from the start of the load. */
   readonly atUs: Micros;
   readonly node?: NodeId | undefined;
+  /** Whether that node has returned from a restart with a shorter log. */
+  readonly lacksEntries?: boolean | undefined;
 }
 
 /** The facts about a violation that are available as soon as it is found. */

@@ -2,13 +2,16 @@ import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js
 import type { MemberChanges } from '../core/contracts/member-changes.js';
 import { LEADER_WORDS, type NodeWords } from '../core/contracts/node-words.js';
 import type { System } from '../core/contracts/system.js';
-import type { FaultEvent, NodeStatus, RunEvent, StatusEvent } from '../core/history/events.js';
+import type { DigestEvent, FaultEvent, NodeStatus, RunEvent, StatusEvent } from '../core/history/events.js';
+import { digestsIn } from '../core/history/state-digests.js';
 import { count, enumerated, pluralOf } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
-import type { FaultKind } from '../core/ports/faults.js';
 import { worthListing } from './listed-anomalies.js';
+import { Digests } from './replicas/digests.js';
+import { type Doubt, type Losses, NodeFaults, RESTARTS } from './replicas/node-faults.js';
+import { EXCUSING, ShortLogs, USUALLY_DURABLE_US } from './replicas/short-logs.js';
 import { type Drop, RestartingCounter } from './restarting-counter.js';
 import { SlowWrites } from './slow-writes.js';
 
@@ -29,16 +32,6 @@ const MAX_LISTED = 20;
 
 const APPLIED_TERM =
   "If the adapter's `term` is the term of the last applied entry, this is not a violation: set `reportedTerm: 'applied'`.";
-
-/** The kinds of faults that restart their nodes. */
-const RESTARTS: Readonly<Partial<Record<FaultKind, true>>> = {
-  kill: true,
-  power: true,
-  'disk-full': true,
-  'disk-error': true,
-  'disk-unreadable': true,
-  'bit-flip': true,
-};
 
 /** Time during which a node reported that it led in one term, without a pause or restart in between. */
 interface Leadership {
@@ -101,13 +94,43 @@ interface Reports {
   readonly doubtful: Map<Fall['kind'], Fall>;
 }
 
+/** A term that a node had reported, and that a restart took from it too soon to prove anything. */
+interface LostTerm extends Doubt {
+  readonly node: NodeId;
+  readonly reported: { readonly fromUs: Micros; readonly toUs: Micros };
+}
+
+/** What the rules about logs and digests must know of a cluster. */
+export interface Replication {
+  readonly nodes: readonly NodeId[];
+  /** The least number of nodes that store a committed entry. */
+  readonly quorum: number;
+  readonly losses: Losses;
+}
+
+/** The check of the statuses, with what a run can ask it meanwhile. */
+export interface StatusJudge extends Checker {
+  conclude(budgetMs?: number): CheckResult;
+  /** Whether `commitIndex` has turned out to be a counter that restarts with each term. */
+  reportsCounter(): boolean;
+  /** The nodes that have returned from a restart with a shorter log or a lower term than they had reported. */
+  returnedWithLess(): NodeId[];
+  hasDigests(): boolean;
+  /** See {@link Digests.takeDispute}. */
+  takeDispute(): boolean;
+  /** Receives a digest of the run's last phase. */
+  observeAtRest(event: DigestEvent): void;
+}
+
 /**
  * Checks what the nodes report about themselves when the harness asks for their status. This works for every system,
  * also for servers without traces. In any protocol with terms:
  *
  * - the term of a node never falls, not even over a restart: a node that forgets its term can vote twice;
  * - a term has one leader;
- * - the commit index of a process never falls. After a restart it may start again from a lower index.
+ * - the commit index of a process never falls. After a restart it may start again from a lower index;
+ * - a restart takes no committed entry from a quorum ({@link ShortLogs});
+ * - nodes that have applied the same entries have the same state ({@link Digests}).
  *
  * A node that is removed from the cluster may return empty, without its old term and commit index.
  *
@@ -120,8 +143,9 @@ export function reportedStatus(
   words: NodeWords = LEADER_WORDS,
   reportedTerm: System['reportedTerm'] = 'current',
   memberChanges: () => MemberChanges | undefined = () => undefined,
-): Checker & { reportsCounter(): boolean } {
-  return new StatusChecker(words, reportedTerm === 'current', memberChanges);
+  replication: Replication = { nodes: [], quorum: 0, losses: [] },
+): StatusJudge {
+  return new StatusChecker(words, reportedTerm === 'current', memberChanges, replication);
 }
 
 /** Says what is not checked of a system whose adapter has no `status`. */
@@ -136,7 +160,7 @@ export function unreportedStatus(system: string): Checker {
   };
 }
 
-class StatusChecker implements Checker {
+class StatusChecker implements StatusJudge {
   readonly name = 'reported-status';
   readonly reads = 'history';
   readonly isSafety = true;
@@ -149,6 +173,10 @@ class StatusChecker implements Checker {
   /** When each recorded removal began. */
   private readonly removalsUs = new Set<Micros>();
   private readonly slowWrites = new SlowWrites();
+  private readonly faults: NodeFaults;
+  private readonly digests: Digests;
+  private readonly logs: ShortLogs;
+  private readonly lostTerms: LostTerm[] = [];
   private readonly counter = new RestartingCounter();
   /** Number of elections seen. It substitutes for the term in a system that reports none. */
   private elections = 0;
@@ -169,16 +197,37 @@ class StatusChecker implements Checker {
     private readonly words: NodeWords,
     private readonly checksTerms: boolean,
     private readonly memberChanges: () => MemberChanges | undefined,
-  ) {}
+    replication: Replication,
+  ) {
+    this.faults = new NodeFaults(replication.losses, memberChanges);
+    this.digests = new Digests(replication.nodes, this.faults);
+    this.logs = new ShortLogs(replication, this.faults, this.slowWrites);
+  }
 
   observe(event: RunEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
     if (event.kind === 'crash') this.reportsOf(event.node).restarted = true;
     if (event.kind === 'status' && !this.traitors.has(event.node)) this.observeStatus(event);
+    if (event.kind === 'digest') this.digests.observe(event.node, digestsIn(event.applied), event.timeUs);
     this.counter.observeOperation(event);
   }
 
-  /** Whether `commitIndex` has turned out to be a counter that restarts with each term. */
+  observeAtRest({ node, applied, timeUs }: DigestEvent): void {
+    this.digests.observe(node, digestsIn(applied), timeUs, true);
+  }
+
+  hasDigests(): boolean {
+    return this.digests.applies;
+  }
+
+  takeDispute(): boolean {
+    return this.digests.takeDispute();
+  }
+
+  returnedWithLess(): NodeId[] {
+    return [...new Set([...this.logs.nodes(), ...this.lostTerms.map(({ node }) => node)])];
+  }
+
   reportsCounter(): boolean {
     return this.counterRestarts(this.allFalls()).size > 0;
   }
@@ -199,13 +248,16 @@ class StatusChecker implements Checker {
     const shared = twice
       .map(([term, leaders]) => this.twoLeaders(term, leaders))
       .filter(({ nodes = [] }) => !nodes.some((id) => this.traitors.has(id)));
-    const anomalies = [...shared, ...falls.map(anomalyOf)];
+    // A counter that restarts says nothing about committed entries.
+    const logs = restarts.size === 0 ? this.logs : undefined;
+    const anomalies = [...shared, ...falls.map(anomalyOf), ...(logs?.anomalies() ?? []), ...this.digests.anomalies()];
     const pair = this.together.get(2);
     const facts = {
       reports: this.reports,
       terms: this.terms.size,
       ...(pair && { mostLeadersAtOnce: this.together.size + 1, leadersAtOnceMs: Math.round(pair.us / 1000) }),
       ...(restarts.size > 0 && { counterRestarts: restarts.size }),
+      ...this.digests.facts,
     };
     const base = { checker: this.name, facts, anomalies: worthListing(anomalies, MAX_LISTED) };
     const warnings = this.warnings(restarts.size);
@@ -215,8 +267,35 @@ class StatusChecker implements Checker {
       const summary = [`${first.title}${more}, by the nodes' status.`, ...warnings].join(' ');
       return { ...base, verdict: 'invalid', summary };
     }
-    if (warnings.length > 0) return { ...base, verdict: 'valid', caveat: 'warning', summary: warnings.join(' ') };
-    return { ...base, verdict: 'valid', ...this.whatHeld() };
+    const difference = this.digests.doubt();
+    const doubts = [logs?.doubt(), this.oddLostTerm(), difference].filter((doubt) => doubt !== undefined);
+    const compared = this.digests.applies && !difference ? [this.digests.held] : [];
+    if (warnings.length + doubts.length > 0) {
+      const summary = [...doubts.map(({ said }) => said), ...warnings, ...compared].join(' ');
+      return {
+        ...base,
+        verdict: 'valid',
+        caveat: 'warning',
+        summary,
+        ...(doubts[0] && { suspect: doubts[0].suspect }),
+      };
+    }
+    const { caveat, summary } = this.whatHeld();
+    if (caveat && this.digests.hasCompared) {
+      const rest = summary.replace('Not judged: the nodes', 'They');
+      return { ...base, verdict: 'valid', summary: `By the nodes' own reports, ${this.digests.held} ${rest}` };
+    }
+    return { ...base, verdict: 'valid', ...(caveat && { caveat }), summary: [summary, ...compared].join(' ') };
+  }
+
+  /** The first lost term that its node had had time to store. */
+  private oddLostTerm(): Doubt | undefined {
+    return this.lostTerms.find(
+      ({ node, reported, suspect: { timeUs } }) =>
+        this.slowWrites.longestFreeUs(node, reported.fromUs, reported.toUs) >= USUALLY_DURABLE_US &&
+        !this.faults.had(EXCUSING, node, reported.fromUs, timeUs) &&
+        !this.faults.mayHaveLost(timeUs),
+    );
   }
 
   /** The falls that only show that the adapter's `commitIndex` is a counter that restarts with each term. */
@@ -278,6 +357,8 @@ class StatusChecker implements Checker {
   private observeFault(event: FaultEvent): void {
     const { id, phase, fault } = event;
     this.slowWrites.observe(event);
+    this.faults.observe(event);
+    this.digests.observeFault(event);
     if (fault.kind === 'byzantine') for (const node of fault.nodes) this.traitors.add(node);
     if (fault.kind === 'remove-member') this.observeRemoval(fault.nodes, id, phase);
     if (fault.kind === 'remove-member' && phase === 'inject') {
@@ -332,11 +413,15 @@ class StatusChecker implements Checker {
 
   private observeStatus({ node, status, timeUs }: StatusEvent): void {
     const reports = this.reportsOf(node);
+    this.logs.observe(node, status, timeUs);
     if (!status.up) {
       reports.leadership = undefined;
       return;
     }
     this.reports++;
+    this.digests.observeVersion(node, status.version);
+    const digests = digestsIn(status.applied);
+    if (digests.length > 0) this.digests.observe(node, digests, timeUs);
     this.observeElections(node, reports, status);
     const { term, commitIndex } = this.withoutBlanks(reports, status);
     const isMember = reports.removed.size === 0;
@@ -442,6 +527,12 @@ class StatusChecker implements Checker {
           isBlank: value === 0 && lacksLeader(reports, status),
           ...(!term.led && { reported: term }),
         });
+      } else if (value > 0 || !lacksLeader(reports, status)) {
+        const name = this.words.term;
+        const said = `${node} had reported ${name} ${term.value}, and returned in ${name} ${lower.value}, at ${showTime(lower.timeUs)}. That is a violation only if it had voted or answered in that ${name}.`;
+        const reported = { fromUs: term.fromUs, toUs: this.faults.endedUs(node) ?? term.toUs };
+        const lost = { node, said, reported, suspect: { timeUs: lower.timeUs, node } };
+        if (this.lostTerms.push(lost) > 2 * MAX_LISTED) this.lostTerms.splice(MAX_LISTED, 1);
       }
     }
     reports.term = { value, fromUs: timeUs, toUs: timeUs, led: leads };

@@ -32,6 +32,7 @@ const AWAITED = [
   'transferLeadership',
   'changeMembership',
   'slowApply',
+  'stateDigest',
   'conclude',
 ];
 

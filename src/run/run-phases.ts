@@ -1,9 +1,10 @@
 import type { Cluster } from '../backends/cluster.js';
 import { serviceOf } from '../checkers/liveness/availability.js';
 import type { Liveness } from '../checkers/liveness/liveness.js';
+import { nodeTraitsOf } from '../core/contracts/node-traits.js';
 import { type Answer, type Client, type ClientContext, isolationOf, promiseOf } from '../core/contracts/system.js';
 import type { WorkloadRun } from '../core/contracts/workload.js';
-import type { FaultEvent, Operation, Outcome, Phase, ProcessId } from '../core/history/events.js';
+import type { DigestEvent, FaultEvent, Operation, Outcome, Phase, ProcessId } from '../core/history/events.js';
 import type { LivenessEvent, RestStep } from '../core/history/liveness-events.js';
 import { AssayError, invariant, messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -31,6 +32,7 @@ import { ClientLoad, RETRY_PAUSES_US } from './load/client-load.js';
 import { FaultLoad } from './load/fault-load.js';
 import { NodeClients } from './load/node-clients.js';
 import { RecoveryWatch } from './load/recovery-watch.js';
+import { Replicas } from './load/replicas.js';
 import { leanIntervalUs, StatusPoller } from './load/status-poller.js';
 import { untilReadable } from './load/until-readable.js';
 import type { PlannedNemesis } from './plan/plan-nemesis.js';
@@ -106,6 +108,7 @@ export class RunPhases {
   /** Adds operations that race with held threads. */
   private readonly aimLoad: FaultLoad | undefined;
   private readonly poller: StatusPoller;
+  private readonly replicas: Replicas;
   private readonly syncs: SyncWatch;
   private readonly clientRandom: Random;
   private load: ClientLoad | undefined;
@@ -131,6 +134,7 @@ export class RunPhases {
       ? (faultLoad ?? new FaultLoad(clock, random.fork('fault load'), () => this.load?.addOperation()))
       : faultLoad;
     const { lean, rate } = plan.options;
+    this.replicas = this.newReplicas((event) => this.isOver || recorder.record(event));
     this.poller = new StatusPoller({
       nodes,
       leanIntervalUs: lean ? leanIntervalUs(nodes.length, rate, liveness.limits.electionMs) : undefined,
@@ -141,18 +145,25 @@ export class RunPhases {
         const event = { kind: 'status', timeUs: clock.nowUs(), node, status } as const;
         const syncUs = this.syncs.latestUs();
         recorder.record(syncUs === undefined ? event : { ...event, syncUs });
+        if (status.applied) this.replicas.afterStatus();
       },
     });
     const pauses = {
       beforePause: (paused: readonly NodeId[]) => this.nodeClients?.beforePause(paused),
       beforeResume: (paused: readonly NodeId[]) => this.nodeClients?.beforeResume(paused),
     };
+    // Other simulated runs keep the events of their seeds.
+    const asksAtRestart =
+      isAudited(plan) || !plan.traits.virtualTime || nodeTraitsOf(plan.system).program !== undefined;
     const record = (event: FaultEvent): void => {
       recorder.record(event);
       faultLoad?.onFault(event);
       // A node shows what it has forgotten only until the others correct it, and two reports are needed to be sure.
       const isRestart = event.phase === 'heal' && TAKES_AWAY[event.fault.kind] && event.fault.kind !== 'pause';
       if (isRestart) for (const node of nodesOf(event.fault)) this.poller.hurry(node, 2);
+      // The leader repairs a short log within a heartbeat.
+      if (isRestart && asksAtRestart) for (const node of nodesOf(event.fault)) this.poller.askForLog(node);
+      if (event.phase === 'heal') this.replicas.afterHeal();
       // The run waits for these reports.
       if (event.phase === 'heal' && liveness.healedMajority) for (const node of nodes) this.poller.hurry(node, 2);
     };
@@ -232,10 +243,16 @@ export class RunPhases {
       random: random.fork('audit'),
       load: () => this.load as ClientLoad,
       leader: () => this.leader(),
+      suspects: () => liveness.status.returnedWithLess(),
       quorum: liveness.quorumRule.quorum,
       recoveryMs: plan.options.recoveryMs,
       awaitsVerdict: () => liveness.healedMajority?.awaits(cluster.clock.nowUs()) === 'service',
     });
+  }
+
+  private newReplicas(record: (event: DigestEvent) => void): Replicas {
+    const { plan, cluster, liveness } = this.context;
+    return new Replicas({ system: plan.system, cluster, judge: liveness.status, record });
   }
 
   /** Time for a few elections. The clients' timeout is all that every run knows of that. */
@@ -423,6 +440,8 @@ export class RunPhases {
       newWorkload: () => createWorkload(plan, random.fork('second look')),
     });
     const hasConverged = !convergence.pending() && !convergence.failure;
+    // Before the examination, whose updates could overwrite a difference.
+    if (hasConverged) await this.newReplicas(recordLater).compareAtRest();
     // Skip the examination when replaying a run from before the check of membership changes, so that the run keeps its
     // verdict.
     const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;
@@ -496,12 +515,14 @@ export class RunPhases {
     const { plan, cluster, recorder, cues, random, workload } = this.context;
     const { options } = plan;
     const { clock } = cluster;
+    const hasAudits = isAudited(this.context.plan);
     const onOutcome = (operation: Operation, answer: Answer, invokedUs: Micros): void => {
       if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
       if (answer.type === 'ok') this.faultLoad?.onSuccess();
       if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
       if (this.firstOperations.length < LONE_OPERATIONS) this.firstOperations.push(operation);
       this.audit?.reads.onOutcome(operation, answer);
+      if (hasAudits && answer.type === 'ok' && operation.node) this.replicas.afterRead(operation.node);
       this.sequences.onOutcome(operation, answer, invokedUs);
       this.tellWorkload(operation, answer);
     };
@@ -591,6 +612,11 @@ export class RunPhases {
       );
     }
   }
+}
+
+/** Whether the run has audits, or is the schedule of such a run. */
+function isAudited({ options: { audits, schedule } }: RunPlan): boolean {
+  return audits === true || (schedule?.operations?.some(({ operation }) => operation !== undefined) ?? false);
 }
 
 /** Nodes that may lose their state in a restart stay down, because they could then break any promise. */

@@ -4,6 +4,7 @@ import { readLogSteps } from './etcd/log-steps.js';
 import { PEER_PORT, peerUrl } from './etcd/members.js';
 import { CLUSTER_FILE, changeMembers, clusterText } from './etcd/membership.js';
 import { etcdImage, OWN_RELEASE, programOf, readRelease } from './etcd/releases.js';
+import { readStateDigest } from './etcd/state-digest.js';
 import { readStatus } from './etcd/status.js';
 import { moveLeader } from './etcd/transfer.js';
 import { changedSettings } from './shared/changed-settings.js';
@@ -160,6 +161,7 @@ export default defineSystem({
   observation: {
     // etcd reports the term of its last applied entry: see `setTerm` in its apply loop (server.go).
     reportedTerm: 'applied',
+    stateDigest: readStateDigest,
     logSteps: readLogSteps,
     dataFiles: [WAL_FILES],
   },

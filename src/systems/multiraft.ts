@@ -5,7 +5,7 @@ import { withBug } from '../consensus/patches/effects.js';
 import { patched } from '../consensus/patches/load.js';
 import { MultiRaftClient } from './multiraft/client.js';
 import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
-import { hostedStatus } from './shared/hosted-status.js';
+import { hostedDigest, hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
 
@@ -72,6 +72,7 @@ export default defineSystem({
     transferLeadership: hostedTransfer,
   },
   observation: {
+    stateDigest: hostedDigest,
     mutants: MULTI_RAFT_MUTANTS,
   },
 });

@@ -5,7 +5,7 @@ import { withBug } from '../consensus/patches/effects.js';
 import { patched } from '../consensus/patches/load.js';
 import { RaftClient } from './raft/client.js';
 import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
-import { hostedStatus } from './shared/hosted-status.js';
+import { hostedDigest, hostedStatus } from './shared/hosted-status.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
 
 const defaults = DEFAULT_PARALLEL_RAFT_OPTIONS;
@@ -62,6 +62,7 @@ export default defineSystem({
     varies: true,
   },
   observation: {
+    stateDigest: hostedDigest,
     mutants: PARALLEL_RAFT_MUTANTS,
   },
 });

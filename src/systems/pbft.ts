@@ -22,7 +22,7 @@ import {
 } from '../consensus/pbft/index.js';
 import { PbftClient } from './pbft/client.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
-import { hostedStatus } from './shared/hosted-status.js';
+import { hostedDigest, hostedStatus } from './shared/hosted-status.js';
 
 const defaults = DEFAULT_PBFT_OPTIONS;
 
@@ -186,6 +186,7 @@ export default defineSystem({
     ignores: ({ authentication }) => ({ faultyClients: authentication !== 'macs' && 'it needs --authentication macs' }),
   },
   observation: {
+    stateDigest: hostedDigest,
     words: {
       leader: 'primary',
       candidate: 'waiting',

@@ -6,7 +6,7 @@ import { createRaft, DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, READ_MODES } from
 import { RaftClient } from './raft/client.js';
 import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
 import { hostedMembership } from './shared/hosted-membership.js';
-import { hostedStatus } from './shared/hosted-status.js';
+import { hostedDigest, hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
 
@@ -131,6 +131,7 @@ export default defineSystem({
     },
   },
   observation: {
+    stateDigest: hostedDigest,
     traceSpecification: raftTraceSpecification,
     mutants: RAFT_MUTANTS,
   },

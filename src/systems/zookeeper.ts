@@ -71,6 +71,10 @@ const optionsSchema = z
   })
   .refine(...ONE_SERVER);
 
+const digestsSchema = z.object({ digests: z.array(z.object({ zxid: z.number(), digest: z.number() })) });
+
+const MOST_DIGESTS = 16;
+
 export default defineSystem({
   name: 'zookeeper',
   description: 'ZooKeeper from its Debian package.',
@@ -128,5 +132,13 @@ export default defineSystem({
   limits: {
     varies: Object.keys(VARIED),
     leastNodes: 2,
+  },
+  observation: {
+    // A server notes the digest of its tree at every 128th transaction of an epoch.
+    async stateDigest(requests, node) {
+      const reply = await requests.request(node, { method: 'GET', path: '/commands/hash', timeoutMs: 1000 });
+      const { digests = [] } = (reply.kind === 'answered' && digestsSchema.safeParse(reply.body).data) || {};
+      return digests.slice(-MOST_DIGESTS).map(({ zxid, digest }) => ({ index: zxid, digest }));
+    },
   },
 });

@@ -1,3 +1,4 @@
+import { traitsByName } from '../../core/contracts/traits.js';
 import { kindOfLine, withoutNoise } from '../../core/history/signs.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -34,9 +35,17 @@ export function situationsObserver(request: RunRequest, catalogue: Catalogue): O
       }),
     };
   }
+  // A run in real time does not repeat a step. But the same faults may well cost a node its entries again.
+  const recorder = traitsByName(options.backend).virtualTime ? undefined : new ScheduleRecorder();
   return {
     onSend: orders?.onSend,
-    conclude: (record) => ({ situations: [...reachedBy(record), ...(orders?.reached ?? [])] }),
+    ...(recorder && { onEvent: recorder.observe }),
+    conclude: (record) => ({
+      situations: [...reachedBy(record), ...(orders?.reached ?? [])],
+      ...(recorder &&
+        record.checks.some(({ suspect }) => suspect?.lacksEntries) &&
+        warnedIn(record, options, recorder)),
+    }),
   };
 }
 
@@ -53,12 +62,14 @@ function warningsOf({ checks }: RunRecord): string[] {
 }
 
 function warnedIn({ verdict, checks, options: planned }: RunRecord, options: RunOptions, recorder: ScheduleRecorder) {
-  const { checker = '', suspect } = checks.find((each) => each.suspect) ?? {};
+  const { checker = '', suspect } =
+    checks.find((each) => each.suspect?.lacksEntries) ?? checks.find((each) => each.suspect) ?? {};
   // A continuation draws its own operations, so it would not repeat a lean run up to the warning.
   if (verdict === 'invalid' || suspect === undefined || planned.lean) return {};
   const run = recorder.scheduled(options, { rule: 'warning', checker });
+  const { timeUs, node, lacksEntries } = suspect;
   return {
-    warned: { run, nodes: runNodes(planned), atUs: Math.max(0, suspect.timeUs - recorder.startUs), node: suspect.node },
+    warned: { run, nodes: runNodes(planned), atUs: Math.max(0, timeUs - recorder.startUs), node, lacksEntries },
   };
 }
 

@@ -6,6 +6,7 @@ import type { LivenessEvent } from '../../core/history/liveness-events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import type { StatusJudge } from '../reported-status.js';
 import { AVAILABILITY, Availability } from './availability.js';
 import { CatchUp, LEFT_BEHIND } from './catch-up.js';
 import { excusedByLag } from './excuses.js';
@@ -41,8 +42,8 @@ export interface LivenessOptions {
   readonly reportsLeader: boolean;
   readonly judgesChanges: boolean;
   readonly hasUsersWorkload: boolean;
-  /** Whether the nodes report a counter that restarts in each term, instead of a commit index. */
-  readonly reportsCounter: () => boolean;
+  /** The check of the nodes' statuses. It also gets the digests of the last phase. */
+  readonly status: StatusJudge;
 }
 
 /** How many election times a node may stay at one commit index, unless its system declares `catchUpMs`. */
@@ -94,7 +95,7 @@ export class Liveness {
     const trustsStatus = !system.guessesRoles?.(systemOptions);
     // The limit grows with the run's length: a longer run produces a larger snapshot, and TCP backs off for longer.
     const patienceMs = Math.max(catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs + timeLimitMs);
-    const catchUp = new CatchUp(health, nodes, patienceMs, options.reportsCounter);
+    const catchUp = new CatchUp(health, nodes, patienceMs, () => options.status.reportsCounter());
     const isPromised = trustsStatus && catchUpMs !== undefined;
     this.catchUp = isPromised && virtualTime ? catchUp : undefined;
     this.lateCatchUp = (virtualTime ? !isPromised && options.reportsLeader : isPromised) ? catchUp : undefined;
@@ -132,9 +133,14 @@ export class Liveness {
 
   observeLater(event: LivenessEvent): void {
     if (event.kind === 'lag') this.health.observe(event);
+    else if (event.kind === 'digest') this.status.observeAtRest(event);
     else if (event.kind === 'rest') this.lastPhase = this.beginLastPhase(event.timeUs);
     else if (event.kind === 'rested' && event.skipped !== undefined) this.skipped = event.skipped;
     else if (event.kind !== 'crash') this.lastPhase?.observe(event);
+  }
+
+  get status(): StatusJudge {
+    return this.options.status;
   }
 
   /** Names the faults that the harness never healed, if they prevent the cluster from serving. */
@@ -144,7 +150,7 @@ export class Liveness {
 
   /** Whether a simulated node must reach the commit index of the others. */
   get judgesLaggards(): boolean {
-    return this.catchUp !== undefined && !this.options.reportsCounter();
+    return this.catchUp !== undefined && !this.status.reportsCounter();
   }
 
   /** Whether even a correct cluster may not serve now: a node has crashed, or a fault's effect may outlast it. */
@@ -175,8 +181,10 @@ export class Liveness {
    * explains become `unknown`.
    */
   conclude(checks: readonly CheckResult[]): CheckResult[] {
-    const { lastPhase, health, skipped } = this;
-    const judged = [...checks, ...this.lateCatchUpResult(), ...this.unjudgedMajority()];
+    const { lastPhase, health, skipped, status } = this;
+    const withDigests = (check: CheckResult) =>
+      check.checker === status.name && status.hasDigests() ? status.conclude() : check;
+    const judged = [...checks.map(withDigests), ...this.lateCatchUpResult(), ...this.unjudgedMajority()];
     const all = skipped === undefined ? withLastPhase(judged, lastPhase) : withoutLastPhase(judged, skipped);
     // Move the added checks next to the other liveness checks.
     all.splice(

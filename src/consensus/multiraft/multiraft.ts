@@ -8,6 +8,7 @@ import type {
   ProtocolStatus,
 } from '../../core/contracts/protocol.js';
 import type { GroupId, MultiRaftStep } from '../../core/history/multiraft/steps.js';
+import { digestsIn, type StateDigest } from '../../core/history/state-digests.js';
 import { unreachable } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
@@ -372,6 +373,12 @@ export class MultiRaft implements Protocol<Bundle> {
   }
 
   // ---------------------------------------------------------------- status
+
+  stateDigest(): StateDigest[] {
+    return [this.mapGroup, ...this.groups.values()].flatMap(({ id, raft }) =>
+      digestsIn(raft.stateDigest?.()).map((own) => ({ ...own, scope: id })),
+    );
+  }
 
   status(): ProtocolStatus {
     const map = this.mapGroup.raft.status();

@@ -148,6 +148,8 @@ export class Host {
       this.changeMembership(request.body, respond);
     } else if (request.method === 'GET' && path === '/status') {
       this.tell(respond, (status) => this.withClock(status));
+    } else if (request.method === 'GET' && path === '/digest') {
+      this.tell(respond, () => this.protocol.stateDigest?.() ?? []);
     } else if (request.method === 'GET' && path === '/options') {
       respond(200, this.ports.options ?? {});
     } else if (request.method === 'GET' && path === '/metrics') {

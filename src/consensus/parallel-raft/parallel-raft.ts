@@ -8,6 +8,7 @@ import type {
   ProtocolStatus,
 } from '../../core/contracts/protocol.js';
 import type { Operation } from '../../core/history/events.js';
+import type { StateDigest } from '../../core/history/state-digests.js';
 import type { BuiltInStep } from '../../core/history/trace.js';
 import { unreachable } from '../../core/kernel/errors.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
@@ -776,6 +777,11 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
 
   private trace(step: BuiltInStep): void {
     this.emit({ kind: 'trace', step });
+  }
+
+  /** Undefined while an entry has overtaken another, because no index then names the state. */
+  stateDigest(): StateDigest | undefined {
+    return this.executed.beyond.length > 0 ? undefined : { index: this.executed.to, digest: this.machine.hash };
   }
 
   status(): ProtocolStatus {

@@ -1,5 +1,6 @@
 import type { DurableRecord, Effect, Input, Protocol, ProtocolStatus } from '../../core/contracts/protocol.js';
 import type { PbftStep } from '../../core/history/pbft/steps.js';
+import type { StateDigest } from '../../core/history/state-digests.js';
 import { unreachable } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -345,6 +346,10 @@ export class Pbft implements Protocol<PbftMessage> {
 
   trace(step: PbftStep): void {
     this.emit({ kind: 'trace', step });
+  }
+
+  stateDigest(): StateDigest {
+    return { index: this.executed, digest: this.machine.hash };
   }
 
   /**

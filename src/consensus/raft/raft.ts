@@ -6,6 +6,7 @@ import type {
   Protocol,
   ProtocolStatus,
 } from '../../core/contracts/protocol.js';
+import type { StateDigest } from '../../core/history/state-digests.js';
 import type { Configuration, RaftStep } from '../../core/history/trace.js';
 import { unreachable } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -348,6 +349,10 @@ export class Raft implements Protocol<RaftMessage> {
 
   trace(step: RaftStep): void {
     this.emit({ kind: 'trace', step });
+  }
+
+  stateDigest(): StateDigest {
+    return { index: this.lastApplied, digest: this.machine.hash };
   }
 
   status(): ProtocolStatus {

@@ -46,9 +46,9 @@ export interface CheckResult {
   readonly caveat?: Caveat;
   /**
    * With the caveat `warning`: the first suspicious step, with its time since the run's start. A hunt in the simulator
-   * continues its search from that point.
+   * continues its search from that point. `lacksEntries`: the node has returned from a restart with a shorter log.
    */
-  readonly suspect?: { readonly timeUs: Micros; readonly node?: NodeId };
+  readonly suspect?: { readonly timeUs: Micros; readonly node?: NodeId; readonly lacksEntries?: boolean };
   /** Only with the verdict `unknown`. Default: `undecided`. A campaign may repeat a run whose evidence is thin. */
   readonly reason?: DoubtReason;
   /** One sentence, shown in the run's summary: "Not linearizable: process 3 read k2 = 10, but …". */

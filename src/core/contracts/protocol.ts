@@ -1,4 +1,5 @@
 import type { NodeStatus, Operation, Outcome } from '../history/events.js';
+import type { StateDigests } from '../history/state-digests.js';
 import type { TraceStep } from '../history/trace.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
@@ -19,6 +20,8 @@ export interface Protocol<Message, Step extends TraceStep = TraceStep> extends F
   step(input: Input<Message>, nowUs: Micros): Effect<Message, Step>[];
   /** The node's own view of its state, for probes, metrics and the report. */
   status(): ProtocolStatus;
+  /** The applied index and a digest of the state there, which the host gives at `GET /digest`. */
+  stateDigest?(): StateDigests | undefined;
   /**
    * Makes this node a traitor, or honest again if `plan` is undefined. Absent if no node of the protocol can be
    * one.

@@ -1,3 +1,4 @@
+import type { StateDigests } from '../history/state-digests.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Clock } from '../ports/clock.js';
 import type { FaultKind } from '../ports/faults.js';
@@ -231,7 +232,7 @@ export interface Administration<Options, Prepared = unknown> {
 }
 
 /** What Assay sees besides the clients' history. */
-export interface Observation<Options> {
+export interface Observation<Options, Prepared = unknown> {
   /**
    * Whether the system has no leader that its nodes could report. A run then starts once every node answers, and expects
    * no leader changes. Default: false.
@@ -247,6 +248,19 @@ export interface Observation<Options> {
    * of the last entry that it applied, which is shown but says nothing about elections. Default: `current`.
    */
   readonly reportedTerm?: 'current' | 'applied';
+  /**
+   * Asks one node for its applied index and a digest of its state there, if that is too costly for every `status`.
+   * Assay asks after each episode and at the end of a run. Return undefined if the node does not answer.
+   *
+   * @param index if given, the index that the other nodes can be compared at. Ignore it if the server cannot go back.
+   */
+  stateDigest?(
+    requests: Requests,
+    node: NodeId,
+    index: number | undefined,
+    address: AddressOf,
+    prepared?: Prepared,
+  ): Promise<StateDigests | undefined>;
   /** The protocol's vocabulary for roles and terms, for verdicts and reports. Default: {@link LEADER_WORDS}. */
   readonly words?: NodeWords;
   /**

@@ -328,7 +328,7 @@ export interface System<Schema extends OptionsSchema = OptionsSchema, Prepared =
     Omit<Promises<z.output<Schema>>, 'consistency'>,
     Limits<z.output<Schema>>,
     Administration<z.output<Schema>, Prepared>,
-    Observation<z.output<Schema>> {
+    Observation<z.output<Schema>, Prepared> {
   /** {@link Promises.consistency}. Default: `linearizable`. */
   readonly promises?: Promises<z.output<Schema>>['consistency'];
   /**

@@ -80,6 +80,7 @@ const SCHEMAS = {
     node: z.string(),
     status: z.looseObject({ up: z.boolean() }),
   }),
+  digest: z.object({ kind: z.literal('digest'), timeUs, node: z.string(), applied: z.array(z.unknown()) }),
   crash: z.object({
     kind: z.literal('crash'),
     timeUs,

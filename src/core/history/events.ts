@@ -5,13 +5,22 @@ import type { Fault } from '../ports/faults.js';
 import type { Entry } from '../ports/functions.js';
 import type { ProbeResult } from '../ports/probe.js';
 import type { Behaviour } from '../ports/traitors.js';
+import type { StateDigest, StateDigests } from './state-digests.js';
 import type { TraceEvent } from './trace.js';
 
 /**
  * An event of a run. All events share one time axis: whole microseconds since the run's start, by the harness's monotonic
  * clock. `history.ndjson` has the events that the harness saw, `trace.ndjson` those that the nodes recorded.
  */
-export type RunEvent = OperationEvent | FaultEvent | StatusEvent | CrashEvent | PhaseEvent | NoteEvent | TraceEvent;
+export type RunEvent =
+  | OperationEvent
+  | FaultEvent
+  | StatusEvent
+  | DigestEvent
+  | CrashEvent
+  | PhaseEvent
+  | NoteEvent
+  | TraceEvent;
 
 /** The id of a client process. After an operation with the outcome `info`, a process is never used again, as in Jepsen. */
 export type ProcessId = number;
@@ -84,13 +93,24 @@ export interface StatusEvent {
   readonly syncUs?: Micros;
 }
 
+/** A node's answer when all nodes were asked for the digests of their states at once. Empty if it gave none. */
+export interface DigestEvent {
+  readonly kind: 'digest';
+  readonly timeUs: Micros;
+  readonly node: NodeId;
+  readonly applied: readonly StateDigest[];
+}
+
 export interface NodeStatus {
   readonly up: boolean;
   readonly role?: 'leader' | 'candidate' | 'follower';
   readonly leader?: NodeId;
   readonly term?: number;
   readonly commitIndex?: number;
+  /** The index of the log's last entry, or of the snapshot if the log is empty. */
   readonly lastIndex?: number;
+  /** The applied index, and a digest of the state there. Equal indexes need equal digests. */
+  readonly applied?: StateDigests;
   /** The server's version. Reports and certificates name it. */
   readonly version?: string;
   /** How often the injected known bug took effect in this process. Absent if the node has no such bug. */

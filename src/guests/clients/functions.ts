@@ -2,6 +2,7 @@ import type { AdapterFile } from '../../backends/cluster.js';
 import type { Answer, ClientContext } from '../../core/contracts/system.js';
 import type { Executed, SlowApplyReply } from '../../core/contracts/system-groups.js';
 import type { NodeStatus, Operation } from '../../core/history/events.js';
+import type { StateDigests } from '../../core/history/state-digests.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { MembershipChange, MembershipReply } from '../../core/ports/membership.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
@@ -35,6 +36,7 @@ export type OfClients = {
   transferLeadership(via: number, leader: NodeId, target: NodeId): Promise<ProbeResult>;
   changeMembership(via: number, leader: NodeId, change: MembershipChange): Promise<MembershipReply>;
   slowApply(via: number, node: NodeId, delayMs: number): Promise<SlowApplyReply>;
+  stateDigest(via: number, node: NodeId, index: number | undefined): Promise<StateDigests | undefined>;
 };
 
 /** The simulator's functions, which the clients' process can call. */

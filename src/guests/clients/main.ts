@@ -98,6 +98,8 @@ const functions: OfClients = {
   changeMembership: (via, leader, change) =>
     (system as Required<System>).changeMembership(requestsOf(via), leader, change, address),
   slowApply: (via, node, delayMs) => (system as Required<System>).slowApply(requestsOf(via), node, delayMs, address),
+  stateDigest: (via, node, index) =>
+    (system as Required<System>).stateDigest(requestsOf(via), node, index ?? undefined, address),
 };
 
 const calls: Calls<OfSimulator> = new Calls({

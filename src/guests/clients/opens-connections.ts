@@ -32,8 +32,8 @@ export async function opensConnections(system: System, options: unknown): Promis
   // WebAssembly and scripts run on machines without a supervisor, so only `ports` gives their clients a process.
   if (guest) return mayHaveThreads(system, options) && (await asksForAddress(system, options)) === true;
   if (!image) return false;
-  const { status, transferLeadership, changeMembership, slowApply } = system;
-  const takesAddress = [status, transferLeadership, changeMembership, slowApply].some(
+  const { status, transferLeadership, changeMembership, slowApply, stateDigest } = system;
+  const takesAddress = [status, transferLeadership, changeMembership, slowApply, stateDigest].some(
     (each) => (each?.length ?? 0) > 3,
   );
   // If in doubt, assume that it does: every client works in the clients' process.

@@ -51,5 +51,9 @@ function remote(system: System, adapter: Adapter): System {
       const clients = processOf(address);
       return clients.call('slowApply', clients.via(requests), node, delayMs);
     },
+    stateDigest(requests, node, index, address) {
+      const clients = processOf(address);
+      return clients.call('stateDigest', clients.via(requests), node, index);
+    },
   });
 }

@@ -60,7 +60,9 @@ export const checkResultSchema = z.object({
   /** Why a valid check gets no check mark: it had nothing to judge, or saw something suspicious. */
   caveat: z.enum(['not-judged', 'warning']).optional(),
   /** The first step that the check warns about. */
-  suspect: z.object({ timeUs: z.number(), node: z.string().optional() }).optional(),
+  suspect: z
+    .object({ timeUs: z.number(), node: z.string().optional(), lacksEntries: z.boolean().optional() })
+    .optional(),
   /** Why the verdict is unknown. Absent: the checker could not decide. */
   reason: z.enum(DOUBT_REASONS).optional(),
   summary: z.string(),

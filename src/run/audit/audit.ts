@@ -18,6 +18,8 @@ interface AuditContext extends ReadsContext {
   readonly cues: Cues;
   readonly faultLoad: FaultLoad;
   readonly leader: () => NodeId | undefined;
+  /** The nodes that have returned from a restart with less than they had reported. */
+  readonly suspects: () => readonly NodeId[];
   /** How many nodes the cluster needs to serve. */
   readonly quorum: number;
   readonly recoveryMs: number;
@@ -86,10 +88,12 @@ export class Audit {
     };
     const heal = (faults: readonly ActiveFault[]) => Promise.all(faults.map((each) => injector.heal(each)));
 
-    const absent = this.quorumServes ? order.absent({ leader: leader(), suspects: [] }) : [];
+    const forgetful = this.context.suspects();
+    const absent = this.quorumServes ? order.absent({ leader: leader(), suspects: forgetful }) : [];
     const early = await Promise.all(crash(absent));
     await this.untilAcknowledged();
-    const suspects = fault.kind === 'power' ? cluster.nodes.filter((node) => cluster.hasUnsyncedWrites?.(node)) : [];
+    const unsynced = fault.kind === 'power' ? cluster.nodes.filter((node) => cluster.hasUnsyncedWrites?.(node)) : [];
+    const suspects = [...forgetful, ...unsynced];
     const present = cluster.nodes.filter((node) => !absent.includes(node));
     const witnesses = this.quorumServes ? order.witnesses(absent, { leader: leader(), suspects }) : present;
     const crashes = [crash(witnesses), crash(present.filter((node) => !witnesses.includes(node)))];

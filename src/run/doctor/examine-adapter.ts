@@ -17,6 +17,7 @@ import type { RunEnvironment } from '../environment.js';
 import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from '../plan/defaults.js';
 import { planRun, type RunPlan, reportsLeader, workloadsFor } from '../plan/plan-run.js';
 import { PluginWatch } from '../plugin-watch.js';
+import { tryDigests } from './digest-step.js';
 import { tryPartition, tryRefusal, tryRefusedWrites, tryRestart, tryTimeout } from './fault-steps.js';
 import { tryCas, tryRead, tryUpdate } from './operation-steps.js';
 import { tryOtherOperations } from './other-operations.js';
@@ -27,7 +28,8 @@ import { type Finding, failed, ok, type Step, skipped, warning } from './step.js
 const KINDS: readonly FaultKind[] = ['pause', 'kill', 'cut'];
 const REGISTER_OPERATIONS = ['read', 'write', 'cas'];
 
-type Trial = readonly [name: string, perform: (patient: Patient) => Promise<Finding>, needs?: FaultKind];
+/** A trial without a finding does not apply to the adapter. */
+type Trial = readonly [name: string, perform: (patient: Patient) => Promise<Finding | undefined>, needs?: FaultKind];
 
 /**
  * Tries an adapter step by step on one cluster, and stops at the first step that fails. It looks for mistakes in the
@@ -134,11 +136,12 @@ async function examineCluster(
         const ability = needs && abilities[needs];
         const finding = ability && !ability.able ? skipped(ability.reason) : await perform(patient);
         const [trouble] = troubles.splice(0);
-        if (trouble || finding.result === 'failed') {
-          failure = { name, ...(trouble ? failed(trouble, undefined) : finding) };
+        const outcome = trouble ? failed(trouble, undefined) : finding;
+        if (outcome?.result === 'failed') {
+          failure = { name, ...outcome };
           break;
         }
-        report({ name, ...finding });
+        if (outcome) report({ name, ...outcome });
       }
       patient.close();
     });
@@ -170,6 +173,7 @@ function trialsOf({ hasRegisters, plan }: Patient): Trial[] {
     ['partition', tryPartition, 'cut'],
     ['restart', tryRestart, 'kill'],
     ['outcomes', tryRefusedWrites],
+    ['digests', tryDigests],
   ];
 }
 

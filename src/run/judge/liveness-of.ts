@@ -1,9 +1,13 @@
+import { progressLimitsOf } from '../../checkers/liveness/limits.js';
 import { Liveness } from '../../checkers/liveness/liveness.js';
+import type { Losses } from '../../checkers/replicas/node-faults.js';
 import { reportedStatus, unreportedStatus } from '../../checkers/reported-status.js';
 import type { Checker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { promiseOf } from '../../core/contracts/system.js';
+import { majority, runNodes } from '../../core/kernel/ids.js';
+import { FAULT_KINDS } from '../../core/ports/faults.js';
 import { type RunPlan, reportsLeader } from '../plan/plan-run.js';
 
 type Judged = Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' | 'traits'>;
@@ -27,7 +31,13 @@ export function livenessOf(
     schedule,
     judgesChanges = schedule?.shows === undefined,
   } = options;
-  const status = reportedStatus(system.words, system.reportedTerm, memberChanges);
+  const nodes = runNodes(options);
+  const quorum = Math.min(majority(nodes.length), progressLimitsOf(system, systemOptions, nodes.length).quorum);
+  const status = reportedStatus(system.words, system.reportedTerm, memberChanges, {
+    nodes,
+    quorum,
+    losses: lossesOf(run),
+  });
   const ofStatus = system.lacksStatus ? unreportedStatus(system.name) : status;
   const liveness = new Liveness({
     system,
@@ -35,7 +45,7 @@ export function livenessOf(
     timeLimitMs,
     recoveryMs,
     operationTimeoutMs,
-    nodes: runNodes(options),
+    nodes,
     virtualTime: traits.virtualTime,
     hasGuests: areGuests(system, traits),
     isLean: options.lean === true,
@@ -43,7 +53,15 @@ export function livenessOf(
     reportsLeader: reportsLeader(run),
     judgesChanges: changesMembers && judgesChanges,
     hasUsersWorkload: options.usersPlugins?.some(({ kind }) => kind === 'workload') === true,
-    reportsCounter: () => status.reportsCounter(),
+    status,
   });
   return { liveness, checkers: [...(system.guessesRoles?.(systemOptions) ? [] : [ofStatus]), ...liveness.rules] };
+}
+
+/** What the adapter says of the faults that its system was not designed for. */
+function lossesOf({ system, systemOptions }: Judged): Losses {
+  const intolerable = system.intolerable?.(systemOptions) ?? [];
+  if (intolerable === 'any' || promiseOf(system, systemOptions) === 'eventual') return 'any';
+  const weaknesses = system.mayFailUnder?.(systemOptions) ?? {};
+  return [...intolerable, ...FAULT_KINDS.filter((kind) => weaknesses[kind]?.treatment === 'left-out')];
 }

@@ -1,7 +1,7 @@
 import type { NodeStatus } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { Clock } from '../../core/ports/clock.js';
 
 const POLL_INTERVAL_US = usFromMs(250);
 
@@ -38,6 +38,9 @@ export class StatusPoller {
   private readonly askedUs = new Map<NodeId, Micros>();
   /** How many answers each node is to give at the usual interval, although the run is lean. */
   private readonly hurried = new Map<NodeId, number>();
+  private readonly withLogs = new Set<NodeId>();
+  /** Each ends the pause before a node's next poll. A node is never asked twice at once, so its answers are in order. */
+  private readonly wakers = new Map<NodeId, () => void>();
   /** The node that has most recently begun to lead. */
   lastLeader: NodeId | undefined;
   private pausedUntilUs: Micros = 0;
@@ -53,6 +56,11 @@ export class StatusPoller {
   /** In a lean run: asks the node at the usual interval until it has answered this often. */
   hurry(node: NodeId, answers: number): void {
     this.hurried.set(node, Math.max(answers, this.hurried.get(node) ?? 0));
+  }
+
+  /** Asks the node at once if it has ever reported the length of its log, unless it is being asked. */
+  askForLog(node: NodeId): void {
+    if (this.withLogs.has(node)) this.wakers.get(node)?.();
   }
 
   pauseUntil(timeUs: Micros): void {
@@ -97,7 +105,15 @@ export class StatusPoller {
         dueUs = askedUs + (isFirst ? (intervalUs * (place + 1)) / nodes.length : intervalUs) - POLL_INTERVAL_US / 2;
       }
       next = Math.max(next + POLL_INTERVAL_US, clock.nowUs());
-      await sleep(clock, next - clock.nowUs());
+      await new Promise<void>((resolve) => {
+        const timer = clock.setTimer(next - clock.nowUs(), resolve);
+        this.wakers.set(node, () => {
+          clock.clearTimer(timer);
+          next -= POLL_INTERVAL_US;
+          resolve();
+        });
+      });
+      this.wakers.delete(node);
     }
   }
 
@@ -105,6 +121,7 @@ export class StatusPoller {
     const before = this.latest.get(node);
     const beginsToLead = status.role === 'leader' && before?.role !== 'leader';
     this.latest.set(node, status);
+    if (status.lastIndex !== undefined) this.withLogs.add(node);
     this.hurried.set(node, (this.hurried.get(node) ?? 0) - (status.up ? 1 : WHILE_DOWN));
     const { leader } = status;
     if (leader !== undefined && leader !== before?.leader && !this.leaders().includes(leader)) this.hurry(leader, 1);

@@ -1,5 +1,7 @@
 import { type NodeStatus, z } from 'assay/plugin';
 
+const word = z.union([z.string(), z.number()]);
+
 /** The answer to the optional message `status`. Every field may be missing or null, and others are ignored. */
 export const statusSchema = z
   .object({
@@ -11,13 +13,18 @@ export const statusSchema = z
     leader: z.string().nullish(),
     term: z.int().nullish(),
     commit_index: z.int().nullish(),
+    // A node may have fields of these names that mean something else.
+    last_index: z.int().optional().catch(undefined),
+    applied: z.object({ index: z.int(), digest: word, scope: word.exactOptional() }).optional().catch(undefined),
   })
   .transform(
-    ({ role, leader, term, commit_index: commitIndex }): NodeStatus => ({
+    ({ role, leader, term, commit_index: commitIndex, last_index: lastIndex, applied }): NodeStatus => ({
       up: true,
       ...(role && { role }),
       ...(leader && { leader }),
       ...(typeof term === 'number' && { term }),
       ...(typeof commitIndex === 'number' && { commitIndex }),
+      ...(lastIndex !== undefined && { lastIndex }),
+      ...(applied && { applied }),
     }),
   );

@@ -56,6 +56,7 @@ export {
   TRACE_FORMAT,
   type TraceHeader,
 } from '../../core/history/raft/schema.js';
+export type { StateDigest, StateDigests } from '../../core/history/state-digests.js';
 export type * from '../../core/history/trace.js';
 export { canonicalJson } from '../../core/kernel/canonical-json.js';
 export { count, enumerated, grouped } from '../../core/kernel/count.js';

@@ -1,4 +1,4 @@
-import type { NodeId, NodeStatus, Requests } from 'assay/plugin';
+import type { NodeId, NodeStatus, Requests, StateDigests } from 'assay/plugin';
 
 /** The status that a hosted node reports at its client port. A node without a valid answer counts as down. */
 export async function hostedStatus(requests: Requests, node: NodeId): Promise<NodeStatus> {
@@ -18,4 +18,10 @@ function statusOf(body: unknown): NodeStatus | undefined {
     (leader === undefined || typeof leader === 'string') &&
     [term, commitIndex, lastIndex].every((number) => number === undefined || typeof number === 'number');
   return known ? (body as NodeStatus) : undefined;
+}
+
+/** The digests of a hosted node's state. */
+export async function hostedDigest(requests: Requests, node: NodeId): Promise<StateDigests | undefined> {
+  const reply = await requests.request(node, { method: 'GET', path: '/digest', timeoutMs: 1000 });
+  return reply.kind === 'answered' && reply.status === 200 ? (reply.body as StateDigests) : undefined;
 }

@@ -7,7 +7,7 @@ import type { RunRequest } from '../../run-request.js';
 import type { RunSummary, Warned } from '../../run-summary.js';
 import type { Peek, Strategy, Turn } from '../../strategy.js';
 import type { Hunt, HuntedCluster } from './clusters/hunted-cluster.js';
-import { CONTINUATIONS } from './follow-ups/continuations.js';
+import { continuationOf } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
 import { Lessons } from './lessons.js';
 
@@ -53,7 +53,8 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
       }
       if (made === 0 && before.warned && (await (await drawer.possible()).mayCutLeader(before.options)))
         warned = before.warned;
-      const continuation = CONTINUATIONS[made++];
+      const continuation = warned && continuationOf(warned, made);
+      made++;
       if (!warned || !state.timing || !continuation || before.verdict === 'invalid') return undefined;
       if (!environment.budget.hasTime()) return undefined;
       const random = new Random(options.seed).fork(`continuation ${made} of run ${number}`);

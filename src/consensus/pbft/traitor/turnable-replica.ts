@@ -6,6 +6,7 @@ import type {
   Protocol,
   ProtocolStatus,
 } from '../../../core/contracts/protocol.js';
+import type { StateDigests } from '../../../core/history/state-digests.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Behaviour, TraitorPlan } from '../../../core/ports/traitors.js';
 import type { PbftMessage } from '../messages.js';
@@ -53,6 +54,10 @@ export class TurnableReplica implements Protocol<PbftMessage> {
     }
     if (this.active === undefined) return this.honest.step(input, nowUs);
     return this.stepAsTraitor(this.active, input, nowUs);
+  }
+
+  stateDigest(): StateDigests | undefined {
+    return this.honest.stateDigest?.();
   }
 
   status(): ProtocolStatus {

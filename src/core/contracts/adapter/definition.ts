@@ -70,9 +70,9 @@ interface WrittenLimits<Options> extends EitherWay<Omit<Limits<Options>, 'mayFai
 
 type Actions = 'setUp' | 'afterStart' | 'transferLeadership' | 'changeMembership' | 'slowApply';
 type WrittenAdministration<Options, Prepared> = EitherWayBut<Administration<Options, Prepared>, Actions, Options>;
-type WrittenObservation<Options> = EitherWayBut<
-  Observation<Options>,
-  'logSteps' | 'traceSpecification' | 'mutants',
+type WrittenObservation<Options, Prepared> = EitherWayBut<
+  Observation<Options, Prepared>,
+  'stateDigest' | 'logSteps' | 'traceSpecification' | 'mutants',
   Options
 >;
 
@@ -89,7 +89,7 @@ export interface WrittenSystem<Schema extends OptionsSchema = OptionsSchema, Pre
     WrittenPromises<z.output<Schema>>,
     WrittenLimits<z.output<Schema>>,
     WrittenAdministration<z.output<Schema>, Prepared>,
-    WrittenObservation<z.output<Schema>> {
+    WrittenObservation<z.output<Schema>, Prepared> {
   /** How to start a node. */
   readonly node: ByOptions<z.output<Schema>, NodeDefinition<z.output<Schema>>>;
   /** The guarantees that Assay checks, or just the consistency model. Default: `linearizable`. */
@@ -99,5 +99,5 @@ export interface WrittenSystem<Schema extends OptionsSchema = OptionsSchema, Pre
   /** What an operator does with the cluster. */
   readonly administration?: WrittenAdministration<z.output<Schema>, Prepared>;
   /** What Assay sees besides the clients' history. */
-  readonly observation?: WrittenObservation<z.output<Schema>>;
+  readonly observation?: WrittenObservation<z.output<Schema>, Prepared>;
 }

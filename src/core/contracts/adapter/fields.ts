@@ -107,6 +107,7 @@ export const GROUPS = {
     leaderless: value(FLAG),
     guessesRoles: called(FLAG),
     reportedTerm: value(oneOf('current', 'applied')),
+    stateDigest: CODE,
     words: value(OBJECT),
     logSteps: CODE,
     dataFiles: value(TEXTS),

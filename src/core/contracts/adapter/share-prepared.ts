@@ -17,6 +17,7 @@ export function sharingPrepared(system: System): System {
     changeMembership: (requests, leader, change, address) =>
       given.changeMembership(requests, leader, change, address, prepared),
     slowApply: (requests, node, delayMs, address) => given.slowApply(requests, node, delayMs, address, prepared),
+    stateDigest: (requests, node, index, address) => given.stateDigest(requests, node, index, address, prepared),
   };
   return withFunctions(system, sharing);
 }
@@ -30,6 +31,7 @@ export const ADAPTER_FUNCTIONS = [
   'transferLeadership',
   'changeMembership',
   'slowApply',
+  'stateDigest',
 ] as const;
 
 export type AdapterFunction = (typeof ADAPTER_FUNCTIONS)[number];

@@ -54,6 +54,7 @@ export class HistorySummary {
       case 'note':
         this.note(event.timeUs, event.text);
         return;
+      case 'digest':
       case 'trace':
         return;
       default:

@@ -1,6 +1,7 @@
+import { majority, type NodeId } from '../../../../core/kernel/ids.js';
 import type { Random } from '../../../../core/kernel/random.js';
 import { type Micros, msFromUs, usFromMs } from '../../../../core/kernel/units.js';
-import { linksBetween } from '../../../../core/ports/faults.js';
+import { linksBetween, nodesOf, TAKES_AWAY } from '../../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
 import { type Bounds, between } from '../../../drawing/option-space.js';
@@ -10,6 +11,11 @@ type Continuation = (warned: Warned, electionMs: number, random: Random) => Sche
 
 /** The follow-up runs that a hunt makes from one warning, in their order. */
 export const CONTINUATIONS: readonly Continuation[] = [chasingLeaders, hidingStep, chasingLeaders, hidingStep];
+
+/** The follow-up run with this number, from 0. Undefined after the last. */
+export function continuationOf({ lacksEntries }: Warned, number: number): Continuation | undefined {
+  return CONTINUATIONS[number] && (lacksEntries ? outvoting : CONTINUATIONS[number]);
+}
 
 /**
  * The number of leaders to cut off in a row. Losing an entry takes two more leaders (Raft, figure 8), and a third one
@@ -24,6 +30,9 @@ const LASTS = { from: 0.9, to: 2 } as const;
 
 /** How long before its step a node is silenced, and for how long after it, in election times. */
 const SILENCE = { before: { from: 0.3, to: 1 }, after: { from: 2, to: 3 } } as const;
+
+/** How long before a node's end its companions fall behind, and how long they then have to serve, in election times. */
+const OUTVOTING = { before: { from: 1, to: 4 }, after: { from: 3, to: 5 } } as const;
 
 /**
  * Repeats a run up to the step at which a checker warned, and then cuts off one leader after another, so that no leader
@@ -65,6 +74,39 @@ function hidingStep(warned: Warned, electionMs: number, random: Random): Schedul
     fault: { kind: 'cut', links },
   };
   const faults = [...faultsUpTo(run, atUs, atUs + 1), silence].sort((left, right) => left.fromUs - right.fromUs);
+  return { ...run, timeLimitMs: Math.ceil(msFromUs(untilUs) + electionMs), schedule: { faults } };
+}
+
+/**
+ * Repeats a run in which a node returned with a shorter log, and makes that node matter. Before its end, as many others
+ * are cut off as the cluster can spare, so that each commit needs it. Afterwards it can reach only those.
+ */
+function outvoting(warned: Warned, electionMs: number, random: Random): ScheduledRun {
+  const { run, nodes, atUs, node = '' } = warned;
+  const earlier = faultsUpTo(run, atUs, atUs + 1);
+  const end = earlier.findLast(
+    ({ fault }) => TAKES_AWAY[fault.kind] && fault.kind !== 'pause' && nodesOf(fault).includes(node),
+  );
+  const rest = random.shuffle(nodes.filter((each) => each !== node));
+  const behind = rest.splice(0, nodes.length - majority(nodes.length));
+  if (!end || behind.length === 0) return chasingLeaders(warned, electionMs, random);
+  const drawUs = (elections: Bounds) => usFromMs(Math.round(electionMs * between(random, elections)));
+  const untilUs = atUs + drawUs(OUTVOTING.after);
+  const cut = (fromUs: Micros, toUs: Micros, side: readonly NodeId[]): ScheduledFault => {
+    const links = linksBetween(
+      side,
+      nodes.filter((each) => !side.includes(each)),
+    );
+    return { fromUs, untilUs: toUs, nemesis: 'partition', fault: { kind: 'cut', links } };
+  };
+  const cuts = [
+    cut(Math.max(0, end.fromUs - drawUs(OUTVOTING.before)), end.fromUs + 1, behind),
+    cut(end.fromUs + 1, untilUs, [node, ...behind]),
+  ];
+  // The cuts name nodes, so the other faults must not follow the leader.
+  const faults = [...earlier.map(({ leader: _, ...fault }) => fault), ...cuts].sort(
+    (left, right) => left.fromUs - right.fromUs,
+  );
   return { ...run, timeLimitMs: Math.ceil(msFromUs(untilUs) + electionMs), schedule: { faults } };
 }
 

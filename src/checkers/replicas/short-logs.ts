@@ -1,0 +1,192 @@
+import type { Anomaly } from '../../core/contracts/checker.js';
+import type { NodeStatus } from '../../core/history/events.js';
+import { enumerated } from '../../core/kernel/count.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
+import type { FaultKind } from '../../core/ports/faults.js';
+import type { SlowWrites } from '../slow-writes.js';
+import type { Doubt, NodeFaults } from './node-faults.js';
+
+/** What a node has reported this long before its end is nearly always on its disk, so losing it earns a warning. */
+export const USUALLY_DURABLE_US = 100_000;
+
+/** After one of these, a correct node may lack what it had stored, or be another machine. */
+export const EXCUSING: readonly FaultKind[] = [
+  'disk-full',
+  'disk-error',
+  'disk-unreadable',
+  'bit-flip',
+  'remove-member',
+  'byzantine',
+];
+
+/** How many reports of a node's progress, and how many returns with less, are remembered. */
+const KEPT = 64;
+
+/** The highest index that a node both had in its log and knew to be committed. */
+interface Progress {
+  readonly index: number;
+  readonly timeUs: Micros;
+  readonly restarts: number;
+}
+
+interface Log {
+  /** Oldest first. */
+  readonly rises: Progress[];
+  /** When the node last answered, or failed to. What it says next is newer than that. */
+  answeredUs: Micros;
+  latest: End | undefined;
+  /** Its latest return with less, until its log is as long again. */
+  open: Setback | undefined;
+}
+
+/** Where a node's log ended at some time after `askedUs`. */
+interface End {
+  readonly node: NodeId;
+  readonly lastIndex: number;
+  readonly askedUs: Micros;
+  readonly timeUs: Micros;
+  readonly isSure: boolean;
+}
+
+interface Setback {
+  readonly had: Progress;
+  /** When the node first reported an entry that it has lost. */
+  readonly sinceUs: Micros;
+  readonly endedUs: Micros;
+  readonly end: End;
+  /** So many nodes that lacked a committed entry that it cannot have been on the disks of a quorum. */
+  lacking?: readonly End[];
+}
+
+/**
+ * Finds the nodes that return from a restart without entries that they had reported as committed.
+ *
+ * One such node proves nothing: it may know of a commit before its own disk has the entry. But a quorum has stored each
+ * committed entry, and none of them ever drops it. So it is a violation if too many nodes lack one afterwards.
+ */
+export class ShortLogs {
+  private readonly logs = new Map<NodeId, Log>();
+  private readonly setbacks: Setback[] = [];
+  /** Whether `lastIndex` has fallen below committed entries without a restart. It then counts something else. */
+  private isNoIndex = false;
+
+  constructor(
+    private readonly cluster: { readonly nodes: readonly NodeId[]; readonly quorum: number },
+    private readonly faults: NodeFaults,
+    private readonly slowWrites: SlowWrites,
+  ) {}
+
+  observe(node: NodeId, status: NodeStatus, timeUs: Micros): void {
+    const log = getOrAdd(this.logs, node, () => ({ rises: [], answeredUs: 0, latest: undefined, open: undefined }));
+    const askedUs = log.answeredUs;
+    log.answeredUs = timeUs;
+    const { lastIndex, commitIndex = 0 } = status;
+    if (!status.up || typeof lastIndex !== 'number') return;
+    // A server that is starting may not have read all of its log yet.
+    const takesPart = status.leader !== undefined || status.role === 'leader' || status.role === 'candidate';
+    const isSteady = lastIndex > 0 && lastIndex === log.latest?.lastIndex;
+    // A log that ends before the node's own commit index may be counted in another way.
+    const end = { node, lastIndex, askedUs, timeUs, isSure: (takesPart || isSteady) && lastIndex >= commitIndex };
+    const restarts = this.faults.restartsOf(node);
+    const had = log.rises.at(-1);
+    if (had && lastIndex < had.index && this.faults.had(EXCUSING, node, had.timeUs, timeUs)) log.rises.length = 0;
+    else if (had && lastIndex < had.index) {
+      if (lastIndex === 0 && !takesPart) return;
+      if (restarts > had.restarts) this.setBack(log, had, end);
+      else this.isNoIndex = true;
+    }
+    log.latest = end;
+    if (log.open && lastIndex >= log.open.had.index) log.open = undefined;
+    const index = Math.min(lastIndex, commitIndex);
+    if (index > (log.rises.at(-1)?.index ?? 0) && log.rises.push({ index, timeUs, restarts }) > KEPT) log.rises.shift();
+    this.countLacking();
+  }
+
+  /** The nodes that have returned with less. */
+  nodes(): NodeId[] {
+    return this.standing().map(({ end }) => end.node);
+  }
+
+  anomalies(): Anomaly[] {
+    const proven = this.standing().find((each) => this.isProven(each));
+    return proven ? [this.anomalyOf(proven)] : [];
+  }
+
+  doubt(): Doubt | undefined {
+    const isOdd = ({ end, sinceUs, endedUs }: Setback) =>
+      !this.faults.mayHaveLost(end.timeUs) &&
+      this.slowWrites.longestFreeUs(end.node, sinceUs, endedUs) >= USUALLY_DURABLE_US;
+    const first = this.standing().find(isOdd);
+    if (!first || this.anomalies().length > 0) return undefined;
+    const { node, timeUs } = first.end;
+    const said = `${returned(first)}, at ${showTime(timeUs)}. That is a violation only if it had acknowledged the missing entries.`;
+    return { said, suspect: { timeUs, node, lacksEntries: true } };
+  }
+
+  private setBack(log: Log, had: Progress, end: End): void {
+    const sinceUs = log.rises.find(({ index }) => index > end.lastIndex)?.timeUs ?? had.timeUs;
+    const endedUs = this.faults.endedUs(end.node) ?? end.timeUs;
+    log.open = { had, sinceUs, endedUs, end };
+    log.rises.length = 0;
+    this.setbacks.push(log.open);
+    const spare = this.setbacks.findIndex(({ lacking }, place) => place >= KEPT / 2 && !lacking);
+    if (this.setbacks.length > KEPT) this.setbacks.splice(spare, 1);
+  }
+
+  private countLacking(): void {
+    const { nodes, quorum } = this.cluster;
+    for (const { open, latest } of this.logs.values()) {
+      if (!open || open.lacking || !latest?.isSure) continue;
+      const lacking = [...this.logs.values()].flatMap(({ latest: end, rises, open: own }) => {
+        // A node that has never had an entry may be no member of this group.
+        const counts = end?.isSure && (own || rises.length > 0);
+        return counts && end.askedUs >= open.had.timeUs && end.lastIndex < open.had.index ? [end] : [];
+      });
+      // Some protocols let a node return empty, and get its log from the others before it takes part again.
+      const stored = lacking.filter(({ lastIndex }) => lastIndex > 0);
+      if (nodes.length > 0 && (stored.length > nodes.length - quorum || lacking.length === nodes.length))
+        open.lacking = lacking;
+    }
+  }
+
+  /** The setbacks that no fault excuses. That is decided late, because a fault is recorded after it has taken effect. */
+  private standing(): Setback[] {
+    if (this.isNoIndex) return [];
+    return this.setbacks.filter(({ had, end }) => !this.faults.had(EXCUSING, end.node, had.timeUs, end.timeUs));
+  }
+
+  private isProven({ lacking }: Setback): boolean {
+    if (!lacking) return false;
+    const untilUs = Math.max(...lacking.map(({ timeUs }) => timeUs));
+    const isExcused = this.cluster.nodes.some((node) => this.faults.had(EXCUSING, node, 0, untilUs));
+    return !isExcused && !this.faults.mayHaveChanged(untilUs) && !this.faults.mayHaveLost(untilUs);
+  }
+
+  private anomalyOf(setback: Setback): Anomaly {
+    const { had, end, endedUs, lacking = [] } = setback;
+    const others = lacking.filter(({ node }) => node !== end.node);
+    const too = others.length > 0 ? `, and ${enumerated(others.map(({ node }) => node))} lacked that entry too` : '';
+    return {
+      kind: 'committed-entries-lost',
+      title: `${returned(setback)}${too}`,
+      story: [
+        `${showTime(had.timeUs)}: ${end.node} reported that index ${had.index} was committed.`,
+        `${showTime(endedUs)}: its process was ended.`,
+        ...[end, ...others].map(
+          ({ node, timeUs, lastIndex }) => `${showTime(timeUs)}: the log of ${node} ended at index ${lastIndex}.`,
+        ),
+        `An entry is committed once ${this.cluster.quorum} of ${this.cluster.nodes.length} nodes have it on disk, and they never drop it.`,
+      ],
+      operations: [],
+      nodes: [end, ...others].map(({ node }) => node),
+      fromUs: end.timeUs,
+      toUs: Math.max(end.timeUs, ...lacking.map(({ timeUs }) => timeUs)),
+    };
+  }
+}
+
+function returned({ had, end }: Setback): string {
+  return `${end.node} had reported the commit index ${had.index}, and returned with a log that ended at ${end.lastIndex}`;
+}

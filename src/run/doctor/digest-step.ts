@@ -1,0 +1,51 @@
+import { reportedStatus } from '../../checkers/reported-status.js';
+import type { DigestEvent } from '../../core/history/events.js';
+import { digestsIn } from '../../core/history/state-digests.js';
+import { Replicas } from '../load/replicas.js';
+import { wrong } from './operation-steps.js';
+import type { Patient } from './patient.js';
+import { type Finding, failed, ok, warning } from './step.js';
+
+const SHAPE = '`{ index, digest }`, where the index is a whole number, and the digest a text or a number';
+
+/** Compares the nodes' digests before and after an update. Undefined if the adapter shows no sign of giving any. */
+export async function tryDigests(patient: Patient): Promise<Finding | undefined> {
+  const { cluster, plan } = patient;
+  const { nodes, clock } = cluster;
+  const judge = reportedStatus(undefined, undefined, undefined, { nodes, quorum: 0, losses: [] });
+  const statuses = await Promise.all(nodes.map(async (node) => ({ node, status: await cluster.status(node) })));
+  for (const each of statuses) judge.observe({ kind: 'status', timeUs: clock.nowUs(), ...each });
+  if (!plan.system.stateDigest && !judge.hasDigests()) {
+    const isMeant = statuses.some(({ status }) => 'digest' in status || 'digest' in Object(status.applied));
+    return isMeant
+      ? warning('`status` has a digest that is not compared', `Return \`applied\` as ${SHAPE}.`)
+      : undefined;
+  }
+  const answers: DigestEvent[] = [];
+  const record = (event: DigestEvent) => {
+    answers.push(event);
+    judge.observeAtRest(event);
+  };
+  const replicas = new Replicas({ system: plan.system, cluster, judge, record });
+  await replicas.compareAtRest();
+  const update = await patient.repeat(() => patient.update());
+  if (update.answer.type !== 'ok') return wrong(update, 'The cluster did not serve an update.');
+  await replicas.compareAtRest();
+
+  const { anomalies, facts, suspect } = judge.conclude();
+  const [difference] = anomalies;
+  if (difference || suspect) {
+    const wayOut =
+      'Read index and digest at one instant. Hash only what is replicated, in a fixed order, and name the rest in `scope`.';
+    return failed(difference?.title ?? 'a node gave different digests for one index', wayOut);
+  }
+  const given = answers.flatMap(({ applied }) => digestsIn(applied));
+  if (given.length === 0)
+    return warning('no node gave a digest', `Return ${SHAPE}. A server may note its first one later.`);
+  if (nodes.length > 1 && !facts.digestsCompared)
+    return warning('no two nodes gave the same index and scope', 'Count the applied entries alike on all nodes.');
+  const differ = (field: 'index' | 'digest') => new Set(given.map((each) => each[field])).size > 1;
+  if (differ('index') && !differ('digest'))
+    return warning('an update changed the index, but not the digest', 'Hash the state that the updates change.');
+  return ok(nodes.length > 1 ? 'equal indexes have equal digests' : 'the node gives a digest of its state');
+}

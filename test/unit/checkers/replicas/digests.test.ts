@@ -1,0 +1,85 @@
+import { describe, expect, it } from 'vitest';
+import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
+import type { Fault } from '../../../../src/core/ports/faults.js';
+import { fault, judged, killed, markAfter, status } from './reports.js';
+
+const once = (seconds: number, node: string, index: number, digest: string) =>
+  status(seconds, node, { applied: { index, digest } });
+
+function twice(seconds: number, node: string, digest: string, more: Partial<NodeStatus> = {}): RunEvent[] {
+  return [seconds, seconds + 0.01].map((each) => status(each, node, { applied: { index: 9, digest }, ...more }));
+}
+
+const DIFFERENT = [twice(1, 'n1', 'a'), twice(3, 'n2', 'b')];
+
+describe('the digests of the replicas', () => {
+  it('are a violation if they differ, which names the first index since they were equal', () => {
+    const torn = [once(0.1, 'n1', 2, 'v'), once(0.1, 'n2', 2, 'w')];
+    const equal = [once(0.2, 'n1', 4, 'x'), once(0.2, 'n2', 4, 'x')];
+    const first = [once(0.3, 'n1', 7, 'y'), once(0.3, 'n2', 7, 'z')];
+    const { verdict, anomalies } = judged([torn, equal, first, ...DIFFERENT]).conclude();
+    expect(verdict).toBe('invalid');
+    expect(anomalies).toMatchObject([
+      { kind: 'replicas-differ', title: 'n1 and n2 had different digests at index 7', nodes: ['n1', 'n2'] },
+    ]);
+    expect(anomalies[0]?.story[0]).toBe('The digests were still equal at index 4.');
+  });
+
+  it('are compared across a restart of one node', () => {
+    const { summary } = judged([twice(1, 'n1', 'a'), killed(2, 'n1'), twice(3, 'n1', 'b')]).conclude();
+    expect(summary).toContain('n1 had another digest at index 9 after its restart than before');
+  });
+
+  it('only warn, and want to be asked again, if one may have been read apart from its index', () => {
+    const judge = judged([twice(1, 'n1', 'a'), once(3, 'n2', 9, 'b')]);
+    expect(judge.conclude()).toMatchObject({ verdict: 'valid', caveat: 'warning', suspect: { node: 'n2' } });
+    expect([judge.takeDispute(), judge.takeDispute()]).toEqual([true, false]);
+    const held = fault(2, 4, { kind: 'pause', nodes: ['n2'], oneThread: true });
+    expect(markAfter([...DIFFERENT, held])).toBe('warning');
+    expect(markAfter([...DIFFERENT, held, once(5, 'n2', 9, 'a')])).toBe('valid');
+    expect(markAfter([...DIFFERENT, held, once(5, 'n2', 9, 'b')])).toBe('replicas-differ');
+  });
+
+  it('are not compared across scopes or versions, and the result says so', () => {
+    const scoped = twice(3, 'n2', 'b', { applied: { index: 9, digest: 'b', scope: 'compacted at 5' } });
+    const versions = [twice(1, 'n1', 'a', { version: '1' }), twice(3, 'n2', 'b', { version: '2' })];
+    for (const events of [[twice(1, 'n1', 'a'), scoped], versions]) {
+      expect(judged(events).conclude()).toMatchObject({
+        caveat: 'not-judged',
+        summary: expect.stringContaining('No states were compared: no two of 2 digests had one index and scope.'),
+      });
+    }
+  });
+
+  it.each([
+    { kind: 'upgrade', nodes: ['n2'], options: { version: 'next' } },
+    { kind: 'remove-member', nodes: ['n2'], wipe: true },
+    { kind: 'bit-flip', nodes: ['n2'] },
+    { kind: 'byzantine', nodes: ['n2'], behaviour: 'silent', against: [] },
+  ] as Fault[])('may differ under $kind, also before its event is recorded', (given) => {
+    for (const from of [2, 2.95])
+      expect(judged([...DIFFERENT, fault(from, 4, given)]).conclude().anomalies).toEqual([]);
+    expect(markAfter([...DIFFERENT, fault(1.5, 2, given)]) === 'replicas-differ').toBe(given.kind !== 'byzantine');
+  });
+
+  it('must agree only at rest after a fault that the system is not designed for', () => {
+    expect(markAfter([...DIFFERENT, killed(2, 'n3')], { losses: ['power'] })).toBe('replicas-differ');
+    const judge = judged([...DIFFERENT, killed(2, 'n3')], { losses: ['kill'] });
+    expect(judge.conclude()).toMatchObject({ verdict: 'valid', summary: expect.stringContaining('Some differed') });
+    judge.observeAtRest({ kind: 'digest', timeUs: 9e6, node: 'n1', applied: [{ index: 9, digest: 'a' }] });
+    judge.observeAtRest({ kind: 'digest', timeUs: 9e6, node: 'n2', applied: [{ index: 9, digest: 'b' }] });
+    expect(judge.conclude().verdict).toBe('invalid');
+  });
+
+  it('are counted once each, and a node that was left out is named', () => {
+    const { summary, facts } = judged([twice(1, 'n1', 'a'), twice(3, 'n2', 'a'), once(3, 'n3', 8, 'c')]).conclude();
+    expect(summary).toContain('2 digests of their states were compared, at 1 index, and were equal. None of n3 was');
+    expect(facts).toMatchObject({ digests: 3, digestsCompared: 2 });
+  });
+
+  it('are not looked for in fields of that name that mean something else', () => {
+    const others = [7, 'yes', { index: 9 }, { index: '9', digest: 'a' }, [1, 2], null];
+    const events = others.map((applied, place) => status(place, 'n1', { applied, digest: place } as never));
+    expect(judged(events).conclude()).toEqual(judged(others.map((_, place) => status(place, 'n1', {}))).conclude());
+  });
+});
