@@ -5,6 +5,8 @@ const FROM_STATUS: ReadonlySet<string> = new Set([
   'term-fell',
   'commit-index-fell',
   'two-leaders',
+  'replicas-differ',
+  'committed-entries-lost',
   'left-behind',
   'not-added',
   'needless-leader-change',
