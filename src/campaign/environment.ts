@@ -54,8 +54,8 @@ export interface CampaignEnvironment extends BudgetOptions {
   readonly onRun?: (record: RunRecord, title: string) => void;
   /** Called as soon as a run of a search has a violation, before the run is repeated or counted. */
   readonly onFound?: (violation: Violation, request: RunRequest) => void;
-  /** Called when a search counts a new failure. */
-  readonly onFailure?: (failure: FoundFailure) => void;
+  /** Called when a search counts a new failure. So far, it seems to be another sign of `cause`. */
+  readonly onFailure?: (failure: FoundFailure, cause?: FoundFailure) => void;
   /** Called after each run. */
   readonly onCounted?: (record: CampaignRecord, run: RunSummary) => void;
 }

@@ -1,15 +1,24 @@
 import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { RunRecord } from '../results/store/run-record.js';
-import { causeAndHarm, type Failure, firstFailureOf, sameFailure } from '../results/verdict/failure.js';
+import type { Sighting } from '../results/store/sightings.js';
+import {
+  causeAndHarm,
+  type Failure,
+  firstFailureOf,
+  isFindingOf,
+  nameOf,
+  sameFailure,
+} from '../results/verdict/failure.js';
 import { leadOf } from '../results/verdict/findings.js';
 import { setAside } from '../results/verdict/known.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
+import { countTriggers } from '../results/verdict/triggers.js';
 import type { RunRequest } from './run-request.js';
 
 type LaterFailure = NonNullable<CampaignRun['later']>[number];
 
 /** Further failures of one run are mostly consequences of these. */
-const MOST_LATER = 8;
+const MOST_LATER = 24;
 
 /** What the record of a run means to the campaign that asked for it. */
 export interface Reading {
@@ -58,6 +67,19 @@ function laterFailures(record: RunRecord, first: readonly Failure[], request: Ru
     known.push(failure);
   }
   return later;
+}
+
+/** The run's new failures in the order of time, each with what came with it. */
+export function sightingsIn({ news, failures, later }: Reading, after: string | undefined): Sighting[] {
+  const all = [...failures.map((failure) => ({ failure, after, headline: leadOf(news).join(' ') })), ...later];
+  const names = all.map(({ failure }) => nameOf(failure));
+  return all.map(({ failure, headline, after: known }, place) => {
+    const anomalies = news.checks.flatMap(({ checker, anomalies }) =>
+      anomalies.filter((anomaly) => anomaly.place === failure.place && isFindingOf(failure, { checker, anomaly })),
+    );
+    const behind = [...new Set([known ?? [], names.slice(0, place)].flat())];
+    return { ...failure, headline, runs: 1, beside: names.toSpliced(place, 1), behind, ...countTriggers(anomalies) };
+  });
 }
 
 function withoutPlaces(failures: readonly Failure[]): Failure[] {

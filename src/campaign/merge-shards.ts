@@ -20,6 +20,7 @@ import { sameFailure } from '../results/verdict/failure.js';
 import { addPlaces, decisiveVerdict } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
 import { sumOfReadings } from '../results/verdict/read-messages.js';
+import { sumOfSightings } from '../results/verdict/sightings.js';
 import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { type Campaign, createCampaign, finishCampaign, judgeCampaign } from './campaign-files.js';
@@ -169,8 +170,10 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
   const messages = sumOfReadings(parts.map((part) => part.search?.messages));
   const total = (figure: 'operations' | 'faults' | 'twice' | 'laterSchedules') =>
     parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
+  const sightings = sumOfSightings(parts.flatMap((part) => part.sightings ?? []));
   return {
     failures,
+    ...(sightings.length > 0 && { sightings }),
     tally: sumOf(parts.flatMap(({ tally = [] }) => tally)),
     search: {
       ...search,

@@ -4,6 +4,7 @@ import { episodesIn, type RunRecord } from '../results/store/run-record.js';
 import { findingsOf, leadOf } from '../results/verdict/findings.js';
 import { setAside } from '../results/verdict/known.js';
 import { neverTakenIn } from '../results/verdict/never-taken.js';
+import { countTriggers } from '../results/verdict/triggers.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
 import type { RunLimits } from '../run/cut-off.js';
 import type { RunEnvironment } from '../run/environment.js';
@@ -11,7 +12,7 @@ import { executeRun } from '../run/execute-run.js';
 import { comparing } from '../run/judge/determinism.js';
 import { performTrial, type Repeating } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
-import { readingOf } from './keeping.js';
+import { readingOf, sightingsIn } from './keeping.js';
 import { FunctionsObserver } from './observers/functions.js';
 import { momentsObserver } from './observers/moments.js';
 import type { Observer } from './observers/observer.js';
@@ -126,7 +127,9 @@ function summaryOf(
   { signal, leftMs }: RequestEnvironment,
 ): RunSummary {
   const { title, options, judgesService = true, observes, known = [] } = request;
-  const { failures, later, placed, isExcused } = readingOf(record, request, signal.aborted);
+  const reading = readingOf(record, request, signal.aborted);
+  const { failures, later, placed, isExcused } = reading;
+  const apart = known.length > 0 && !isExcused ? apartFromKnown(record, request) : {};
   const isLate = record.cutOff?.reason === 'time' && record.verdict !== 'invalid' && (leftMs?.() ?? 1) <= 0;
   const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
   const summary = {
@@ -143,7 +146,10 @@ function summaryOf(
     failures,
     ...(later.length > 0 && { later }),
     ...(observes === 'moments' && { placed }),
-    ...(known.length > 0 && !isExcused && apartFromKnown(record, request)),
+    ...(observes !== 'moments' &&
+      failures.length > 0 &&
+      !isExcused && { sightings: sightingsIn(reading, apart.after) }),
+    ...apart,
     ...observed,
     neverTaken: neverTakenIn(record.checks),
   };
@@ -165,11 +171,15 @@ function violationOf(record: RunRecord, failures: Violation['failures']): Violat
 }
 
 /** The fields to override in the summary of a run that had known failures. */
-function apartFromKnown(record: RunRecord, { known: list = [], judgesService, title }: RunRequest) {
-  const { known, checks, after } = setAside(record.checks, list, judgesService);
+function apartFromKnown(
+  record: RunRecord,
+  { known: list = [], judgesService, title }: RunRequest,
+): Partial<RunSummary> {
+  const { known, matched, checks, after } = setAside(record.checks, list, judgesService);
   if (known.length === 0) return {};
   const { failure, cause, headline } = summaryOfRun({ ...record, checks }, title, false);
-  return failure ? { known, failure, cause, headline, ...(after && { after }) } : { known, isKnown: true };
+  const had = { known, knownCounts: matched.map(countTriggers) };
+  return failure ? { ...had, failure, cause, headline, ...(after && { after }) } : { ...had, isKnown: true };
 }
 
 export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {

@@ -7,6 +7,7 @@ import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { FunctionCoverage } from '../results/store/function-coverage.js';
 import { episodesIn, hasSequences, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
+import type { Sighting, TriggerCounts } from '../results/store/sightings.js';
 import type { TimeSpent } from '../results/store/time-spent.js';
 import { doubtOf } from '../results/verdict/doubt.js';
 import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
@@ -28,6 +29,9 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly placed?: readonly Failure[];
   /** The known failures that occurred, as indexes into the request's list. */
   readonly known?: readonly number[];
+  /** What came with each of those, and with each of the others. */
+  readonly knownCounts?: readonly TriggerCounts[];
+  readonly sightings?: readonly Sighting[];
   /** Present only if the run has a folder, or if the request has no `observes`. */
   readonly record?: RunRecord;
   /** What ended the run early, or kept it from starting. */

@@ -11,6 +11,7 @@ import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
 import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js';
+import { byCause } from '../results/verdict/sightings.js';
 import { runsIn } from '../results/verdict/tally.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { mostWaitingRuns } from '../run/machine/headroom.js';
@@ -106,9 +107,10 @@ export async function performCampaign(
         for (const failure of failures)
           tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${title}`, headline, steps);
       },
-      onFailure(failure) {
-        tellOnce(failure, `in run ${grouped(failure.firstRun)}`, failure.headline);
-        const runId = failure.awaitsShrinking && !failFast && failure.smallest?.runId;
+      onFailure(failure, cause) {
+        const sign = cause ? `, perhaps another sign of ${nameOf(cause)}` : '';
+        tellOnce(failure, `in run ${grouped(failure.firstRun)}${sign}`, failure.headline);
+        const runId = failure.awaitsShrinking && !failFast && !cause && failure.smallest?.runId;
         if (!runId) return;
         const command = shrinkCommand(failure, resolve(results), runId);
         tell(pc.dim(`  The search goes on. To shrink ${nameOf(failure)} now: ${command}`));
@@ -140,7 +142,9 @@ export async function performCampaign(
   return campaign;
 }
 
-function describeSearch({ failures = [], tally = [], wallMs, hunt, known }: CampaignRecord): string {
+function describeSearch(record: CampaignRecord): string {
+  const { tally = [], wallMs, hunt, known } = record;
+  const failures = byCause(record);
   const found =
     failures.length > 0 ? `${count(failures.length, 'violation')} found` : `no ${known?.runs ? 'new ' : ''}violation`;
   const time = formatDuration(usFromMs(Math.ceil(wallMs / 1000) * 1000));

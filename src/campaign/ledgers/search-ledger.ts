@@ -8,6 +8,7 @@ import { mayRepeat } from '../../results/verdict/doubt.js';
 import { type Failure, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { addPlaces } from '../../results/verdict/known.js';
 import { readingOf, sumOfReadings } from '../../results/verdict/read-messages.js';
+import { byCause, sumOfSightings } from '../../results/verdict/sightings.js';
 import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DETERMINISM } from '../../run/judge/determinism.js';
@@ -17,6 +18,9 @@ import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary, suspicionsOf } from '../run-summary.js';
 import type { Ledger } from './ledger.js';
 import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
+
+/** A sentence names no more of the failures that followed another. */
+const MOST_ALSO_FOUND = 8;
 
 const UNENDED = { reason: 'cut-off', summary: 'The run was still in progress when the search ended.' } as const;
 
@@ -55,6 +59,9 @@ export class SearchLedger implements Ledger {
     // simulated run first had a grace period, so it is counted as a run that did not end.
     if (!isInterrupted(run) || run.stoppedBy === 'budget') this.addToTally(run);
     else if (traitsOf(run.backend, this.environment.catalogue).virtualTime) this.addToTally({ ...run, doubt: UNENDED });
+    const { record } = this;
+    if (record.hunt && run.sightings)
+      record.sightings = sumOfSightings([...(record.sightings ?? []), ...run.sightings]);
     let isNew = run.failures.some((seen) => !this.found(seen));
     for (const seen of run.failures) this.addFailure(seen, run);
     // A failure that was found before must not hide the next one. What follows a new one is mostly its consequence.
@@ -139,7 +146,7 @@ export class SearchLedger implements Ledger {
       ...seen,
       headline,
       ...(after && { after }),
-      ...(later.length > 0 && { alsoFound: later.map((each) => each.failure) }),
+      ...(later.length > 0 && { alsoFound: later.slice(0, MOST_ALSO_FOUND).map((each) => each.failure) }),
       runs: 0,
       ...first,
       ...(reproduced !== undefined && { reproduced }),
@@ -156,7 +163,7 @@ export class SearchLedger implements Ledger {
     const isLater = found && !sameFailure(seen, firstFailureOf(found));
     failure.smallest = { options, runId, replay, ...(isLater && { isLater }) };
     if (found && environment.shrinks) failure.awaitsShrinking = true;
-    environment.onFailure?.(failure);
+    environment.onFailure?.(failure, byCause(record).find(({ signs }) => signs.includes(failure))?.failure);
   }
 
   private discardUnused(runId: string | undefined): void {

@@ -3,6 +3,7 @@ import type { CampaignRecord, FoundFailure } from '../../results/store/campaign-
 import type { RunFolder } from '../../results/store/results.js';
 import { NEW_RUNS, shareOf } from '../../results/store/time-spent.js';
 import { failureOf, nameOf } from '../../results/verdict/failure.js';
+import { byCause } from '../../results/verdict/sightings.js';
 import type { Headroom } from '../../run/machine/headroom.js';
 import { within } from '../drawing/option-space.js';
 import type { CampaignEnvironment } from '../environment.js';
@@ -72,12 +73,17 @@ export class ShrinkQueue {
   }
 
   private waiting(): FoundFailure[] {
-    const { failures = [], hunt } = this.record;
+    const { hunt } = this.record;
     if (!this.environment.shrinks) return [];
+    const failures = this.causes();
     // An exploration also looks for the consequences of a failure, so it shrinks all of them.
     return (hunt ? failures.slice(0, MOST.shrunk) : failures).filter(
       (each) => each.awaitsShrinking && !this.tried.has(each) && each.firstRun > (hunt?.changedAfter ?? -1),
     );
+  }
+
+  private causes(): FoundFailure[] {
+    return byCause(this.record).map(({ failure }) => failure);
   }
 
   /** The time that shrinking may still take. */
@@ -118,7 +124,7 @@ export class ShrinkQueue {
         limits: { leftMs: budget.leftMs },
         keptOptions: Object.keys(record.search?.systemOptions ?? {}),
         leastNodes: record.search?.nodes,
-        tellsStory: !record.hunt || place < MOST.stories,
+        tellsStory: !record.hunt || this.causes().indexOf(failure) < MOST.stories,
         unstoredFile: this.folder.file(`smallest-${place}.schedule.json`),
       });
       delete failure.awaitsShrinking;

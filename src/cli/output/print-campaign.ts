@@ -24,8 +24,9 @@ import { decisiveVerdict, describeKnown, describeKnownRuns } from '../../results
 import { caveatsOf } from '../../results/verdict/marks.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
+import { byCause, type CountedFailure } from '../../results/verdict/sightings.js';
 import { byVerdict, describeStop, describeUnknown, runsIn, tallyOf } from '../../results/verdict/tally.js';
-import { describeAlsoFound } from '../../results/words/describe-also-found.js';
+import { describeAlsoFound, describeAvoided, describeSign } from '../../results/words/describe-also-found.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { byReason } from '../../results/words/describe-left-out.js';
 import { describeTested } from '../../results/words/describe-tested.js';
@@ -80,6 +81,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     !record.search && describeTested(record),
     !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
     describeKnownRuns(record),
+    describeAvoided(record),
     describeReadings(record),
     describeNeverTaken(record),
     describeGaps(record.functions),
@@ -184,12 +186,12 @@ function isUsual(results: string): boolean {
 }
 
 function headlineOf(record: CampaignRecord): string {
-  const { system, search, failures = [] } = record;
+  const { system, search } = record;
   const knownRuns = record.known?.runs ?? 0;
   const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
   const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}`;
   if (invalid <= 0) return `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;
-  const found = search ? count(failures.length, 'violation', 'different violations') : 'a violation';
+  const found = search ? count(byCause(record).length, 'violation', 'different violations') : 'a violation';
   return `${found} in ${grouped(invalid)} of ${runs}`;
 }
 
@@ -202,18 +204,19 @@ function unknownLine(record: CampaignRecord): Line {
 }
 
 /** The failures of a search, the most frequent first. */
-function failureLines({ failures = [] }: CampaignRecord, place: Place): Line[] {
+function failureLines(record: CampaignRecord, place: Place): Line[] {
   const { results } = place;
-  const byRuns = failures.toSorted((left, right) => right.runs - left.runs);
-  const others = byRuns.slice(MOST.failures);
-  const linesOf = (failure: FoundFailure) => {
+  const byRuns = byCause(record).sort((left, right) => right.failure.runs - left.failure.runs);
+  const others = byRuns.slice(MOST.failures).flatMap(({ failure, signs }) => [failure, ...signs]);
+  const linesOf = (counted: CountedFailure) => {
+    const { failure, signs } = counted;
     const { checker, headline, runs, firstRun, reproduced, divergence, cameBack, smallest, story } = failure;
     const shown = story ?? smallest;
     const origin = smallest?.runId;
     return [
       `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after ${failure.after}` : ''}`,
       story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : `  ${headline}`,
-      ...describeAlsoFound(failure).map((sentence) => `  ${sentence}`),
+      ...describeAlsoFound(counted, record).map((sentence) => `  ${sentence}`),
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
       divergence && `  ${divergence}`,
       cameBack && `  ${describeComeback(cameBack)}`,
@@ -227,6 +230,10 @@ function failureLines({ failures = [] }: CampaignRecord, place: Place): Line[] {
         story.runId !== origin &&
         `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx assay shrink ${runWord(results, story.runId)}`,
       failure.unstored && `  Smallest so far: ${failure.unstored}`,
+      ...signs.flatMap((sign) => [
+        `  ${describeSign(sign, failure)}`,
+        sign.smallest && `  ${replayLine(sign.smallest, place)}`,
+      ]),
     ];
   };
   return [

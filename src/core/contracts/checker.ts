@@ -88,8 +88,14 @@ export interface Anomaly {
   readonly operations: readonly OperationRef[];
   /** Index in {@link operations} of the one whose answer is wrong. Default: the last. */
   readonly violating?: number;
-  /** Sentences that the run adds: which nodes answered the anomaly's operations, and which faults were active. */
-  readonly circumstances?: { readonly answers?: string | undefined; readonly faults?: string | undefined };
+  /** What the run adds. */
+  readonly circumstances?: {
+    /** Sentences: which nodes answered the anomaly's operations, and which faults were active. */
+    readonly answers?: string | undefined;
+    readonly faults?: string | undefined;
+    /** The kinds of the faults at that time or just before, and `restart`. The closest comes first. */
+    readonly triggers?: readonly string[] | undefined;
+  };
   /** Nodes that are involved. */
   readonly nodes?: readonly NodeId[];
   /** Clients that are involved, by their full names in the trace. The story may shorten a name that has a public key. */

@@ -75,7 +75,7 @@ export function campaignJunit(campaign: CampaignRecord): string {
   const listed = new Set(campaign.runs.map(({ runId }) => runId));
   const hasSuites = ({ runs, runIds = [] }: Count) => runIds.filter((id) => listed.has(id)).length === runs;
   const own = [
-    ...(campaign.failures ?? []).map(failureCase),
+    ...(campaign.failures ?? []).map((failure) => failureCase(failure, campaign)),
     ...(campaign.known?.failures ?? []).map(
       (entry): OwnCase => ({
         name: `${nameOf(entry)}: ${entry.checker} (known)`,
@@ -130,13 +130,13 @@ function indented(step: string): string {
 /** A test case of the campaign as a whole. Its name contains no figures, so that CI can track it across runs. */
 type OwnCase = Omit<Case, 'className'>;
 
-function failureCase(failure: FoundFailure): OwnCase {
+function failureCase(failure: FoundFailure, campaign: CampaignRecord): OwnCase {
   const { story, smallest } = failure;
   const shown = story ?? smallest;
   const details = [
     ...(story?.events ?? []).map(indented),
     `Found in ${count(failure.runs, 'run')}, first in run ${failure.firstRun}.`,
-    ...describeAlsoFound(failure),
+    ...describeAlsoFound({ failure, signs: [] }, campaign),
     ...describeReproduced(failure),
     ...(shown?.runId === undefined ? [] : [`run: ${shown.runId}`]),
     ...(shown ? [`replay: ${shown.replay}`] : []),

@@ -6,6 +6,7 @@ import { functionCoverageSchema } from './function-coverage.js';
 import { knownStateSchema } from './known-failures.js';
 import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
+import { sightingSchema } from './sightings.js';
 import {
   chosenWorkloadSchema,
   explorationStateSchema,
@@ -272,6 +273,8 @@ export const campaignRecordSchema = z.object({
   runs: z.array(campaignRunSchema),
   /** The failures that a search found, excluding known failures. */
   failures: z.array(foundFailureSchema).optional(),
+  /** Only in a hunt: what came with each of these, and with the failures that no run counts for. */
+  sightings: z.array(sightingSchema).optional(),
   known: knownStateSchema.optional(),
   /**
    * Runs that found nothing but tested too little or did not finish. Each was repeated, and the repetition is in

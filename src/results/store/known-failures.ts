@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { TRIGGERS } from '../../core/contracts/triggers.js';
 import { readText } from '../../core/reading/read-text.js';
 import { parseEditedJson } from './edited-json.js';
 import { failureSchema } from './schedule.js';
@@ -9,6 +10,8 @@ export const KNOWN_FILE = 'known-failures.json';
 const entrySchema = failureSchema.extend({
   /** If given, the failure counts as known only if the known failure of this name came earlier in the same run. */
   after: z.string().optional(),
+  /** If given, the failure counts as known only if each of these came with it. A hunt leaves the first out of most runs. */
+  with: z.array(z.enum(TRIGGERS)).optional(),
   reason: z.string().trim().min(1, 'must say why this failure is accepted'),
   /** For human readers only. */
   example: z.string().optional(),
@@ -58,8 +61,8 @@ export function readKnownFailures(file: string): KnownFailures {
 }
 
 export function knownFailuresText(failures: readonly KnownFailure[]): string {
-  const entries = failures.map(({ rule, checker, place, after, reason, example }) => {
-    return { rule, checker, place, after, reason, example };
+  const entries = failures.map(({ rule, checker, place, after, with: triggers, reason, example }) => {
+    return { rule, checker, place, after, with: triggers, reason, example };
   });
   return `${JSON.stringify({ failures: entries }, null, 2)}\n`;
 }

@@ -25,7 +25,13 @@ const anomalySchema = z.object({
   brief: z.array(z.string()).readonly().optional(),
   operations: z.array(z.object({ process: z.number(), invokeUs: z.number() })).readonly(),
   violating: z.number().optional(),
-  circumstances: z.object({ answers: z.string().optional(), faults: z.string().optional() }).optional(),
+  circumstances: z
+    .object({
+      answers: z.string().optional(),
+      faults: z.string().optional(),
+      triggers: z.array(z.string()).readonly().optional(),
+    })
+    .optional(),
   nodes: z.array(z.string()).readonly().optional(),
   clients: z.array(z.string()).readonly().optional(),
   fromUs: z.number().optional(),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { calibrationSchema } from './calibration.js';
 import { runOptionsSchema } from './run-record.js';
+import { triggerCountsSchema } from './sightings.js';
 import { timeSpentSchema } from './time-spent.js';
 
 const natural = z.number().int().nonnegative();
@@ -85,7 +86,19 @@ export const huntStateSchema = z.object({
     }),
   ),
   /** The first runs with each failure, and their faults and options. Later runs have less of what these have in common. */
-  culprits: z.array(z.object({ run: natural, failure: z.string(), traits: z.array(z.string()) })).optional(),
+  culprits: z
+    .array(
+      z.object({
+        run: natural,
+        failure: z.string(),
+        traits: z.array(z.string()),
+        /** In a run with episodes: what came with the failure. */
+        counts: triggerCountsSchema.optional(),
+      }),
+    )
+    .optional(),
+  /** For each trigger of a failure: from how many runs the hunt has left it out. */
+  avoided: z.record(z.string(), natural).optional(),
 });
 
 /** The next run of the systematic search. */

@@ -3,15 +3,20 @@ import { CRASHES } from '../../checkers/crashes.js';
 import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { Verdict } from '../../core/contracts/checker.js';
-import { count, grouped } from '../../core/kernel/count.js';
+import { TRIGGERS } from '../../core/contracts/triggers.js';
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import type { KnownFailure, KnownState } from '../store/known-failures.js';
 import type { RunRecord } from '../store/run-record.js';
+import type { Sighting } from '../store/sightings.js';
 import { type Failure, failureOf, isFindingOf, nameOf, sameFailure, sameName } from './failure.js';
 import { inTime } from './findings.js';
 import { judge, type Standard } from './judge.js';
+import { causeAmong, sightingOf } from './sightings.js';
 import { isOnlySlow } from './slow-service.js';
 import { byVerdict, runsIn, type Tally, tallyOf } from './tally.js';
+import { cameWith, triggerOf } from './triggers.js';
 
 type Checks = RunRecord['checks'];
 type Anomaly = Checks[number]['anomalies'][number];
@@ -22,6 +27,8 @@ const WAKE_US = 1_000_000;
 export interface SetAside {
   /** The known failures that the run had, as indexes into the list. */
   readonly known: readonly number[];
+  /** The anomalies of each of them. */
+  readonly matched: readonly (readonly Anomaly[])[];
   /** The run's checks without these failures and their consequences. */
   readonly checks: Checks;
   /** The name of a known failure that came before the first new one. */
@@ -44,17 +51,20 @@ export function setAside(
   const all = checks.flatMap(({ checker, verdict, anomalies }) =>
     verdict === 'invalid' ? anomalies.map((anomaly) => ({ checker, anomaly })) : [],
   );
-  const known = new Set<number>();
+  const known = new Map<number, Anomaly[]>();
   const had = () => list.filter((_, at) => known.has(at));
-  const isListed = (places: readonly (string | undefined)[], matches: (entry: Failure) => boolean): boolean => {
+  const isListed = (anomaly: Anomaly | undefined, matches: (entry: Failure) => boolean): boolean => {
+    const { place, formerPlace = place, formerPlaces = [], circumstances } = anomaly ?? {};
+    const places = [place, formerPlace, ...formerPlaces];
     const at = list.findIndex(
       // Require exactly the same `place`, so that an entry without one does not hide the failures that have one.
       (entry) =>
         matches(entry) &&
         (places.includes(entry.place) || places.includes(entry.place ?? '')) &&
+        (entry.with ?? []).every((trigger) => circumstances?.triggers?.includes(trigger)) &&
         (!entry.after || had().some((each) => sameName(nameOf(each), entry.after ?? ''))),
     );
-    if (at >= 0) known.add(at);
+    if (at >= 0) getOrAdd(known, at, () => []).push(...(anomaly ? [anomaly] : []));
     return at >= 0;
   };
   // Identifies the rejected step. Two trace checkers may each reject the same step under different rule names, and both
@@ -69,12 +79,9 @@ export function setAside(
   let after: string | undefined;
   for (const { checker, anomaly } of inTime(all, (each) => each.anomaly)) {
     const step = stepOf(anomaly);
-    const { place, formerPlace = place, formerPlaces = [], fromUs = 0, nodes: [node] = [] } = anomaly;
+    const { fromUs = 0, nodes: [node] = [] } = anomaly;
     const culprit = node === undefined || checker === CRASHES ? undefined : `${checker} ${node}`;
-    if (
-      isListed([place, formerPlace, ...formerPlaces], (entry) => isFindingOf(entry, { checker, anomaly })) ||
-      (step && refused.has(step))
-    ) {
+    if (isListed(anomaly, (entry) => isFindingOf(entry, { checker, anomaly })) || (step && refused.has(step))) {
       refused.add(step);
       if (culprit) brokenUs.set(culprit, fromUs);
       // `healed-majority` judges nothing while a crashed node is down.
@@ -92,12 +99,17 @@ export function setAside(
     if (verdict !== 'invalid') return [check];
     // A user's checker may name no anomaly. Its failure is then listed under the checker's name.
     if (anomalies.length === 0)
-      return isListed([undefined], (entry) => sameFailure(entry, { rule: checker, checker })) ? [] : [check];
+      return isListed(undefined, (entry) => sameFailure(entry, { rule: checker, checker })) ? [] : [check];
     const kept = anomalies.filter((anomaly) => left.has(anomaly));
     return kept.length === 0 ? [] : [{ ...check, anomalies: kept }];
   });
   const isExcused = !judgesService && known.size > 0 && isOnlySlow({ verdict: 'invalid', checks: rest });
-  return { known: [...known], checks: rest.filter(({ verdict }) => !isExcused || verdict !== 'invalid'), after };
+  return {
+    known: [...known.keys()],
+    matched: [...known.values()],
+    checks: rest.filter(({ verdict }) => !isExcused || verdict !== 'invalid'),
+    after,
+  };
 }
 
 /** The verdict without the runs that had only known failures. It is unknown if no other run is left. */
@@ -126,7 +138,7 @@ export function describeKnownRuns(campaign: CampaignRecord): string | undefined 
 
 /** "panic at raft.NewRaft (crashes) in 3 runs", or that it did not occur. */
 export function describeKnown(entry: KnownState['failures'][number], campaign: CampaignRecord): string {
-  const name = `${nameOf(entry)} (${entry.checker})${entry.after ? ` after ${entry.after}` : ''}`;
+  const name = `${nameOf(entry)} (${entry.checker})${entry.with?.length ? ` with ${enumerated(entry.with)}` : ''}${entry.after ? ` after ${entry.after}` : ''}`;
   if (entry.runs > 0) return `${name} in ${count(entry.runs, 'run')}`;
   const seen = [
     ...(campaign.failures ?? []),
@@ -145,10 +157,11 @@ export function addPlaces(failure: FoundFailure, places: readonly string[] = [])
 }
 
 /**
- * The entries to offer for `--known`: the known failures, plus an entry without a reason for each new one. Empty if
- * there is no new one.
+ * The entries to offer for `--known`: the known failures, plus an entry for each new one. With them, no run of the
+ * campaign has a new failure. Empty if there is no new one.
  */
-export function offeredEntries({ known, failures = [], runs }: CampaignRecord): KnownFailure[] {
+export function offeredEntries(record: CampaignRecord): KnownFailure[] {
+  const { known, failures = [], sightings = [], runs } = record;
   const listed = runs.flatMap(({ failure, after, headline, isKnown, later = [] }) =>
     (failure && !isKnown ? [{ failure, after, headline }, ...later] : []).map((each) => ({
       ...each.failure,
@@ -156,12 +169,31 @@ export function offeredEntries({ known, failures = [], runs }: CampaignRecord): 
       headline: each.headline,
     })),
   );
-  const placed = failures.flatMap((failure) => failure.places?.map((place) => ({ ...failure, place })) ?? failure);
+  const unsighted = failures.filter((failure) => !sightingOf(failure, record));
+  const placed = unsighted.flatMap((failure) => failure.places?.map((place) => ({ ...failure, place })) ?? failure);
   const offered = new Map<string, KnownFailure>();
   for (const { after, headline, ...found } of [...placed, ...listed]) {
     const entry = { ...failureOf(found), ...(after && { after }) };
     const key = JSON.stringify(entry);
     if (!offered.has(key)) offered.set(key, { ...entry, reason: '', example: headline });
   }
-  return offered.size === 0 ? [] : [...(known?.failures ?? []), ...offered.values()];
+  const sighted = sightings.filter((seen) => !unsighted.some((failure) => sameFailure(failure, seen)));
+  const entries = [...offered.values(), ...sighted.map((seen) => entryOf(seen, record))];
+  return entries.length === 0 ? [] : [...(known?.failures ?? []), ...entries];
+}
+
+/** An entry that covers all occurrences of a hunt's failure, and little else. Only the other signs of a cause get a reason. */
+function entryOf(seen: Sighting, { failures = [], sightings = [] }: CampaignRecord): KnownFailure {
+  const entry = { ...failureOf(seen), reason: '', example: seen.headline };
+  const cause = causeAmong(seen, sightings);
+  if (cause && seen.behind.includes(nameOf(cause)))
+    return { ...entry, after: nameOf(cause), reason: `It seems to follow from ${nameOf(cause)}.` };
+  const trigger = TRIGGERS.find((each) => each === triggerOf(seen));
+  const earlier = sightings.filter((other) => seen.behind.includes(nameOf(other)));
+  const [first] = seen.behind;
+  // A trigger that the earlier failures lacked is a sign of another bug.
+  const isApart = trigger !== undefined && earlier.length > 0 && !earlier.some((other) => cameWith(other, trigger));
+  const found = failures.find((failure) => sameFailure(failure, seen));
+  const after = found && !found.after ? undefined : first;
+  return after && !isApart ? { ...entry, after } : { ...entry, ...(trigger && { with: [trigger] }) };
 }

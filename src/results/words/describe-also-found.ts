@@ -1,12 +1,32 @@
-import { enumerated } from '../../core/kernel/count.js';
-import type { FoundFailure } from '../store/campaign-record.js';
-import { nameOf } from '../verdict/failure.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
+import { nameOf, sameFailure } from '../verdict/failure.js';
+import { type CountedFailure, sightingOf } from '../verdict/sightings.js';
+import { triggerOf } from '../verdict/triggers.js';
 
-/** Names the violations that followed a failure in its first run. Empty if none did. */
-export function describeAlsoFound({ alsoFound = [] }: FoundFailure): string[] {
-  if (alsoFound.length === 0) return [];
+/** What came with a failure: its trigger, and the violations that followed it in its first run. */
+export function describeAlsoFound({ failure, signs }: CountedFailure, record: CampaignRecord): string[] {
+  const seen = sightingOf(failure, record);
+  const trigger = seen && seen.times > 1 && triggerOf(seen);
+  const known = record.known?.failures.find((entry) => entry.with?.length && sameFailure(entry, failure));
+  const alsoFound = (failure.alsoFound ?? []).filter((each) => !signs.some((sign) => sameFailure(sign, each)));
   const names = enumerated(alsoFound.map((each) => `${nameOf(each)} (${each.checker})`));
   return [
-    `Its first run also had ${names}, which may be ${alsoFound.length === 1 ? 'a consequence' : 'consequences'}.`,
-  ];
+    trigger && `It occurred ${count(seen.times, 'time')}, each time with ${trigger}.`,
+    known?.with &&
+      `It is known only with ${enumerated(known.with)}, and came without. If it is the same bug, remove "with" from its entry.`,
+    alsoFound.length > 0 &&
+      `Its first run also had ${names}, which may be ${alsoFound.length === 1 ? 'a consequence' : 'consequences'}.`,
+  ].filter((sentence) => typeof sentence === 'string');
+}
+
+/** Names a failure that is counted under another. */
+export function describeSign(sign: FoundFailure, cause: FoundFailure): string {
+  return `Counted with it: ${nameOf(sign)} (${sign.checker}) in ${count(sign.runs, 'run')}. No run had that without ${nameOf(cause)}.`;
+}
+
+/** "To find other failures, the hunt left restart out of 12 runs." Undefined if nothing was. */
+export function describeAvoided({ hunt }: CampaignRecord): string | undefined {
+  const parts = Object.entries(hunt?.avoided ?? {}).map(([trigger, runs]) => `${trigger} out of ${count(runs, 'run')}`);
+  return parts.length > 0 ? `To find other failures, the hunt left ${enumerated(parts)}.` : undefined;
 }

@@ -1,5 +1,6 @@
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
+import { RESTARTING, type Trigger } from '../../core/contracts/triggers.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { enumerated, grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -24,6 +25,8 @@ interface Span {
   readonly fromUs: Micros;
   /** Infinite if it was not healed. */
   toUs: Micros;
+  /** Whether a node has stopped on its failing disk, so that the heal restarts it. */
+  hasStopped?: true;
 }
 
 /**
@@ -49,6 +52,10 @@ export class Circumstances {
     else if (event.kind === 'fail' || event.kind === 'info')
       this.answered(event, event.error === CAS_MISMATCH ? event.node : undefined);
     else if (event.kind === 'fault') this.observeFault(event);
+    else if (event.kind === 'note' && event.excuse === 'bad-disk') {
+      for (const span of this.faults.values())
+        if (span.toUs > event.timeUs && span.fault.kind.startsWith('disk-')) span.hasStopped = true;
+    }
   }
 
   readonly onDiskLoss = (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]): void => {
@@ -63,7 +70,23 @@ export class Circumstances {
     const answers = this.whoAnswered(anomaly);
     const faults = [this.faultsDuring(anomaly), this.lastLoss(anomaly)].filter(Boolean).join(' ') || undefined;
     if (answers === undefined && faults === undefined) return anomaly;
-    return { ...anomaly, circumstances: { ...(answers && { answers }), ...(faults && { faults }) } };
+    const triggers = this.triggersOf(anomaly);
+    const sentences = { ...(answers && { answers }), ...(faults && { faults }) };
+    return { ...anomaly, circumstances: { ...sentences, ...(triggers.length > 0 && { triggers }) } };
+  }
+
+  /** The faults during the anomaly and just before it. If it came in a calm time, those before the calm. */
+  private triggersOf({ nodes = [], fromUs, toUs = fromUs }: Anomaly): Trigger[] {
+    if (fromUs === undefined || toUs === undefined) return [];
+    const begun = [...this.faults.values()].filter((span) => span.fromUs <= toUs);
+    const calmUs = begun.reduce((latestUs, span) => Math.max(latestUs, span.toUs), 0);
+    const isHit = ({ fault, toUs: endUs }: Span) =>
+      endUs >= fromUs && 'nodes' in fault && fault.nodes.some((node) => nodes.includes(node));
+    const changedUs = (span: Span) => (span.toUs <= toUs ? span.toUs : span.fromUs);
+    const near = begun
+      .filter((span) => span.toUs >= Math.min(fromUs, calmUs) - JUST_BEFORE_US)
+      .sort((left, right) => Number(isHit(right)) - Number(isHit(left)) || changedUs(right) - changedUs(left));
+    return [...new Set(near.flatMap(triggersIn))];
   }
 
   private answered({ process, timeUs }: CompletionEvent, node: NodeId | undefined): void {
@@ -136,6 +159,12 @@ export class Circumstances {
     const more = during.length > named.length ? `; and ${grouped(during.length - named.length)} more` : '';
     return `${during.length === 1 ? 'Fault' : 'Faults'} in force: ${listed.join('; ')}${more}${earlier}.`;
   }
+}
+
+/** The most telling comes first. A kill does nothing but restart, which other faults do too. */
+function triggersIn({ fault: { kind }, hasStopped }: Span): Trigger[] {
+  if (kind === 'kill') return ['restart', kind];
+  return RESTARTING.includes(kind) || kind === 'remove-member' || hasStopped ? [kind, 'restart'] : [kind];
 }
 
 function endsProcess({ kind }: Fault): boolean {

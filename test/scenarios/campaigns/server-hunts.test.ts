@@ -19,6 +19,8 @@ import { inTurn } from '../../support/turns.js';
 const FORGETFUL = { system: 'forgetful', systemOptions: {}, backend: 'sim' };
 const ETCD = { ...FORGETFUL, system: 'etcd', workload: { name: 'register', options: {} } };
 
+const CRASH = { rule: 'panic', checker: 'crashes' };
+
 const PACE = { answerMs: 7, electionMs: 400 };
 
 type Server = readonly [Omit<SearchOptions, 'seed'>, Catalogue];
@@ -64,6 +66,39 @@ describe('a hunt of a server in the simulator', () => {
 
   it('measures in its first run, remembers the pace, and makes the same runs with it', () =>
     expectRememberedPace(IMAGINARY));
+
+  /** The numbers of the runs that restart a node. Each of them has a crash. */
+  async function runsWithRestarts(more: Partial<CampaignEnvironment>): Promise<number[]> {
+    const numbers: number[] = [];
+    const restarts = ({ options }: RunRequest) =>
+      options.nemeses.some(({ name }) => name === 'kill' || name === 'power');
+    const counts = { times: 1, triggers: [{ name: 'restart', near: 1, closest: 1 }] };
+    const sightings = [{ ...CRASH, ...counts, headline: '', runs: 1, beside: [], behind: [] }];
+    const pool = imaginaryPool(
+      1,
+      (_, request) => (restarts(request) ? CRASH : 'valid'),
+      (_, request) => {
+        expect(episodesIn(request.options)).toBeGreaterThan(0);
+        if (restarts(request)) numbers.push(request.number ?? 0);
+        return { calibration: PACE, ...(restarts(request) && { sightings }) };
+      },
+    );
+    const { record } = await hunted(IMAGINARY, 1, { pool, ...more });
+    expect(record.hunt?.avoided).toEqual({ restart: (more.runs ?? 0) - numbers.length });
+    return numbers;
+  }
+
+  it('leaves the trigger of a known failure out of the episodes of most runs', async () => {
+    const failures = [{ ...CRASH, with: ['restart' as const], reason: 'old' }];
+    const numbers = await runsWithRestarts({ runs: 4, known: { file: 'known.json', failures } });
+    expect(numbers.length).toBeLessThanOrEqual(2);
+  });
+
+  inTurn(it)('does the same once three runs have shown what triggers a failure', async () => {
+    const numbers = await runsWithRestarts({ runs: 15 });
+    expect(numbers.slice(0, 3)).toEqual([1, 2, 3]);
+    expect(numbers.length).toBeLessThan(3 + 6);
+  });
 
   it('measures by itself in a shard without the first run, with the faults that every seed begins with', async () => {
     const shard = await hunted(IMAGINARY, 1, { shard: { index: 2, of: 2 } });

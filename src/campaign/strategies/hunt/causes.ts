@@ -1,5 +1,9 @@
-import type { RunOptions } from '../../../results/store/run-record.js';
+import { RESTARTING } from '../../../core/contracts/triggers.js';
+import { groupBy } from '../../../core/kernel/maps.js';
+import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
+import { sumOfCounts, triggerOf, USUALLY } from '../../../results/verdict/triggers.js';
+import type { PossibleRuns } from '../../drawing/possible-runs.js';
 
 type Culprit = NonNullable<HuntState['culprits']>[number];
 
@@ -18,9 +22,12 @@ const TINY = 16;
 /** The options of a nemesis that tell what it does. */
 const TELLING = ['kind', 'change', 'shape', 'damage', 'cue', 'at'] as const;
 
-/** What may have caused a failure of this run: its workload, its nemeses and its system's options, but no times. */
+/**
+ * What may have caused a failure of this run: its workload, its nemeses and its system's options, but no times. A run with
+ * episodes has nearly all nemeses, so only {@link triggersOf} tells them apart.
+ */
 export function traitsOfRun({ workload, nemeses, systemOptions }: RunOptions): string[] {
-  const faults = nemeses.flatMap(({ name, options }) => [
+  const faults = (episodesIn({ nemeses }) > 0 ? [] : nemeses).flatMap(({ name, options }) => [
     name,
     ...TELLING.flatMap((option) => (option in options ? `${name}:${option}=${options[option]}` : [])),
   ]);
@@ -53,6 +60,31 @@ export function causesOf(culprits: readonly Culprit[], innocent: readonly RunOpt
 export function hasCause(run: RunOptions, causes: readonly (readonly string[])[]): boolean {
   const traits = new Set(traitsOfRun(run));
   return causes.some((cause) => cause.every((trait) => traits.has(trait)));
+}
+
+/** The triggers of the failures that have recurred in episodes. */
+export function triggersOf(culprits: readonly Culprit[]): string[] {
+  return [...groupBy(culprits, ({ failure }) => failure).values()].flatMap((alike) => {
+    const runs = alike.flatMap(({ counts }) => counts ?? []);
+    const sum = sumOfCounts(runs);
+    return (runs.length > 1 && sum.times >= CULPRITS.least && triggerOf(sum, USUALLY)) || [];
+  });
+}
+
+/** The run without the nemeses that may inject this trigger. Undefined if it has none. */
+export async function withoutTrigger(
+  run: RunOptions,
+  trigger: string,
+  possible: PossibleRuns,
+): Promise<RunOptions | undefined> {
+  const { without = [] } = possible.target.quarry;
+  const rest = await possible.tolerable(run, [...without, ...(trigger === 'restart' ? RESTARTING : [trigger])]);
+  return rest && nemesesIn(rest) < nemesesIn(run) ? rest : undefined;
+}
+
+/** Does not count the last resort, which is in every run and is seldom played. */
+export function nemesesIn({ nemeses }: RunOptions): number {
+  return nemeses.filter(({ options }) => options.until !== 'evidence').length;
 }
 
 function shareWith(trait: string, runs: readonly (readonly string[])[]): number {

@@ -35,6 +35,9 @@ export const HUNT_RULES: Rules = {
     const reached = [...new Set(states.flatMap((state) => state.reached))];
     const leads = states.flatMap((state) => state.leads).sort((left, right) => left.run - right.run);
     const culprits = states.flatMap((state) => state.culprits ?? []).sort((left, right) => left.run - right.run);
+    const avoided: Record<string, number> = {};
+    for (const [trigger, runs] of states.flatMap((state) => Object.entries(state.avoided ?? {})))
+      avoided[trigger] = (avoided[trigger] ?? 0) + runs;
     const timing = states.find((state) => state.timing)?.timing;
     const { programHash, changedAfter } = states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
     return {
@@ -48,6 +51,7 @@ export const HUNT_RULES: Rules = {
         reached,
         leads,
         ...(culprits.length > 0 && { culprits }),
+        ...(Object.keys(avoided).length > 0 && { avoided }),
       },
     };
   },

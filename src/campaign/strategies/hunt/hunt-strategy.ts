@@ -23,7 +23,7 @@ const USUAL_REQUEST = { keeps: 'failed', observes: 'situations', endsEarly: true
 export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: CampaignRecord): Strategy {
   const { state, drawer, options, environment } = hunt;
   const { ahead, shares, mostErrors = Infinity } = cluster.horizon;
-  const lessons = new Lessons(state, drawer, cluster);
+  const lessons = new Lessons(state, drawer, cluster, record);
   let errorsInARow = 0;
   let hasComeUp = false;
 

@@ -1,17 +1,23 @@
 import { hash32 } from '../../../core/kernel/hash.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { Random } from '../../../core/kernel/random.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
+import { causeAmong } from '../../../results/verdict/sightings.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { again, type Drawn } from '../../drawing/fresh-run.js';
 import { weighted } from '../../drawing/swarm.js';
 import type { RunSummary } from '../../run-summary.js';
-import { CULPRITS, causesOf, hasCause, traitsOfRun } from './causes.js';
+import { CULPRITS, causesOf, hasCause, nemesesIn, traitsOfRun, triggersOf, withoutTrigger } from './causes.js';
 import type { HuntedCluster } from './clusters/hunted-cluster.js';
 
 /** The share of the runs that is drawn again if it would likely repeat a failure. The others may show what that leads to. */
 const AVOIDED = 0.85;
+
+/** The same for a trigger that the hunt has inferred from episodes. It may be wrong, and other bugs may need that fault. */
+const SUSPECTED = 0.7;
 
 /** If nearly every run repeats a failure, drawing again cannot avoid it. */
 const MOST_REDRAWS = 4;
@@ -25,11 +31,14 @@ export class Lessons {
   private readonly lanes: Set<string>[];
   /** The families of the runs in progress, by their number. */
   private readonly families = new Map<number, readonly string[]>();
+  /** The triggers that were left out of them. */
+  private readonly avoided = new Map<number, Set<string>>();
 
   constructor(
     private readonly state: HuntState,
     private readonly drawer: RunDrawer,
     private readonly cluster: HuntedCluster,
+    private readonly record: Pick<CampaignRecord, 'known'>,
   ) {
     this.lanes = Array.from({ length: cluster.horizon.lanes }, () => new Set());
     for (const { run, reached = [] } of state.leads)
@@ -39,19 +48,42 @@ export class Lessons {
   /** @param first where in the table the run's first family lies, if it is drawn afresh */
   async choose(number: number, seed: number, first: number): Promise<RunOptions> {
     const leads = this.state.leads.filter(({ run }) => this.teaches(run, number));
-    const culprits = this.state.culprits?.filter(({ run }) => this.teaches(run, number)) ?? [];
     const causes = causesOf(
-      culprits,
+      this.culpritsFor(number),
       leads.slice(-RECENT_LEADS).map(({ options }) => options),
     );
     const random = new Random(seed).fork('avoided');
     let drawn = await this.draw(leads, seed, first);
     for (let redraw = 1; redraw <= MOST_REDRAWS; redraw++) {
-      if (!hasCause(drawn.run, causes) || !random.chance(AVOIDED)) break;
+      const mayRepeat = hasCause(drawn.run, causes) && random.chance(AVOIDED);
+      // A run without episodes has too few faults to lose one.
+      if (!mayRepeat && (episodesIn(drawn.run) > 0 || (await this.avoiding(number, seed, drawn.run)) === drawn.run))
+        break;
       drawn = await this.draw(leads, hash32(`redraw ${redraw}`, seed));
     }
     this.families.set(number, drawn.families);
+    const run = await this.avoiding(number, seed, drawn.run);
+    if (nemesesIn(run) > 0) return run;
+    this.avoided.delete(number);
     return drawn.run;
+  }
+
+  /** Mostly leaves out the faults that trigger a known failure, or one that has recurred in episodes. */
+  async avoiding(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
+    const known = (this.record.known?.failures ?? []).flatMap((entry) => (!entry.after && entry.with?.[0]) || []);
+    const shares = new Map([
+      ...triggersOf(this.culpritsFor(number)).map((trigger) => [trigger, SUSPECTED] as const),
+      ...known.map((trigger) => [trigger, AVOIDED] as const),
+    ]);
+    let run = drawn;
+    for (const [trigger, share] of shares) {
+      if (!new Random(seed).fork(`without ${trigger}`).chance(share)) continue;
+      const rest = await withoutTrigger(run, trigger, await this.drawer.possible());
+      if (!rest) continue;
+      run = rest;
+      getOrAdd(this.avoided, number, () => new Set()).add(trigger);
+    }
+    return run;
   }
 
   learn(number: number, run: RunSummary): void {
@@ -59,6 +91,9 @@ export class Lessons {
     const { options, verdict, situations = [] } = run;
     const families = this.families.get(number) ?? [];
     this.families.delete(number);
+    for (const trigger of this.avoided.get(number) ?? [])
+      state.avoided = { ...state.avoided, [trigger]: (state.avoided?.[trigger] ?? 0) + 1 };
+    this.avoided.delete(number);
     this.blame(number, run);
     const lane = this.lanes[this.laneOf(number)] as Set<string>;
     const reached = situations.filter((each) => !lane.has(each));
@@ -83,17 +118,33 @@ export class Lessons {
     return again(await (cluster.aimAt?.(lead, random, seed) ?? drawer.vary(lead.options, seed)));
   }
 
-  private blame(number: number, { failures, later = [], known = [], options }: RunSummary): void {
+  private blame(number: number, run: RunSummary): void {
+    const { failures, later = [], known = [], sightings = [], knownCounts = [], options } = run;
     const seen = [...failures.slice(0, 1), ...later.map(({ failure }) => failure)];
     const names = [...seen.map(nameOf), ...known.map((place) => `known ${place + 1}`)];
-    for (const failure of names) {
+    // What follows from another failure has no trigger of its own.
+    const allCounts = [
+      ...seen
+        .map((_, place) => sightings[place])
+        .map((each) => (each && causeAmong(each, sightings) ? undefined : each)),
+      ...known.map((entry, place) => (this.record.known?.failures[entry]?.after ? undefined : knownCounts[place])),
+    ];
+    for (const [place, failure] of names.entries()) {
       const { culprits = [] } = this.state;
       const alike = culprits.filter(
         (each) => each.failure === failure && this.laneOf(each.run) === this.laneOf(number),
       );
       if (alike.length >= CULPRITS.most) continue;
-      this.state.culprits = [...culprits, { run: number, failure, traits: traitsOfRun(options) }];
+      const own = episodesIn(options) > 0 ? allCounts[place] : undefined;
+      const counts = own && { counts: { times: own.times, triggers: own.triggers } };
+      this.state.culprits = [...culprits, { run: number, failure, traits: traitsOfRun(options), ...counts }];
     }
+  }
+
+  /** A hunt with episodes may end before its horizon, so there a failure teaches as soon as it is counted. */
+  private culpritsFor(number: number): NonNullable<HuntState['culprits']> {
+    const { culprits = [] } = this.state;
+    return this.drawer.target.quarry.episodes ? culprits : culprits.filter(({ run }) => this.teaches(run, number));
   }
 
   private laneOf(number: number): number {

@@ -2,27 +2,36 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignRecord, FoundFailure } from '../../store/campaign-record.js';
 import { nameOf } from '../../verdict/failure.js';
 import { describeComeback } from '../../verdict/findings.js';
-import { describeAlsoFound } from '../../words/describe-also-found.js';
+import { byCause, type CountedFailure } from '../../verdict/sightings.js';
+import { describeAlsoFound, describeAvoided, describeSign } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
 import { reportOf } from './report-link.js';
 
 /** What a hunt or an exploration found: each failure once, with its story and the run that shows it. */
-export function failuresSection({ failures = [] }: CampaignRecord): Markup | undefined {
+export function failuresSection(record: CampaignRecord): Markup | undefined {
+  const failures = byCause(record);
   if (failures.length === 0) return undefined;
-  return html`<section id="failures"><h2>${count(failures.length, 'failure')}</h2>${failures.map(failurePart)}</section>`;
+  const avoided = describeAvoided(record);
+  return html`<section id="failures"><h2>${count(failures.length, 'failure')}</h2>${failures.map((each) => failurePart(each, record))}${avoided && html`<p>${avoided}</p>`}</section>`;
 }
 
-function failurePart(failure: FoundFailure): Markup {
+function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
+  const { failure, signs } = counted;
   const { story, smallest } = failure;
   const shown = story ?? smallest;
   const origin = smallest?.runId === shown?.runId ? undefined : smallest?.runId;
   const events = story?.events ?? [];
   const headline = events.length === 0 ? failure.headline : '';
   return html`<h3>${nameOf(failure)}<span class="kind">${failure.checker}</span></h3>
-<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeAlsoFound(failure), ...describeReproduced(failure, headline), ...(failure.divergence ? [failure.divergence] : []), ...(failure.cameBack ? [describeComeback(failure.cameBack)] : [])].join(' ')}</p>
+<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeAlsoFound(counted, record), ...describeReproduced(failure, headline), ...(failure.divergence ? [failure.divergence] : []), ...(failure.cameBack ? [describeComeback(failure.cameBack)] : [])].join(' ')}</p>
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run ${story?.isWhole ? 'that found it' : 'it was shrunk from'}</a>`}.</p>`}
-${shown && html`<code class="pick">${commandWords(shown.replay)}</code>`}`;
+${shown && html`<code class="pick">${commandWords(shown.replay)}</code>`}${signs.map((sign) => signPart(sign, failure))}`;
+}
+
+function signPart(sign: FoundFailure, cause: FoundFailure): Markup {
+  const runId = sign.smallest?.runId;
+  return html`<p>${describeSign(sign, cause)} ${sign.headline}${runId && html` <a href="${reportOf(runId)}">Open its report</a>.`}</p>`;
 }

@@ -1,0 +1,23 @@
+import { z } from 'zod';
+import { failureSchema } from './schedule.js';
+
+const natural = z.number().int().nonnegative();
+
+/** How many `times` a failure occurred, and how often each trigger was `near` it and was the `closest`. */
+export const triggerCountsSchema = z.object({
+  times: natural,
+  triggers: z.array(z.object({ name: z.string(), near: natural, closest: natural })),
+});
+
+/** All runs of a hunt that had a failure, also those that count for another. */
+export const sightingSchema = failureSchema.extend({
+  headline: z.string(),
+  runs: natural,
+  /** The names of the failures that each of these runs had too, and of those that came earlier in each. */
+  beside: z.array(z.string()),
+  behind: z.array(z.string()),
+  ...triggerCountsSchema.shape,
+});
+
+export type TriggerCounts = z.infer<typeof triggerCountsSchema>;
+export type Sighting = z.infer<typeof sightingSchema>;

@@ -1,0 +1,73 @@
+import { CRASHES } from '../../checkers/crashes.js';
+import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
+import type { Sighting } from '../store/sightings.js';
+import { type Failure, nameOf, sameFailure } from './failure.js';
+import { cameWith, sumOfCounts, triggerOf, USUALLY } from './triggers.js';
+
+// One bug may break several rules, at other nodes and seconds apart. Only many runs can tell that from a second bug.
+
+type Search = Pick<CampaignRecord, 'failures' | 'sightings'>;
+
+/** Joins the sightings of the same failure. */
+export function sumOfSightings(all: readonly Sighting[]): Sighting[] {
+  const sums: Sighting[] = [];
+  for (const seen of all) {
+    const place = sums.findIndex((each) => sameFailure(each, seen) && sameFailure(seen, each));
+    const sum = sums[place];
+    if (sum === undefined) sums.push(seen);
+    else
+      sums[place] = {
+        ...sum,
+        ...sumOfCounts([sum, seen]),
+        runs: sum.runs + seen.runs,
+        beside: sum.beside.filter((name) => seen.beside.includes(name)),
+        behind: sum.behind.filter((name) => seen.behind.includes(name)),
+      };
+  }
+  return sums;
+}
+
+/**
+ * The failure of which this one seems to be another sign: no run had it without that one, and it comes with what
+ * triggers that one. A crash is always a failure of its own.
+ *
+ * @param all the candidates, the first found first
+ */
+export function causeAmong(seen: Sighting, all: readonly Sighting[]): Sighting | undefined {
+  if (seen.checker === CRASHES) return undefined;
+  const cause = all.find(
+    (other, place) =>
+      seen.beside.includes(nameOf(other)) &&
+      (other.runs > seen.runs || (other.runs === seen.runs && place < all.indexOf(seen))) &&
+      cameWith(seen, triggerOf(other, USUALLY)),
+  );
+  return cause && (causeAmong(cause, all) ?? cause);
+}
+
+/** Undefined unless it covers all runs of the failure. Explorations and older versions record none. */
+export function sightingOf(
+  failure: Failure & { readonly runs: number },
+  { sightings = [] }: Search,
+): Sighting | undefined {
+  return sightings.find(
+    (each) => sameFailure(each, failure) && sameFailure(failure, each) && each.runs >= failure.runs,
+  );
+}
+
+/** A failure, and those that seem to be other signs of it. */
+export interface CountedFailure {
+  readonly failure: FoundFailure;
+  readonly signs: readonly FoundFailure[];
+}
+
+/** Groups the failures of a search by their causes. Each is in one group. */
+export function byCause(search: Search): CountedFailure[] {
+  const { failures = [] } = search;
+  const seen = failures.map((failure) => sightingOf(failure, search));
+  const all = seen.filter((each) => each !== undefined);
+  const causes = seen.map((each) => each && causeAmong(each, all));
+  return failures.flatMap((failure, place) => {
+    const signs = failures.filter((_, other) => causes[other] !== undefined && causes[other] === seen[place]);
+    return causes[place] ? [] : [{ failure, signs }];
+  });
+}

@@ -1,0 +1,41 @@
+import { RESTARTING } from '../../core/contracts/triggers.js';
+import type { RunRecord } from '../store/run-record.js';
+import type { TriggerCounts } from '../store/sightings.js';
+
+/** A trigger that is usually near a failure is so in this share of its occurrences. */
+export const USUALLY = 0.75;
+
+/** A fault that is seldom the closest one is only the background of the others. */
+const LEAST_CLOSEST = 1 / 3;
+
+export function countTriggers(anomalies: RunRecord['checks'][number]['anomalies']): TriggerCounts {
+  return sumOfCounts(
+    anomalies.map(({ circumstances: { triggers = [] } = {} }) => {
+      const [first] = triggers;
+      const isClosest = (name: string) =>
+        name === first || (name === 'restart' && RESTARTING.some((kind) => kind === first));
+      return { times: 1, triggers: triggers.map((name) => ({ name, near: 1, closest: Number(isClosest(name)) })) };
+    }),
+  );
+}
+
+export function sumOfCounts(all: readonly TriggerCounts[]): TriggerCounts {
+  const sums = new Map<string, TriggerCounts['triggers'][number]>();
+  for (const { name, near, closest } of all.flatMap(({ triggers }) => triggers)) {
+    const sum = sums.get(name);
+    sums.set(name, { name, near: near + (sum?.near ?? 0), closest: closest + (sum?.closest ?? 0) });
+  }
+  return { times: all.reduce((sum, { times }) => sum + times, 0), triggers: [...sums.values()] };
+}
+
+/** What sets a failure's occurrences apart: of the triggers near this `share` of them, the one that was mostly the closest. */
+export function triggerOf({ times, triggers }: TriggerCounts, share = 1): string | undefined {
+  return triggers
+    .filter(({ near, closest }) => near >= share * times && closest >= LEAST_CLOSEST * times)
+    .sort((left, right) => right.closest - left.closest)[0]?.name;
+}
+
+/** Whether the trigger was near at least half of the occurrences. */
+export function cameWith({ times, triggers }: TriggerCounts, trigger: string | undefined): boolean {
+  return triggers.some(({ name, near }) => name === trigger && 2 * near >= times);
+}
