@@ -22,7 +22,7 @@ import { type Pool, type PoolEnvironment, RunPool } from './pool/run-pool.js';
 import { SpotChecks } from './repeats.js';
 import type { RunRequest } from './run-request.js';
 import { isInterrupted, leastMsOf, type RunSummary, type Violation } from './run-summary.js';
-import { addTime } from './stopwatch.js';
+import { addTime, Stopwatch } from './stopwatch.js';
 import type { Strategy, Turn } from './strategy.js';
 import { type TimeBudget, withBudget } from './time-budget.js';
 import { WrongInput } from './wrong-input.js';
@@ -228,7 +228,9 @@ class Loop {
   private async begin(turn: Turn): Promise<boolean> {
     const { budget, running } = this;
     const isOwn = turn.share === undefined || isOfShard(turn.share, this.record.shard);
+    const drawing = new Stopwatch();
     const request = isOwn ? await turn.propose() : undefined;
+    addTime(this.record, drawing.read());
     if (request === undefined) {
       if (!isOwn) this.runsLeft--;
       this.begun.push({ turn, runs: [], isOver: true });
@@ -405,7 +407,9 @@ class Loop {
   private write(): void {
     const { folder, record, strategy, environment } = this;
     record.wallMs = this.elapsedMs();
+    const writing = new Stopwatch();
     record.progress = writeCampaign(folder, record, strategy.rules, environment.store).progress;
+    addTime(record, writing.read());
     this.dueMs = Date.now() + WRITE_MS;
   }
 }

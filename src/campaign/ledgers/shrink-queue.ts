@@ -26,6 +26,9 @@ const NEW_RUNS_SHARE = 0.75;
 /** Without a budget, shrinking gets a fifth of the whole time, or this much. */
 const LEAST_MS = 30_000;
 
+/** A failure leaves half of the time to the later ones, but only once it has had enough for this many runs. */
+const LEAST_RUNS = 3;
+
 export interface QueueEnvironment extends CampaignEnvironment {
   readonly headroom: Headroom;
   readonly budget: TimeBudget;
@@ -58,10 +61,7 @@ export class ShrinkQueue {
   shrinkAll(): Promise<void> {
     this.environment.budget.reservedMs = 0;
     this.shrinking = this.shrinking.then(async () => {
-      for (let [next, other] = this.waiting(); next; [next, other] = this.waiting()) {
-        // The first failure matters most, but must not take all the time.
-        await this.shrink(next, other && !this.environment.failFast ? this.leftMs() / 2 : this.leftMs());
-      }
+      for (let [next, other] = this.waiting(); next; [next, other] = this.waiting()) await this.shrink(next, !other);
     });
     return this.shrinking;
   }
@@ -99,25 +99,27 @@ export class ShrinkQueue {
     return limitMs * within(SHARES, 1 - NEW_RUNS_SHARE - lostMs / limitMs) - this.shrinkingMs;
   }
 
-  private async shrink(failure: FoundFailure, forMs: number): Promise<void> {
+  private async shrink(failure: FoundFailure, isLast: boolean): Promise<void> {
     const { record } = this;
-    const { catalogue, store, signal, budget, headroom, onProgress, jobs = 1 } = this.environment;
+    const { catalogue, store, signal, budget, headroom, onProgress, failFast, jobs = 1 } = this.environment;
     const isFirst = this.tried.size === 0;
     this.tried.add(failure);
     const runId = failure.smallest?.runId;
     // After Ctrl-C, even reading the events of each waiting failure would take too long.
     if (!failure.smallest || runId === undefined || (signal.aborted && !isFirst)) return;
     const fromMs = budget.spentMs();
-    const untilMs = Math.min(fromMs + forMs, budget.limitMs);
+    const leftMs = Math.min(this.leftMs(), budget.limitMs - fromMs);
     const place = record.failures?.indexOf(failure) ?? 0;
     const threads = ShrinkThreads.of(failure.smallest.options, jobs, catalogue, record.hunt?.traces);
     const position = { number: failure.firstRun, of: 0, title: `shrinking ${nameOf(failure)}` };
     try {
-      const shrunk = await shrinkFailure(await store.open(runId).readRecord(), failureOf(failure), {
+      const found = await store.open(runId).readRecord();
+      const ownMs = isLast || failFast ? leftMs : Math.min(leftMs, Math.max(leftMs / 2, LEAST_RUNS * found.wallMs));
+      const shrunk = await shrinkFailure(found, failureOf(failure), {
         catalogue: record.hunt?.traces === false ? withoutTraceCheckers(catalogue) : catalogue,
         store,
         signal,
-        leftMs: () => untilMs - budget.spentMs(),
+        leftMs: () => fromMs + ownMs - budget.spentMs(),
         headroom,
         threads,
         onProgress: (progress) => onProgress?.(progress, position),

@@ -15,7 +15,7 @@ const USES = {
   /** Runs that only measure the nodes. */
   measuring: 'measuring',
   shrinking: 'shrinking',
-  /** Loading programs, planning and writing reports. */
+  /** Loading programs, drawing and planning runs, and writing reports. */
   assay: 'Assay itself',
 } as const;
 
