@@ -5,6 +5,7 @@ import type { CrashCause, CrashEvent, Excuse, FaultEvent, RunEvent } from '../co
 import { count } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, showTime } from '../core/kernel/units.js';
+import { asAt } from '../core/ports/functions.js';
 import { placeOfCrash } from './crash-place.js';
 import { formerPlacesOf } from './former-crash-places.js';
 
@@ -203,8 +204,8 @@ function titleOf(crash: CrashEvent): string {
   return describeCrash(crash, `at ${showTime(crash.timeUs)}`).replace(/(?<!\.)\.$/, '');
 }
 
-function describeFault({ nemesis, fault, timeUs, toUs }: FaultSpan): string {
+function describeFault({ nemesis, fault, at, timeUs, toUs }: FaultSpan): string {
   const where = 'nodes' in fault ? ` of ${fault.nodes.join(', ')}` : '';
   const until = toUs === Number.POSITIVE_INFINITY ? ' on' : ` to ${showTime(toUs)}`;
-  return `${fault.kind}${where} by ${nemesis} from ${showTime(timeUs)}${until}`;
+  return `${fault.kind}${where} by ${nemesis}${asAt(at)} from ${showTime(timeUs)}${until}`;
 }

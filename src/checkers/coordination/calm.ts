@@ -1,6 +1,7 @@
 import type { FaultEvent, Phase, RunEvent } from '../../core/history/events.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { nodesOf } from '../../core/ports/faults.js';
+import { asAt } from '../../core/ports/functions.js';
 import { LeaderChanges } from '../evidence/leader-changes.js';
 
 /**
@@ -34,7 +35,7 @@ export class Calm {
   /** A sentence about the faults in force, for the story of a violation. None if there are none. */
   describeFaults(): string[] {
     const faults = [...this.inForce.values()].map(
-      ({ fault, timeUs }) => `${fault.kind} of ${nodesOf(fault).join(', ')} since ${showTime(timeUs)}`,
+      ({ fault, at, timeUs }) => `${fault.kind} of ${nodesOf(fault).join(', ')}${asAt(at)} since ${showTime(timeUs)}`,
     );
     return faults.length > 0 ? [`Faults in force or being healed at that time: ${faults.join('; ')}.`] : [];
   }

@@ -18,9 +18,26 @@ const DEFAULT_ARGUMENT = /^\s*(std::)?(allocator|char_traits|default_delete|less
 /**
  * The functions whose names end in `given`. `becomeLeader`, `raft.becomeLeader` and `(*raft).becomeLeader` all name
  * `go.etcd.io/etcd/raft.(*raft).becomeLeader`. Without its parameters or the arguments of its template, a name means all
- * overloads and instances. `<Disk as Store>::put` is also `Disk::put` and `Store::put`.
+ * overloads and instances. `<Disk as Store>::put` is also `Disk::put` and `Store::put`. `put#lock2` names that lock of each.
  */
 export function functionsNamed(given: string, all: readonly string[]): string[] {
+  const { function: own, lock } = lockOf(given);
+  const alike = all.map(lockOf).flatMap((each) => (each.lock === lock ? each.function : []));
+  return endingIn(own, alike).map((name) => (lock === undefined ? name : lockName(name, lock)));
+}
+
+/** The name of the place where a function takes a lock. Its locks are numbered from 1, in the order of its machine code. */
+export function lockName(name: string, lock: number): string {
+  return `${name}#lock${lock}`;
+}
+
+/** The parts of a {@link lockName}. A function's own name has no `lock`. */
+export function lockOf(name: string): { readonly function: string; readonly lock: number | undefined } {
+  const found = /#lock(\d+)$/.exec(name);
+  return found ? { function: name.slice(0, found.index), lock: Number(found[1]) } : { function: name, lock: undefined };
+}
+
+function endingIn(given: string, all: readonly string[]): string[] {
   const wanted = pathsOf(plainSyntax(given).replace(/^(func\s|crate::|([\w\s]*\s)?::)/, ''));
   const [hint = ''] = /operator|\w+/.exec(wanted[0]?.at(-1)?.word ?? '') ?? [];
   const candidates = all.filter((name) => name.includes(hint));

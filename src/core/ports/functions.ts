@@ -1,7 +1,8 @@
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
+import { lockOf } from './function-names.js';
 
-/** A function of the nodes' program, and what a run has seen of it. */
+/** A function of the nodes' program or one of its locks, and what a run has seen of it. */
 export interface SeenFunction {
   /** With its package: `go.etcd.io/etcd/raft.(*raft).becomeLeader`, `kv::Store::put`. An overload has its parameters. */
   readonly name: string;
@@ -9,7 +10,7 @@ export interface SeenFunction {
   readonly package: string;
   readonly file?: string | undefined;
   readonly line?: number | undefined;
-  /** False for a closure, and for a function whose name is not in the file. */
+  /** False for a lock, a closure, and a function whose name is not in the file. */
   readonly isListed: boolean;
   /** When it first ran on any node. */
   readonly firstUs: Micros | undefined;
@@ -17,7 +18,7 @@ export interface SeenFunction {
   readonly mayHaveRun: boolean;
 }
 
-/** The entry into a function at which a fault begins. */
+/** The entry into a function, or the taking of a lock, at which a fault begins. */
 export interface Entry {
   readonly node: NodeId;
   readonly function: string;
@@ -62,4 +63,16 @@ export interface Functions {
 /** The name without the folders of its package: `raft.(*raft).becomeLeader`. */
 export function shortName(name: string): string {
   return name.replace(/^[\w.%~/-]*\//, '');
+}
+
+/** What the node does at an entry: "enters `kv::put` (kv.cc:12)", or "takes lock 2 in `kv::serve`". */
+export function describeEntry({ function: place, source }: Entry): string {
+  const { function: name, lock } = lockOf(place);
+  const does = lock === undefined ? 'enters' : `takes lock ${lock} in`;
+  return `${does} \`${shortName(name)}\`${source ? ` (${source})` : ''}`;
+}
+
+/** What follows the name of a fault: " as n1 enters `put`". Empty if it waited for no entry. */
+export function asAt(at: Entry | undefined): string {
+  return at ? ` as ${at.node} ${describeEntry({ ...at, source: undefined })}` : '';
 }

@@ -2,7 +2,8 @@ import { describeOptions } from '../../core/contracts/upgrades.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { type Fault, type FaultKind, type Link, type PowerDamage, stallsThread } from '../../core/ports/faults.js';
-import { shortName } from '../../core/ports/functions.js';
+import { lockOf } from '../../core/ports/function-names.js';
+import { describeEntry, shortName } from '../../core/ports/functions.js';
 import { byNumber, sidesOf } from '../words/describe-fault.js';
 import { doing, named, type StoryEvent } from './story-event.js';
 
@@ -29,9 +30,9 @@ function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): s
   );
   const words = wordsFor(fault)[phase === 'inject' ? 0 : 1];
   if (!begin?.at) return words;
-  const { node, source } = begin.at;
-  const name = `\`${shortName(begin.at.function)}\``;
-  const enters = `enters ${name}${source ? ` (${source})` : ''}`;
+  const { node } = begin.at;
+  const name = `\`${shortName(lockOf(begin.at.function).function)}\``;
+  const enters = describeEntry(begin.at);
   if (!stallsThread(fault))
     return phase === 'inject' ? `${words}, as ${words?.startsWith(`${node} `) ? 'it' : node} ${enters}` : words;
   if (phase === 'heal') return `${node} goes on in ${name}`;

@@ -7,7 +7,8 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
-import { type Fault, nodesOf } from '../../core/ports/faults.js';
+import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { asAt, type Entry } from '../../core/ports/functions.js';
 import { describeDiskLosses } from '../../results/words/describe-disk-loss.js';
 import { describeFault } from '../../results/words/describe-fault.js';
 
@@ -22,6 +23,7 @@ const JUST_BEFORE_US = 3_000_000;
 
 interface Span {
   readonly fault: Fault;
+  readonly at: Entry | undefined;
   readonly fromUs: Micros;
   /** Infinite if it was not healed. */
   toUs: Micros;
@@ -68,7 +70,8 @@ export class Circumstances {
 
   private told(anomaly: Anomaly): Anomaly {
     const answers = this.whoAnswered(anomaly);
-    const faults = [this.faultsDuring(anomaly), this.lastLoss(anomaly)].filter(Boolean).join(' ') || undefined;
+    const during = this.faultsDuring(anomaly);
+    const faults = [during, this.lastHold(anomaly, during), this.lastLoss(anomaly)].filter(Boolean).join(' ') || undefined;
     if (answers === undefined && faults === undefined) return anomaly;
     const triggers = this.triggersOf(anomaly);
     const sentences = { ...(answers && { answers }), ...(faults && { faults }) };
@@ -99,8 +102,8 @@ export class Circumstances {
     answers.lastUs = timeUs;
   }
 
-  private observeFault({ id, phase, fault, timeUs, beganUs = timeUs }: FaultEvent): void {
-    if (phase === 'inject') this.faults.set(id, { fault, fromUs: beganUs, toUs: Number.POSITIVE_INFINITY });
+  private observeFault({ id, phase, fault, at, timeUs, beganUs = timeUs }: FaultEvent): void {
+    if (phase === 'inject') this.faults.set(id, { fault, at, fromUs: beganUs, toUs: Number.POSITIVE_INFINITY });
     const span = this.faults.get(id);
     if (phase === 'heal' && span) span.toUs = timeUs;
   }
@@ -131,6 +134,17 @@ export class Circumstances {
     return last && `In the power failure at ${showTime(last.timeUs)}, the disk of ${last.node} lost ${last.text}.`;
   }
 
+  /** A race may show long after its hold. The suspect is the last hold that met one of the operations, or else the last of all. */
+  private lastHold({ operations, fromUs, toUs = fromUs }: Anomaly, told = ''): string | undefined {
+    const holds = [...this.faults.values()].filter(
+      (span) => span.at && stallsThread(span.fault) && span.fromUs <= (toUs ?? Number.POSITIVE_INFINITY),
+    );
+    const met = holds.findLast((span) => operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
+    const hold = met ?? holds.at(-1);
+    if (!hold || told.includes(describeSpan(hold))) return undefined;
+    return `The last hold${met ? ' that met one of the operations' : ''} was ${describeSpan(hold)}.`;
+  }
+
   private faultsDuring({ operations, nodes = [], fromUs, toUs = fromUs }: Anomaly): string | undefined {
     if (fromUs === undefined || toUs === undefined || this.faults.size === 0) return undefined;
     const all = [...this.faults.values()];
@@ -153,7 +167,7 @@ export class Circumstances {
     const rank = (span: Span) =>
       span.fault.kind === 'power'
         ? -1
-        : Number(!operations.some(({ invokeUs }) => span.fromUs <= invokeUs && invokeUs <= span.toUs));
+        : Number(!operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
     const named = during.toSorted((left, right) => rank(left) - rank(right)).slice(0, MOST_NAMED);
     const listed = named.sort((left, right) => left.fromUs - right.fromUs).map(describeSpan);
     const more = during.length > named.length ? `; and ${grouped(during.length - named.length)} more` : '';
@@ -167,14 +181,18 @@ function triggersIn({ fault: { kind }, hasStopped }: Span): Trigger[] {
   return RESTARTING.includes(kind) || kind === 'remove-member' || hasStopped ? [kind, 'restart'] : [kind];
 }
 
+function isInForce({ fromUs, toUs }: Span, timeUs: Micros): boolean {
+  return fromUs <= timeUs && timeUs <= toUs;
+}
+
 function endsProcess({ kind }: Fault): boolean {
   return kind === 'kill' || kind === 'power';
 }
 
 /** "cut n1 | n2 n3 (1.200 s to 5.310 s)" */
-function describeSpan({ fault, fromUs, toUs }: Span): string {
+function describeSpan({ fault, at, fromUs, toUs }: Span): string {
   const text = describeFault(fault);
   const what = text.length > LONGEST_FAULT ? `${text.slice(0, LONGEST_FAULT)}…` : text;
   const when = Number.isFinite(toUs) ? `${showTime(fromUs)} to ${showTime(toUs)}` : `from ${showTime(fromUs)}`;
-  return `${fault.kind} ${what} (${when})`;
+  return `${fault.kind} ${what}${asAt(at)} (${when})`;
 }

@@ -4,6 +4,8 @@ import type { Origin } from './own-code.js';
 /** The functions of one file, as its language names and groups them. */
 export interface Code {
   readonly bodies: readonly Body[];
+  /** All that a call may lead to, with the names of their symbols: also those of a statically linked library of C. */
+  readonly callees: readonly Body[];
   nameOf(declared: Declared): string;
   /** This and the next take a function under the name that `nameOf` gives it. */
   packageOf(declared: Declared): string;

@@ -5,6 +5,7 @@ import { readPart } from '../../../core/reading/files.js';
 const SECTION = { bytes: 64, withoutBytes: 8, isCode: 4, isCompressed: 0x800 } as const;
 const SEGMENT = { bytes: 56, loaded: 1 } as const;
 const COMPRESSION = { headBytes: 24, zlib: 1 } as const;
+const ARM64 = 183;
 
 export interface Section {
   readonly name: string;
@@ -20,6 +21,7 @@ export interface Section {
 /** An ELF file for 64 bits, little-endian. Its methods throw if the file is malformed. */
 export class Elf {
   readonly sections: readonly Section[];
+  readonly isArm64: boolean;
   private readonly segments: readonly Pick<Section, 'address' | 'offset' | 'size'>[];
 
   /** Undefined if the file is missing or of another kind. */
@@ -38,6 +40,7 @@ export class Elf {
       const table = readPart(path, at, count * bytes);
       return Array.from({ length: count }, (_, row) => table.subarray(row * bytes));
     };
+    this.isArm64 = head.readUInt16LE(18) === ARM64;
     this.segments = rows(wordAt(head, 32), head.readUInt16LE(56), SEGMENT.bytes)
       .filter((row) => row.readUInt32LE() === SEGMENT.loaded)
       .map((row) => ({ offset: wordAt(row, 8), address: wordAt(row, 16), size: wordAt(row, 32) }));

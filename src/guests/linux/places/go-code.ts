@@ -31,6 +31,7 @@ export function goCode(elf: Elf, binary: string): Code | undefined {
   const origins = new Map<string, Origin>();
   return {
     bodies,
+    callees: bodies,
     nameOf: ({ name }) => name,
     packageOf,
     originOf(declared) {

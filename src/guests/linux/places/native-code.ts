@@ -32,6 +32,7 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string): Code {
     byAddress.set(address, { name: `${binary}+0x${address.toString(16)}`, address, size: 0 });
   const symbols = [...new Set([elf, debug])].flatMap(symbolBodies);
   for (const body of symbols) byAddress.set(body.address, body);
+  const callees = [...byAddress.values()];
   const dwarf = readDwarf(debug);
   // DWARF also describes functions that the linker has dropped, and several that it has folded into one.
   const described = dwarf.bodies.filter(({ address, name }) => name !== '' && byAddress.has(address));
@@ -71,6 +72,7 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string): Code {
 
   return {
     bodies,
+    callees,
     nameOf,
     packageOf: (declared) => packageOf(declared, binary),
     originOf({ name, file }) {

@@ -2,12 +2,13 @@ import { statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { count } from '../../../core/kernel/count.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
-import { functionsNamed } from '../../../core/ports/function-names.js';
+import { functionsNamed, lockName, lockOf } from '../../../core/ports/function-names.js';
 import type { CodeFunction } from '../../sight.js';
 import type { Declared } from './body.js';
 import type { Code } from './code.js';
 import { Elf } from './elf.js';
 import { goCode, whyNoGoCode } from './go-code.js';
+import { lockFinder } from './locks.js';
 import { mentionedSources, nativeCode } from './native-code.js';
 import { isCentral, isGenerated, isOfConsensus, type Origin } from './own-code.js';
 import type { FileRole } from './own-files.js';
@@ -25,7 +26,7 @@ const MOST_LIBRARIES = 3;
 export interface Site {
   /** In the file. */
   readonly offset: number;
-  /** The functions that begin here. */
+  /** The functions that begin here, and the lock that is taken here. */
   readonly begins: string[];
   /** The functions that it is a part of. */
   readonly within: string[];
@@ -92,7 +93,7 @@ function readPlaces(path: string, onMachine: (path: string) => string, choice: C
     const others = all
       .filter(({ name, origin }) => origin !== 'standard' && !counted.has(name))
       .map(({ name }) => name);
-    const extra = new Set(awaited.flatMap((given) => functionsNamed(given, others)));
+    const extra = new Set(awaited.flatMap((given) => functionsNamed(lockOf(given).function, others)));
     const unread = go ? undefined : whyNoGoCode(elf, binary);
     const unseen = unread ? [unread] : code.limitsOf(code.bodies.filter((body) => counted.has(code.nameOf(body))));
     return { ...collect(elf, code, counted, extra), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
@@ -173,12 +174,20 @@ function collect(
   // Compilers inline within a file of C or a package, and seldom from code with debug information into code without.
   const hiding = new Set<string>();
   const large = new Set<string>();
-  for (const body of code.bodies) {
-    const name = add(body);
+  const chosen = code.bodies.map((body) => ({ body, name: add(body) }));
+  const addresses = new Set(chosen.flatMap(({ body, name }) => (name === undefined ? [] : body.address)));
+  const locksIn = lockFinder(elf, code.callees, addresses);
+  for (const { body, name } of chosen) {
     if (name === undefined) continue;
     mark(body.address, 'begins', name);
     if (body.size > TINY.body) large.add(name);
-    if (!body.inlined) hiding.add((functions.get(name) as CodeFunction).package);
+    const own = functions.get(name) as CodeFunction;
+    if (!body.inlined) hiding.add(own.package);
+    for (const [index, address] of locksIn(body).entries()) {
+      const lock = lockName(name, index + 1);
+      functions.set(lock, { ...own, name: lock, isListed: false });
+      mark(address, 'begins', lock);
+    }
   }
   for (const { address: host, inlined = [] } of code.bodies) {
     for (const call of inlined) {

@@ -6,9 +6,6 @@ import { Elf, holds, textAt, wordAt } from './elf.js';
 const SYMBOL_TABLES: readonly number[] = [2, 11];
 const SYMBOL = { bytes: 24, function: 2, file: 4, local: 0, weak: 2 } as const;
 
-/** The version and the encodings with which linkers write `.eh_frame_hdr`. */
-const UNWIND_HEAD = 0x3b031b01;
-
 export interface SymbolBody extends Body {
   /** The source or object that it comes from. Only a local symbol tells. */
   readonly unit?: { readonly name: string } | undefined;
@@ -43,14 +40,16 @@ export function symbolBodies(elf: Elf): SymbolBody[] {
 
 /** Where functions begin according to the table for unwinding, which stripped files keep. */
 export function unwoundAddresses(elf: Elf): number[] {
-  const [section, text] = [elf.section('.eh_frame_hdr'), elf.section('.text')];
+  const [section, text] = [elf.section('.eh_frame'), elf.section('.text')];
+  if (!section || !text) return [];
   const table = elf.bytesOf(section);
-  if (!section || !text || table.readUInt32LE() !== UNWIND_HEAD) return [];
-  const all = Array.from(
-    { length: table.readUInt32LE(8) },
-    (_, at) => section.address + table.readInt32LE(12 + 8 * at),
-  );
-  return all.filter((address) => holds(text, address));
+  const all: number[] = [];
+  // Each entry has its length, then 0 unless it describes a function, and then the distance to that function.
+  for (let at = 0; at + 12 <= table.length; at += 4 + table.readUInt32LE(at)) {
+    if (table.readUInt32LE(at) > 0 && table.readUInt32LE(at + 4) > 0)
+      all.push(section.address + at + 8 + table.readInt32LE(at + 8));
+  }
+  return all.filter((address) => holds(text, address)).sort((left, right) => left - right);
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { FaultEvent } from '../../../core/history/events.js';
 import { firstAt } from '../../../core/kernel/binary-search.js';
 import { nodesOf } from '../../../core/ports/faults.js';
+import { asAt } from '../../../core/ports/functions.js';
 import { describeFault } from '../../words/describe-fault.js';
 import type { FaultWindow } from './run-view.js';
 
@@ -35,7 +36,7 @@ export class FaultWindows {
     return this.inForce.size > 0;
   }
 
-  observe({ id, nemesis, fault, probe, timeUs, beganUs = timeUs, phase }: FaultEvent): void {
+  observe({ id, nemesis, fault, at, probe, timeUs, beganUs = timeUs, phase }: FaultEvent): void {
     if (phase === 'heal') {
       const open = this.windows.get(id);
       if (!open) return;
@@ -52,7 +53,7 @@ export class FaultWindows {
       id,
       nemesis,
       kind: fault.kind,
-      description: describeFault(fault),
+      description: describeFault(fault) + asAt(at),
       nodes: nodesOf(fault),
       fromUs: beganUs,
       inject: probe,
