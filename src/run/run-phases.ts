@@ -28,11 +28,13 @@ import { NemesisRounds } from './faults/nemesis-rounds.js';
 import { listedOperations, playFaults } from './faults/play-schedule.js';
 import { SyncWatch } from './faults/sync-watch.js';
 import { createWorkload } from './judge/run-checkers.js';
+import { asDrawn } from './load/aimed.js';
 import { ClientLoad, RETRY_PAUSES_US } from './load/client-load.js';
 import { FaultLoad } from './load/fault-load.js';
 import { NodeClients } from './load/node-clients.js';
 import { RecoveryWatch } from './load/recovery-watch.js';
 import { Replicas } from './load/replicas.js';
+import { Rivals } from './load/rivals.js';
 import { leanIntervalUs, StatusPoller } from './load/status-poller.js';
 import { untilReadable } from './load/until-readable.js';
 import type { PlannedNemesis } from './plan/plan-nemesis.js';
@@ -105,8 +107,9 @@ export class RunPhases {
   private readonly audit: Audit | undefined;
   /** Only in a run with episodes. */
   private readonly faultLoad: FaultLoad | undefined;
-  /** Adds operations that race with held threads. */
+  /** Adds operations that bring threads to the places that faults wait for. */
   private readonly aimLoad: FaultLoad | undefined;
+  private readonly rivals: Rivals | undefined;
   private readonly poller: StatusPoller;
   private readonly replicas: Replicas;
   private readonly syncs: SyncWatch;
@@ -191,13 +194,23 @@ export class RunPhases {
       });
     const audit = plan.options.audits && faultLoad ? this.newAudit(faultLoad) : undefined;
     this.audit = audit;
+    const rivals = {
+      clock,
+      nodes,
+      workload: context.workload,
+      random: random.fork('rivals'),
+      load: () => this.load as ClientLoad,
+      rewrites: (node: NodeId) => cues.rewrites.get(node) ?? 0,
+    };
+    this.rivals = plan.nemeses.some(({ at }) => at) ? new Rivals(rivals) : undefined;
     this.nemeses = new NemesisRounds(
       {
         clock,
         nodes,
         random: random.fork('nemesis'),
         cues,
-        aim: new Aim({ clock, functions: cluster.functions, load: this.aimLoad, signal }),
+        aim: new Aim({ clock, nodes, functions: cluster.functions, load: this.aimLoad, signal }),
+        rivals: this.rivals,
         leader: () => this.poller.leader(),
         leaderless: isLeaderless(plan),
         note,
@@ -523,6 +536,7 @@ export class RunPhases {
       if (this.firstOperations.length < LONE_OPERATIONS) this.firstOperations.push(operation);
       this.audit?.reads.onOutcome(operation, answer);
       if (hasAudits && answer.type === 'ok' && operation.node) this.replicas.afterRead(operation.node);
+      this.rivals?.onOutcome(operation, answer);
       this.sequences.onOutcome(operation, answer, invokedUs);
       this.tellWorkload(operation, answer);
     };
@@ -541,6 +555,7 @@ export class RunPhases {
           ...(!plan.traits.replayable && { place: process % processesOf(options) }),
         }),
       onOutcome,
+      skip,
     });
     this.load = load;
     const expire = () => {
@@ -603,7 +618,7 @@ export class RunPhases {
   private tellWorkload(operation: Operation, answer: Outcome): void {
     const { plan, workload, onWorkloadError } = this.context;
     try {
-      workload.learn?.(operation, answer);
+      workload.learn?.(asDrawn(operation), answer);
     } catch (error) {
       onWorkloadError(
         new AssayError('plugin', `workload ${plan.workload.name} threw in learn: ${messageOf(error)}`, undefined, {

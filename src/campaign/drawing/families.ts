@@ -8,7 +8,6 @@ import { FAILED_WRITES } from './schedules/failed-writes.js';
 import { CHANGED_LAGGARDS, SETBACKS } from './schedules/laggards.js';
 import { JOINS, MEETINGS, RECALLED_MEMBERS, SLOW_CHANGES } from './schedules/meetings.js';
 import {
-  AT_FUNCTIONS,
   BAD_NETWORKS,
   BROKEN_CONNECTIONS,
   CLOCKS,
@@ -22,6 +21,7 @@ import {
 } from './schedules/mixing.js';
 import type { DirectedSchedule } from './schedules/notation.js';
 import { OUTAGES } from './schedules/outages.js';
+import { AT_FUNCTIONS, RACES } from './schedules/races.js';
 import { HELD_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
 import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
 import { sequencesFor, someSequences } from './schedules/sequences.js';
@@ -43,6 +43,8 @@ export type Need =
   | 'no-disk'
   /** Such a program has a disk, and is asked through messages that Assay reads. */
   | 'messages'
+  /** Such a program is a server, whose runs have episodes. */
+  | 'episodes'
   /** The nodes are calibrated servers in real time. */
   | 'servers'
   /** No checker reads the steps of the simulated nodes, so a client must see the damage. */
@@ -105,6 +107,7 @@ export const FAMILIES: readonly Family[] = [
   // The same, for one kind of cluster each.
   { name: 'rival candidates',   weight: 215, needs: ['leader', 'no-disk'],       schedules: RIVAL_CANDIDATES, isAlone: true },
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
+  { name: 'races',              weight: 110, needs: ['episodes'],                schedules: RACES,            isAlone: true },
   { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: sequences,        isAlone: true },
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },

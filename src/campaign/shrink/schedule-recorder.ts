@@ -117,7 +117,9 @@ export class ScheduleRecorder {
     };
     const loadUs = usFromMs((longer || options).timeLimitMs);
     const all = this.operations();
-    const renewals = all.flatMap(({ number = [] }, place) => (this.invocations[place]?.renewsKeys ? number : []));
+    const renewals = this.invocations.flatMap(({ renewsKeys, skipped = 0 }, place) =>
+      renewsKeys ? (all[place]?.number ?? 0) - skipped : [],
+    );
     const operations = all.filter(({ atUs }) => atUs < loadUs);
     const schedule: Schedule = { shows, faults, operations, ...(renewals.length > 0 && { renewals }) };
     const changesMembers = faults.some(({ fault }) => fault.kind === 'remove-member');
@@ -136,7 +138,8 @@ export class ScheduleRecorder {
     let drawn = 0;
     return this.invocations.map((event, place) => {
       const atUs = this.dueUs[place] as Micros;
-      if (!event.isAdded) return { atUs, number: drawn++ };
+      drawn += event.skipped ?? 0;
+      if (!event.isAdded) return { atUs, number: drawn++, ...(event.node !== undefined && { node: event.node }) };
       const { kind: _, timeUs: _t, process: _p, dueUs: _d, isAdded: _a, ...operation } = event;
       return { atUs, operation };
     });

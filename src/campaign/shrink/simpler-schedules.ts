@@ -219,6 +219,7 @@ function withNodes(options: ScheduledRun, kept: readonly NodeId[]): ScheduledRun
   });
   const operations = options.schedule.operations?.flatMap((each) => {
     const { operation } = each;
+    if (each.node !== undefined) return renamed(each.node).map((node) => ({ ...each, node }));
     if (operation?.node === undefined) return [each];
     return renamed(operation.node).map((node) => ({ ...each, operation: { ...operation, node } }));
   });

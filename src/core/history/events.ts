@@ -56,6 +56,8 @@ export interface InvokeEvent extends Operation {
   readonly isAdded?: true;
   /** Whether the workload took fresh keys just before it drew this one. */
   readonly renewsKeys?: true;
+  /** How many operations the workload drew in vain before this one, after any renewal of its keys. */
+  readonly skipped?: number;
 }
 
 export interface CompletionEvent extends Operation {

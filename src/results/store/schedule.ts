@@ -84,6 +84,8 @@ const scheduledOperationSchema = z
     atUs: timeUs,
     /** Its zero-based index among the operations that the workload draws. */
     number: z.number().int().min(0).max(10_000_000).optional(),
+    /** With `number`: the node to ask. Default: the client's choice. */
+    node: z.string().optional(),
     /** One that the workload does not draw, such as a read of an audit. */
     operation: z
       .strictObject({

@@ -66,6 +66,12 @@ export function describeGaps(coverage: FunctionCoverage | undefined): string | u
   ].join(' ');
 }
 
+/** Whether the name of the function tells of something that a replicated system does seldom. */
+export function isOfTopic(name: string): boolean {
+  const words = wordsOf(withoutParameters(name));
+  return TOPICS.some(({ pattern }) => pattern.test(words));
+}
+
 export function byPackage(functions: readonly CoveredFunction[]): Map<string, CoveredFunction[]> {
   return groupBy(functions, (each) => each.package);
 }

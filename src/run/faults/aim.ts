@@ -1,27 +1,42 @@
 import { distance } from 'fastest-levenshtein';
 import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import { functionsNamed, partsOf } from '../../core/ports/function-names.js';
-import { type Entered, type Functions, shortName } from '../../core/ports/functions.js';
+import { functionsNamed, lockOf, partsOf } from '../../core/ports/function-names.js';
+import { type Entered, type Functions, shortName, type Wanted } from '../../core/ports/functions.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { RunPlan } from '../plan/plan-run.js';
+import { PlaceLottery } from './place-lottery.js';
 
-/** For `at=any`: how many functions are awaited at once, for how long, and the latest entry that is drawn. */
-const ANY = { functions: 6, waitUs: usFromMs(150), lastEntry: 4 } as const;
+/**
+ * The two ways in which `at=any` waits: for how many places at once, and for how long. A busy place would always come
+ * before one that runs seldom, so the second way drops those that are passed within `quietUs`.
+ */
+const ANY = {
+  busy: { places: 12, quietUs: 0, waitUs: usFromMs(150), lastEntry: 4 },
+  seldom: { places: 48, quietUs: usFromMs(60), waitUs: usFromMs(800), lastEntry: 1 },
+} as const;
 
-/** For `at=rare`: how many functions are awaited at once. One that runs within `quietUs` is not rare. */
-const RARE = { functions: 64, quietUs: usFromMs(200) } as const;
+/** The share of the waits for a place that runs seldom, as long as all of them succeed. */
+const SELDOM_SHARE = 0.5;
 
-/** The operations that are added: to make a thread come, and to race with it while it is held. */
+/** The share of the waits that are for one node. Otherwise the leader would come first wherever all nodes pass. */
+const ONE_NODE_SHARE = 0.5;
+
+/** For `at=rare`: how many places are awaited at once. One that is passed within `quietUs` is not rare. */
+const RARE = { places: 64, quietUs: usFromMs(200) } as const;
+
+/** The operations that are added: to make a thread come, and to meet a fault that is no hold. */
 const OPERATIONS = { whileWaiting: 2, atEntry: 3 } as const;
 
 const NEAREST = 5;
 
 interface AimContext {
   readonly clock: Clock;
+  readonly nodes: readonly NodeId[];
   readonly functions: Functions | undefined;
   readonly load: FaultLoad | undefined;
   readonly signal: AbortSignal;
@@ -29,8 +44,9 @@ interface AimContext {
 
 /** Waits for the entries at which the faults of nemeses with the option `at` begin. */
 export class Aim {
-  /** The functions that have had their turn for `at=any`. So one that runs seldom gets as many as a busy one. */
-  private readonly tried = new Set<string>();
+  private readonly lotteries = { busy: new PlaceLottery(), seldom: new PlaceLottery(), rare: new PlaceLottery() };
+  /** The waits for a place that runs seldom. One more of each keeps the first miss from ending them. */
+  private readonly seldom = { waits: 1, hits: 1 };
 
   constructor(private readonly context: AimContext) {}
 
@@ -47,38 +63,51 @@ export class Aim {
 
   /** Undefined if no such entry comes by `untilUs`. */
   async next({ at, nemesis }: PlannedNemesis, random: Random, untilUs: Micros): Promise<Entered | undefined> {
-    const { clock, functions, load } = this.context;
+    const { functions, load } = this.context;
     if (!at || !functions) return undefined;
     const { name, entry } = at;
     const entered = await (name === 'any'
       ? this.anyEntry(functions, random, untilUs)
       : name === 'rare'
-        ? functions.next({
-            functions: sample(functions.names('known'), RARE.functions, random),
-            entry,
-            notBeforeUs: clock.nowUs() + RARE.quietUs,
-            untilUs,
-          })
+        ? this.rareEntry(functions, random, { entry, untilUs })
         : functions.next({ functions: named(name, functions, `nemesis ${nemesis.name}`), entry, untilUs }));
-    if (entered) load?.add(OPERATIONS.atEntry);
+    if (entered && !nemesis.needsThreads) load?.add(OPERATIONS.atEntry);
     return entered;
   }
 
   private async anyEntry(all: Functions, random: Random, untilUs: Micros): Promise<Entered | undefined> {
-    const { clock, load, signal } = this.context;
+    const { clock, nodes, load, signal } = this.context;
+    const { seldom } = this;
     while (clock.nowUs() < untilUs && !signal.aborted) {
-      const run = all.names('run');
-      if (run.every((name) => this.tried.has(name))) this.tried.clear();
-      const untried = run.filter((name) => !this.tried.has(name));
-      const functions = sample(untried, ANY.functions, random);
-      const entry = random.chance(0.5) ? 1 : random.int(2, ANY.lastEntry);
-      const waiting = all.next({ functions, entry, untilUs: Math.min(untilUs, clock.nowUs() + ANY.waitUs) });
+      const way = random.chance((SELDOM_SHARE * seldom.hits) / seldom.waits) ? 'seldom' : 'busy';
+      const { places, quietUs, waitUs, lastEntry } = ANY[way];
+      const functions = this.lotteries[way].draw(all.names('run'), places, random);
+      const waiting = all.next({
+        functions,
+        node: random.chance(ONE_NODE_SHARE) ? random.pick(nodes) : undefined,
+        entry: random.chance(0.5) ? 1 : random.int(1, lastEntry),
+        notBeforeUs: clock.nowUs() + quietUs,
+        untilUs: Math.min(untilUs, clock.nowUs() + waitUs),
+      });
       load?.add(OPERATIONS.whileWaiting);
       const entered = await (load?.probing(waiting) ?? waiting);
-      for (const name of entered ? [entered.function] : functions) this.tried.add(name);
+      this.lotteries[way].learn(functions, entered?.function);
+      if (way === 'seldom') seldom.waits++;
+      if (way === 'seldom' && entered) seldom.hits++;
       if (entered) return entered;
     }
     return undefined;
+  }
+
+  private async rareEntry(
+    all: Functions,
+    random: Random,
+    wanted: Omit<Wanted, 'functions'>,
+  ): Promise<Entered | undefined> {
+    const functions = this.lotteries.rare.draw(all.names('known'), RARE.places, random);
+    const entered = await all.next({ ...wanted, functions, notBeforeUs: this.context.clock.nowUs() + RARE.quietUs });
+    this.lotteries.rare.learn(functions, entered?.function);
+    return entered;
   }
 }
 
@@ -95,10 +124,6 @@ function isDrawn(name: string | undefined): boolean {
   return name === 'any' || name === 'rare';
 }
 
-function sample(names: readonly string[], most: number, random: Random): string[] {
-  return names.length <= most ? [...names] : Array.from({ length: most }, () => random.pick(names));
-}
-
 /**
  * The functions that `given` names: among those that count, or else in the program's other libraries.
  *
@@ -112,7 +137,9 @@ export function named(given: string, functions: Functions, owner: string): strin
   }
   const wanted = partsOf(given).at(-1) ?? [];
   const endOf = (parts: readonly string[]): string => parts.slice(-wanted.length).join('.').toLowerCase();
+  const isLock = (name: string): boolean => lockOf(name).lock !== undefined;
   const nearest = all
+    .filter((name) => isLock(name) === isLock(given))
     .map((name) => ({ name, distance: Math.min(...partsOf(name).map((each) => distance(endOf(each), endOf(wanted)))) }))
     .sort((left, right) => left.distance - right.distance)
     .slice(0, NEAREST)

@@ -77,6 +77,8 @@ export class Cues {
   private readonly gaps = new Map<string, number>();
   /** How often each order of messages was sent. */
   private readonly orderTimes = new Map<string, number>();
+  /** By node: how often it has created, cut, renamed or removed a file. */
+  readonly rewrites = new Map<NodeId, number>();
   readonly orders = new MessageOrders((order, from) => this.ordered(order, from));
 
   acknowledged(node: NodeId | undefined): void {
@@ -115,6 +117,10 @@ export class Cues {
     this.giveByRarity('disk', node, kind, this.steps);
     if (step === 'sync') this.synced.add(node);
     else if (this.synced.delete(node) && this.working.has(node)) this.giveByRarity('between', node, kind, this.gaps);
+  }
+
+  countRewrite(node: NodeId, step: string): void {
+    if (step !== 'write' && step !== 'sync') this.rewrites.set(node, (this.rewrites.get(node) ?? 0) + 1);
   }
 
   private giveByRarity(cue: Cue, node: NodeId, kind: string, counts: Map<string, number>): void {

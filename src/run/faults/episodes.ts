@@ -35,6 +35,9 @@ const SETTLE_MS = 5000;
 /** The least time for the rounds of an episode, so that a nemesis that waits for a cue may get one. */
 const SHORTEST_MS = 1000;
 
+/** The time that a round with `at=any` gets to find a place. */
+const PLACE_MS = 200;
+
 /**
  * Plays the nemeses that have the option `episode`, one episode after another on the same cluster. An episode is its
  * faults, their heal, and the wait until the cluster has served a read and an update again. Then comes its audit.
@@ -98,6 +101,7 @@ export class Episodes {
 }
 
 /** The time that all rounds of the nemesis need if each pause is as long as it can be. */
-function longestMsOf({ rounds = 1, intervalMs, durationMs }: PlannedNemesis): number {
-  return Math.round(rounds * (1.5 * intervalMs + (durationMs === 'any' ? LONGEST_ROUND_MS : durationMs)));
+function longestMsOf({ rounds = 1, intervalMs, durationMs, at }: PlannedNemesis): number {
+  const pauseMs = 1.5 * intervalMs + (at?.name === 'any' ? PLACE_MS : 0);
+  return Math.round(rounds * (pauseMs + (durationMs === 'any' ? LONGEST_ROUND_MS : durationMs)));
 }

@@ -4,8 +4,9 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { type Fault, type FaultKind, TAKES_AWAY } from '../../core/ports/faults.js';
+import { type Fault, type FaultKind, stallsThread, TAKES_AWAY } from '../../core/ports/faults.js';
 import type { Entered } from '../../core/ports/functions.js';
+import type { Rivals } from '../load/rivals.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { Aim } from './aim.js';
 import { type Cue, type Cued, type Cues, JOIN_MESSAGES } from './cues.js';
@@ -20,6 +21,8 @@ interface RoundsContext {
   readonly leader: () => NodeId | undefined;
   readonly cues: Cues;
   readonly aim: Aim;
+  /** Undefined unless a nemesis holds threads at functions. */
+  readonly rivals?: Rivals | undefined;
   readonly leaderless: boolean;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
@@ -174,8 +177,13 @@ export class NemesisRounds {
       this.starving.delete(planned);
       round++;
       played++;
-      await this.playRound(planned, episode, orUntilEnd(holdMsOf(planned, episode, pace)), undefined, entered);
-      if (isOfEpisode && played === rounds) break;
+      const holdUs = orUntilEnd(holdMsOf(planned, episode, pace));
+      const isHold = episode.faults[0] !== undefined && stallsThread(episode.faults[0]);
+      const race =
+        entered && isHold ? this.context.rivals?.race(entered, holdUs, isOfEpisode ? undefined : untilUs) : undefined;
+      await this.playRound(planned, episode, holdUs, undefined, race?.entered ?? entered);
+      const goesOn = !race || (await race.end());
+      if (isOfEpisode && (played === rounds || !goesOn)) break;
       const pauseMs = Math.max(MIN_PAUSE_MS, intervalMs * (0.5 + pace.float()));
       const isShared = sharesPauses && !isOfEpisode;
       if (isShared) this.sharedPauseUs = clock.nowUs() + usFromMs(pauseMs);

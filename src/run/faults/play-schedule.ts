@@ -6,6 +6,7 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { stallsThread } from '../../core/ports/faults.js';
 import type { Functions } from '../../core/ports/functions.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
+import { aimedAt } from '../load/aimed.js';
 import { named } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
 import { Roles } from './roles.js';
@@ -69,9 +70,9 @@ export function listedOperations(
     return workload.next();
   };
   return () => {
-    const { operation, number = drawn } = listed?.[taken++] ?? {};
+    const { operation, number = drawn, node } = listed?.[taken++] ?? {};
     if (operation) return operation;
     while (drawn < number) onSkipped(draw());
-    return draw();
+    return aimedAt(draw(), node);
   };
 }

@@ -71,7 +71,8 @@ export class Circumstances {
   private told(anomaly: Anomaly): Anomaly {
     const answers = this.whoAnswered(anomaly);
     const during = this.faultsDuring(anomaly);
-    const faults = [during, this.lastHold(anomaly, during), this.lastLoss(anomaly)].filter(Boolean).join(' ') || undefined;
+    const faults =
+      [during, this.lastHold(anomaly, during), this.lastLoss(anomaly)].filter(Boolean).join(' ') || undefined;
     if (answers === undefined && faults === undefined) return anomaly;
     const triggers = this.triggersOf(anomaly);
     const sentences = { ...(answers && { answers }), ...(faults && { faults }) };
@@ -165,9 +166,7 @@ export class Circumstances {
     }
     // If there are many faults, prefer power failures, and then those that were active when one of the operations began.
     const rank = (span: Span) =>
-      span.fault.kind === 'power'
-        ? -1
-        : Number(!operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
+      span.fault.kind === 'power' ? -1 : Number(!operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
     const named = during.toSorted((left, right) => rank(left) - rank(right)).slice(0, MOST_NAMED);
     const listed = named.sort((left, right) => left.fromUs - right.fromUs).map(describeSpan);
     const more = during.length > named.length ? `; and ${grouped(during.length - named.length)} more` : '';

@@ -8,6 +8,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep, type TimerHandle } from '../../core/ports/clock.js';
 import type { Recorder } from '../record/recorder.js';
+import { type Aimed, aimedAt } from './aimed.js';
 
 /**
  * Longest time that a due operation waits for a free client process. After that, the operation is dropped and counted.
@@ -46,6 +47,8 @@ export interface ClientLoadContext {
   readonly choice?: Random | undefined;
   readonly newClient: (process: ProcessId) => Client;
   readonly onOutcome: (operation: Operation, answer: Answer, invokedUs: Micros) => void;
+  /** Tells the workload that a drawn operation was not invoked. */
+  readonly skip?: (operation: Operation) => void;
 }
 
 /** How final reads are retried. */
@@ -74,13 +77,13 @@ interface Worker {
 interface Due {
   readonly dueUs: Micros;
   /** Default: the workload's next. */
-  readonly operation?: Operation;
+  readonly request?: Operation | Aimed;
   /** Called with its answer, or without one if it is dropped. */
   readonly done?: (answer?: Answer) => void;
 }
 
 /** What a schedule needs to know of an operation, beside its time. */
-type Origin = Pick<InvokeEvent, 'isAdded' | 'renewsKeys' | 'node'>;
+type Origin = Pick<InvokeEvent, 'isAdded' | 'renewsKeys' | 'skipped' | 'node'>;
 
 interface Invocation {
   readonly operation: Operation;
@@ -152,13 +155,13 @@ export class ClientLoad {
   }
 
   /**
-   * Makes this operation due now, which the workload has not drawn. Resolves with its answer, or without one if it is
-   * dropped. Call it from a timer of its own, because a schedule replays it from one.
+   * Makes an operation due now: an aimed one, or one that the workload has not drawn. Resolves with its answer, or without
+   * one if it is dropped. Call it from a timer of its own, because a schedule replays it from one.
    */
-  ask(operation: Operation): Promise<Answer | undefined> {
+  ask(request: Operation | Aimed): Promise<Answer | undefined> {
     if (!this.nextOperation) return Promise.resolve(undefined);
     return new Promise((done) => {
-      this.backlog.push({ dueUs: this.context.clock.nowUs(), operation, done });
+      this.backlog.push({ dueUs: this.context.clock.nowUs(), request, done });
       this.startWaiting();
     });
   }
@@ -182,6 +185,12 @@ export class ClientLoad {
   /** The gap between operations at which a client is free for each, even if all of them time out. */
   get sustainedGapUs(): Micros {
     return usFromMs(this.context.operationTimeoutMs) / this.workers.length;
+  }
+
+  /** The operations that have not ended, the oldest first. */
+  get outstandingOperations(): Operation[] {
+    const all = this.workers.flatMap(({ outstanding }) => outstanding ?? []);
+    return all.sort((left, right) => left.invokedUs - right.invokedUs).map(({ operation }) => operation);
   }
 
   /** Number of operations that have not ended. */
@@ -278,7 +287,7 @@ export class ClientLoad {
     while (this.idle.length > 0 && this.nextOperation) {
       const due = this.backlog.shift();
       if (due === undefined) return;
-      const { dueUs, operation, done } = due;
+      const { dueUs, request, done } = due;
       if (clock.nowUs() - dueUs > MAX_WAIT_US) {
         this.dropped++;
         done?.();
@@ -289,8 +298,20 @@ export class ClientLoad {
         this.release(worker);
         done?.(answer);
       };
-      const origin = operation ? asAdded(operation) : this.renew();
-      this.perform(worker, operation ?? this.nextOperation(), release, dueUs, origin);
+      const [operation, origin] = this.take(request, this.nextOperation);
+      this.perform(worker, operation, release, dueUs, origin);
+    }
+  }
+
+  private take(request: Due['request'], next: () => Operation): [Operation, Origin | undefined] {
+    if (request && 'f' in request) return [request, asAdded(request)];
+    const origin = this.renew();
+    if (!request) return [next(), origin];
+    for (let skipped = 0; ; skipped++) {
+      const operation = next();
+      if (request.takes(operation, skipped))
+        return [aimedAt(operation, request.node), { ...origin, ...(skipped > 0 && { skipped }), node: request.node }];
+      this.context.skip?.(operation);
     }
   }
 

@@ -26,10 +26,10 @@ export function requirePlayable(options: RunOptions, abilities: Abilities, isSim
     throw new AssayError('bad-argument', 'a run has either nemeses or a schedule', 'Leave out one of them.');
   }
   const nodes = runNodes(options);
-  const absent =
-    schedule.operations?.findIndex(({ operation }) => operation?.node && !nodes.includes(operation.node)) ?? -1;
+  const asked = schedule.operations?.map(({ operation, node }) => operation?.node ?? node) ?? [];
+  const absent = asked.findIndex((node) => node !== undefined && !nodes.includes(node));
   if (absent >= 0) {
-    const message = `operation ${absent + 1} of the schedule names the node ${schedule.operations?.[absent]?.operation?.node}`;
+    const message = `operation ${absent + 1} of the schedule names the node ${asked[absent]}`;
     throw new AssayError('bad-argument', message, `The nodes are ${nodes.join(', ')}.`);
   }
   for (const [index, { fault, leader, at }] of schedule.faults.entries()) {

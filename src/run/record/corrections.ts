@@ -119,6 +119,11 @@ const CORRECTIONS: readonly Correction[] = [
       facts.programHash !== undefined &&
       checks.some(({ checker, verdict, facts }) => checker === CRASHES && (verdict !== 'valid' || 'excused' in facts)),
   },
+  {
+    revision: 7,
+    what: 'which places a fault waits for, and the operations during a hold',
+    affects: ({ options }) => options.nemeses.some(({ options: own }) => own.at !== undefined),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -9,6 +9,7 @@ import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { FaultEvent, RunEvent } from '../../../src/core/history/events.js';
+import { lockOf } from '../../../src/core/ports/function-names.js';
 import type { Functions } from '../../../src/core/ports/functions.js';
 import { runtimeOf } from '../../../src/guests/linux/places/own-files.js';
 import { campaignRecordSchema } from '../../../src/results/store/campaign-record.js';
@@ -57,6 +58,14 @@ async function observed(options: RunOptions, own = catalogue) {
   return { record, recorder, view, story: faultEvents(faults).map(({ text }) => text) };
 }
 
+/** Those that ran, without their locks. */
+function functionsIn(view: Functions | undefined): string[] | undefined {
+  return view
+    ?.names('run')
+    .filter((name) => lockOf(name).lock === undefined)
+    .sort();
+}
+
 it('a fault cannot wait for a function where Assay sees none, nor for two things', async () => {
   const plan = (options: Record<string, string>) =>
     planRun(runOptions({ system: 'raft', backend: 'sim', nemeses: [{ name: 'kill', options }] }), catalogue);
@@ -84,7 +93,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     writeFileSync(script, `#!/bin/sh\nmkdir -p data\n${parent} "$@"\n`, { mode: 0o755 });
     const options = runOf(script, { pause: { duration: '100ms', interval: '300ms' } });
     const { record, view } = await observed(options);
-    expect(view?.names('run').sort()).toEqual([
+    expect(functionsIn(view)).toEqual([
       'compare_and_set',
       'get',
       'main',
@@ -95,7 +104,9 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
       'slot_of',
       'unpack',
     ]);
-    expect(view?.all().filter(({ firstUs }) => firstUs === undefined)).toMatchObject([{ name: 'take_snapshot' }]);
+    expect(view?.all().filter(({ firstUs, isListed }) => isListed && firstUs === undefined)).toMatchObject([
+      { name: 'take_snapshot' },
+    ]);
     expect(record.streamHash).toBe((await performTrial(options, environment)).streamHash);
     expect((await observed(runOf(script, holds))).story[0]).toMatch(/as it enters `put`/);
   });

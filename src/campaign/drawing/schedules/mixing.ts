@@ -159,16 +159,3 @@ export const CLOCKS: readonly DirectedSchedule[] = [
   ]),
   [clock({ kind: 'jump', target: 'all' }, { lastsMs: [500, 2000], pausesMs: [50, 500] }), { ...ELECTIONS, rounds: 4 }],
 ];
-
-const SELDOM = { at: 'rare' } as const;
-
-/** Faults that begin as a Linux program enters a function. */
-export const AT_FUNCTIONS: readonly DirectedSchedule[] = [
-  // A short hold at each function in turn lets a few other operations pass through the whole cluster.
-  ...times(4, [stall({ at: 'any', rounds: '40' }, { lastsMs: [15, 80], pausesMs: [25, 25], isUnscaled: true })]),
-  // A long hold may outlast an election, and the run's other faults fall into it.
-  ...times(3, [stall(SELDOM, { lastsMs: [20, 1700], pausesMs: [1, 2] })]),
-  [stall(SELDOM, { lastsMs: [20, 1700], pausesMs: [1, 2] }), CUT_OFF],
-  [kill(SELDOM, { lastsMs: [1, 300], pausesMs: [1, 2] })],
-  [partition({ ...SELDOM, shape: 'isolate-one' }, { lastsMs: [300, 2000], pausesMs: [1, 2] })],
-];

@@ -49,7 +49,9 @@ export function lockFinder(elf: Elf, all: readonly Body[], own: ReadonlySet<numb
     const nextStart = starts[firstAt(starts, (start) => start > address)] ?? Number.POSITIVE_INFINITY;
     const range = { address, size: Math.min(most, told || most, nextStart - address) };
     const readers = inlined.flatMap(({ name, addresses }) => (name === READERS_LOCK && addresses[0]) || []);
-    const others = instructionsIn(address, range.size).filter((each) => !holds(range, each.target) && isLock(each, calls));
+    const others = instructionsIn(address, range.size).filter(
+      (each) => !holds(range, each.target) && isLock(each, calls),
+    );
     return [...readers.filter((at) => holds(range, at)), ...others.map((each) => each.address)];
   };
 

@@ -2,7 +2,11 @@ import { defineSystem, httpClient, outcomes, z } from 'assay/plugin';
 
 const options = z.object({
   bin: z.string().default('races').describe('a build of one of the programs in ../races'),
-  race: z.enum(['none', 'cas', 'buffer']).default('none').meta({ drawn: false }).describe('only C has buffer'),
+  race: z
+    .enum(['none', 'cas', 'buffer', 'snapshot'])
+    .default('none')
+    .meta({ drawn: false })
+    .describe('only races.c has buffer, and only snapshots.c has snapshot'),
 });
 
 const word = (value: unknown): string => JSON.stringify(value ?? null);

@@ -69,3 +69,19 @@ it('a story tells a message in words, and no log line that its last step quotes'
   story.onLogLine(2, 'n1', 'panic: no');
   expect(story.tell(anomaly).map(({ text }) => text)).toEqual(['n1 sends append (term 3, entries: 2 items) to n2']);
 });
+
+it('an anomaly names the place of a hold, also one that ended long before it', () => {
+  const circumstances = new Circumstances();
+  const at = { node: 'n1', function: 'main.save#lock2', entry: 1, sinceUs: 0 };
+  const hold = { fault: { kind: 'pause', nodes: ['n1'], oneThread: true } } as const;
+  circumstances.observe({ ...fault('inject', 'pause', 'n1', 0), ...hold, at });
+  circumstances.observe({ ...fault('heal', 'pause', 'n1', 1), ...hold });
+  circumstances.observe(fault('inject', 'power', 'n1', 2));
+  const anomalies = [anomaly, { ...anomaly, fromUs: 500_000 }];
+  const [check] = circumstances.addTo([{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }]);
+  const told = 'pause one thread of n1 as n1 takes lock 2 in `main.save` (0.000 s to 1.000 s)';
+  expect(check?.anomalies.map((each) => each.circumstances?.faults)).toEqual([
+    `Fault in force: power n1 (from 2.000 s). The last hold was ${told}.`,
+    `Fault in force: ${told}.`,
+  ]);
+});

@@ -1,0 +1,30 @@
+import { CUT_OFF } from './mixing.js';
+import { type DirectedSchedule, kill, partition, stall, times } from './notation.js';
+
+/** A short hold at one place after the other. It lets a few operations pass through the whole cluster. */
+const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs: [10, 10], isUnscaled: true });
+
+const SELDOM = { at: 'rare' } as const;
+
+/** A long hold may outlast an election, and the run's other faults fall into it. */
+const LONG_HOLD = stall(SELDOM, { lastsMs: [20, 1700], pausesMs: [1, 2] });
+
+/** Holds without other faults, so that the audit comes right after the last one. */
+export const RACES: readonly DirectedSchedule[] = [
+  ...times(4, [SWEEP]),
+  // The program takes snapshots often.
+  ...times(2, [{ ...SWEEP, outrunsLog: true }]),
+  // Timers and work in the background overtake the held thread.
+  [stall({ at: 'any', rounds: '8' }, { lastsMs: [300, 1200], pausesMs: [10, 10] })],
+  // A node is held while it sends or installs a snapshot, and falls behind again.
+  [LONG_HOLD, CUT_OFF],
+];
+
+/** Faults that begin as a Linux program enters a function or takes a lock. */
+export const AT_FUNCTIONS: readonly DirectedSchedule[] = [
+  ...times(4, [SWEEP]),
+  ...times(3, [LONG_HOLD]),
+  [LONG_HOLD, CUT_OFF],
+  [kill(SELDOM, { lastsMs: [1, 300], pausesMs: [1, 2] })],
+  [partition({ ...SELDOM, shape: 'isolate-one' }, { lastsMs: [300, 2000], pausesMs: [1, 2] })],
+];

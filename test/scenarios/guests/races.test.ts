@@ -1,0 +1,94 @@
+import { join } from 'node:path';
+import { runOptions } from 'assay';
+import { describe, expect, it } from 'vitest';
+import type { System } from '../../../src/core/contracts/system.js';
+import type { InvokeEvent, RunEvent } from '../../../src/core/history/events.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
+import { scheduleSchema } from '../../../src/results/store/schedule.js';
+import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { compileTo } from '../../support/compile.js';
+import { buildFolder, lacksSupervisor } from '../../support/native.js';
+import { NATIVE_GUESTS } from '../../support/native-systems.js';
+import { inTurn } from '../../support/turns.js';
+import { played } from '../runs/played.js';
+
+const catalogue = await loadCatalogue(NATIVE_GUESTS);
+const folder = buildFolder();
+
+function release(source: string, ...flags: string[]): Promise<string> {
+  const args = ['-O2', '-pthread', `${source}.c`, ...flags];
+  return compileTo(join(folder, source + flags.join('')), { compiler: 'cc', args, folder: 'native/races' });
+}
+
+function runOf(bin: string, race: string, stall: Record<string, string>, more: Partial<RunOptions> = {}): RunOptions {
+  const nemeses = [
+    { name: 'stall', options: { duration: '50ms', interval: '10ms', ...stall } },
+    ...(more.nemeses ?? []),
+  ];
+  const common = { system: 'races', backend: 'sim', nodes: 1, seed: 1, timeLimitMs: 1000, rate: 20 };
+  return runOptions({ ...common, systemOptions: { bin, race }, ...more, nemeses });
+}
+
+/** For each hold: the update that was outstanding at its start, and the operations during it and after it. */
+function holdsIn(events: readonly RunEvent[]) {
+  const invoked = (some: readonly RunEvent[]) => some.filter((each): each is InvokeEvent => each.kind === 'invoke');
+  return events.flatMap((event, from) => {
+    if (event.kind !== 'fault' || event.phase !== 'inject') return [];
+    const to = events.findIndex((each, at) => at > from && each.kind === 'fault');
+    const held = invoked(events.slice(0, from)).findLast(({ f }) => f !== 'read');
+    return [{ held, during: invoked(events.slice(from, to)), after: invoked(events.slice(to)) }];
+  });
+}
+
+describe.skipIf(await lacksSupervisor())('a race', () => {
+  it('gets a rival for the held key, which is then only read, and its schedule makes the same calls', async () => {
+    const options = runOf(
+      await release('races', '-fno-inline'),
+      'cas',
+      { at: 'compare_and_set#lock2', rounds: '3' },
+      { timeLimitMs: 3000 },
+    );
+    const { events, record, recorder } = await played(options, undefined, catalogue);
+    const holds = holdsIn(events);
+    expect(holds).toHaveLength(3);
+    for (const { held, during, after } of holds) {
+      expect(during.filter(({ f, node }) => f !== 'read' && node === 'n1')[0]?.key).toBe(held?.key);
+      expect(new Set(after.filter(({ key }) => key === held?.key).map(({ f }) => f))).toEqual(new Set(['read']));
+    }
+    expect(holds.flatMap(({ during }) => during).some(({ skipped }) => skipped)).toBe(true);
+    const [anomaly] = record.checks.flatMap(({ anomalies }) => anomalies);
+    expect(anomaly?.circumstances?.faults).toContain('as n1 takes lock 2 in `compare_and_set`');
+
+    const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+    const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
+    const repeated = await played({ ...scheduled, schedule }, undefined, catalogue);
+    const answers = (all: readonly RunEvent[]) => all.filter(({ kind }) => kind === 'ok');
+    expect(answers(repeated.events)).toEqual(answers(events));
+    expect(repeated.record.facts.systemCalls).toBe(record.facts.systemCalls);
+  });
+
+  inTurn(it)('in a stripped static program is found by a sweep', async () => {
+    const options = runOf(
+      await release('races', '-static', '-s'),
+      'cas',
+      { at: 'any' },
+      { timeLimitMs: 20_000, rate: 2 },
+    );
+    expect((await played(options, { endsAtViolation: true }, catalogue)).record.verdict).toBe('invalid');
+  });
+
+  it('with a snapshot ends its sweep, so that the audit comes before the next snapshot', async () => {
+    const races = catalogue.systems.get('races') as System;
+    const systems = new Map([['races', { ...races, offers: ['read', 'write'], intolerable: () => [] }]]);
+    const bin = await release('snapshots');
+    const episode = (number: number) => [
+      { name: 'stall', options: { at: 'any', rounds: '20', duration: '50ms', interval: '10ms', episode: `${number}` } },
+      { name: 'kill', options: { after: 'episode', episode: `${number}` } },
+    ];
+    const verdictOf = async (race: string) => {
+      const options = { ...runOf(bin, race, {}), nemeses: [1, 2, 3].flatMap(episode), audits: true };
+      return (await played(options, undefined, { ...catalogue, systems })).record.verdict;
+    };
+    expect([await verdictOf('snapshot'), await verdictOf('none')]).toEqual(['invalid', 'valid']);
+  });
+});

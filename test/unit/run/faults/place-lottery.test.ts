@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { Random } from '../../../../src/core/kernel/random.js';
+import { PlaceLottery } from '../../../../src/run/faults/place-lottery.js';
+
+const PLAIN = Array.from({ length: 200 }, (_, number) => `main.step${number}`);
+
+/** The places that a sweep holds, if only those that `runs` are ever passed. */
+function sweep(places: readonly string[], waits: number, runs = (_: string) => true): (string | undefined)[] {
+  const [lottery, random] = [new PlaceLottery(), new Random(1)];
+  return Array.from({ length: waits }, () => {
+    const awaited = lottery.draw(places, 4, random);
+    const hit = awaited.find(runs);
+    lottery.learn(awaited, hit);
+    return hit;
+  });
+}
+
+it('a second lock in the code for snapshots is held among the first, and each place has its turn', () => {
+  const held = sweep([...PLAIN, 'main.saveSnapshot#lock2'], 700);
+  expect(held.indexOf('main.saveSnapshot#lock2')).toBeLessThan(20);
+  expect(new Set(held).size).toBe(201);
+});
+
+it('places that ran only at the start take few of the waits, however long the sweep is', () => {
+  const held = sweep(['main.main', 'main.restore#lock2', 'main.put'], 2000, (place) => place === 'main.put');
+  expect(held.filter((place) => place === undefined).length).toBeLessThan(200);
+});
