@@ -105,6 +105,10 @@ export class Socket implements Stream {
     this.owner.defer(() => this.send('open'));
   }
 
+  leadsTo(other: Socket | undefined): boolean {
+    return this.peer === other;
+  }
+
   get isReadable(): boolean {
     return this.unread.length > 0 || this.hasPeerEnded || this.error !== undefined;
   }

@@ -18,6 +18,7 @@ export const MESSAGE = {
 } as const;
 export const TYPE = { stream: 1, datagram: 2 } as const;
 
+const NO_BYTES = new Uint8Array(0);
 const MICROS = 1_000_000;
 /** A longer timeout counts as none. */
 const LONGEST_TIMEOUT_S = 2 ** 31;
@@ -27,12 +28,16 @@ const TICK_US = 4000;
 /** A plain number is the call's result, or a negated errno. */
 export type Reply = number | Answer;
 
-export type State = Partial<Omit<Order<'socketState'>, 'socket' | 'edges'>> & { readonly events: number };
+export type State = { readonly events: number } & {
+  readonly [Name in keyof Order<'socketState'>]?: Order<'socketState'>[Name] | undefined;
+};
 
 /** A socket of a Linux program. Its methods never block; the supervisor does the blocking. */
 export abstract class LinuxSocket {
   /** Called when its state may have changed. `edges` are the bits of poll that have news, also if they were set. */
   onNews: (edges: number) => void = () => {};
+  /** Its number in the supervisor. 0 until it is accepted. */
+  number = 0;
   protected values: Partial<Record<OptionName, number>> = {};
   protected linger = { isOn: false, seconds: 0 };
   protected timeoutsUs = { receive: 0, send: 0 };
@@ -58,8 +63,23 @@ export abstract class LinuxSocket {
   /** Returns the pending error, negated, and forgets it. */
   protected abstract takeError(): number;
 
-  get timeouts(): Pick<Order<'socketState'>, 'receiveTimeoutUs' | 'sendTimeoutUs'> {
-    return { receiveTimeoutUs: this.timeoutsUs.receive, sendTimeoutUs: this.timeoutsUs.send };
+  /** The order that tells its supervisor its {@link state}. All have one shape, which makes them cheap. */
+  news(knownEvents: number, edges: number): Order<'socketState'> {
+    const state = this.state();
+    return {
+      socket: this.number,
+      events: state.events,
+      edges: edges | (state.events & ~knownEvents),
+      arrived: state.arrived ?? NO_BYTES,
+      dropsUnread: state.dropsUnread ?? false,
+      room: state.room ?? 0,
+      isRemote: state.isRemote ?? false,
+      twin: state.twin ?? 0,
+      isListening: state.isListening ?? false,
+      lowWater: state.lowWater ?? 0,
+      receiveTimeoutUs: this.timeoutsUs.receive,
+      sendTimeoutUs: this.timeoutsUs.send,
+    };
   }
 
   value(name: OptionName): number {

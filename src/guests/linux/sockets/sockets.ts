@@ -12,7 +12,6 @@ import { deliver, UdpSocket } from './udp-socket.js';
 
 /** A socket, and what its supervisor knows of it. */
 interface Known {
-  readonly number: number;
   readonly socket: LinuxSocket;
   events: number;
   edges: number;
@@ -25,7 +24,7 @@ export class Sockets {
   private readonly network: Network;
   private readonly all = new Map<number, Known>();
   private readonly changed = new Set<Known>();
-  private isAnswering = false;
+  private needsNoTurn = false;
   private wasResetArmed = false;
 
   constructor(
@@ -46,10 +45,9 @@ export class Sockets {
     if (isArmed && !this.wasResetArmed) for (const known of this.all.values()) this.changed.add(known);
     this.wasResetArmed = isArmed;
     for (const known of this.changed) {
-      const state = known.socket.state();
-      const edges = known.edges | (state.events & ~known.events);
-      this.wire.send('socketState', { socket: known.number, edges, ...state, ...known.socket.timeouts });
-      known.events = state.events;
+      const news = known.socket.news(known.events, known.edges);
+      this.wire.send('socketState', news);
+      known.events = news.events;
       known.edges = 0;
     }
     this.changed.clear();
@@ -57,9 +55,10 @@ export class Sockets {
 
   /** Before an answer, the supervisor gets the news of all sockets, because a call may have changed others too. */
   handle(report: ReportAbout<'socket'>): Answer {
-    this.isAnswering = report.isQuestion;
+    // The supervisor has itself given the bytes of a sure write to the twin.
+    this.needsNoTurn = report.isQuestion || (report.kind === 'socketSend' && this.hasTwin(report.socket));
     const reply = this.call(report);
-    this.isAnswering = false;
+    this.needsNoTurn = false;
     if (!report.isQuestion) return {};
     const known = this.all.get(report.socket);
     if (known) this.changed.add(known);
@@ -70,6 +69,10 @@ export class Sockets {
   /** Call when the process has died. Its connections still hold their ports. */
   abandon(): void {
     for (const socket of this.tcp.all) socket.leavePort();
+  }
+
+  private hasTwin(number: number): boolean {
+    return (this.all.get(number)?.socket as TcpSocket | undefined)?.twin !== undefined;
   }
 
   private call(report: ReportAbout<'socket'>): Reply {
@@ -111,7 +114,7 @@ export class Sockets {
         return socket.queued(report.isOutgoing);
       case 'socketClose':
         socket.onNews = () => {};
-        this.all.delete(known.number);
+        this.all.delete(socket.number);
         this.changed.delete(known);
         socket.close();
         return 0;
@@ -126,13 +129,14 @@ export class Sockets {
   }
 
   private add(number: number, socket: LinuxSocket): 0 {
-    const known = { number, socket, events: 0, edges: 0 };
+    const known = { socket, events: 0, edges: 0 };
+    socket.number = number;
     this.all.set(number, known);
     this.changed.add(known);
     socket.onNews = (edges) => {
       known.edges |= edges;
       this.changed.add(known);
-      if (!this.isAnswering) this.network.time.wake();
+      if (!this.needsNoTurn) this.network.time.wake();
     };
     return 0;
   }

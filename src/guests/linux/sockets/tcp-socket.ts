@@ -19,6 +19,8 @@ const USUAL_SEGMENT_BYTES = 536;
 
 /** A TCP socket: new, listening or connected. It follows the kernel's `af_inet.c` and `tcp.c`. */
 export class TcpSocket extends IpSocket {
+  /** The other end of a connection within the machine. */
+  twin: TcpSocket | undefined;
   private stream: Socket | undefined;
   private isRemote = false;
   /** The connections that wait for `accept`, if it listens. */
@@ -76,8 +78,9 @@ export class TcpSocket extends IpSocket {
     const { isRemote } = this;
     const lowWater = this.value('lowWater');
     // Without promised room, the supervisor asks at each write, which can then fail.
-    const promisesRoom = isRemote && !this.network.tcp.resets.isArmed;
-    return { events, isRemote, lowWater, room: promisesRoom ? (room ?? 0) : 0, ...(arrived && { arrived }) };
+    const promisesRoom = !isRemote || !this.network.tcp.resets.isArmed;
+    if (!isRemote) this.twin ??= this.all.on(stream.remote.port).find((other) => stream.leadsTo(other.stream));
+    return { events, isRemote, twin: this.twin?.number, lowWater, room: promisesRoom ? room : 0, arrived };
   }
 
   listen(wanted: number): number {
@@ -139,7 +142,8 @@ export class TcpSocket extends IpSocket {
 
   /** The supervisor has taken these bytes for the room that it knew. The peer may have shrunk its buffer since. */
   sendPromised(bytes: Uint8Array): number {
-    const { stream } = this;
+    const { stream, twin } = this;
+    if (twin) twin.handed += bytes.length;
     return stream && !stream.error && !(this.shut & HALF.sending) ? stream.write(bytes, bytes.length) : 0;
   }
 
@@ -335,7 +339,7 @@ export class TcpSocket extends IpSocket {
   private disconnect(): number {
     const { stream, tcpState } = this;
     this.stopListening();
-    this.stream = undefined;
+    this.stream = this.twin = undefined;
     if (tcpState === 'closed') stream?.close();
     else stream?.reset();
     if (stream && tcpState !== 'closed') this.error = ERROR.ECONNRESET;

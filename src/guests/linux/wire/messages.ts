@@ -69,6 +69,8 @@ export const ORDERS = {
     room: 'number',
     /** Whether it is a stream to another machine, so that using it changes no other socket at once. */
     isRemote: 'flag',
+    /** The socket at the other end, if the supervisor has that too. It then passes the bytes of a sure write itself. */
+    twin: 'number',
     isListening: 'flag',
     lowWater: 'number',
     receiveTimeoutUs: 'number',

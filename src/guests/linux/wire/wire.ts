@@ -11,24 +11,112 @@ const WORD = 8;
 const HIGH = 2 ** 32;
 const NOTHING = new Uint8Array(0);
 
-function layoutsOf(definitions: Definitions) {
-  return Object.entries(definitions).map(([kind, fields], number) => ({
-    kind,
-    number,
-    fields: Object.entries(fields),
-  }));
+/** A buffer, of which the part from `from` up to `to` is not yet sent or taken. */
+class Queue {
+  buffer: Buffer = Buffer.allocUnsafeSlow(2 ** 16);
+  view = new DataView(this.buffer.buffer);
+  from = 0;
+  to = 0;
+
+  /** Moves the content to the front, and makes room for this many bytes in all. */
+  compact(length: number): void {
+    const { buffer, from, to } = this;
+    if (length > buffer.length) {
+      this.buffer = Buffer.allocUnsafeSlow(2 * length);
+      this.view = new DataView(this.buffer.buffer);
+    }
+    this.to = from === to ? 0 : buffer.copy(this.buffer, 0, from, to);
+    this.from = 0;
+  }
 }
-const ORDER_LAYOUTS = new Map(layoutsOf(ORDERS).map((layout) => [layout.kind, layout]));
-const REPORT_LAYOUTS = layoutsOf(REPORTS);
-type Layout = (typeof REPORT_LAYOUTS)[number];
+
+class Outgoing extends Queue implements Record<FieldType, (value: never) => void> {
+  /** @returns the offset of the room */
+  reserve(length: number): number {
+    if (this.to + length > this.buffer.length) this.compact(this.to + length);
+    this.to += length;
+    return this.to - length;
+  }
+
+  number(value = 0): void {
+    const at = this.reserve(WORD);
+    this.view.setUint32(at, value >>> 0, true);
+    this.view.setInt32(at + 4, Math.floor(value / HIGH), true);
+  }
+
+  flag(value = false): void {
+    this.number(value ? 1 : 0);
+  }
+
+  nanos(value = 0n): void {
+    const at = this.reserve(WORD);
+    this.view.setBigInt64(at, value, true);
+  }
+
+  bytes(value: Uint8Array = NOTHING): void {
+    this.number(value.length);
+    const at = this.reserve(value.length + 1);
+    if (value.length > 0) this.buffer.set(value, at);
+    this.buffer[at + value.length] = 0;
+  }
+
+  text(value = ''): void {
+    this.bytes(bytesOfText(value));
+  }
+}
+
+class Incoming extends Queue implements Record<FieldType, () => unknown> {
+  number(): number {
+    const at = this.from;
+    this.from += WORD;
+    return this.view.getUint32(at, true) + HIGH * this.view.getInt32(at + 4, true);
+  }
+
+  flag(): boolean {
+    return this.number() !== 0;
+  }
+
+  nanos(): bigint {
+    this.from += WORD;
+    return this.view.getBigInt64(this.from - WORD, true);
+  }
+
+  bytes(): Uint8Array {
+    const length = this.number();
+    const at = this.from;
+    this.from += length + 1;
+    return length === 0 ? NOTHING : this.buffer.subarray(at, at + length);
+  }
+
+  text(): string {
+    const bytes = this.bytes();
+    return bytes.length === 0 ? '' : textOf(bytes as Buffer);
+  }
+}
+
+// Each kind of message gets code of its own. One loop over the fields of all kinds is several times slower.
+type Writer = (to: Outgoing, values: object) => void;
+type Reader = (from: Incoming, isQuestion: boolean) => Report;
+
+function writerOf(fields: Definitions[string]): Writer {
+  const puts = Object.entries(fields).map(([name, type]) => `to.${type}(values.${name});`);
+  return new Function('to', 'values', puts.join(' ')) as Writer;
+}
+
+function readerOf(kind: string, fields: Definitions[string]): Reader {
+  const takes = Object.entries({ timeUs: 'number', ...fields }).map(([name, type]) => `${name}: from.${type}()`);
+  return new Function('from', 'isQuestion', `return { kind: '${kind}', isQuestion, ${takes.join(', ')} };`) as Reader;
+}
+
+const WRITERS = new Map(
+  Object.entries(ORDERS).map(([kind, fields], number) => [kind, { number, write: writerOf(fields) }]),
+);
+const READERS = Object.entries(REPORTS).map(([kind, fields]) => readerOf(kind, fields));
 
 /** The two pipes to a supervisor. Both are blocking, because the simulator has nothing else to do during a turn. */
 export class Wire {
-  private outgoing = Buffer.allocUnsafeSlow(2 ** 16);
-  private unsent = 0;
-  private incoming = Buffer.allocUnsafeSlow(2 ** 16);
-  private from = 0;
-  private to = 0;
+  private readonly outgoing = new Outgoing();
+  private readonly incoming = new Incoming();
 
   constructor(
     private readonly output: number,
@@ -37,22 +125,22 @@ export class Wire {
 
   /** Buffers a message, which is flushed by the next {@link receive}. A field that is left out is 0 or empty. */
   send<Kind extends keyof typeof ORDERS>(kind: Kind, values: Partial<Order<Kind>> = {}): void {
-    const { number, fields } = ORDER_LAYOUTS.get(kind) as Layout;
-    const head = this.reserve(HEAD_BYTES);
-    for (const [name, type] of fields) this.put(type, (values as Record<string, unknown>)[name]);
-    this.outgoing.writeInt32LE(this.unsent - head - HEAD_BYTES, head);
-    this.outgoing.writeInt32LE(number, head + 4);
+    const { number, write } = WRITERS.get(kind) as { number: number; write: Writer };
+    const { outgoing } = this;
+    const head = outgoing.reserve(HEAD_BYTES);
+    write(outgoing, values);
+    outgoing.view.setInt32(head, outgoing.to - head - HEAD_BYTES, true);
+    outgoing.view.setInt32(head + 4, number, true);
   }
 
   /** Undefined if the supervisor has ended. */
   receive(): Report | undefined {
-    if (!this.fill(HEAD_BYTES) || !this.fill(HEAD_BYTES + this.incoming.readInt32LE(this.from))) return undefined;
-    const { kind, fields } = REPORT_LAYOUTS[this.incoming.readUInt16LE(this.from + 4)] as Layout;
-    const isQuestion = this.incoming[this.from + 6] !== 0;
-    this.from += WORD;
-    const report: Record<string, unknown> = { kind, isQuestion, timeUs: this.takeNumber() };
-    for (const [name, type] of fields) report[name] = this.take(type);
-    return report as unknown as Report;
+    const { incoming } = this;
+    if (!this.fill(HEAD_BYTES) || !this.fill(HEAD_BYTES + incoming.view.getInt32(incoming.from, true)))
+      return undefined;
+    const { view, from } = incoming;
+    incoming.from += WORD;
+    return (READERS[view.getUint16(from + 4, true)] as Reader)(incoming, view.getUint8(from + 6) !== 0);
   }
 
   /** Closes the pipes, which makes the supervisor exit. */
@@ -61,74 +149,27 @@ export class Wire {
     closeSync(this.input);
   }
 
-  /** @returns the offset of the room */
-  private reserve(length: number): number {
-    const at = this.unsent;
-    this.unsent += length;
-    if (this.unsent > this.outgoing.length) this.outgoing = Buffer.concat([this.outgoing], 2 * this.unsent);
-    return at;
-  }
-
-  private put(type: FieldType, value: unknown): void {
-    if (type === 'number' || type === 'flag') this.putNumber(Number(value ?? 0));
-    else if (type === 'nanos') {
-      const at = this.reserve(WORD);
-      this.outgoing.writeBigInt64LE((value ?? 0n) as bigint, at);
-    } else {
-      const bytes = typeof value === 'string' ? bytesOfText(value) : ((value ?? NOTHING) as Uint8Array);
-      this.putNumber(bytes.length);
-      const at = this.reserve(bytes.length + 1);
-      if (bytes.length > 0) this.outgoing.set(bytes, at);
-      this.outgoing[at + bytes.length] = 0;
-    }
-  }
-
-  private putNumber(value: number): void {
-    const at = this.reserve(WORD);
-    this.outgoing.writeUInt32LE(value >>> 0, at);
-    this.outgoing.writeInt32LE(Math.floor(value / HIGH), at + 4);
-  }
-
-  private take(type: FieldType): unknown {
-    const at = this.from;
-    const number = this.takeNumber();
-    if (type === 'number') return number;
-    if (type === 'flag') return number !== 0;
-    if (type === 'nanos') return this.incoming.readBigInt64LE(at);
-    this.from += number + 1;
-    if (type === 'bytes' && number === 0) return NOTHING;
-    const bytes = this.incoming.subarray(at + WORD, at + WORD + number);
-    return type === 'text' ? textOf(bytes) : bytes;
-  }
-
-  private takeNumber(): number {
-    const at = this.from;
-    this.from += WORD;
-    return this.incoming.readUInt32LE(at) + HIGH * this.incoming.readInt32LE(at + 4);
-  }
-
   private fill(length: number): boolean {
-    if (this.to - this.from >= length) return true;
+    const { incoming } = this;
+    if (incoming.to - incoming.from >= length) return true;
     this.flush();
-    const rest = this.incoming.subarray(this.from, this.to);
-    if (length > this.incoming.length) this.incoming = Buffer.allocUnsafeSlow(2 * length);
-    this.to = rest.copy(this.incoming);
-    this.from = 0;
-    while (this.to < length) {
-      const count = readSync(this.input, this.incoming, this.to, this.incoming.length - this.to, null);
+    incoming.compact(length);
+    while (incoming.to < length) {
+      const count = readSync(this.input, incoming.buffer, incoming.to, incoming.buffer.length - incoming.to, null);
       if (count === 0) return false;
-      this.to += count;
+      incoming.to += count;
     }
     return true;
   }
 
   private flush(): void {
+    const { buffer, to } = this.outgoing;
     try {
-      for (let sent = 0; sent < this.unsent; ) sent += writeSync(this.output, this.outgoing, sent, this.unsent - sent);
+      for (let sent = 0; sent < to; ) sent += writeSync(this.output, buffer, sent, to - sent);
     } catch (error) {
       // Ignore a broken pipe: the supervisor's last message will say why it exited.
       if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;
     }
-    this.unsent = 0;
+    this.outgoing.to = 0;
   }
 }

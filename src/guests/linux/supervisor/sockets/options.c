@@ -34,7 +34,11 @@ HANDLER(getsockopt, int number, int level, int option, Address to, Address lengt
   if (!socket) return descriptor.emulated ? -ENOTSOCK : PASS;
   if (!peek(thread, length_at, &room, sizeof room)) return -EFAULT;
   if (room < 0) return -EINVAL;
-  Answer value = ASK(SocketGet, .socket = socket->emulated.number, .level = level, .option = option);
+  Answer value = {.bytes = {(const char *)&(int){0}, sizeof(int)}};
+  // Some programs ask for the error after each event.
+  bool is_known = level == SOL_SOCKET && option == SO_ERROR && socket->state.is_remote;
+  if (!is_known || socket->state.events & POLLERR)
+    value = ASK(SocketGet, .socket = socket->emulated.number, .level = level, .option = option);
   int length = (int)least(room, value.bytes.length);
   return value.result ?: give(thread, to, value.bytes.at, length) ?: give(thread, length_at, &length, sizeof length);
 }

@@ -7,6 +7,18 @@
 #define MOST_CONTROL_BYTES 1024
 #define HAS_ENDED (POLLRDHUP | POLLHUP | POLLERR)
 
+// The other end of a stream within the machine. NULL if there is none, or if it may no longer take bytes.
+static Socket *twin_of(const Socket *socket) {
+  Socket *twin = socket->state.twin ? (Socket *)emulated_numbered(socket->state.twin) : NULL;
+  return twin && !(twin->state.events & HAS_ENDED) ? twin : NULL;
+}
+
+// A read changes the socket at the other end only if that has run out of room.
+static bool may_change_other_socket(const Socket *reader) {
+  const Socket *twin = twin_of(reader);
+  return !reader->state.is_remote && !(twin && twin->state.room > 0);
+}
+
 static long await_socket(Thread *thread, const Transfer *transfer, int64_t timeout_us) {
   if (!may_wait(transfer)) return (long)thread->call.progress ?: -EAGAIN;
   return await_transfer(thread, timeout_us);
@@ -70,7 +82,7 @@ static long receive_stream(Thread *thread, const Transfer *transfer, Socket *soc
     call->progress += count;
     if (!(flags & MSG_PEEK)) {
       dequeue(&socket->unread, count);
-      ASK_IF(!socket->state.is_remote, SocketRead, .socket = socket->emulated.number, .count = (int64_t)count);
+      ASK_IF(may_change_other_socket(socket), SocketRead, .socket = socket->emulated.number, .count = (int64_t)count);
     }
   }
   if (is_done) return (long)call->progress;
@@ -105,13 +117,23 @@ static long send_datagram(Thread *thread, const Transfer *transfer, const Socket
 // Sends the next piece of a stream, and returns how much of it was taken.
 static long send_piece(Thread *thread, const Transfer *transfer, Socket *socket) {
   long length = least(transfer->length - thread->call.progress, MOST_BYTES);
-  bool is_sure = length < socket->state.room && !(transfer->socket_flags & (MSG_OOB | MSG_FASTOPEN));
-  if (thread->call.is_repeat && !(socket->state.events & (POLLOUT | POLLHUP | POLLERR))) return -EAGAIN;
+  Socket *twin = length > 0 ? twin_of(socket) : NULL;
+  bool is_sure = (socket->state.is_remote || twin) && length < socket->state.room &&
+                 !(transfer->socket_flags & (MSG_OOB | MSG_FASTOPEN));
+  if (!(socket->state.events & (POLLOUT | POLLHUP | POLLERR))) {
+    if (thread->call.is_repeat) return -EAGAIN;
+    // One byte is enough to be refused. A program may offer megabytes again and again.
+    length = least(length, 1);
+  }
   // A call that has sent something leaves the error to the next one.
   if (thread->call.progress > 0 && socket->state.events & POLLERR) return -EPIPE;
   const char *bytes = gather(thread, transfer, length);
   if (!bytes) return -EFAULT;
   if (is_sure) socket->state.room -= length;
+  if (is_sure && twin) {
+    enqueue(&twin->unread, (Bytes){bytes, length});
+    announce(&twin->emulated, POLLIN | POLLRDNORM);
+  }
   Answer sent = ASK_IF(!is_sure, SocketSend, .socket = socket->emulated.number, .flags = transfer->socket_flags,
                        .bytes = {bytes, length});
   return is_sure ? length : sent.result;

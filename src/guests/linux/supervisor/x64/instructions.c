@@ -3,6 +3,7 @@
 
 #include <asm/prctl.h>
 #include <cpuid.h>
+#include <emmintrin.h>
 #include <sys/prctl.h>
 
 #define CYCLES_PER_NANOSECOND 2
@@ -154,14 +155,23 @@ static bool tests_carry(const unsigned char *code) {
   return code[0] == ESCAPE ? (code[1] & 0xee) == 0x82 : (code[0] & 0xfe) == 0x72;
 }
 
+// The offset of the next 0f c7, or at least `end`. Each start of a process searches all its code, and memmem is slow.
+static size_t next_candidate(const unsigned char *code, size_t offset, size_t end) {
+  for (; offset < end; offset += sizeof(__m128i)) {
+    __m128i firsts = _mm_cmpeq_epi8(_mm_loadu_si128((const void *)(code + offset)), _mm_set1_epi8(ESCAPE));
+    __m128i seconds = _mm_cmpeq_epi8(_mm_loadu_si128((const void *)(code + offset + 1)), _mm_set1_epi8((char)0xc7));
+    int matches = _mm_movemask_epi8(_mm_and_si128(firsts, seconds));
+    if (matches) return offset + __builtin_ctz(matches);
+  }
+  return end;
+}
+
 // A decoder that begins inside an instruction finds the true boundaries after a few more. So all starts must agree.
 bool find_revealing_instruction(Bytes text, Revealing *found) {
   const unsigned char *code = (const unsigned char *)text.at;
   size_t end = text.length > 2 * LONGEST_INSTRUCTION ? text.length - 2 * LONGEST_INSTRUCTION : 0;
-  for (size_t offset = found->offset; offset < end; offset++) {
-    const unsigned char *match = memmem(code + offset, end - offset, "\x0f\xc7", 2);
-    if (!match) break;
-    offset = match - code;
+  for (size_t offset = found->offset; (offset = next_candidate(code, offset, end)) + 1 < end; offset++) {
+    const unsigned char *match = code + offset;
     if (!is_random(match, ESCAPE)) continue;
     int votes[3] = {0};
     for (size_t lead = LEAD_BYTES; lead < LEAD_BYTES + LONGEST_INSTRUCTION; lead++) {
