@@ -143,6 +143,8 @@ export interface Kernel {
   readonly boot: Boot;
   /** Present if the run looks at the program's functions. */
   readonly sight?: ProcessSight | undefined;
+  /** See the run's option `thrifty`. */
+  readonly isThrifty: boolean;
   refused(refusal: Refusal): void;
   /** Says why a replay may differ. `why` continues "n1 …". */
   doubtReplay(why: string): void;

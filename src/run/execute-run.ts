@@ -300,6 +300,7 @@ class Run {
       isUsers: plan.options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
       systemOptions: plan.systemOptions,
       isLean: plan.options.lean,
+      isThrifty: plan.options.thrifty === true,
       seesFunctions:
         environment.onFunctions !== undefined ||
         [...plan.nemeses, ...(plan.options.schedule?.faults ?? [])].some(({ at }) => at),

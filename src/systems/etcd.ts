@@ -91,6 +91,7 @@ export default defineSystem({
       etcdImage(versions.map((options) => optionsSchema.parse(options).release)),
     clientPort: CLIENT_PORT,
     peerPorts: [PEER_PORT],
+    keepsConnections: true,
     dataFolder: '/assay/data',
     checksummedFiles: WAL_FILES,
     // etcd, its Raft, and bbolt, which would not count by itself.

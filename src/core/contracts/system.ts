@@ -213,6 +213,11 @@ export interface ContainerNode {
   /** TCP ports that nodes use among themselves. In Docker, delays apply only to them. */
   readonly peerPorts: readonly number[];
   /**
+   * Whether the server serves many HTTP connections at once, and keeps them open. Requests to its client port then share
+   * connections in the simulator too, which makes them cheaper. Default: false.
+   */
+  readonly keepsConnections?: boolean;
+  /**
    * The folder that holds all of the server's persistent state: `/assay/data`. In Docker, power failures and disk faults
    * need it: Assay then mounts a disk there that loses unsynced writes.
    */
@@ -250,7 +255,7 @@ type ProgramFile = string | URL;
 export interface GuestServer
   extends Pick<
     ContainerNode,
-    'command' | 'clientPort' | 'ports' | 'dataFolder' | 'checksummedFiles' | 'packages' | 'perNode'
+    'command' | 'clientPort' | 'ports' | 'keepsConnections' | 'dataFolder' | 'checksummedFiles' | 'packages' | 'perNode'
   > {
   /**
    * A Linux executable, a WebAssembly module or a script: a path from the current folder, a command in `PATH`, or `new

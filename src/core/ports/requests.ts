@@ -14,7 +14,7 @@ export interface Request {
   readonly rawBody?: string | Uint8Array | URLSearchParams;
   /**
    * Further headers, such as `authorization`. A `content-type` replaces the one that follows from the body. In the
-   * simulator, only requests with `connection: keep-alive` share connections, which makes them cheaper.
+   * simulator, requests share connections only with `connection: keep-alive`, or the node's `keepsConnections`.
    */
   readonly headers?: Readonly<Record<string, string>>;
   /** Further messages after the body, each sent as JSON on a line of its own, for servers that read a stream. */

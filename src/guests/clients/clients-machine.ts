@@ -88,6 +88,7 @@ export class ClientsMachine implements Machine {
       doubtReplay: ignore,
       countCalls: ignore,
       showCall: undefined,
+      isThrifty: false,
     };
   }
 

@@ -150,6 +150,7 @@ export class GuestNode extends SimNode {
       boot: this.lastBoot,
       caveats: this.caveats,
       sight: this.cluster.sight,
+      isThrifty: options.isThrifty ?? true,
       node: this,
       random: this.random.fork(`process ${this.incarnation}`),
       onOutput: (to, bytes) => {

@@ -43,6 +43,7 @@ export interface ProcessContext {
   readonly boot: Boot;
   readonly caveats: Caveats;
   readonly sight?: Sight | undefined;
+  readonly isThrifty: boolean;
   readonly program: GuestProgram;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -112,6 +113,7 @@ export class GuestProcess implements Machine {
       streams: this.streams,
       boot,
       sight: context.sight?.of(node.id, time),
+      isThrifty: context.isThrifty,
       refused: (refusal) => caveats.refuse(refusal, world.nowUs),
       doubtReplay: (why) => caveats.doubts.add(why),
       passUntil: (timeUs) => this.passUntil(timeUs),

@@ -40,11 +40,15 @@ export abstract class Servers implements GuestRole {
 
   constructor(
     protected readonly context: RoleContext,
-    private readonly settings: Pick<ContainerNode, 'clientPort' | 'ports' | 'checksummedFiles' | 'perNode'>,
+    private readonly settings: Pick<
+      ContainerNode,
+      'clientPort' | 'ports' | 'keepsConnections' | 'checksummedFiles' | 'perNode'
+    >,
   ) {
-    const { system, nodes, onNote } = context.options;
+    const { system, nodes, onNote, isThrifty = true } = context.options;
+    const keepsConnections = isThrifty && settings.keepsConnections === true;
     this.checksummedFiles = settings.checksummedFiles;
-    this.requests = simulatedHttp({ ...context, portsOf: (id) => forNode(settings, id) });
+    this.requests = simulatedHttp({ ...context, keepsConnections, portsOf: (id) => forNode(settings, id) });
     for (const id of nodes) context.tcp.declare(id, forNode(settings, id));
     this.clients = new ClientsProcess(context, (id) => forNode(settings, id));
     this.afterStarts = new AfterStarts({ system, onNote, listens: (id) => this.accepts(id) });

@@ -129,7 +129,7 @@ export class NativeProcess implements Guest {
   private start(): void {
     const { launch, machine } = this;
     const { wire } = this.supervisor;
-    const { boot, streams, showCall } = this.kernel;
+    const { boot, streams, showCall, isThrifty } = this.kernel;
     const { name, random } = machine;
     this.mirror.restore();
     const fixed = fixedFiles({
@@ -153,6 +153,7 @@ export class NativeProcess implements Guest {
       ...process,
       reportsCalls: showCall !== undefined,
       hasSites: this.breakpoints !== undefined,
+      isThrifty,
       hostName: name,
     });
   }

@@ -155,6 +155,12 @@ export const runOptionsSchema = z.object({
    */
   pacesFinalReads: z.boolean().optional(),
   /**
+   * Whether guests are spared needless work. Clients keep their connections to a server with `keepsConnections`, a call
+   * that waits in the kernel is tried again only if it may succeed, and a flood of sends takes time. Older runs and
+   * schedules have other events. Default: true, except with a schedule.
+   */
+  thrifty: z.boolean().optional(),
+  /**
    * Whether the nodes are asked for their status no more often than clients invoke operations. A run with episodes sets
    * it, and its schedules keep it.
    */

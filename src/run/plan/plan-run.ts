@@ -77,7 +77,8 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const path = fileOf(system);
   const file = path === undefined ? undefined : { path, isBuiltIn: isBuiltInFile(path) };
   const standIn = await backend.standIn?.(system, systemOptions, file);
-  const { usersPlugins: _, firstNode: _first, pacesFinalReads = !options.schedule?.shows, ...given } = options;
+  const { usersPlugins: _, firstNode: _first, ...asked } = options;
+  const { pacesFinalReads = !options.schedule?.shows, thrifty = !options.schedule, ...given } = asked;
   const specs = nemeses.map(({ spec }) => spec);
   const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
   return {
@@ -88,6 +89,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
       nemeses: specs,
       ...names,
       ...(pacesFinalReads && areGuests(system, traits) && { pacesFinalReads }),
+      ...(thrifty && areGuests(system, traits) && { thrifty }),
       ...(nemeses.some(({ episode }) => episode) && { lean: true }),
       ...(nemeses.some(isOfAudit) && { audits: true }),
       ...(holdsThreads(options, nemeses) && { holdsThreads: true }),

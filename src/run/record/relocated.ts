@@ -15,7 +15,7 @@ export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): 
   const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
   const hadGuests = facts.programHash !== undefined;
   return {
-    ...(hadGuests && { pacesFinalReads: false }),
+    ...(hadGuests && { pacesFinalReads: false, thrifty: false }),
     ...options,
     ...(mayHaveWaited && !wasJudged && { judgesChanges: false }),
   };

@@ -9,10 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/auxv.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/sem.h>
 #include <sys/stat.h>
 #include <sys/un.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -171,6 +173,51 @@ static void gossip(void) {
   while (recv(own, text, sizeof text, 0) > 0) puts(text);
 }
 
+// A child waits in one way while its parent uses files and sockets. Then the parent lets it go on.
+static void block(const char *way) {
+  static char bytes[1 << 16];
+  int ends[2];
+  int file = open("lock", O_RDWR | O_CREAT, 0600);
+  struct flock whole = {.l_type = F_WRLCK};
+  if (flock(file, LOCK_EX) + fcntl(file, F_SETLK, &whole) + pipe(ends) + mkfifo("fifo", 0600) < 0) return;
+  if (write(ends[1], bytes, fcntl(ends[1], F_SETPIPE_SZ, sizeof bytes)) < 0) return;
+  // The one that waits is the parent only for `wait`.
+  if ((fork() == 0) != !strcmp(way, "wait")) {
+    if (!strcmp(way, "wait")) tell(way, wait(NULL));
+    if (!strcmp(way, "flock")) tell(way, flock(open("lock", O_RDONLY), LOCK_EX));
+    if (!strcmp(way, "fcntl")) tell(way, fcntl(file, F_SETLKW, &whole));
+    if (!strcmp(way, "fifo")) tell(way, open("fifo", O_WRONLY));
+    if (!strcmp(way, "pipe")) tell(way, write(ends[1], bytes, 1));
+    return;
+  }
+  for (int round = 0; round < 50 && pwrite(file, "x", 1, 0) == 1; round++, usleep(100)) {
+    int own = socket(AF_INET, SOCK_STREAM, 0);
+    listen(own, 1);
+    close(own);
+  }
+  puts("free");
+  if (!strcmp(way, "wait")) exit(0);
+  if (!strcmp(way, "flock")) flock(file, LOCK_UN);
+  if (!strcmp(way, "fcntl")) close(file);
+  if (!strcmp(way, "fifo")) open("fifo", O_RDONLY);
+  if (!strcmp(way, "pipe") && read(ends[0], bytes, sizeof bytes) < 0) return;
+}
+
+// Sends for 100 ms by the clock, and prints how often.
+static void flood(void) {
+  struct sockaddr_in address = {AF_INET, htons(7946), {htonl(INADDR_LOOPBACK)}, {0}};
+  struct timespec from;
+  struct timespec to;
+  int own = socket(AF_INET, SOCK_DGRAM, 0);
+  int sends = 0;
+  clock_gettime(CLOCK_MONOTONIC, &from);
+  do {
+    sends += sendto(own, "news", 5, 0, (void *)&address, sizeof address) > 0;
+    clock_gettime(CLOCK_MONOTONIC, &to);
+  } while ((to.tv_sec - from.tv_sec) * 1000000000 + to.tv_nsec - from.tv_nsec < 100000000);
+  printf("%d\n", sends);
+}
+
 int main(int count, char **words) {
   const char *act = count > 1 ? words[1] : "";
   pthread_t thread;
@@ -217,6 +264,8 @@ int main(int count, char **words) {
   else if (!strcmp(act, "names")) name_files();
   else if (!strcmp(act, "disk")) use_disk();
   else if (!strcmp(act, "gossip")) gossip();
+  else if (!strcmp(act, "block")) block(words[2]);
+  else if (!strcmp(act, "flood")) flood();
   else if (!strcmp(act, "reach")) reach_out(words[2], atoi(words[3]));
   pause();
 }

@@ -4,6 +4,7 @@ export interface HttpAnswer {
   readonly contentType: string | undefined;
   readonly text: string;
   readonly isComplete: boolean;
+  readonly isChunked: boolean;
   /** Whether the connection can carry no further request. */
   readonly endsConnection: boolean;
 }
@@ -36,8 +37,8 @@ export function parseAnswer(
     contentType: header('content-type'),
     text: body.toString(),
     isComplete,
-    // The last chunk may be followed by trailers, which are not read.
-    endsConnection: isChunked || /^HTTP\/1\.0|^connection:.*close/im.test(head),
+    isChunked,
+    endsConnection: /^HTTP\/1\.0|^connection:.*close/im.test(head),
   });
   if (isHeadOnly) return answer(Buffer.alloc(0), true);
   if (isChunked) return answer(...joinChunks(rest));

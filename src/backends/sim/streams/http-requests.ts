@@ -10,10 +10,14 @@ import { IdleConnections } from './idle-connections.js';
 import type { Socket } from './socket.js';
 import { CLIENTS, type Host, type Tcp } from './tcp.js';
 
+const EMPTY_LINE = Buffer.from('\r\n\r\n');
+
 interface Context {
   readonly world: World;
   readonly clock: Clock;
   readonly tcp: Tcp;
+  /** Whether `connection: keep-alive` is the default for the client port. */
+  readonly keepsConnections?: boolean;
   readonly portsOf: (node: NodeId) => Pick<ContainerNode, 'clientPort' | 'ports'>;
 }
 
@@ -51,8 +55,9 @@ class Call {
     const portName = portNameOf(request.port, own);
     this.port = portName === undefined ? own.clientPort : (own.ports?.[portName] as number);
     // Idle connections are kept only to the client port.
-    this.sharesConnection = portName === undefined && headers.connection?.toLowerCase() === 'keep-alive';
-    const fields = Object.entries({ host: `${node}:${this.port}`, connection: 'close', ...headers });
+    const usual = context.keepsConnections && portName === undefined ? 'keep-alive' : 'close';
+    this.sharesConnection = portName === undefined && (headers.connection ?? usual).toLowerCase() === 'keep-alive';
+    const fields = Object.entries({ host: `${node}:${this.port}`, connection: usual, ...headers });
     const head = [`${method} ${request.path} HTTP/1.1`, ...fields.map(([name, value]) => `${name}: ${value}`)];
     this.unsent = Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), payload]);
   }
@@ -117,8 +122,11 @@ class Call {
   }
 
   private finish(): void {
-    const { status, contentType, text, isComplete, endsConnection } = this.answer as HttpAnswer;
-    if (this.sharesConnection && isComplete && !endsConnection && this.unsent.length === 0) {
+    const { status, contentType, text, isComplete, isChunked, endsConnection } = this.answer as HttpAnswer;
+    // Trailers may follow the last chunk, up to an empty line.
+    const hasTrailersLeft =
+      isChunked && !(this.context.keepsConnections && this.received.subarray(-4).equals(EMPTY_LINE));
+    if (this.sharesConnection && isComplete && !hasTrailersLeft && !endsConnection && this.unsent.length === 0) {
       this.idle.keep(this.context.tcp.host(this.node) as Host, this.socket as Socket);
       this.socket = undefined;
     }

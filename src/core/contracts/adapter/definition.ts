@@ -27,6 +27,7 @@ type ServerFields =
   | 'clientPort'
   | 'ports'
   | 'peerPorts'
+  | 'keepsConnections'
   | 'dataFolder'
   | 'checksummedFiles'
   | 'packages'

@@ -187,6 +187,7 @@ const SERVER = {
   clientPort: value(PORT),
   ports: value({ schema: z.record(z.string(), port), is: 'port numbers by name' }),
   peerPorts: value({ schema: z.array(port), is: 'a list of port numbers' }),
+  keepsConnections: value(FLAG),
   dataFolder: value(TEXT),
   checksummedFiles: value(TEXT),
   immune: value(objectOf(each(FAULT_KINDS, { schema: z.string(), is: 'a reason' }))),

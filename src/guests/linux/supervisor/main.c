@@ -27,6 +27,7 @@ static void start(const StartOrder *order) {
   fill_table();
   start_scheduler(order->reports_calls);
   has_sites = order->has_sites;
+  is_thrifty = order->is_thrifty;
   skip_to_pid((pid_t)order->first_pid);
   launch.program = strdup(order->program);
   launch_program(&launch);

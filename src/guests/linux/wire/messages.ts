@@ -46,6 +46,7 @@ export const ORDERS = {
     firstPid: 'number',
     reportsCalls: 'flag',
     hasSites: 'flag',
+    isThrifty: 'flag',
     hostName: 'text',
     program: 'text',
   },

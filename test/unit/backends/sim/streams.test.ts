@@ -205,6 +205,30 @@ describe('HTTP', () => {
     expect(bodies).toMatchObject(counts.map((body) => ({ body })));
   });
 
+  it.each([
+    ['whole', '0\r\nTrailer: x\r\n\r\n', ['1', '2']],
+    ['still to come', '0\r\n', ['1', '1']],
+  ])('requests to a server that keeps connections share one if its trailers are read: %s', async (_, end, counts) => {
+    const cluster = new ScriptedGuests();
+    const bodies = await cluster.play(async () => {
+      await cluster.start(cluster.n1, function* ({ streams }) {
+        const listener = streams.listen(80);
+        for (;;) {
+          while (!listener.isReady) yield;
+          const stream = listener.accept() as Stream;
+          for (let count = 1; ; count++) {
+            while (!stream.isReadable) yield;
+            if (stream.read(1000)?.length === 0) break;
+            stream.write(Buffer.from(`HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n${count}\r\n${end}`));
+          }
+        }
+      });
+      const requests = simulatedHttp({ ...cluster, keepsConnections: true, portsOf: () => ({ clientPort: 80 }) });
+      return [await requests.request('n1', { path: '/' }), await requests.request('n1', { path: '/' })];
+    });
+    expect(bodies).toMatchObject(counts.map((body) => ({ body })));
+  });
+
   it('a request that may have arrived is lost, and only one that cannot have is refused', async () => {
     expect(await ask([`${JSON_HEAD}Content-Length: 3\r\n\r\n[`], true)).toMatchObject({ kind: 'lost' });
     expect(await ask([], false)).toMatchObject({ kind: 'lost' });

@@ -10,6 +10,7 @@ import { messagesHeader } from '../../../support/messages-header.js';
 import { buildFolder, compileC, lacksSupervisor, outcomeOf, takeLog, withGuests } from '../../../support/native.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { ELSEWHERE, HERE } from '../../../support/platform.js';
+import { ScriptedGuests } from '../../../support/scripted-guests.js';
 import { inTurn, restInTurn } from '../../../support/turns.js';
 
 it("the supervisor's header has the messages as they are defined", () => {
@@ -81,6 +82,30 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       await guests.wait(100);
       expect(takeLog(guests.n2)).toEqual([]);
     }));
+
+  it.each([
+    ['wait', 'wait4'],
+    ['flock', 'flock'],
+    ['fcntl', 'fcntl'],
+    ['fifo', 'openat'],
+    ['pipe', 'write'],
+  ])('does not try a blocked call again while others use files and sockets: %s', async (way, call) => {
+    let tries = 0;
+    const guests = new ScriptedGuests(1, undefined, (_timeUs, _node, text) => {
+      if (text.startsWith(`${call} `)) tries++;
+    });
+    const program = await act('block', way);
+    await guests.play(() => guests.start(guests.n1, program)).finally(() => guests.n1.stop());
+    expect(takeLog(guests.n1)).toEqual(['free', `${way}: done`]);
+    // The others have 50 rounds.
+    expect(tries).toBeLessThan(15);
+  });
+
+  it('sends about as often in a loop on the clock as on a real machine', async () => {
+    const [sends] = (await outcomeOf(await act('flood'), 1)).log.map(Number);
+    expect(sends).toBeGreaterThan(500);
+    expect(sends).toBeLessThan(2000);
+  });
 
   describe('on its disk', () => {
     it('keeps all after a kill, and only what it has synced is safe from a power failure', async () => {

@@ -4,10 +4,10 @@
 #include <sys/file.h>
 #include <sys/ioctl.h>
 
-// A lock for which the call would wait is tried again after each change.
+// A lock for which the call would wait is tried again after each change of locks.
 static long after_try(Thread *thread, long result) {
-  if (result == -EAGAIN || result == -EACCES) return await_change(thread);
-  has_changed = true;
+  if (result == -EAGAIN || result == -EACCES) return await_change_of(thread, OF_LOCKS);
+  mark_change(OF_LOCKS);
   return result;
 }
 
@@ -32,8 +32,9 @@ HANDLER(fcntl, int number, int command, uint64_t argument) {
       return after_try(thread, MAKE(thread, fcntl, number, command == F_SETLKW ? F_SETLK : F_OFD_SETLK, argument));
     case F_SETLK:
     case F_OFD_SETLK:
+      return pass_change(OF_LOCKS);
     case F_SETPIPE_SZ:
-      return pass_change();
+      return pass_change(OF_CHANNELS);
     case F_SETFL:
       return set_flags(thread, number, (int)argument);
     case F_GETFL: {
@@ -50,9 +51,9 @@ HANDLER(fcntl, int number, int command, uint64_t argument) {
 }
 
 HANDLER(flock, int number, int operation) {
-  if (operation & (LOCK_NB | LOCK_UN)) return pass_change();
+  if (operation & (LOCK_NB | LOCK_UN)) return pass_change(OF_LOCKS);
   // A try gives up the lock that the descriptor had.
-  has_changed |= !thread->call.is_repeat;
+  if (!thread->call.is_repeat) mark_change(OF_LOCKS);
   return after_try(thread, MAKE(thread, flock, number, operation | LOCK_NB));
 }
 

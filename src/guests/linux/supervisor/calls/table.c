@@ -4,6 +4,7 @@
 // - IP_PKTINFO also describes datagrams that came before it was set.
 // - A TCP socket cannot connect to itself. It can be used again after a disconnect, which newer kernels refuse.
 // - A deadlock of F_SETLKW hangs, without EDEADLK.
+// - A lock that only a mapping holds is free after munmap, but a call that waits for it learns that at the next close.
 // - Each expiry of a timer whose real-time signal is blocked queues a signal.
 // - A call that waits on a pipe or local socket fails with EBADF if another thread closes it.
 #include "calls.h"
@@ -156,7 +157,7 @@ static long apply_rule(Thread *thread) {
     case UNLISTED:
       return refuse(ENOSYS, "the system call %ld", thread->call.number);
     default:
-      return pass_change();
+      return pass_change(OF_CLOSING);
   }
 }
 

@@ -22,12 +22,15 @@ static void let_block(const Descriptor *channel, bool as_before) {
 }
 
 long try_channel(Thread *thread, const Descriptor *channel, int timeout_option) {
-  if (channel->flags & O_NONBLOCK) return pass_change();
+  if (channel->flags & O_NONBLOCK) return pass_change(OF_CHANNELS);
   let_block(channel, false);
   long result = make_call(thread);
   let_block(channel, true);
-  if (result == -EAGAIN) return await_channel(thread, channel, timeout_option);
-  has_changed = true;
+  if (result == -EAGAIN) {
+    thread->call.topics = OF_CHANNELS;
+    return await_channel(thread, channel, timeout_option);
+  }
+  mark_change(OF_CHANNELS);
   return result;
 }
 
@@ -40,7 +43,7 @@ static int option_of(const Descriptor *channel, int option) {
 long accept_on_channel(Thread *thread, const Descriptor *channel) {
   bool waits =
       !(channel->flags & O_NONBLOCK) && option_of(channel, SO_ACCEPTCONN) && !real_events(channel->copy, POLLIN);
-  return waits ? await_channel(thread, channel, SO_RCVTIMEO) : pass_change();
+  return waits ? await_channel(thread, channel, SO_RCVTIMEO) : pass_change(OF_CHANNELS);
 }
 
 // A read ends at once, although poll shows nothing, on a listener, on a named pipe that has had no writer, and with
@@ -63,7 +66,7 @@ static long read_rest(Thread *thread, const Transfer *transfer) {
     if (count < 0 && errno == EAGAIN) return await_channel(thread, &transfer->descriptor, SO_RCVTIMEO);
     if (count <= 0 || !scatter(thread, transfer, bytes, count)) break;
     call->progress += count;
-    has_changed = true;
+    mark_change(OF_CHANNELS);
   }
   return (long)call->progress;
 }
@@ -74,12 +77,12 @@ long read_channel(Thread *thread, const Transfer *transfer) {
   // Receiving can drop descriptors that were under way.
   has_closed |= S_ISSOCK(channel->status.st_mode);
   bool never_waits = transfer->socket_flags & MSG_OOB || (transfer->length == 0 && !transfer->needs_socket);
-  if (!may_wait(transfer) || never_waits) return pass_change();
+  if (!may_wait(transfer) || never_waits) return pass_change(OF_CHANNELS);
   if (!real_events(channel->copy, POLLIN)) {
     bool tries = !thread->call.is_repeat && may_end_unready(transfer);
     return tries ? try_channel(thread, channel, SO_RCVTIMEO) : await_channel(thread, channel, SO_RCVTIMEO);
   }
-  if (!(transfer->socket_flags & MSG_WAITALL)) return pass_change();
+  if (!(transfer->socket_flags & MSG_WAITALL)) return pass_change(OF_CHANNELS);
   long count = try_channel(thread, channel, SO_RCVTIMEO);
   if (count <= 0 || transfer->socket_flags & MSG_PEEK || option_of(channel, SO_TYPE) != SOCK_STREAM) return count;
   thread->call.progress = count;
@@ -103,7 +106,7 @@ static long write_rest(Thread *thread, const Transfer *transfer) {
     if (count < 0 && error == EPIPE && (is_pipe || call->progress == 0)) raise_in(thread, SIGPIPE);
     if (count < 0) return (long)call->progress ?: -error;
     call->progress += count;
-    has_changed = true;
+    mark_change(OF_CHANNELS);
   }
   return (long)call->progress;
 }
@@ -111,9 +114,9 @@ static long write_rest(Thread *thread, const Transfer *transfer) {
 long write_channel(Thread *thread, const Transfer *transfer) {
   const Descriptor *channel = &transfer->descriptor;
   if (thread->call.progress > 0 || transfer->own_bytes) return write_rest(thread, transfer);
-  if (!may_wait(transfer)) return pass_change();
+  if (!may_wait(transfer)) return pass_change(OF_CHANNELS);
   if (transfer->length <= PIPE_BUF && S_ISFIFO(channel->status.st_mode) && real_events(channel->copy, POLLOUT)) {
-    return pass_change();
+    return pass_change(OF_CHANNELS);
   }
   long count = try_channel(thread, channel, SO_SNDTIMEO);
   if (count <= 0 || !(S_ISFIFO(channel->status.st_mode) || S_ISSOCK(channel->status.st_mode))) return count;

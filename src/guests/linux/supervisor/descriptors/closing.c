@@ -28,10 +28,11 @@ static void hold_subjects(const Thread *closer, unsigned first, unsigned last) {
 
 static long pass_closing(const Thread *thread, unsigned first, unsigned last) {
   hold_subjects(thread, first, last);
+  bool is_emulated = first == last && is_known_as_emulated(thread, (int)first);
   if (first == last) forget_descriptor(thread, (int)first);
   else forget_descriptors();
   has_closed = true;
-  return pass_change();
+  return pass_change(is_emulated ? 0 : OF_CLOSING);
 }
 
 HANDLER(close, int number) {

@@ -66,6 +66,11 @@ void return_borrowed(void) {
   while (borrowed_count > 0) close(borrowed[--borrowed_count]);
 }
 
+bool is_known_as_emulated(const Thread *thread, int number) {
+  const Descriptor *known = kept(thread->process, number);
+  return known && known->generation == generation && known->emulated;
+}
+
 void forget_descriptor(const Thread *thread, int number) {
   Descriptor *known = kept(thread->process, number);
   if (known) known->generation = 0;

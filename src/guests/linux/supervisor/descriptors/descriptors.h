@@ -85,6 +85,8 @@ Descriptor borrow_subject(Thread *thread, int number);
 // Closes one of the supervisor's descriptors when the handler returns. Returns that descriptor.
 int close_later(int descriptor);
 void return_borrowed(void);
+// Without a look at the kernel, so it may be false for an emulated descriptor too.
+bool is_known_as_emulated(const Thread *thread, int number);
 // Call it when this descriptor is closed.
 void forget_descriptor(const Thread *thread, int number);
 // Call it when the flags of any descriptor change, or many are closed.

@@ -14,20 +14,20 @@ static bool has_met_writer(int reader) {
 // While a reader waits, the supervisor holds the pipe open in its place. A writer tries again and again.
 static long open_pipe(Thread *thread, int folder, Address path_at, const char *path, int flags) {
   Call *call = &thread->call;
-  if (flags & O_NONBLOCK || (flags & O_ACCMODE) == O_RDWR) return pass_change();
+  if (flags & O_NONBLOCK || (flags & O_ACCMODE) == O_RDWR) return pass_change(OF_CHANNELS);
   if ((flags & O_ACCMODE) == O_RDONLY) {
     if (!call->held) {
       call->held = (int)greatest(0, open_as(thread, folder, path, O_RDONLY | O_NONBLOCK));
-      has_changed = true;
+      mark_change(OF_CHANNELS);
     }
     if (call->held && !has_met_writer(call->held)) return await_change(thread);
   }
   long number = MAKE(thread, openat, folder, path_at, flags | O_NONBLOCK);
-  if (number == -ENXIO) return await_change(thread);
+  if (number == -ENXIO) return await_change_of(thread, OF_CHANNELS);
   if (number < 0) return number;
   Descriptor opened = borrow(thread, (int)number);
   fcntl(opened.copy, F_SETFL, opened.flags & ~O_NONBLOCK);
-  has_changed = true;
+  mark_change(OF_CHANNELS);
   return number;
 }
 

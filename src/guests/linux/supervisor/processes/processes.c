@@ -45,7 +45,7 @@ HANDLER(exit, int code) {
 
 HANDLER(wait4, pid_t wanted, Address status, int options, Address usage) {
   long child = MAKE(thread, wait4, wanted, status, options | WNOHANG, 0);
-  if (child == 0 && !(options & WNOHANG)) return await_change(thread);
+  if (child == 0 && !(options & WNOHANG)) return await_change_of(thread, OF_CHILDREN);
   if (child > 0) collect_usage(thread, (pid_t)child, true, usage);
   return child;
 }
@@ -55,7 +55,7 @@ HANDLER(waitid, int kind, pid_t wanted, Address child_at, int options, Address u
   if (!child_at) return refuse(EFAULT, "waitid without a place for its result");
   long result = MAKE(thread, waitid, kind, wanted, child_at, options | WNOHANG, 0);
   if (result < 0 || !peek(thread, child_at, &child, sizeof child)) return result;
-  if (child.si_pid == 0) return options & WNOHANG ? 0 : await_change(thread);
+  if (child.si_pid == 0) return options & WNOHANG ? 0 : await_change_of(thread, OF_CHILDREN);
   collect_usage(thread, child.si_pid, !(options & WNOWAIT), usage);
   return 0;
 }

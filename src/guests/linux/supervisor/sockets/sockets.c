@@ -69,7 +69,7 @@ HANDLER(socket, int family, int type, int protocol) {
 
 // For a descriptor that is none of the simulator's sockets. The kernel would take any stand-in for a socket.
 static long pass_unless_emulated(const Descriptor *descriptor) {
-  return descriptor->emulated ? -ENOTSOCK : pass_change();
+  return descriptor->emulated ? -ENOTSOCK : pass_change(OF_CHANNELS);
 }
 
 HANDLER(bind, int number, Address name_at, int length) {

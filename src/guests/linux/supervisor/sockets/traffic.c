@@ -5,6 +5,10 @@
 
 #define MOST_BYTES (1 << 20)
 #define MOST_CONTROL_BYTES 1024
+// Computing takes no time, so a loop that sends until the clock says stop would send far more than on a real machine.
+// After this many sends without a wait or a read, each takes longer.
+#define QUICK_SENDS 256
+#define SLOW_SEND_NANOS (100 * MICROSECOND)
 #define HAS_ENDED (POLLRDHUP | POLLHUP | POLLERR)
 
 // The other end of a stream within the machine. NULL if there is none, or if it may no longer take bytes.
@@ -92,6 +96,7 @@ static long receive_stream(Thread *thread, const Transfer *transfer, Socket *soc
 
 long receive_from_socket(Thread *thread, const Transfer *transfer) {
   Socket *socket = (Socket *)transfer->descriptor.emulated;
+  thread->sends_in_a_row = 0;
   if (transfer->length == 0 && !transfer->needs_socket) return 0;
   if (socket->type != SOCK_STREAM) return receive_datagram(thread, transfer, socket);
   long result = receive_stream(thread, transfer, socket);
@@ -142,6 +147,7 @@ static long send_piece(Thread *thread, const Transfer *transfer, Socket *socket)
 long send_to_socket(Thread *thread, const Transfer *transfer) {
   Socket *socket = (Socket *)transfer->descriptor.emulated;
   Call *call = &thread->call;
+  if (++thread->sends_in_a_row > QUICK_SENDS && is_thrifty) advance_to(now() + SLOW_SEND_NANOS);
   if (socket->type != SOCK_STREAM) return send_datagram(thread, transfer, socket);
   do {
     long sent = send_piece(thread, transfer, socket);

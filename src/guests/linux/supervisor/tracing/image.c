@@ -78,5 +78,5 @@ void adopt_image(Thread *thread) {
   thread->process->has_new_image = true;
   trap_revealing_instructions(thread, 0, UINT64_MAX);
   release_vfork(thread->process);
-  has_changed = true;
+  mark_change(OF_CLOSING);
 }

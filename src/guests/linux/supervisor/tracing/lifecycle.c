@@ -28,7 +28,7 @@ static void end_process(Process *process, int status) {
   release_vfork(process);
   // Its parent gets a signal, which may be a reaper. So do children that have asked for one.
   announce_signal(NULL);
-  has_changed = true;
+  mark_change(OF_CHILDREN | OF_CLOSING);
 }
 
 static void bury(pid_t id, int status) {

@@ -12,11 +12,13 @@ Thread **threads;
 size_t thread_count;
 pid_t last_id;
 bool has_changed;
+bool is_thrifty;
 bool has_closed;
 Nanos machine_cpu;
 
 static size_t capacity;
 static Nanos alert_until;
+static Topics changed_topics;
 
 Process *add_process(pid_t id) {
   Process *process = allocate(sizeof *process);
@@ -69,13 +71,18 @@ long wait_in(Thread *thread, State state, Deadline deadline, long at_deadline, l
   call->result = at_deadline;
   call->if_interrupted = if_interrupted;
   thread->state = state;
-  thread->calls_awake = thread->yields_awake = 0;
+  thread->calls_awake = thread->yields_awake = thread->sends_in_a_row = 0;
   return WAIT;
 }
 
 long await_change(Thread *thread) {
   if (!thread->call.is_repeat) end_naps();
   return wait_in(thread, AWAITS_CHANGE, NO_DEADLINE, 0, -ERESTARTSYS);
+}
+
+long await_change_of(Thread *thread, Topics topics) {
+  thread->call.topics = topics;
+  return await_change(thread);
 }
 
 long park(Thread *thread, Deadline deadline, long result) {
@@ -95,7 +102,8 @@ void release_held(Thread *thread) {
   if (!thread->call.held) return;
   close(thread->call.held);
   thread->call.held = 0;
-  has_changed = has_closed = true;
+  has_closed = true;
+  mark_change(OF_CHANNELS);
 }
 
 void answer(Thread *thread, long result) {
@@ -105,15 +113,20 @@ void answer(Thread *thread, long result) {
   if (thread->call.stage == TRAPPED) thread->call.stage = ANSWERED;
 }
 
+static bool has_news(const Call *call) {
+  return call->topics && is_thrifty ? call->topics & changed_topics : has_changed;
+}
+
 void wake_due_threads(void) {
   for (size_t at = 0; at < thread_count; at++) {
     Thread *thread = threads[at];
     if (thread->state == RUNNABLE) continue;
     bool is_due = due(thread->call.deadline) <= now();
-    if (thread->state == AWAITS_CHANGE && (is_due || has_changed)) thread->state = RUNNABLE;
+    if (thread->state == AWAITS_CHANGE && (is_due || has_news(&thread->call))) thread->state = RUNNABLE;
     else if (is_due) answer(thread, thread->call.result);
   }
   has_changed = false;
+  changed_topics = 0;
 }
 
 Deadline wake_time(Nanos time, bool is_absolute, bool is_wall) {
@@ -136,7 +149,12 @@ void end_naps(void) {
   }
 }
 
-long pass_change(void) {
+void mark_change(Topics topics) {
   has_changed = true;
+  changed_topics |= topics;
+}
+
+long pass_change(Topics topics) {
+  mark_change(topics);
   return PASS;
 }

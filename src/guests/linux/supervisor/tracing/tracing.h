@@ -48,6 +48,16 @@ typedef enum {
   ANSWERED,
 } Stage;
 
+// What has changed in the kernel. To try a call there again costs a trap, so only its own topic makes it try.
+typedef enum {
+  // One has ended.
+  OF_CHILDREN = 1,
+  OF_LOCKS = 2,
+  // Pipes, eventfds and sockets of AF_UNIX.
+  OF_CHANNELS = 4,
+  OF_CLOSING = OF_LOCKS | OF_CHANNELS,
+} Topics;
+
 // Where an interrupted wait reports the time that it had left, and in which unit.
 typedef struct {
   Address at;
@@ -67,6 +77,8 @@ typedef struct {
   Deadline deadline;
   // Whether it has waited before.
   bool is_repeat;
+  // The only changes that may end its wait, or 0 for all.
+  Topics topics;
   // Whether it is a nap: a sleep so short that it only lets others run. It may last much longer.
   bool is_nap;
   // Whether the kernel has made or skipped it, so that the thread is stopped at its exit.
@@ -133,6 +145,8 @@ struct Thread {
   Address cleared_at_exit;
   // Calls and yields since the thread last waited.
   uint64_t calls_awake, yields_awake;
+  // Sends since it last waited or received.
+  uint64_t sends_in_a_row;
   Nanos cpu;
   Priority priority;
   Spin spin;
@@ -177,6 +191,8 @@ extern size_t thread_count;
 extern pid_t last_id;
 // Set it when a call of AWAITS_CHANGE may now succeed.
 extern bool has_changed;
+// False for a run from before the run option `thrifty`, whose events must stay.
+extern bool is_thrifty;
 // Set it when a descriptor may have been closed.
 extern bool has_closed;
 
@@ -191,6 +207,7 @@ extern Nanos machine_cpu;
 // Returns WAIT. The deadline counts only the first time, and the call gets `at_deadline` if that has come.
 long wait_in(Thread *thread, State state, Deadline deadline, long at_deadline, long if_interrupted);
 long await_change(Thread *thread);
+long await_change_of(Thread *thread, Topics topics);
 long park(Thread *thread, Deadline deadline, long result);
 // Lets other threads run, for longer each time that the thread yields without waiting in between.
 long yield(Thread *thread, long result);
@@ -203,8 +220,10 @@ Deadline wake_time(Nanos time, bool is_absolute, bool is_wall);
 Deadline nap_time(Nanos duration);
 // Call it when a thread cannot go on for a while. Naps end now and stay short, because a napper may take over its work.
 void end_naps(void);
+// Sets `has_changed`, also for the calls that wait for these topics.
+void mark_change(Topics topics);
 // For a call that may let another thread's call succeed. Returns PASS.
-long pass_change(void);
+long pass_change(Topics topics);
 
 // memory.c
 
