@@ -30,6 +30,7 @@ import type { RunEnvironment } from './environment.js';
 import { awaitedFunctions } from './faults/aim.js';
 import { Cues, DISK_CUES } from './faults/cues.js';
 import { Circumstances } from './judge/circumstances.js';
+import { DeadCluster } from './judge/dead-cluster.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { LikelyCause } from './judge/likely-cause.js';
 import { LivelockWatch } from './judge/livelock-watch.js';
@@ -160,6 +161,10 @@ class Run {
       if (plan.traits.virtualTime) this.recorder.isClosed = true;
     });
     const watch = limits.endsAtViolation && new ViolationWatch(plan, checkers, () => this.endAtViolation());
+    const dead =
+      options.thrifty && !schedule?.shows
+        ? new DeadCluster(options, liveness, this.lateCrashes, () => this.cutOff.end('standstill'))
+        : undefined;
     this.recorder = new Recorder({
       onEvent: (event) => {
         this.storyteller?.observe(event);
@@ -175,6 +180,7 @@ class Run {
         environment.onEvent?.(event);
         this.cutOff.observe(event);
         if (watch) watch.observe(event);
+        dead?.observe(event);
       },
       onStored: (event, bytes) => this.writer?.observe(event, bytes),
       onWriteError: (error) => this.keepWriteError(error),

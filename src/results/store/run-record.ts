@@ -156,8 +156,8 @@ export const runOptionsSchema = z.object({
   pacesFinalReads: z.boolean().optional(),
   /**
    * Whether guests are spared needless work. Clients keep their connections to a server with `keepsConnections`, a call
-   * that waits in the kernel is tried again only if it may succeed, and a flood of sends takes time. Older runs and
-   * schedules have other events. Default: true, except with a schedule.
+   * that waits in the kernel is tried again only if it may succeed, a flood of sends takes time, and the run ends if a crash
+   * has stopped all service. Older runs and schedules have other events. Default: true, except with a schedule.
    */
   thrifty: z.boolean().optional(),
   /**

@@ -52,6 +52,11 @@ interface Exchange {
   repeats: number;
 }
 
+/** The shortest time without service that can be a standstill. */
+export function standstillMs({ operationTimeoutMs }: RunOptions, { limits: { electionMs = 0 } }: Liveness): number {
+  return Math.max(LASTS.ms, LASTS.timeouts * operationTimeoutMs, LASTS.elections * electionMs);
+}
+
 /**
  * Notices a livelock of guests: no fault is in force, no client is served, and two nodes send each other nothing but
  * messages that they have sent before, as fast as the network carries them. A cluster that advances sends something new.
@@ -75,13 +80,12 @@ export class LivelockWatch {
   private readonly answers: FutileAnswers;
 
   constructor(
-    { recoveryMs, operationTimeoutMs }: RunOptions,
+    options: RunOptions,
     private readonly liveness: Liveness,
     private readonly onFound: (summary: string) => void,
   ) {
-    const { electionMs = 0 } = liveness.limits;
-    const soonMs = Math.max(LASTS.ms, LASTS.timeouts * operationTimeoutMs, LASTS.elections * electionMs);
-    this.limitUs = { unusual: usFromMs(soonMs), routine: usFromMs(Math.max(soonMs, recoveryMs)) };
+    const soonMs = standstillMs(options, liveness);
+    this.limitUs = { unusual: usFromMs(soonMs), routine: usFromMs(Math.max(soonMs, options.recoveryMs)) };
     this.answers = new FutileAnswers(liveness, this.limitUs.unusual);
   }
 

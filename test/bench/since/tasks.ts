@@ -30,14 +30,14 @@ const KNOWN_BUGS = [
 const START_ROUNDS = 9;
 
 export const TASKS: Readonly<Record<string, Task>> = {
-  help: (root, folder) => start(root, folder, '--help'),
+  help: (root, folder) => repeated(root, folder, '--help'),
   check(root, folder) {
     const lines = Array.from({ length: 200 }, (_, time) => {
       const type = time % 2 === 0 ? 'invoke' : 'ok';
       return `{:type :${type}, :time ${time}, :process 0, :f :write, :value ${time >> 1}}\n`;
     });
     writeFileSync(join(folder, 'history.edn'), lines.join(''));
-    return start(root, folder, 'check history.edn');
+    return repeated(root, folder, 'check history.edn');
   },
   /** Processor time that the simulator needs for one virtual minute. */
   async sim(root) {
@@ -71,8 +71,11 @@ export const TASKS: Readonly<Record<string, Task>> = {
   },
 };
 
-/** Hunts of real servers in the simulator. They need the servers or their images, and take minutes each, so they must be named. */
+/** Real servers in the simulator. They need the servers or their images, and take up to minutes each, so they must be named. */
 export const SERVER_TASKS: Readonly<Record<string, Task>> = {
+  /** The median of three, so that the first may build the supervisor and the image. */
+  'command-etcd': (root, folder) =>
+    repeated(root, folder, 'run etcd --backend sim --nodes 3 --nemesis partition,kill --rate 30 --seed 51 --time-limit 10s', 3),
   // Without a Docker engine, etcd has no other release to upgrade to.
   'faults-etcd': faults('etcd', '--without', 'upgrade'),
   'faults-redis': faults('redis'),
@@ -112,9 +115,9 @@ async function command(root: string, folder: string, line: string, expected = 0)
   return { processorS, ...(events && { events }) };
 }
 
-/** Runs a command several times and returns the median, because it is too short to measure once. */
-async function start(root: string, folder: string, line: string): Promise<Cost> {
+/** Runs a command several times and returns the median. */
+async function repeated(root: string, folder: string, line: string, rounds = START_ROUNDS): Promise<Cost> {
   const times: number[] = [];
-  while (times.length < START_ROUNDS) times.push((await command(root, folder, line)).processorS);
-  return { processorS: times.sort((left, right) => left - right)[START_ROUNDS >> 1] as number };
+  while (times.length < rounds) times.push((await command(root, folder, line)).processorS);
+  return { processorS: times.sort((left, right) => left - right)[rounds >> 1] as number };
 }

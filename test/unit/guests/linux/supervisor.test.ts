@@ -27,17 +27,23 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     acts = await compileC('acts.c', folder);
   });
 
-  it('gets the answers of the real kernel, however its threads take turns', async () => {
-    const file = await compileC('calls.c', folder);
-    const cwd = join(folder, 'real');
-    mkdirSync(cwd);
-    const real = (await execa(file, { cwd })).stdout.split('\n');
-    expect(real.length).toBeGreaterThan(100);
-    for (let seed = 1; seed <= sized(3, 100); seed++) {
+  describe('gets the answers of the real kernel, however its threads take turns', () => {
+    let file: string;
+    let real: string[];
+    beforeAll(async () => {
+      file = await compileC('calls.c', folder);
+      const cwd = join(folder, 'real');
+      mkdirSync(cwd);
+      real = (await execa(file, { cwd })).stdout.split('\n');
+      expect(real.length).toBeGreaterThan(100);
+    });
+
+    // One test for each seed: on a busy machine, all together can take longer than a test may.
+    it.each(Array.from({ length: sized(3, 100) }, (_, at) => at + 1))('seed %i', async (seed) => {
       const { log, end } = await outcomeOf(await loadGuest({ file, args: [] }), seed);
       expect(log).toEqual(real);
       expect(end?.exitCode).toBe(0);
-    }
+    });
   });
 
   it('wakes when its wall clock jumps past its deadline, and sleeps by the rate of its clock', () =>
