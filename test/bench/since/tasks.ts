@@ -75,7 +75,12 @@ export const TASKS: Readonly<Record<string, Task>> = {
 export const SERVER_TASKS: Readonly<Record<string, Task>> = {
   /** The median of three, so that the first may build the supervisor and the image. */
   'command-etcd': (root, folder) =>
-    repeated(root, folder, 'run etcd --backend sim --nodes 3 --nemesis partition,kill --rate 30 --seed 51 --time-limit 10s', 3),
+    repeated(
+      root,
+      folder,
+      'run etcd --backend sim --nodes 3 --nemesis partition,kill --rate 30 --seed 51 --time-limit 10s',
+      3,
+    ),
   // Without a Docker engine, etcd has no other release to upgrade to.
   'faults-etcd': faults('etcd', '--without', 'upgrade'),
   'faults-redis': faults('redis'),

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -27,23 +27,16 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     acts = await compileC('acts.c', folder);
   });
 
-  describe('gets the answers of the real kernel, however its threads take turns', () => {
-    let file: string;
-    let real: string[];
-    beforeAll(async () => {
-      file = await compileC('calls.c', folder);
-      const cwd = join(folder, 'real');
-      mkdirSync(cwd);
-      real = (await execa(file, { cwd })).stdout.split('\n');
-      expect(real.length).toBeGreaterThan(100);
-    });
-
-    // One test for each seed: on a busy machine, all together can take longer than a test may.
-    it.each(Array.from({ length: sized(3, 100) }, (_, at) => at + 1))('seed %i', async (seed) => {
-      const { log, end } = await outcomeOf(await loadGuest({ file, args: [] }), seed);
-      expect(log).toEqual(real);
-      expect(end?.exitCode).toBe(0);
-    });
+  let real: string[] | undefined;
+  // One test for each seed: on a busy machine, all together can take longer than a test may.
+  const seeds = Array.from({ length: sized(3, 100) }, (_, at) => at + 1);
+  it.each(seeds)('gets the answers of the real kernel, however its threads take turns: seed %i', async (seed) => {
+    const file = await compileC('calls.c', folder);
+    real ??= (await execa(file, { cwd: mkdtempSync(join(folder, 'real-')) })).stdout.split('\n');
+    expect(real.length).toBeGreaterThan(100);
+    const { log, end } = await outcomeOf(await loadGuest({ file, args: [] }), seed);
+    expect(log).toEqual(real);
+    expect(end?.exitCode).toBe(0);
   });
 
   it('wakes when its wall clock jumps past its deadline, and sleeps by the rate of its clock', () =>
