@@ -35,6 +35,7 @@ describe('replayCommand', () => {
   it('has a flag for each option that the run cannot derive', () => {
     const optional = {
       heal: 'majority-first',
+      audits: true,
       restartsCrashed: true,
       nodeClients: 2,
       startTimeoutMs: 1000,
