@@ -2,6 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AssayError } from '../core/kernel/errors.js';
+import { sumByName } from '../core/kernel/sum-by-name.js';
 import {
   CAMPAIGN_FILES,
   type CampaignRecord,
@@ -168,9 +169,10 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     else warnings.push(seen);
   }
   const messages = sumOfReadings(parts.map((part) => part.search?.messages));
-  const total = (figure: 'operations' | 'faults' | 'twice' | 'laterSchedules') =>
+  const total = (figure: 'operations' | 'faults' | 'twice' | 'laterSchedules' | 'episodes') =>
     parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
   const sightings = sumOfSightings(parts.flatMap((part) => part.sightings ?? []));
+  const faultKinds = sumByName(parts.map((part) => part.search?.faultKinds));
   return {
     failures,
     ...(sightings.length > 0 && { sightings }),
@@ -181,6 +183,8 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
       faults: total('faults'),
       spentMs: sumOfTimes(parts.map((part) => part.search?.spentMs)),
       ...(total('laterSchedules') > 0 && { laterSchedules: total('laterSchedules') }),
+      ...(total('episodes') > 0 && { episodes: total('episodes') }),
+      ...(Object.keys(faultKinds).length > 0 && { faultKinds }),
       ...(total('twice') > 0 && { twice: total('twice') }),
       ...(warnings.length > 0 && { warnings }),
       ...(messages && { messages }),

@@ -32,8 +32,8 @@ const OBSERVERS = {
 /** The limit on a run's events. A random run of Raft has about 5,000, and a long one ten times as many. */
 const MOST_EVENTS = 250_000;
 
-/** A drawn run plays episodes until they have cost this many times as much as its start. Other runs wait for the first. */
-const TIMES_START = { first: 5, later: 20 } as const;
+/** A drawn run plays episodes until they have cost this many times as much as its start. */
+const TIMES_START = 20;
 
 export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress' | 'isAmongServers'> & {
   readonly store: ResultsStore;
@@ -57,7 +57,7 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
     patienceMs,
     endsAtViolation: endsEarly && !request.goesOn,
     mostEvents: endsEarly && traitsOf(options.backend, given.catalogue).replayable ? MOST_EVENTS : undefined,
-    episodes: endsEarly ? { timesStart: request.measures ? TIMES_START.first : TIMES_START.later, leftMs } : undefined,
+    episodes: endsEarly ? { timesStart: request.playsAllEpisodes ? Infinity : TIMES_START, leftMs } : undefined,
   };
   const onUse = request.observes === 'calibration' ? undefined : stopwatch.switchTo;
   let run = await performOnce(request, { ...given, limits, onUse }, stopwatch);

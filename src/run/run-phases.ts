@@ -161,6 +161,7 @@ export class RunPhases {
     const record = (event: FaultEvent): void => {
       recorder.record(event);
       faultLoad?.onFault(event);
+      this.audit?.onFault(event);
       // A node shows what it has forgotten only until the others correct it, and two reports are needed to be sure.
       const isRestart = event.phase === 'heal' && TAKES_AWAY[event.fault.kind] && event.fault.kind !== 'pause';
       if (isRestart) for (const node of nodesOf(event.fault)) this.poller.hurry(node, 2);

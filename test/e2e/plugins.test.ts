@@ -39,7 +39,7 @@ describe("an error that nobody can catch in a user's node is its crash", () => {
   nightly(it)('on a thread too, and it replays to the byte', async () => {
     const folder = faultyRaft(REJECTS);
     const flags = ['--backend', 'sim', '--seed', '1', '--varied-runs', '0', '--rate', '2', '--nodes', '3'];
-    const { stdout } = await assay(folder, ['certify', 'redis', ...flags, '--shard', '1/40', '--jobs', '2']);
+    const { stdout } = await assay(folder, ['certify', 'redis', ...flags, '--shard', '1/20', '--jobs', '2']);
     expect(stdout).toMatch(/n2 panicked at .*: boom/);
     expect(stdout).toContain("Your plugins: system redis (in place of Assay's own)");
     expect((await assay(folder, ['replay', 'latest'])).stdout).toContain('to the byte');

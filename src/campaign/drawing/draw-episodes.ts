@@ -3,6 +3,7 @@ import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { longEnough } from '../calibration/calibrate.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
+import { auditLike, drawAuditCrash } from './audits.js';
 import type { Family } from './families.js';
 import type { Drawn } from './fresh-run.js';
 import { acceptedBy, asMs, between, msOf, within } from './option-space.js';
@@ -57,15 +58,23 @@ export interface Within {
   readonly grants: (wishes: Wishes) => boolean;
 }
 
+export interface Episode {
+  readonly nemeses: Nemeses;
+  /** The name of the classic that it plays. */
+  readonly classic?: string | undefined;
+}
+
 interface Source {
   readonly families: readonly Family[];
+  /** Whether each of them is a classic, and has one episode in its turn. Default: false. */
+  readonly isScript?: boolean;
   /** Draws a whole run from these families. Its nemeses are then cut down to an episode. */
   readonly fresh: (random: Random, wanted: { families: readonly Family[]; within: Within }) => Promise<Drawn>;
   readonly possible: PossibleRuns;
 }
 
 /** Turns a drawn run into one with many episodes. Its own faults become the first. */
-export async function inEpisodes(first: Drawn, { families, fresh, possible }: Source): Promise<Drawn> {
+export async function inEpisodes(first: Drawn, { families, isScript, fresh, possible }: Source): Promise<Drawn> {
   const { target } = possible;
   const run = { ...first.run, timeLimitMs: Math.round(target.scale.runMs.least) };
   const random = new Random(run.seed).fork('episodes');
@@ -73,16 +82,16 @@ export async function inEpisodes(first: Drawn, { families, fresh, possible }: So
   const electionMs = within(SERVER_TEMPOS, expectedMs / WRITTEN_FOR_MS) * WRITTEN_FOR_MS;
   const fewKeys = withFewKeys(run, target.workloadOf(run), target.quarry.workload?.options);
   // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
-  const isDense = !fewKeys || random.fork('dense').chance(DENSE.share);
-  const cluster = { run: first.run, grants: await grantsOf(first, possible) };
+  const isDense = !fewKeys || (!isScript && random.fork('dense').chance(DENSE.share));
+  const cluster = { run: first.run, grants: isScript ? () => true : await grantsOf(first, possible) };
   let among = families;
-  const episodes: Nemeses[] = [];
+  const episodes: Episode[] = [];
   const used = new Set<string>();
-  for (let place = 0; place < DRAWN_EPISODES; place++) {
+  for (let place = 0; place < (isScript ? families.length : DRAWN_EPISODES); place++) {
     const own = random.fork(`episode ${place + 1}`);
     const beginsChapter = place % CHAPTER.episodes === 0;
-    const drawn =
-      place === 0 ? first : await fresh(own, { families: beginsChapter ? families : among, within: cluster });
+    const offered = isScript ? families.slice(place, place + 1) : beginsChapter ? families : among;
+    const drawn = place === 0 ? first : await fresh(own, { families: offered, within: cluster });
     if (beginsChapter) among = familiesAfter(drawn, families, place === 0 ? random : own);
     const { nemeses, timeLimitMs } = withRoomForFaults({ ...drawn.run, nodes: run.nodes });
     const isLong = isDense && place % DENSE.longEvery === 1;
@@ -95,17 +104,19 @@ export async function inEpisodes(first: Drawn, { families, fresh, possible }: So
       faultMs: isLong ? lengthMs : LONGEST.fault * electionMs,
       pauseMs: LONGEST.pause * electionMs,
     };
-    episodes.push(nemeses.map((nemesis) => fitted(nemesis, limits)));
+    const faults = nemeses.map((nemesis) => fitted(nemesis, limits));
+    const audit = await auditLike(isScript ? 'unsynced' : drawAuditCrash(faults, own), run, possible);
+    episodes.push({ nemeses: [...faults, ...audit], classic: isScript ? drawn.families[0] : undefined });
     for (const name of drawn.families) used.add(name);
   }
-  const perElection = first.hasTinyLimits ? SPARSE.outrunningLog : SPARSE.perElection;
+  const perElection = first.hasTinyLimits || isScript ? SPARSE.outrunningLog : SPARSE.perElection;
   const load = !isDense && {
     rate: Math.round(10 * within(SPARSE.rates, (1000 * perElection) / electionMs)) / 10,
     concurrency: Math.round(between(random.fork('clients'), SPARSE.clients)),
     ...fewKeys,
   };
   const withoutFaults = longEnough({ ...run, ...load, nemeses: [] }, target.catalogue);
-  return { run: await withEpisodes(withoutFaults, episodes, possible), families: [...used] };
+  return { ...(await withEpisodes(withoutFaults, episodes, possible)), families: isScript ? [] : [...used] };
 }
 
 function familiesAfter(first: Drawn, families: readonly Family[], random: Random): readonly Family[] {
@@ -125,18 +136,23 @@ async function grantsOf({ run, hasTinyLimits }: Drawn, possible: PossibleRuns): 
   };
 }
 
-/** Adds the episodes that are possible, without the faults that the system does not tolerate. */
+/** Adds the episodes that are possible, each with an audit, and without the faults that the system does not tolerate. */
 export async function withEpisodes(
   run: RunOptions,
-  episodes: readonly Nemeses[],
+  episodes: readonly Episode[],
   possible: PossibleRuns,
-): Promise<RunOptions> {
-  const tolerable = (some: readonly Nemeses[]) => possible.tolerable({ ...run, nemeses: numbered(some) });
-  const whole = await tolerable(episodes);
-  if (whole) return possible.withEvidence(whole);
-  const kept: Nemeses[] = [];
-  for (const episode of episodes) kept.push((await tolerable([episode]))?.nemeses ?? []);
-  return possible.withEvidence((await tolerable(kept)) ?? run);
+): Promise<Required<Pick<Drawn, 'run' | 'classics'>>> {
+  const tolerable = (some: readonly Episode[]) => possible.tolerable({ ...run, nemeses: numbered(some) });
+  let kept = episodes.filter(({ nemeses }) => nemeses.length > 0);
+  let whole = await tolerable(kept);
+  if (whole?.nemeses.length !== numbered(kept).length) {
+    const left: Episode[] = [];
+    for (const episode of kept) left.push({ ...episode, nemeses: (await tolerable([episode]))?.nemeses ?? [] });
+    kept = left.filter(({ nemeses }) => nemeses.length > 0);
+    whole = await tolerable(kept);
+  }
+  if (!whole || kept.length === 0) return { run: await possible.withEvidence(whole ?? run), classics: [] };
+  return { run: await possible.withEvidence({ ...whole, audits: true }), classics: kept.map(({ classic }) => classic) };
 }
 
 /**
@@ -169,11 +185,9 @@ function fitted(
   return { ...nemesis, options: { ...(!('after' in options) && { rounds: String(rounds) }), ...options, ...pace } };
 }
 
-/** The nemeses of a run that plays these episodes. Empty ones are skipped. */
-function numbered(episodes: readonly Nemeses[]): Nemeses {
-  return episodes
-    .filter(({ length }) => length > 0)
-    .flatMap((nemeses, place) =>
-      nemeses.map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(place + 1) } })),
-    );
+/** The nemeses of a run that plays these episodes. */
+function numbered(episodes: readonly Episode[]): Nemeses {
+  return episodes.flatMap(({ nemeses }, place) =>
+    nemeses.map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(place + 1) } })),
+  );
 }

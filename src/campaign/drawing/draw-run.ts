@@ -1,10 +1,11 @@
 import { Random } from '../../core/kernel/random.js';
 import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { CLASSICS, type Classic } from './classics.js';
 import { type ClusterKind, kindOf, MANNERS } from './cluster-kinds.js';
 import type { Within } from './draw-episodes.js';
 import { type Cluster, FAMILIES, type Family, type Need, onlyFamily, schedulesOf } from './families.js';
-import { again, changed, type Drawn, drawWorkload, freshRun, wishesOf } from './fresh-run.js';
+import { again, changed, type Drawn, drawWorkload, freshRun, type Outline, wishesOf } from './fresh-run.js';
 import { type Drawing, PossibleRuns } from './possible-runs.js';
 import type { DirectedSchedule } from './schedules/notation.js';
 import { drawSwarm } from './swarm.js';
@@ -19,7 +20,12 @@ interface Wanted {
   readonly families?: readonly Family[];
   /** Where in the table the first family lies, from 0 to 1. */
   readonly first?: number | undefined;
+  /** Default: drawn. */
+  readonly outline?: Pick<Outline, 'nodes' | 'workload'>;
 }
+
+/** The cheapest cluster in which a majority can disagree with the rest. */
+const USUAL_NODES = 3;
 
 /** Draws the runs of a campaign. The same seed gives the same run whatever was drawn before, until the target is measured. */
 export class RunDrawer {
@@ -53,6 +59,29 @@ export class RunDrawer {
     return MANNERS[this.kind].extend?.(drawn, source) ?? drawn;
   }
 
+  /** The classics that this cluster can have, each with only its first possible schedule. */
+  async possibleClassics(): Promise<Classic[]> {
+    const cluster = await this.clusterOf(this.target.plain(0));
+    const possible: Classic[] = [];
+    for (const classic of CLASSICS.filter(({ needs }) => needs.every(cluster.has))) {
+      const schedule = await cluster.possible.firstOf(classic.schedules);
+      if (schedule) possible.push({ ...classic, schedules: [schedule] });
+    }
+    return possible;
+  }
+
+  /** A run of few nodes that plays the first of these classics, or with episodes one after the other. */
+  async drawClassics(classics: readonly Classic[], seed: number): Promise<Drawn> {
+    const { target } = this;
+    const script = classics.map(({ name, schedules }): Family => ({ name, weight: 1, needs: [], schedules }));
+    const plain = target.plain(seed);
+    const workload = target.workloads.find(({ name }) => name === classics[0]?.prefers) ?? target.workloadOf(plain);
+    const nodes = Math.min(plain.nodes, Math.max(USUAL_NODES, Math.min(...target.sizes())));
+    const drawn = await this.firstPossible(seed, { families: script.slice(0, 1), outline: { nodes, workload } });
+    const source = { families: script, isScript: true, fresh: this.fresh.bind(this), possible: await this.possible() };
+    return MANNERS[this.kind].extend?.(drawn, source) ?? { ...drawn, classics: drawn.families };
+  }
+
   /** The schedules of the table that a certification of this cluster plays one after the other. */
   async certified(seed: number): Promise<DirectedSchedule[]> {
     const cluster = await this.clusterOf(this.target.plain(seed));
@@ -84,8 +113,8 @@ export class RunDrawer {
   async fresh(random: Random, wanted: Wanted): Promise<Drawn> {
     const { families = this.families, first, hasDefaults = false, within } = wanted;
     const { target } = this;
-    const nodes = within?.run.nodes ?? random.fork('nodes').pick(target.sizes());
-    const workload = drawWorkload(target, random.fork('workload'));
+    const nodes = within?.run.nodes ?? wanted.outline?.nodes ?? random.fork('nodes').pick(target.sizes());
+    const workload = wanted.outline?.workload ?? drawWorkload(target, random.fork('workload'));
     const cluster = await this.clusterOf({ nodes, workload: workload.name }, within);
     const { schedule, families: names } = await drawSwarm(families, cluster, random.fork('families'), first);
     const wantsTiny = wishesOf(schedule).outrunsLog ?? random.fork('tiny').chance(target.scale.shares.tinyLimits);

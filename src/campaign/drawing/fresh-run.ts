@@ -39,6 +39,8 @@ export interface Drawn {
   readonly families: readonly string[];
   /** Whether its system's limits are so small that a node soon needs a snapshot. */
   readonly hasTinyLimits?: boolean | undefined;
+  /** The classic that it plays, or that of each episode. */
+  readonly classics?: readonly (string | undefined)[];
 }
 
 /** A run that repeats the faults of an earlier one, so that no family gets credit for it. */
@@ -164,6 +166,7 @@ function drawDamage(
   if (!plugin?.damagesFiles) return {};
   const { without = [], posixDisk = false } = target.quarry;
   const drawn = acceptedBy(plugin.options, random.pick(damageChoices(without, posixDisk)));
+  if (wished === 'unsynced' && posixDisk) return { ...drawn, damage: 'posix-unsynced' };
   return wished === undefined ? drawn : { ...drawn, damage: without.includes(wished) ? 'none' : wished };
 }
 

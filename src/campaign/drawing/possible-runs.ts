@@ -3,6 +3,7 @@ import { Random } from '../../core/kernel/random.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
+import { isOfAudit } from '../../run/plan/plan-nemesis.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { evenClients } from '../even-clients.js';
 import { changed, type Drawn } from './fresh-run.js';
@@ -66,12 +67,17 @@ export class PossibleRuns {
   }
 
   /** One of the schedules whose faults are all possible: the one that is `due`, or else a random one. */
-  async oneOf(
+  oneOf(
     schedules: readonly DirectedSchedule[],
     random: Random,
     due: DirectedSchedule = [],
   ): Promise<DirectedSchedule | undefined> {
-    for (const schedule of [due, ...random.shuffle(schedules)]) {
+    return this.firstOf([due, ...random.shuffle(schedules)]);
+  }
+
+  /** The first of the schedules whose faults are all possible. */
+  async firstOf(schedules: readonly DirectedSchedule[]): Promise<DirectedSchedule | undefined> {
+    for (const schedule of schedules) {
       const answers = await Promise.all(schedule.map(({ name, options }) => this.allows(name, options)));
       if (schedule.length > 0 && answers.every(Boolean)) return schedule;
     }
@@ -119,7 +125,10 @@ export class PossibleRuns {
       // A node may stop after one failed write, and is then restarted.
       if (avoids('disk-full') || avoids('kill')) spared.add('disk-error');
       const left = nemeses.filter(
-        ({ spec, kinds }) => !without.includes(spec.name) && !kinds.some((kind) => spared.has(kind)),
+        // An audit comes after most episodes, so a weakness would excuse nearly every run.
+        (each) =>
+          !without.includes(each.spec.name) &&
+          !each.kinds.some((kind) => (isOfAudit(each) ? avoids(kind) : spared.has(kind))),
       );
       const clients = evenClients(system, traits, run.concurrency, run.nodes);
       const concurrency = Math.min(clients, this.mostClients(systemOptions, run.operationTimeoutMs));
@@ -153,7 +162,8 @@ export class PossibleRuns {
     return this.bases.length === 0 && catalogue.nemeses.has(nemesis.name) && !quarry.without?.includes(nemesis.name);
   }
 
-  private async keeps(run: RunOptions, nemesis: Nemesis): Promise<boolean> {
+  /** Whether the run may have this nemesis. */
+  async keeps(run: RunOptions, nemesis: Nemesis): Promise<boolean> {
     return (await this.tolerable({ ...run, nemeses: [nemesis] }))?.nemeses.length === 1;
   }
 

@@ -2,7 +2,7 @@ import { messageOf } from '../../core/kernel/errors.js';
 import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import type { RunFolder } from '../../results/store/results.js';
-import { sequencesIn } from '../../results/store/run-record.js';
+import { episodesIn, sequencesIn } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
 import { mayRepeat } from '../../results/verdict/doubt.js';
 import { type Failure, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
@@ -111,6 +111,10 @@ export class SearchLedger implements Ledger {
     // Do not count the sequences of an inconclusive run: it may have skipped some.
     const later = run.verdict === 'unknown' ? 0 : sequencesIn(options) - 1;
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;
+    if (run.verdict !== 'unknown' && episodesIn(options) > 0)
+      search.episodes = (search.episodes ?? 0) + episodesIn(options);
+    for (const [kind, { confirmed }] of Object.entries(counts.faults))
+      search.faultKinds = { ...search.faultKinds, [kind]: (search.faultKinds?.[kind] ?? 0) + confirmed };
     search.operations += counts.ok + counts.fail + counts.info;
     search.faults += Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
   }

@@ -28,6 +28,7 @@ import { byCause, type CountedFailure } from '../../results/verdict/sightings.js
 import { byVerdict, describeStop, describeUnknown, runsIn, tallyOf } from '../../results/verdict/tally.js';
 import { describeAlsoFound, describeAvoided, describeSign } from '../../results/words/describe-also-found.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
+import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
 import { describeTested } from '../../results/words/describe-tested.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
@@ -79,6 +80,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     unknownLine(record),
     !record.search && describeTested(record),
+    ...(verdict === 'invalid' ? [] : describeHunted(record)),
     !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
     describeKnownRuns(record),
     describeAvoided(record),

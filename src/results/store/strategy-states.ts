@@ -36,6 +36,9 @@ export const searchSchema = z.object({
   /** Operations and injected faults of all runs. */
   operations: natural,
   faults: natural,
+  /** The confirmed faults by kind, and the episodes. Absent in records of older releases. */
+  faultKinds: z.record(z.string(), natural).optional(),
+  episodes: natural.optional(),
   /** Extra schedules that clusters played after their first one: a run with four sequences or episodes adds three. */
   laterSchedules: natural.optional(),
   /** Runs of guests that gave the same events when they were made twice. */
@@ -52,7 +55,12 @@ export const searchSchema = z.object({
   continues: z.string().optional(),
 });
 
+/** The names of the classics that a hunt has not played, and of those among them that its cluster cannot have. */
+const classicsSchema = z.object({ unplayed: z.array(z.string()), impossible: z.array(z.string()) });
+
 export const huntStateSchema = z.object({
+  /** Absent in hunts of older releases. */
+  classics: classicsSchema.optional(),
   /** False if no checker read the nodes' traces. */
   traces: z.boolean().optional(),
   /** Number of the last finished run, even if another shard made it. */
@@ -152,6 +160,7 @@ export const proofStateSchema = z.object({
 
 export type ChosenWorkload = z.infer<typeof chosenWorkloadSchema>;
 export type SearchWarning = z.infer<typeof warningSchema>;
+export type ClassicsState = z.infer<typeof classicsSchema>;
 export type HuntState = z.infer<typeof huntStateSchema>;
 export type ExplorationState = z.infer<typeof explorationStateSchema>;
 export type ProofState = z.infer<typeof proofStateSchema>;

@@ -1,13 +1,12 @@
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
 import { count, enumerated } from '../../core/kernel/count.js';
-import { sumCounts } from '../report/campaign/sum-counts.js';
+import { judgedRuns, sumCounts } from '../report/campaign/sum-counts.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 
 /** Says what the runs of a certification or a proof did. Unknown runs do not count. Undefined if no other is left. */
-export function describeTested({ runs, varied = [], words = LEADER_WORDS }: CampaignRecord): string | undefined {
-  const judged = [...runs, ...varied].flatMap(({ verdict, counts, judgedSteps = 0 }) =>
-    verdict !== 'unknown' && counts ? [{ counts, judgedSteps }] : [],
-  );
+export function describeTested(campaign: CampaignRecord): string | undefined {
+  const { words = LEADER_WORDS } = campaign;
+  const judged = judgedRuns(campaign);
   if (judged.length === 0) return undefined;
   const { operations, confirmed, faults, leaderChanges } = sumCounts(judged);
   const kinds = faults.filter((each) => each.confirmed > 0).length;

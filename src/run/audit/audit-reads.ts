@@ -17,8 +17,8 @@ export interface ReadsContext {
   readonly load: () => ClientLoad;
 }
 
-/** How many keys an audit reads: the episode's latest, and a sample of earlier ones. The final reads take all. */
-const KEYS = { latest: 10, earlier: 2 } as const;
+/** An audit reads the latest keys of its episode. The final reads take all. */
+const MOST_KEYS = 16;
 
 /** How many acknowledged updates are read back at once: under each cut, and in the rest of an episode. */
 const READ_BACK = 2;
@@ -64,16 +64,15 @@ export class AuditReads {
     await sleep(cluster.clock, ARRIVAL_US);
   }
 
-  /** The reads of the keys that were written since {@link endEpisode}, and of some earlier ones. */
-  due(): Operation[] {
-    const { earlier, written, context } = this;
-    const sample = earlier.length > 0 ? Array.from({ length: KEYS.earlier }, () => context.random.pick(earlier)) : [];
-    return [...new Set([...[...written.values()].slice(-KEYS.latest).reverse(), ...sample])];
-  }
-
-  /** Sends the reads to each of these nodes. A node gets no more once it has left one unanswered, or to another node. */
-  async askEach(nodes: readonly NodeId[], reads: readonly Operation[]): Promise<void> {
-    const answerers = await Promise.all(nodes.map((node) => this.askWhileItAnswers(node, reads)));
+  /**
+   * Asks each node for the keys that were written since {@link endEpisode}, and for an earlier one. A node is asked no
+   * more once it has left a read unanswered, or to another node.
+   */
+  async askEach(): Promise<void> {
+    const { cluster, random } = this.context;
+    const sample = this.earlier.length > 0 ? [random.pick(this.earlier)] : [];
+    const reads = [...[...this.written.values()].slice(-MOST_KEYS).reverse(), ...sample];
+    const answerers = await Promise.all(cluster.nodes.map((node) => this.askWhileItAnswers(node, reads)));
     // With one read each, no node has shown the other keys.
     if (!answerers.includes(true)) for (const read of reads.slice(1)) if (!(await this.isServed(read))) return;
   }

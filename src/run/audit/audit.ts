@@ -1,16 +1,16 @@
 import type { Cluster } from '../../backends/cluster.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
+import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
-import type { Fault } from '../../core/ports/faults.js';
+import { type Fault, TAKES_AWAY } from '../../core/ports/faults.js';
 import type { Cues } from '../faults/cues.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
 import { drawEpisode } from '../faults/nemesis-rounds.js';
-import { renamedFault } from '../faults/roles.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import { AuditReads, type ReadsContext } from './audit-reads.js';
-import { CrashOrder } from './crash-order.js';
+import { aimedAtUnsynced, CrashOrder } from './crash-order.js';
 
 interface AuditContext extends ReadsContext {
   readonly cluster: Pick<Cluster, 'clock' | 'nodes' | 'hasUnsyncedWrites'>;
@@ -56,73 +56,78 @@ export class Audit {
   /**
    * Call when the episode's faults are healed.
    *
+   * @param nemeses those of the episode that have `after=episode`
    * @param recover waits until the whole cluster serves
    * @returns false if it does not
    */
-  async run(crash: PlannedNemesis | undefined, recover: () => Promise<boolean>): Promise<boolean> {
+  async run(nemeses: readonly PlannedNemesis[], recover: () => Promise<boolean>): Promise<boolean> {
     const { reads } = this;
-    const { cluster, injector, signal } = this.context;
+    const { injector, signal } = this.context;
     this.renewKeys();
     if (!(await recover())) return false;
-    await reads.askEach(cluster.nodes, reads.due());
-    if (crash && !signal.aborted && !injector.hasLostNode && (await this.crashAll(crash))) {
+    await reads.askEach();
+    if (!signal.aborted && !injector.hasLostNode && (await this.crashAll(nemeses))) {
       if (!(await recover())) return false;
-      await reads.askEach(cluster.nodes, reads.due());
+      await reads.askEach();
     }
     reads.endEpisode();
     return true;
   }
 
-  /** Returns false if another fault keeps it from doing so. */
-  private async crashAll(planned: PlannedNemesis): Promise<boolean> {
-    const { cluster, injector, leader, note } = this.context;
-    const { order, reads } = this;
-    const fault = this.draw(planned);
-    if (!fault) {
-      note(`the audit of episode ${planned.episode} crashes no node, because another fault holds one`);
+  /** A crash may lose writes, which later ones must not hide. */
+  onFault({ phase, fault }: FaultEvent): void {
+    if (phase === 'inject' && (fault.kind === 'kill' || fault.kind === 'power')) this.renewKeys();
+  }
+
+  /** Returns false if no nemesis crashes the nodes, or another fault is in the way. */
+  private async crashAll(nemeses: readonly PlannedNemesis[]): Promise<boolean> {
+    const { cluster, injector, leader, suspects, note } = this.context;
+    const { nodes } = cluster;
+    const slowing = nemeses.find(({ kinds }) => kinds.includes('disk-slow'));
+    const crashing = nemeses.find((each) => each !== slowing && each.kinds.length > 0);
+    if (!crashing) return false;
+    if (nodes.some((node) => injector.isAway(node, crashing.kinds))) {
+      note(`the audit of episode ${crashing.episode} crashes no node, because another fault holds one`);
       return false;
     }
-    const crash = (nodes: readonly NodeId[]): Promise<ActiveFault>[] => {
-      const own = renamedFault(fault, (node) => (nodes.includes(node) ? [node] : []));
-      return own && !injector.isBlocked(own) ? [injector.inject(planned.nemesis.name, own)] : [];
-    };
+    const [crash, slow] = [this.injecting(crashing), slowing && this.injecting(slowing)];
     const heal = (faults: readonly ActiveFault[]) => Promise.all(faults.map((each) => injector.heal(each)));
 
-    const forgetful = this.context.suspects();
-    const absent = this.quorumServes ? order.absent({ leader: leader(), suspects: forgetful }) : [];
-    const early = await Promise.all(crash(absent));
+    const planned = this.quorumServes
+      ? this.order.next(leader(), suspects())
+      : { absent: [], witnesses: nodes, others: [] };
+    const [early, slowed = []] = await Promise.all([crash(planned.absent), slow?.(planned.witnesses)]);
     await this.untilAcknowledged();
-    const unsynced = fault.kind === 'power' ? cluster.nodes.filter((node) => cluster.hasUnsyncedWrites?.(node)) : [];
-    const suspects = [...forgetful, ...unsynced];
-    const present = cluster.nodes.filter((node) => !absent.includes(node));
-    const witnesses = this.quorumServes ? order.witnesses(absent, { leader: leader(), suspects }) : present;
-    const crashes = [crash(witnesses), crash(present.filter((node) => !witnesses.includes(node)))];
-    this.renewKeys();
-    const [first = [], last = []] = await Promise.all(crashes.map((each) => Promise.all(each)));
+    const mayLose = (node: NodeId) => crashing.kinds.includes('power') && cluster.hasUnsyncedWrites?.(node) === true;
+    const { witnesses, others } = aimedAtUnsynced(planned, mayLose);
+    const [first, last] = await Promise.all([crash(witnesses), crash(others)]);
 
-    await injector.hold(DOWN_US);
+    await Promise.all([heal(slowed), injector.hold(DOWN_US)]);
     const returned = heal([...early, ...first]);
-    // A node may not finish its start while a peer is down, so wait for service and not for the heal.
-    if (last.length > 0 && (await this.untilAcknowledged()))
-      await reads.askEach([...witnesses, ...absent], reads.due());
+    // Once this quorum has committed, the others can no longer repair a loss. A node may not finish its start while a
+    // peer is down, so wait for service and not for the heal.
+    if (last.length > 0) await this.untilAcknowledged();
     await Promise.all([returned, heal(last)]);
     return true;
   }
 
-  /** The nemesis's fault, on all nodes. */
-  private draw(planned: PlannedNemesis): Fault | undefined {
+  /** Draws the fault of the nemesis, and returns a function that injects it into any nodes. */
+  private injecting(planned: PlannedNemesis): (nodes: readonly NodeId[]) => Promise<ActiveFault[]> {
     const { cluster, injector, random, leader } = this.context;
-    const { nodes } = cluster;
-    if (nodes.some((node) => injector.isAway(node, planned.kinds))) return undefined;
-    const [fault] =
+    const [drawn] =
       drawEpisode(planned, {
         options: { ...planned.options, target: 'all' },
         random: random.fork(`episode ${planned.episode}`),
-        nodes,
-        available: () => nodes,
+        nodes: cluster.nodes,
+        available: () => cluster.nodes,
         leader,
       })?.faults ?? [];
-    return fault && ({ ...fault, nodes } as Fault);
+    return async (nodes) => {
+      const fault = drawn && ({ ...drawn, nodes } as Fault);
+      if (!fault || nodes.length === 0 || injector.isBlocked(fault)) return [];
+      if (TAKES_AWAY[fault.kind]) this.renewKeys();
+      return [await injector.inject(planned.nemesis.name, fault)];
+    };
   }
 
   /** Adds operations, and resolves right after the acknowledgement of an update. Returns false if none came. */

@@ -1,21 +1,22 @@
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 
-/** The share of the audits in which the leader may be a witness although no disk speaks for that. */
-const LEADER_SHARE = 0.15;
-
-/** What makes a node likely to lose an update. */
-export interface Suspicions {
-  readonly leader: NodeId | undefined;
-  /** Nodes that have returned with less before, or that hold unsynced writes as the power fails. */
-  readonly suspects: readonly NodeId[];
-}
+/** The share of the audits after the first in which the leader is a witness. */
+const LEADER_SHARE = 0.2;
 
 /**
- * Chooses the parts that nodes play in the crash of an audit. The absent ones are down while a bare quorum acknowledges
- * an update. They then return with the witnesses, which are as few of that quorum as they need. So the update survives
- * only if a witness has stored it, and a witness will lead. The nodes take turns at that.
+ * The parts that nodes play in the crash of an audit. The absent ones are down while a bare quorum acknowledges an
+ * update. They then return with the witnesses, which are as few of that quorum as they need. So the update survives only
+ * if a witness has stored it, and a witness will lead.
  */
+export interface Parts {
+  readonly absent: readonly NodeId[];
+  readonly witnesses: readonly NodeId[];
+  /** The rest of the quorum. They return last. */
+  readonly others: readonly NodeId[];
+}
+
+/** Makes those nodes witnesses that are likely to lose an update, and otherwise lets the followers take turns. */
 export class CrashOrder {
   /** The node that has been a witness least recently comes first. */
   private turns: readonly NodeId[];
@@ -29,24 +30,32 @@ export class CrashOrder {
     this.turns = random.shuffle(nodes);
   }
 
-  /** As many nodes as the cluster can spare. The leader stays, which saves an election. */
-  absent({ leader, suspects }: Suspicions): NodeId[] {
-    const spare = Math.max(0, Math.min(this.turns.length - this.quorum, this.quorum - 1));
-    const rank = (node: NodeId) => (node === leader ? 2 : suspects.includes(node) ? 1 : 0);
-    return sortedBy(this.turns.toReversed(), rank).slice(0, spare);
-  }
-
-  witnesses(absent: readonly NodeId[], { leader, suspects }: Suspicions): NodeId[] {
-    // A program may also hold an update back in its own buffers, which no disk shows.
-    const leadersRank = this.audits++ > 0 && this.random.chance(LEADER_SHARE) ? -1 : 1;
-    const rank = (node: NodeId) => (suspects.includes(node) ? 0 : 3) + (node === leader ? leadersRank : 0);
-    const present = this.turns.filter((node) => !absent.includes(node));
-    const chosen = sortedBy(present, rank).slice(0, this.quorum - absent.length);
-    this.turns = [...this.turns.filter((node) => !chosen.includes(node)), ...chosen];
-    return chosen;
+  /** @param suspects nodes that have returned with less before */
+  next(leader: NodeId | undefined, suspects: readonly NodeId[]): Parts {
+    const { turns, quorum } = this;
+    const spare = Math.max(0, Math.min(turns.length - quorum, quorum - 1));
+    const suspectsFirst = first(turns, (node) => suspects.includes(node));
+    // The leader stays, which saves an election.
+    const absent = suspectsFirst
+      .toReversed()
+      .filter((node) => node !== leader)
+      .slice(0, spare);
+    const takesLeader = this.audits++ > 0 && this.random.chance(LEADER_SHARE);
+    const present = first(suspectsFirst, (node) => (node === leader) === takesLeader).filter(
+      (node) => !absent.includes(node),
+    );
+    const witnesses = present.slice(0, quorum - spare);
+    this.turns = first(turns, (node) => !witnesses.includes(node));
+    return { absent, witnesses, others: present.slice(witnesses.length) };
   }
 }
 
-function sortedBy(nodes: readonly NodeId[], rank: (node: NodeId) => number): NodeId[] {
-  return nodes.toSorted((left, right) => rank(left) - rank(right));
+/** The same parts, but the nodes with unsynced writes are the witnesses, as far as there are any. */
+export function aimedAtUnsynced({ absent, witnesses, others }: Parts, hasUnsynced: (node: NodeId) => boolean): Parts {
+  const present = first([...witnesses, ...others], hasUnsynced);
+  return { absent, witnesses: present.slice(0, witnesses.length), others: present.slice(witnesses.length) };
+}
+
+function first(nodes: readonly NodeId[], comesFirst: (node: NodeId) => boolean): NodeId[] {
+  return [...nodes.filter(comesFirst), ...nodes.filter((node) => !comesFirst(node))];
 }

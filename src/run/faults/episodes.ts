@@ -77,7 +77,7 @@ export class Episodes {
       const faults = own.filter((each) => !isOfAudit(each));
       await play(faults, clock.nowUs() + usFromMs(Math.max(SHORTEST_MS, ...faults.map(longestMsOf))));
       const recover = () => this.untilRecovered();
-      if (!(await (audit ? audit.run(own.find(isOfAudit), recover) : recover()))) return;
+      if (!(await (audit ? audit.run(own.filter(isOfAudit), recover) : recover()))) return;
       if (!mayGoOn(this.progress.begun)) return;
     }
   }

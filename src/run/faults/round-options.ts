@@ -45,7 +45,7 @@ export const ROUND_OPTIONS = {
     .enum(['none', 'calm', 'fault', 'heal', 'election', 'rounds', 'episode'])
     .default('none')
     .describe(
-      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, at the next leader, or after all rounds; episode: as the crash of its audit',
+      'play one round in a sequence: once the cluster serves, after the previous fault has begun or ended, at the next leader, or after all rounds; episode: in its audit',
     ),
   until: z
     .enum(['none', 'served', 'previous', 'end', 'evidence'])

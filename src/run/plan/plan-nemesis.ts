@@ -141,19 +141,23 @@ function stepOf(nemesis: Nemesis, options: RoundOptions): Pick<PlannedNemesis, '
     if (until === undefined) return {};
     throw new AssayError('bad-option', `option "until" of ${owner} needs a sequence`, 'Add after=calm.');
   }
-  if (after === 'episode') requireCrash(nemesis, options);
+  if (after === 'episode') requireAuditable(nemesis, options);
   const other = (['cue', 'rounds'] as const).find((name) => given(name) !== undefined);
   if (other === undefined) return { after, ...(until && { until }) };
   const message = `${owner} cannot have both "after" and "${other}": a step of a sequence plays one round, in its turn`;
   throw new AssayError('bad-option', message, `Leave out "${other}".`);
 }
 
-/** @throws AssayError `bad-option` unless the nemesis can crash the nodes in the audit of an episode */
-function requireCrash(nemesis: Nemesis, options: RoundOptions): void {
+/** @throws AssayError `bad-option` unless the nemesis can play in the audit of an episode */
+function requireAuditable(nemesis: Nemesis, options: RoundOptions): void {
   const owner = `nemesis ${nemesis.name} with after=episode`;
   if (!episodeOf(nemesis, options)) throw new AssayError('bad-option', `${owner} needs its episode`, 'Add episode=1.');
-  if (nemesis.needs(options).every((kind) => kind === 'kill' || kind === 'power')) return;
-  throw new AssayError('bad-option', `${owner} must crash nodes, as an audit does`, 'Use kill or power.');
+  if (nemesis.needs(options).every((kind) => kind === 'kill' || kind === 'power' || kind === 'disk-slow')) return;
+  throw new AssayError(
+    'bad-option',
+    `${owner} must crash nodes or slow their disks`,
+    'Use kill, power or disk:kind=slow.',
+  );
 }
 
 /** Caches each nemesis's schema, because zod compiles a schema when it first parses with it. */

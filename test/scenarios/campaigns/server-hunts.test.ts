@@ -52,7 +52,8 @@ async function expectRememberedPace(server: Server): Promise<void> {
   const cold = await hunted(server, 1);
   expect(cold.record.hunt?.timing).toEqual(PACE);
   expect(cold.requests.map(({ title }) => title)).toEqual(['run 1', 'run 2', 'run 3', 'run 4']);
-  expect(Math.min(...cold.runs.map(episodesIn))).toBeGreaterThan(10);
+  expect(Math.min(...cold.runs.map(episodesIn))).toBeGreaterThan(0);
+  expect(cold.runs.map(episodesIn).at(-1)).toBeGreaterThan(10);
   expect((await hunted(server, 1)).runs).toEqual(cold.runs);
 
   const shard = await hunted(server, 1, { shard: { index: 2, of: 2 } });

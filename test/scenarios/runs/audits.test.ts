@@ -44,8 +44,9 @@ it('an audit has a bare majority acknowledge an update, crashes it at once, and 
   expect(alsoUs).toBe(firstUs);
   const meanwhile = whole.events.filter(({ timeUs }) => timeUs > firstUs && timeUs <= lastUs);
   const { key } = acknowledged as { key: string };
-  expect(meanwhile).toContainEqual(expect.objectContaining({ kind: 'ok', f: 'read', key }));
+  expect(meanwhile.filter(({ kind }) => kind === 'ok').filter(isUpdate)).not.toEqual([]);
   const later = whole.events.filter(({ kind, timeUs }) => kind === 'invoke' && timeUs > (witness?.beganUs ?? 0));
+  expect(later).toContainEqual(expect.objectContaining({ f: 'read', key, isAdded: true }));
   expect(later.filter(isUpdate)).not.toContainEqual(expect.objectContaining({ key }));
 });
 
@@ -74,7 +75,10 @@ it.each([
 it.each([
   [run([], { audits: true }), '--audit needs episodes'],
   [run([], { nemeses: [KILL] }), 'nemesis kill with after=episode needs its episode'],
-  [run([[{ name: 'pause', options: KILL.options }]]), 'nemesis pause with after=episode must crash nodes'],
+  [
+    run([[{ name: 'pause', options: KILL.options }]]),
+    'nemesis pause with after=episode must crash nodes or slow their disks',
+  ],
 ])('an audit that cannot be played is refused (%#)', async (options, message) => {
   await expect(planRun(options, CATALOGUE)).rejects.toThrow(message);
 });

@@ -62,7 +62,7 @@ const SOON = [50, 100] as const;
  * A leader is paused until the other nodes serve without it. When it resumes, it hears its clients but none of the
  * other nodes.
  */
-const PAUSE_CUT_RESUME = [
+export const PAUSE_CUT_RESUME = [
   pause({ target: 'leader', after: 'calm', until: 'served' }, { lastsMs: [400, 600], pausesMs: SOON }),
   partition({ shape: 'isolate-leader', after: 'fault', until: 'previous' }, { lastsMs: [300, 500], pausesMs: AT_ONCE }),
 ] as const;

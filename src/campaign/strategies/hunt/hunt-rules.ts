@@ -1,10 +1,12 @@
 import { count } from '../../../core/kernel/count.js';
+import { sumByName } from '../../../core/kernel/sum-by-name.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { runsIn } from '../../../results/verdict/tally.js';
 import type { Rules } from '../../strategy.js';
+import { mergeClassics } from './classics-first.js';
 import { huntFileOf } from './hunt-file.js';
 
 /** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further sequence or episode of a run counts as one. */
@@ -35,9 +37,8 @@ export const HUNT_RULES: Rules = {
     const reached = [...new Set(states.flatMap((state) => state.reached))];
     const leads = states.flatMap((state) => state.leads).sort((left, right) => left.run - right.run);
     const culprits = states.flatMap((state) => state.culprits ?? []).sort((left, right) => left.run - right.run);
-    const avoided: Record<string, number> = {};
-    for (const [trigger, runs] of states.flatMap((state) => Object.entries(state.avoided ?? {})))
-      avoided[trigger] = (avoided[trigger] ?? 0) + runs;
+    const avoided = sumByName(states.map((state) => state.avoided));
+    const classics = mergeClassics(states);
     const timing = states.find((state) => state.timing)?.timing;
     const { programHash, changedAfter } = states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
     return {
@@ -46,6 +47,7 @@ export const HUNT_RULES: Rules = {
         ...(timing && { timing }),
         ...(programHash && { programHash }),
         ...(changedAfter !== undefined && { changedAfter }),
+        ...(classics && { classics }),
         lastRun,
         ...(new Set(ends).size > 1 && { ends }),
         reached,

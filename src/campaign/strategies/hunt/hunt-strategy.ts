@@ -1,11 +1,13 @@
 import { hash32 } from '../../../core/kernel/hash.js';
 import { Random } from '../../../core/kernel/random.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import type { RunOptions } from '../../../results/store/run-record.js';
 import { electionMsOf } from '../../drawing/scales.js';
 import { placeInTable } from '../../drawing/swarm.js';
 import type { RunRequest } from '../../run-request.js';
 import type { RunSummary, Warned } from '../../run-summary.js';
 import type { Peek, Strategy, Turn } from '../../strategy.js';
+import { ClassicsFirst } from './classics-first.js';
 import type { Hunt, HuntedCluster } from './clusters/hunted-cluster.js';
 import { continuationOf } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
@@ -19,11 +21,12 @@ const MOST_FAILED_STARTS = 3;
 
 const USUAL_REQUEST = { keeps: 'failed', observes: 'situations', endsEarly: true } as const;
 
-/** Numbers the runs of a hunt. `Lessons` chooses what they do, and the cluster has the last word. */
+/** Numbers the runs of a hunt. After the classics, `Lessons` chooses what they do, and the cluster has the last word. */
 export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: CampaignRecord): Strategy {
   const { state, drawer, options, environment } = hunt;
   const { ahead, shares, mostErrors = Infinity } = cluster.horizon;
   const lessons = new Lessons(state, drawer, cluster, record);
+  const classics = new ClassicsFirst(state.classics, drawer, cluster);
   let errorsInARow = 0;
   let hasComeUp = false;
 
@@ -65,9 +68,18 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
 
   async function request(number: number): Promise<RunRequest> {
     const seed = hash32(`run ${number}`, options.seed);
-    const draw = () => lessons.choose(number, seed, placeInTable(number, options.seed));
-    const asked = await cluster.request({ number, seed, draw, record });
-    return { ...USUAL_REQUEST, title: `run ${number}`, number, traces: state.traces, ...asked };
+    const avoiding = (run: RunOptions) => lessons.avoiding(number, seed, run);
+    const draw = async () =>
+      (await classics.draw(number, seed, avoiding)) ?? lessons.choose(number, seed, placeInTable(number, options.seed));
+    const asked = await cluster.request({
+      number,
+      seed,
+      draw,
+      record,
+      plays: (names) => classics.expect(number, names),
+    });
+    const whole = classics.isPlayedIn(number) && { playsAllEpisodes: true };
+    return { ...USUAL_REQUEST, title: `run ${number}`, number, traces: state.traces, ...whole, ...asked };
   }
 
   function learn(number: number, run: RunSummary | undefined): void {
@@ -76,6 +88,7 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
     errorsInARow = run.stoppedBy === 'harness' ? errorsInARow + 1 : 0;
     hasComeUp ||= run.stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
     cluster.learn?.(run, record);
+    classics.learn(number, run);
     lessons.learn(number, run);
   }
 

@@ -11,6 +11,7 @@ import { FAMILIES } from '../../drawing/families.js';
 import { requireFaultNames, sparedBy } from '../../drawing/left-out.js';
 import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
 import { withBudget } from '../../time-budget.js';
+import { unplayedClassics } from './classics-first.js';
 import { guests } from './clusters/guests.js';
 import { processes } from './clusters/processes.js';
 import { realServers } from './clusters/real-servers.js';
@@ -23,7 +24,7 @@ const CLUSTERS = { references, untraced, processes, guests, simulatedServers, re
 /**
  * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.
  *
- * @param families another table, to measure what a family contributes
+ * @param families another table, to measure what a family contributes. The hunt then plays no classics.
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
 export async function hunt(options: SearchOptions, given: SearchEnvironment, families = FAMILIES): Promise<Campaign> {
@@ -51,7 +52,8 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   if (startTimeoutMs) flags.push(['start-timeout', `${startTimeoutMs}ms`]);
   if (calibration) flags.push(['calibration', calibrationText(calibration)]);
   const frame = searchFrame('hunt', { ...options, backend }, flags, environment);
-  const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [] };
+  const classics = families === FAMILIES && { classics: unplayedClassics() };
+  const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...classics };
   const unwanted = without.map((name) => `${name} (left out by --without)`);
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await sparedBy(drawer.target))])];
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;

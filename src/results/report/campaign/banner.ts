@@ -11,6 +11,7 @@ import { caveatsOf } from '../../verdict/marks.js';
 import { describeNeverTaken } from '../../verdict/never-taken.js';
 import { describeReadings } from '../../verdict/read-messages.js';
 import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../../verdict/tally.js';
+import { describeHunted } from '../../words/describe-hunted.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { withOptions } from '../../words/describe-run.js';
 import { html, type Markup } from '../page/markup.js';
@@ -18,7 +19,7 @@ import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
 import { readableTime } from '../page/verdict-banner.js';
 import { foldedCommand } from './folded-command.js';
 import { isCertification, kindOf } from './kind.js';
-import { sumCounts } from './sum-counts.js';
+import { judgedRuns, sumCounts } from './sum-counts.js';
 
 /** The verdict in a word. Even a stopped campaign has a verdict if it found a violation. */
 export function verdictWordOf({ finished, verdict }: CampaignRecord): string {
@@ -42,7 +43,7 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
 <h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
 <p class="subject"><b>${system}</b> on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
 <p class="lead">${narrative(campaign)}</p>
-${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+${describeHunted(campaign).map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${foldedCommand(`repeat this ${noun}`, campaign.command)}
 </div></header>`;
 }
@@ -56,7 +57,7 @@ function figuresOf(campaign: CampaignRecord): Figure[] {
     ([label, runs]): Figure => [label, grouped(runs)],
   );
   if (search) return [...ofRuns, ['operations', grouped(search.operations)], ['faults', grouped(search.faults)]];
-  const sums = sumCounts(campaign.runs);
+  const sums = sumCounts(judgedRuns(campaign));
   return [
     ...ofRuns,
     ['operations', grouped(sums.operations)],

@@ -1,4 +1,14 @@
-import type { CampaignRun } from '../../store/campaign-record.js';
+import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
+
+/** The runs on which the verdict of a certification or a proof rests. */
+export function judgedRuns({
+  runs,
+  varied = [],
+}: CampaignRecord): (Pick<CampaignRun, 'counts'> & { judgedSteps: number })[] {
+  return [...runs, ...varied].flatMap(({ verdict, counts, judgedSteps = 0 }) =>
+    verdict !== 'unknown' && counts ? [{ counts, judgedSteps }] : [],
+  );
+}
 
 /** The operations, faults and leader changes of these runs together. */
 export function sumCounts(runs: readonly Pick<CampaignRun, 'counts'>[]) {

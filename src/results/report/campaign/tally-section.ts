@@ -5,6 +5,7 @@ import { describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedCommand } from './folded-command.js';
 import { reportOf } from './report-link.js';
+import { judgedRuns } from './sum-counts.js';
 import { describeUnknownRuns, effectOf, unknownRows } from './unknown-runs.js';
 
 /** How many reports a row links to at most. */
@@ -14,10 +15,10 @@ const MAX_LINKS = 10;
 export function tallySection(campaign: CampaignRecord): Markup {
   const tally = tallyOf(campaign);
   const rows = unknownRows(tally).map(rowOf);
-  const listed = campaign.runs.length;
-  const isPartial = listed > 0 && listed < runsIn(tally);
+  const judged = judgedRuns(campaign).length;
+  const isPartial = judged > 0 && judged < runsIn(tally);
   return html`<section id="tally"><h2>How the runs ended</h2>
-<p class="lede">${describeTally(tally)}${isPartial ? ` The operations and faults at the top are those of the ${count(listed, 'run')} listed below.` : ''}</p>
+<p class="lede">${describeTally(tally)}${isPartial ? ` The operations and faults at the top are those of ${count(judged, 'run')} with a verdict.` : ''}</p>
 ${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Unknown runs, and the first of them</th><th scope="col">Effect on the verdict</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
 }
 

@@ -30,6 +30,19 @@ it('a name is undone only by the file systems that have not committed it', () =>
   expect(told(['names'], 31, create)).toEqual([expect.stringContaining('POSIX allows that, but ext4 and XFS would')]);
 });
 
+it('the damage `unsynced` loses all that can be lost, with every seed', () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const system = new FileSystem();
+    const file = system.putFile('/wal', Uint8Array.of(1), 0);
+    expect(system.hasUnsyncedWrites).toBe(false);
+    for (const byte of [2, 3]) file.append(system.nextNumber(), Uint8Array.of(byte));
+    create(system);
+    expect(system.hasUnsyncedWrites).toBe(true);
+    system.losePower(['unsynced', 'recent-names'], new Random(seed), 0);
+    expect(system.files().map(([path, { current }]) => [path, current.size])).toEqual([['/wal', 1]]);
+  }
+});
+
 it('lost bytes are told by their file and their place', () => {
   const overwrite = (system: FileSystem) => {
     const file = system.putFile('/wal', new Uint8Array(2048), 0);

@@ -136,6 +136,13 @@ describe('an HTTP client', () => {
     expect(executed).toEqual(['n4']);
   });
 
+  it('asks the node that an operation names first', async () => {
+    const { client } = await cluster('serves', 'serves', 'follower');
+    for (const node of ['n1', 'n2', 'n1'])
+      expect(await client.invoke({ ...READ, node })).toMatchObject({ type: 'ok', node });
+    expect(await client.invoke({ ...READ, node: 'n3' })).toMatchObject({ type: 'ok', node: 'n1' });
+  });
+
   it.each(['off', 'follower'] as const)('fails if all nodes are %s', async (mode) => {
     const { client, executed } = await cluster(mode, mode);
     expect(await client.invoke(WRITE)).toMatchObject({ type: 'fail' });

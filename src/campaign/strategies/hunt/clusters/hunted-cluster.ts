@@ -3,6 +3,7 @@ import type { Calibration } from '../../../../results/store/calibration.js';
 import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
+import type { Classic } from '../../../drawing/classics.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
 import type { RunRequest } from '../../../run-request.js';
 import type { RunSummary } from '../../../run-summary.js';
@@ -17,6 +18,8 @@ export interface HuntedCluster {
   readonly strategy?: Pick<Strategy, 'runsPerTurn' | 'measuredMs'>;
   /** The drawn run, fitted to the cluster and the budget, or one that the cluster needs first, such as to measure. */
   request(next: NextRun): Promise<Pick<RunRequest, 'options'> & Partial<RunRequest>>;
+  /** Which of the possible classics the run with this number plays, an episode each. Default: each has its own run. */
+  classicsOf?(number: number, possible: readonly Classic[]): readonly Classic[];
   learn?(run: RunSummary, record: CampaignRecord): void;
   /** Whether the run with this number must wait for all earlier runs, and then for {@link measure}. */
   awaitsPace?(number: number): boolean;
@@ -34,6 +37,8 @@ export interface NextRun {
   readonly record: CampaignRecord;
   /** Draws the run that the hunt would like to make. */
   draw(): Promise<RunOptions>;
+  /** Names the classics in the episodes of a run that the cluster has made itself. */
+  plays(classics: readonly (string | undefined)[]): void;
 }
 
 /** A hunt that is about to begin. */

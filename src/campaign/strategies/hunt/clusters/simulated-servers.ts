@@ -35,7 +35,7 @@ export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {
   const { system, backend, catalogue } = drawer.target;
   const possible = await drawer.possible();
   /** The first run without its later episodes. */
-  const measuring = await firstRun(possible, undefined);
+  const { run: measuring } = await firstRun(possible, undefined);
   const programHash = await find('backend', backend, catalogue.backends).programHash?.({
     system,
     systemOptions: drawer.target.chosenOptions(),
@@ -55,9 +55,13 @@ export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {
   };
   return {
     horizon: ofFewRuns(hunt.shards),
-    async request({ number, seed, draw }) {
-      if (number === 1) return { measures: true, options: await firstRun(possible, seed) };
-      return { options: (await tourOfWorkloads(possible, number, seed)) ?? (await draw()) };
+    classicsOf: (number, classics) =>
+      classics.flatMap((each) => Array(each.ofServers[0] === number ? each.ofServers[1] : 0).fill(each)),
+    async request({ number, seed, draw, plays }) {
+      if (number > 1) return { options: (await tourOfWorkloads(possible, number, seed)) ?? (await draw()) };
+      const { run, classics } = await firstRun(possible, seed);
+      plays(classics);
+      return { measures: true, options: run };
     },
     learn(run) {
       // The time or the user may have ended the first run before it had measured as much as any would.

@@ -5,8 +5,9 @@ import { asMs } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { electionMsOf } from '../../../drawing/scales.js';
 
-/** Every second run, from run 2 on, until each workload has had one. */
+/** Every second run, after those of the classics, until each workload has had one. */
 const EVERY = 2;
+const FIRST = 4;
 
 const SHORT = { timeLimitMs: 4000, concurrency: 10 } as const;
 
@@ -32,7 +33,7 @@ export async function tourOfWorkloads(
   const plain = target.plain(seed);
   const workload = target.workloads
     .filter((each) => each.onlyTogether && !withFewKeys(plain, each))
-    .sort((left, right) => Number(!left.atHighestRate) - Number(!right.atHighestRate))[number / EVERY - 1];
+    .sort((left, right) => Number(!left.atHighestRate) - Number(!right.atHighestRate))[(number - FIRST) / EVERY];
   if (!workload) return undefined;
   const { name, atHighestRate } = workload;
   const duration = asMs(PAUSED_ELECTIONS * electionMsOf(target.timing ?? {}));

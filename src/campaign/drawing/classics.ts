@@ -1,0 +1,138 @@
+import type { Family } from './families.js';
+import { MINORITY_LEADS } from './schedules/mixing.js';
+import {
+  type DirectedSchedule,
+  disk,
+  kill,
+  membership,
+  packet,
+  partition,
+  power,
+  THROUGHOUT,
+  twice,
+} from './schedules/notation.js';
+import { RACES } from './schedules/races.js';
+import { PAUSE_CUT_RESUME } from './schedules/sequences.js';
+
+/** A fault that finds one of the commonest bugs. Of its schedules, the first that is possible counts. */
+export interface Classic extends Pick<Family, 'name' | 'needs'> {
+  readonly schedules: readonly DirectedSchedule[];
+  /** For servers with episodes: the run that plays it, and in how many episodes. */
+  readonly ofServers: readonly [run: number, episodes: number];
+  /** The workload that shows its bugs best, if the system has it. Default: the system's main one. */
+  readonly prefers?: string;
+}
+
+const AFTER_ACK = { lastsMs: [10, 100], pausesMs: [700, 1500], rounds: 4 } as const;
+const UNTIL_SERVED = { after: 'calm', until: 'served' } as const;
+const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 150] } as const;
+const AT_WRITES = { ...AT_ONCE, outrunsLog: true } as const;
+const BEHIND = { lastsMs: [600, 1200], pausesMs: [100, 300], outrunsLog: true } as const;
+
+export const CUT_OFF_LEADER = classic(
+  'a cut-off leader',
+  ['successor'],
+  [1, 1],
+  [[partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })]],
+);
+
+/** Finds a missing sync. */
+export const POWER_OF_ALL = classic(
+  'a power failure of all nodes',
+  [],
+  [1, 1],
+  [
+    [power({ target: 'all', cue: 'ack', damage: 'unsynced' }, AFTER_ACK)],
+    [power({ target: 'all', cue: 'ack' }, AFTER_ACK)],
+  ],
+);
+
+/** Finds a missing flush, and a wrong recovery. */
+export const KILL_OF_ALL = classic(
+  'a kill of all nodes',
+  [],
+  [1, 1],
+  [[kill({ target: 'all', cue: 'ack' }, AFTER_ACK)]],
+);
+
+/** Finds a stale read. */
+export const PAUSED_LEADER = classic(
+  'a paused leader',
+  ['successor'],
+  [1, 1],
+  [twice(PAUSE_CUT_RESUME), twice(PAUSE_CUT_RESUME.slice(0, 1))],
+);
+
+/** What every hunt plays first, in this order. */
+export const CLASSICS: readonly Classic[] = [
+  CUT_OFF_LEADER,
+  POWER_OF_ALL,
+  KILL_OF_ALL,
+  PAUSED_LEADER,
+  // Snapshots that are taken, sent or installed wrongly.
+  classic(
+    'a node far behind',
+    ['successor'],
+    [2, 1],
+    [
+      twice([kill({ target: 'one', ...UNTIL_SERVED }, BEHIND)]),
+      twice([partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND)]),
+    ],
+  ),
+  // Files that belong together, and are written apart.
+  classic(
+    'crashes between writes',
+    [],
+    [2, 2],
+    [
+      [kill({ target: 'one', cue: 'between' }, AT_WRITES), power({ target: 'one', cue: 'disk' }, AT_WRITES)],
+      [kill({ target: 'one', cue: 'between' }, AT_WRITES)],
+      [power({ target: 'one', cue: 'message' }, AT_WRITES)],
+    ],
+  ),
+  // Races.
+  classic('held threads', ['program'], [2, 4], RACES.slice(0, 1)),
+  // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
+  {
+    ...classic(
+      'late messages',
+      [],
+      [3, 2],
+      [[packet({ kind: 'delay', links: 'one-node', delay: [60, 160] }, THROUGHOUT)]],
+    ),
+    prefers: 'append',
+  },
+  // Entries that are overwritten, and return or count as committed.
+  classic('a leader with a minority', ['successor'], [3, 1], [[MINORITY_LEADS]]),
+  // A forgotten vote.
+  classic(
+    'crashes in elections',
+    ['successor'],
+    [3, 1],
+    [
+      [
+        power({ target: 'one', cue: 'message' }, AT_ONCE),
+        partition({ shape: 'funnel' }, { lastsMs: [3000, 5000], pausesMs: [50, 300], rounds: 2 }),
+      ],
+    ],
+  ),
+  classic('changes of members', ['leader'], [3, 1], [[membership({}, { lastsMs: [50, 1500], pausesMs: [20, 400] })]]),
+  classic(
+    'failed writes',
+    [],
+    [3, 1],
+    [
+      [disk({ kind: 'sync-error', nth: [1, 3] }, { lastsMs: [200, 600], pausesMs: [1, 300] })],
+      [disk({ kind: 'full' }, { lastsMs: [200, 1500], pausesMs: [20, 500] })],
+    ],
+  ),
+];
+
+function classic(
+  name: string,
+  needs: Classic['needs'],
+  ofServers: Classic['ofServers'],
+  schedules: Classic['schedules'],
+): Classic {
+  return { name, needs, ofServers, schedules };
+}

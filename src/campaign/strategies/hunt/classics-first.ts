@@ -1,0 +1,87 @@
+import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import type { ClassicsState, HuntState } from '../../../results/store/strategy-states.js';
+import { CLASSICS, type Classic } from '../../drawing/classics.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import type { Drawn } from '../../drawing/fresh-run.js';
+import type { RunSummary } from '../../run-summary.js';
+import type { HuntedCluster } from './clusters/hunted-cluster.js';
+
+export function unplayedClassics(): ClassicsState {
+  return { unplayed: CLASSICS.map(({ name }) => name), impossible: [] };
+}
+
+/** The classics that no shard has played. */
+export function mergeClassics(shards: readonly HuntState[]): ClassicsState | undefined {
+  const states = shards.flatMap(({ classics }) => classics ?? []);
+  const isInAll = (name: string) => states.every(({ unplayed }) => unplayed.includes(name));
+  const impossible = [...new Set(states.flatMap((state) => state.impossible))];
+  return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible };
+}
+
+/** Gives the first runs of a hunt the classics, and keeps in its state which are still to be played. */
+export class ClassicsFirst {
+  /** By the number of a run in progress: its classic, or that of each episode. */
+  private readonly playing = new Map<number, NonNullable<Drawn['classics']>>();
+  private possible: Promise<Classic[]> | undefined;
+
+  /** @param state undefined for a hunt without classics */
+  constructor(
+    private readonly state: ClassicsState | undefined,
+    private readonly drawer: RunDrawer,
+    private readonly cluster: HuntedCluster,
+  ) {}
+
+  /**
+   * Undefined if the run with this number is left to chance.
+   *
+   * @param avoiding leaves out what would repeat a failure. The run's classics then count as not played.
+   */
+  async draw(
+    number: number,
+    seed: number,
+    avoiding: (run: RunOptions) => Promise<RunOptions>,
+  ): Promise<RunOptions | undefined> {
+    if (!this.state) return undefined;
+    const due = this.dueIn(number, await this.possibleOnes(this.state));
+    if (due.length === 0) return undefined;
+    const { run, classics = [] } = await this.drawer.drawClassics(due, seed);
+    const left = await avoiding(run);
+    if (left !== run && episodesIn(left) === 0) return undefined;
+    this.expect(number, left === run ? classics : []);
+    return left;
+  }
+
+  expect(number: number, classics: NonNullable<Drawn['classics']>): void {
+    this.playing.set(number, classics);
+  }
+
+  isPlayedIn(number: number): boolean {
+    return this.playing.has(number);
+  }
+
+  learn(number: number, { options, stoppedBy, counts }: RunSummary): void {
+    const classics = this.playing.get(number) ?? [];
+    this.playing.delete(number);
+    if (!this.state || stoppedBy || Object.values(counts.faults).every(({ confirmed }) => confirmed === 0)) return;
+    const played = classics.slice(0, episodesIn(options) || 1);
+    this.state.unplayed = this.state.unplayed.filter((name) => !played.includes(name));
+  }
+
+  private dueIn(number: number, possible: Classic[]): readonly Classic[] {
+    const { classicsOf, horizon } = this.cluster;
+    if (classicsOf) return classicsOf(number, possible);
+    // Runs in real time measure in between, so their numbers say nothing.
+    if (horizon.ahead !== Infinity) return possible.slice(number - 1, number);
+    const next = possible.findIndex(({ name }) => this.state?.unplayed.includes(name));
+    return next < 0 ? [] : possible.splice(next, 1);
+  }
+
+  private possibleOnes(state: ClassicsState): Promise<Classic[]> {
+    this.possible ??= this.drawer.possibleClassics().then((possible) => {
+      const names = possible.map(({ name }) => name);
+      state.impossible = state.unplayed.filter((name) => !names.includes(name));
+      return possible;
+    });
+    return this.possible;
+  }
+}

@@ -1,0 +1,29 @@
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import type { ClassicsState } from '../store/strategy-states.js';
+
+/** Says in two lines what the verdict of a hunt is worth. Empty for other campaigns, and for hunts of older releases. */
+export function describeHunted({ search, hunt }: CampaignRecord): string[] {
+  if (!search || !hunt?.classics) return [];
+  const kinds = Object.entries(search.faultKinds ?? {})
+    .filter(([, faults]) => faults > 0)
+    .sort(([left, many], [right, more]) => more - many || left.localeCompare(right));
+  const total = kinds.reduce((sum, [, faults]) => sum + faults, 0);
+  const byKind = kinds.map(([kind, faults]) => `${grouped(faults)} ${kind}`).join(', ');
+  const parts = [
+    ...(search.episodes ? [count(search.episodes, 'episode')] : []),
+    count(search.operations, 'operation'),
+    total > 0 ? `${count(total, 'confirmed fault')} (${byKind})` : 'no fault',
+  ];
+  return [`Tested: ${enumerated(parts)}.`, describeClassics(hunt.classics)];
+}
+
+function describeClassics({ unplayed, impossible }: ClassicsState): string {
+  if (unplayed.length === 0) return 'All classic faults were played.';
+  const reasons = [
+    [unplayed.filter((name) => !impossible.includes(name)), 'not reached'],
+    [unplayed.filter((name) => impossible.includes(name)), 'not possible here'],
+  ] as const;
+  const parts = reasons.flatMap(([names, why]) => (names.length > 0 ? `${names.join(', ')} (${why})` : []));
+  return `Classic faults not played: ${parts.join('; ')}.`;
+}

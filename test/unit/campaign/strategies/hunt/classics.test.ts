@@ -1,0 +1,97 @@
+import { expect, it } from 'vitest';
+import { CLASSICS } from '../../../../../src/campaign/drawing/classics.js';
+import type { CampaignEnvironment } from '../../../../../src/campaign/environment.js';
+import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
+import type { RunRequest } from '../../../../../src/campaign/run-request.js';
+import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
+import type { SearchOptions } from '../../../../../src/campaign/search.js';
+import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import { episodeOf, episodesIn, type RunOptions } from '../../../../../src/results/store/run-record.js';
+import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
+import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
+import { smallEnvironment } from '../../../../support/small-campaign.js';
+
+const catalogue = await loadCatalogue('.');
+const SERVERS = withImaginaryServers(catalogue);
+const ETCD = { system: 'etcd', backend: 'sim', nodes: 3, workload: { name: 'register', options: {} } };
+
+async function hunted(
+  options: Partial<SearchOptions>,
+  more: Partial<CampaignEnvironment>,
+  played: (request: RunRequest) => Partial<RunSummary> = () => ({}),
+) {
+  const requests: RunRequest[] = [];
+  const pool = imaginaryPool(
+    1,
+    () => 'valid',
+    (_, request) => {
+      requests.push(request);
+      return { ...(request.measures && { calibration: { answerMs: 7, electionMs: 400 } }), ...played(request) };
+    },
+  );
+  const environment = await smallEnvironment({ catalogue, pool, ...more });
+  const campaign = await hunt({ system: 'raft', systemOptions: {}, seed: 1, ...options }, environment);
+  return { ...campaign, store: environment.store, requests, lines: describeHunted(campaign.record) };
+}
+
+const crashesOf = ({ nemeses }: RunOptions) =>
+  nemeses.filter(({ name, options }) => options.after === 'episode' && name !== 'disk');
+
+it('a hunt plays the classics first, in the same order for every seed, and says what it tested', async () => {
+  const firstFaults = async (seed: number) =>
+    (await hunted({ seed }, { runs: 4 })).requests.map(({ options: { nemeses } }) => nemeses[0]?.name);
+  expect(await firstFaults(1)).toEqual(['partition', 'power', 'kill', 'pause']);
+  expect(await firstFaults(2)).toEqual(await firstFaults(1));
+  expect((await hunted({}, { runs: CLASSICS.length })).lines).toEqual([
+    'Tested: 1,200 operations and 24 confirmed faults (12 kill, 12 pause).',
+    'Classic faults not played: held threads (not possible here).',
+  ]);
+});
+
+it('a hunt names the classics that it did not reach, was told to leave out, or lost to its budget', async () => {
+  const cutOff = ({ number }: RunRequest) => (number === 1 ? { stoppedBy: 'budget' as const } : {});
+  const { lines } = await hunted({ without: ['kill'] }, { runs: 9 }, cutOff);
+  expect(lines[1]).toBe(
+    'Classic faults not played: a cut-off leader, failed writes (not reached); a kill of all nodes, held threads (not possible here).',
+  );
+});
+
+it('merged shards have played the classics of each', async () => {
+  const shards = [];
+  for (const index of [1, 2]) shards.push(await hunted({}, { runs: 12, shard: { index, of: 2 } }));
+  expect(shards[0]?.lines[1]).toContain('not reached');
+  const { store } = await smallEnvironment({});
+  const { record } = await mergeShards(
+    shards.map(({ folder }) => folder),
+    store,
+  );
+  expect(describeHunted(record)).toEqual((await hunted({}, { runs: 12 })).lines);
+});
+
+it('a server gets the classics in three runs, and an audit after every episode', async () => {
+  const { requests, lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 4 });
+  expect(lines).toEqual([expect.stringMatching(/^Tested: \d+ episodes, /), 'All classic faults were played.']);
+  expect(requests.map(({ playsAllEpisodes }) => playsAllEpisodes)).toEqual([true, true, true, undefined]);
+  expect(requests.map(({ options }) => options.audits)).toEqual([true, true, true, true]);
+  const { options: drawn } = requests[3] as RunRequest;
+  expect(new Set(crashesOf(drawn).map(({ name }) => name))).toEqual(new Set(['kill', 'power']));
+  expect(crashesOf(drawn).length / episodesIn(drawn)).toSatisfy((share) => share > 0.5 && share < 1);
+});
+
+it('the episodes that a run has left out count as not played', async () => {
+  const twoEpisodes = ({ options }: RunRequest) => ({
+    options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) },
+  });
+  const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 1 }, twoEpisodes);
+  expect(lines[1]).toMatch(/^Classic faults not played: a power failure of all nodes, /);
+});
+
+it('no audit has a fault under which the system may fail, because that would excuse every run', async () => {
+  const power = { treatment: 'safety-only', reason: 'it may not start again' } as const;
+  const etcd = { ...find('system', 'etcd', SERVERS.systems), mayFailUnder: () => ({ power }) };
+  const { requests } = await hunted(ETCD, { catalogue: { ...SERVERS, systems: new Map([['etcd', etcd]]) }, runs: 4 });
+  expect(new Set(requests.flatMap(({ options }) => crashesOf(options).map(({ name }) => name)))).toEqual(
+    new Set(['kill']),
+  );
+});
