@@ -5,7 +5,7 @@ import { turnOfCommit } from './.tooling/turn.mjs';
 import { bindImports } from './test/support/bind-imports.js';
 import { COMPILER_FLAGS } from './test/support/compiler-flags.js';
 import { inLanes, LANES, LanesFirst } from './test/support/lanes.js';
-import { IS_NIGHTLY } from './test/support/nightly.js';
+import { IS_NIGHTLY, sized } from './test/support/nightly.js';
 
 // Only `npm test` takes turns by itself: whoever runs one file wants all of it.
 if (process.env.npm_lifecycle_event === 'test' || process.env.ASSAY_TURN) process.env.ASSAY_TURN = turnOfCommit();
@@ -26,13 +26,15 @@ const DOCKER = ['e2e', 'contract', 'mutants'].map((folder) => `test/${folder}/**
 /** Files that only `npm run test:nightly` runs. */
 const LEFT_OUT = IS_NIGHTLY ? [] : ['test/**/*.nightly.test.ts'];
 
+/** Only a test that hangs may reach this, however busy the machine is. */
+const HANGS_MS = sized(300_000, 1_800_000);
+
 const sources = { resolve: { alias }, plugins: [bindImports] };
 
 /** For each project, because projects inherit no options. */
 const common = {
-  // Only a test that hangs may reach these, however busy the machine is.
-  testTimeout: 300_000,
-  hookTimeout: 300_000,
+  testTimeout: HANGS_MS,
+  hookTimeout: HANGS_MS,
   // Otherwise each project, in each command, would transform all sources again.
   experimental: { fsModuleCache: true },
 };

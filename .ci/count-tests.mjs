@@ -5,6 +5,7 @@
  */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { currentTurn } from '../.tooling/turn.mjs';
 
 const [file, folder] = process.argv.slice(2);
 if (folder === undefined) throw new Error('usage: count-tests.mjs RESULTS FOLDER');
@@ -21,7 +22,7 @@ const failures = testResults
     return tests.map((test) => `${relative('.', name)}: ${test.fullName}: ${firstLine(test.failureMessages[0])}`);
   });
 
-const now = process.env.ASSAY_TURN || 'all';
+const now = currentTurn();
 let waiting = 0;
 for (const { fullName } of testResults.flatMap(({ assertionResults }) => assertionResults)) {
   const turns = new Set(fullName.match(/(?<=\[turn )\d(?=\])/g));

@@ -1,8 +1,12 @@
-// Which tenth of the costly tests a commit runs. As a program, it prints the turn.
+// Which tenth of the costly tests a commit runs.
 import { spawnSync } from 'node:child_process';
-import { pathToFileURL } from 'node:url';
 
-const TURNS = 10;
+export const TURNS = 10;
+
+/** The turn of this test run. `npm test` and `.ci/run` set that of their commit. Other commands run `all`. */
+export function currentTurn() {
+  return process.env.ASSAY_TURN || 'all';
+}
 
 /**
  * The turn that `ASSAY_TURN` names (0 to 9, or `all`), or else that of the checked-out commit. A commit has the turn after
@@ -22,5 +26,3 @@ export function turnOfCommit(folder = '.', named = process.env.ASSAY_TURN) {
       : Number(git('rev-list', '--count', '--first-parent', 'HEAD'));
   return String(number % TURNS);
 }
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) console.log(turnOfCommit());

@@ -118,9 +118,9 @@ describe('a node', () => {
     const open = nodes.ask(leader, 'POST', '/operation', { operation: { f: 'write', key: 'x', value: 1 } });
     // Later answers show that the leader has read the operation, however busy the machine is.
     for (let asked = 0; asked < 3; asked++) await nodes.statusOf(leader);
-    const start = performance.now();
     expect(await nodes.signal(leader, 'SIGTERM')).toBe(0);
-    expect(performance.now() - start).toBeLessThan(10_000);
+    // A node that had waited for the idle client to time out would have told it so.
+    expect(idle.read()).toBeNull();
     expect(await open).toEqual({
       kind: 'answered',
       status: 200,

@@ -1,8 +1,9 @@
+import { currentTurn } from '../../.tooling/turn.mjs';
 import { inTurn } from './turns.js';
 
 /** A sample has one case in this many. */
 const SHARE = 5;
-const TAKES_TURNS = (process.env.ASSAY_TURN || 'all') !== 'all';
+const TAKES_TURNS = currentTurn() !== 'all';
 
 let isSample = false;
 class SampleEnds extends Error {}

@@ -1,9 +1,7 @@
 import { createHash } from 'node:crypto';
+import { currentTurn, TURNS } from '../../.tooling/turn.mjs';
 
-const TURNS = 10;
-
-/** `npm test` sets the turn of its commit (`.tooling/turn.mjs`). Other commands run all turns. */
-const TURN = process.env.ASSAY_TURN || 'all';
+const TURN = currentTurn();
 
 type Define = (title: string, ...rest: never[]) => void;
 
