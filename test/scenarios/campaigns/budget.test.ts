@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
+import { FAMILIES } from '../../../src/campaign/drawing/families.js';
 import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
@@ -97,11 +98,13 @@ describe('with slow guests', () => {
 
   inTurn(it)('a hunt makes shorter runs than without a budget, and so more of them', async () => {
     const { clock, runs, environment } = await slowNodes(10);
-    const { record } = await hunt(GUESTS, environment);
+    // With a table of its own, a hunt plays no classics, the first of which is short already.
+    const families = [...FAMILIES];
+    const { record } = await hunt(GUESTS, environment, families);
     expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);
     expect(record.failures).toBeUndefined();
     const drawn = await slowNodes(10, { budgetMs: undefined, runs: 1 });
-    await hunt(GUESTS, drawn.environment);
+    await hunt(GUESTS, drawn.environment, families);
     const wholeMs = drawn.runs[0]?.wallMs ?? 0;
     expect(runs[0]?.wallMs).toBeLessThan(wholeMs / 2);
     expect(runs.length).toBeGreaterThan(BUDGET_MS / wholeMs + 1);
