@@ -97,8 +97,8 @@ export const CLASSICS: readonly Classic[] = [
     ...classic(
       'late messages',
       [],
-      [3, 2],
-      [[packet({ kind: 'delay', links: 'one-node', delay: [60, 160] }, THROUGHOUT)]],
+      [3, 3],
+      [[packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)]],
     ),
     prefers: 'append',
   },
