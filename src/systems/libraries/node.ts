@@ -51,7 +51,7 @@ export function libraryNode(folder: string, versions?: Omit<NonNullable<Program[
         // The library's own transport bypasses the exchange.
         if (Object(options).transport === 'tcp') return new LibraryExchange(wires, speech, []);
         const { nodes, workload } = wires;
-        const [save, implied] = [wires.save.bind(wires), membershipSteps(nodes)];
+        const [save, implied] = [wires.save.bind(wires), impliedSteps(nodes)];
         const judge = raftObserver({ nodes, workload, save, implied, mapping: MAPPING, durable: true });
         return new LibraryExchange(wires, speech, [judge]);
       },
@@ -85,19 +85,32 @@ class LibraryExchange extends MaelstromExchange {
   }
 }
 
-/**
- * Derives the membership steps from the clients' traffic. The check of Raft's messages needs these steps, but Raft's
- * messages do not show them.
- */
-function membershipSteps(nodes: readonly NodeId[]): (message: Envelope) => PartialStep | undefined {
+/** What a node says about its disk when it starts, and with each request of a leader. */
+interface OnDisk {
+  readonly durable_term?: number;
+  readonly durable_vote?: NodeId;
+  readonly durable_index?: number;
+}
+
+/** Derives the steps that the check of Raft's messages needs, but that Raft's own fields do not show. */
+function impliedSteps(nodes: readonly NodeId[]): (message: Envelope) => PartialStep[] {
   const ids = new Map<NodeId, unknown>();
   const neverRemoved = new Set<unknown>(nodes);
+  const synced = new Map<NodeId, OnDisk>();
   return ({ src, body }) => {
     if ((body.change === 'remove' || body.change === 'demote') && neverRemoved.delete(body.node_id))
-      return { name: 'State', voters: [nodes.filter((node) => neverRemoved.has(node))] };
-    if (body.type !== 'init_ok' || (ids.has(src) && ids.get(src) === body.joined)) return undefined;
+      return [{ name: 'State', voters: [nodes.filter((node) => neverRemoved.has(node))] }];
+    const { durable_term: term, durable_vote: votedFor = null, durable_index: lastIndex } = body as OnDisk;
+    if (body.type === 'append_entries') {
+      const before = synced.get(src);
+      synced.set(src, body as OnDisk);
+      const isKnown = before?.durable_term === term && before?.durable_index === lastIndex;
+      return isKnown ? [] : [{ name: 'Durable', term, lastIndex }];
+    }
+    if (body.type !== 'init_ok') return [];
+    if (ids.has(src) && ids.get(src) === body.joined) return [{ name: 'State', term, votedFor, lastIndex }];
     ids.set(src, body.joined);
     // All founding members start with the same first entry, which lists them.
-    return { name: 'InitState', ...(body.joined ? { joinedIndex: 0 } : { snapshotIndex: 1, snapshotTerm: 1 }) };
+    return [{ name: 'InitState', ...(body.joined ? { joinedIndex: 0 } : { snapshotIndex: 1, snapshotTerm: 1 }) }];
   };
 }

@@ -11,6 +11,7 @@ import {
   expectationOf,
   memberKnowledgeOf,
   type NamedSpecification,
+  omitsSends,
   ownStepsOf,
   requireSpecification,
   specificationName,
@@ -74,7 +75,12 @@ function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): 
     const { memberChanges } = context;
     const judges = checkers.map((each) => {
       const checker = memberChanges ? allowingForChanges(each, memberKnowledgeOf(chosen), memberChanges) : each;
-      const watched = watchingEnd(checker, { nodes: context.nodes, expectation: expectationOf(chosen), isWritten });
+      const watched = watchingEnd(checker, {
+        nodes: context.nodes,
+        expectation: expectationOf(chosen),
+        isWritten,
+        omitsSends: omitsSends(chosen),
+      });
       return isWritten ? ofWrittenSteps(watched, specificationName(chosen)) : watched;
     });
     return [...judges, ...(given?.call(flat, context) ?? [])];

@@ -84,6 +84,11 @@ export function expectationOf(named: NamedSpecification): Expectation {
   return recorded.includes('appends') || recorded.includes('commits') ? 'writes' : 'unknown';
 }
 
+/** Whether the adapter lists what its nodes record completely, and sent messages are not in that list. */
+export function omitsSends(named: NamedSpecification): boolean {
+  return Object(named).recorded?.includes('sends') === false;
+}
+
 export function memberKnowledgeOf(named: NamedSpecification): MemberKnowledge {
   if (isFile(named) || isOwn(named)) return 'steps';
   return ['raft', 'multiraft'].includes(specificationName(named)) ? 'all' : 'nothing';

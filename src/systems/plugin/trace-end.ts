@@ -20,6 +20,8 @@ interface Watch {
   readonly expectation: Expectation;
   /** Whether the nodes write their steps to a file, and do not hand them to Assay. */
   readonly isWritten: boolean;
+  /** Whether the nodes record only some of the messages that they send. */
+  readonly omitsSends?: boolean;
 }
 
 /** Operations that change the store if they succeed. */
@@ -230,7 +232,7 @@ class TraceEnd {
     this.recordsWrites ||= OF_EACH_WRITE.includes(event.name);
     if (this.watch.expectation === 'all' || own.timesUs.at(-1) === event.timeUs) own.timesUs.pop();
     own.timesUs.push(event.timeUs);
-    if (this.watch.isWritten && !('action' in event)) this.observeMessage(event, own);
+    if (this.watch.isWritten && !this.watch.omitsSends && !('action' in event)) this.observeMessage(event, own);
   }
 
   private observeMessage(event: TraceEvent, own: Writer): void {

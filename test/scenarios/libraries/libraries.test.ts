@@ -44,7 +44,9 @@ inTurn(describe.skipIf(LACKS.libraries)).each(['hashicorp-raft', 'etcd-raft'])('
       membership: 'valid',
       protocol: 'valid',
     });
-    expect(record.checks.find(({ checker }) => checker === 'raft-messages')?.facts.judged).toBeGreaterThan(100);
+    const facts = record.checks.find(({ checker }) => checker === 'raft-messages')?.facts;
+    expect(facts?.judged).toBeGreaterThan(100);
+    expect(facts?.['in part: DurableSurvivesRestart']).toBeGreaterThan(0);
     // Only etcd-raft must be valid. In hashicorp/raft, any leader change can trigger a known bug in its messages
     // (src/systems/finds.md).
     if (system === 'etcd-raft') expect(record.verdict).toBe('valid');

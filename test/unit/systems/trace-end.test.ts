@@ -47,6 +47,25 @@ async function judged({
 
 const withoutN3From = (from: number) => (second: number) => (second < from ? NODES : ['n1', 'n2']);
 
+describe('a trace with receipts whose sends are missing', () => {
+  it.each([
+    ['unknown', false],
+    ['valid', true],
+  ])('is %s if it is %s that the nodes omit sends', async (verdict, omitsSends) => {
+    const inner: Checker = {
+      name: 'my-steps',
+      reads: 'trace',
+      observe() {},
+      conclude: () => ({ checker: 'my-steps', verdict: 'valid', summary: '', anomalies: [], facts: {} }),
+    };
+    const checker = watchingEnd(inner, { nodes: ['n1', 'n2'], expectation: 'writes', isWritten: true, omitsSends });
+    const observe = (step: object) => checker.observe({ kind: 'trace', timeUs: 0, ...step } as RunEvent);
+    observe({ node: 'n2', name: 'Send', to: 'n1', message: { term: 0 } });
+    for (let term = 0; term < 10; term++) observe({ node: 'n1', name: 'Receive', from: 'n2', message: { term } });
+    expect((await checker.conclude(0)).verdict).toBe(verdict);
+  });
+});
+
 describe("a trace for a user's specification", () => {
   it.each<[string, Run, RegExp]>([
     [

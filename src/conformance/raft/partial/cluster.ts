@@ -16,7 +16,15 @@ interface Election {
   lastIndex: number | undefined;
 }
 
-interface Applied {
+/** What is known of the entry with one index and term. Each fact names the first node that had it. */
+interface KnownEntry {
+  readonly term: number;
+  digest?: Fact;
+  /** The term of the entry before it. */
+  before?: Fact;
+}
+
+interface Fact {
   readonly value: number;
   readonly node: NodeId;
 }
@@ -32,17 +40,24 @@ export class Cluster {
   readonly commits = new Map<number, { readonly index: number; readonly node: NodeId }>();
   /** Terms of committed entries, by index. */
   readonly committedTerm = new ByIndex<CommittedTerm>();
-  /** For each index, the digest of each term's entry there, with the first node that had it. */
-  readonly digests = new ByIndex<
-    readonly { readonly term: number; readonly digest: number; readonly node: NodeId }[]
-  >();
+  /** For each index, each term's entry there. */
+  private readonly entries = new ByIndex<readonly KnownEntry[]>();
   /** Term and digest of each applied entry, with the first node that recorded them, by index. */
-  readonly applied = { term: new ByIndex<Applied>(), digest: new ByIndex<Applied>() };
+  readonly applied = { term: new ByIndex<Fact>(), digest: new ByIndex<Fact>() };
   /** Candidates that received a vote, by voter and term. */
   readonly votes = new Map<string, NodeId>();
 
   private highestCommit = 0;
   private latestLed = 0;
+
+  entryAt(index: number, term: number): KnownEntry {
+    const others = this.entries.get(index) ?? [];
+    const known = others.find((other) => other.term === term);
+    if (known !== undefined) return known;
+    const added = { term };
+    this.entries.set(index, [...others, added]);
+    return added;
+  }
 
   /**
    * Records that `node` has committed `index` in `term`. Returns whether that raises the term's highest commit index.

@@ -24,8 +24,9 @@ function received(words: string, type: string, ...fields: readonly string[]): Ne
   return { words, isMet: (trace) => receives(trace) && trace.fields.has(`Receive ${type}`, ...fields) };
 }
 
-function receivedVotes(words: string, type: string, ...fields: readonly string[]): Need {
-  const recorded = (trace: Observations) => trace.everyNode((node) => node.has('receives') || node.has('votes'));
+/** Like {@link received}, for messages that a node may also record as a class of their own. */
+function receivedAs(kind: Recorded, words: string, type: string, ...fields: readonly string[]): Need {
+  const recorded = (trace: Observations) => trace.everyNode((node) => node.has('receives') || node.has(kind));
   return {
     words,
     isMet: (trace) => recorded(trace) && fromStart(trace) && trace.fields.has(`Receive ${type}`, ...fields),
@@ -112,14 +113,20 @@ export const NEEDS = {
   compactions: { words: 'compactions with their indexes', isMet: (trace) => trace.fields.has('Compact', 'index') },
   installedSnapshots: { words: 'installed snapshots', isMet: (trace) => trace.fields.has('InstallSnapshot', 'index') },
   allReceived: { words: 'received messages of all types', isMet: (trace) => receives(trace) && trace.allMessages },
-  receivedRequests: receivedVotes('received requests for votes', 'RequestVote', 'lastLogIndex', 'lastLogTerm'),
-  receivedVotes: receivedVotes('received votes', 'RequestVoteResponse', 'granted'),
+  receivedRequests: receivedAs('votes', 'received requests for votes', 'RequestVote', 'lastLogIndex', 'lastLogTerm'),
+  receivedVotes: receivedAs('votes', 'received votes', 'RequestVoteResponse', 'granted'),
   receivedEntries: received(
     'received entries',
     'AppendEntries',
     ...['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit'],
   ),
-  receivedAnswers: received('received acknowledgements', 'AppendEntriesResponse', 'success', 'matchIndex'),
+  receivedAnswers: receivedAs(
+    'acknowledgements',
+    'received acknowledgements',
+    'AppendEntriesResponse',
+    'success',
+    'matchIndex',
+  ),
   receivedSnapshots: received('received snapshots', 'InstallSnapshot', 'lastIncludedIndex'),
   sentRequests: sent('sent requests for votes', 'RequestVote', 'lastLogIndex', 'lastLogTerm'),
   sentVotes: sent('sent votes', 'RequestVoteResponse', 'granted'),

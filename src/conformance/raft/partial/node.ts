@@ -5,7 +5,7 @@ import { KnownLog } from './known-log.js';
 import { type Leadership, ownTerm } from './leaderships.js';
 import type { Observed } from './observed.js';
 import { ANYTHING, type PossibleState, reduced } from './possible-state.js';
-import { ANY, atLeast, type Range } from './range.js';
+import { ANY, atLeast, hull, type Range } from './range.js';
 
 export type RequestVote = Extract<PartialMessage, { readonly type: 'RequestVote' }>;
 type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntries' }>;
@@ -106,8 +106,8 @@ export class PartialNode {
    * of them. Undefined if there were more than {@link MOST_WAITING}.
    */
   waiting: AppendEntries[] | undefined = [];
-  /** The term that the node was leading when it last recorded its commit index. */
-  committedIn: number | undefined;
+  /** The commit index that the node last recorded as leader, with the term that it was leading. */
+  committedIn: { readonly term: number; readonly index: number } | undefined;
   /** The term that the node last entered. */
   entered: number | undefined;
   /**
@@ -188,6 +188,11 @@ export class PartialNode {
     return this.receives || (this.observed.has('votes') && this.started);
   }
 
+  /** Whether the node's trace shows how far each follower has acknowledged the log to the current process. */
+  get receivesAcknowledgements(): boolean {
+    return this.observed.has('acknowledgements') && this.started;
+  }
+
   /**
    * Advances the step and event counters; called for each step. Returns whether the step comes from a new line of the
    * trace, since only lines count as events. At a new line, it also allows for log changes that the node did not
@@ -251,6 +256,18 @@ export class PartialNode {
       vote: term === undefined && votedFor === undefined ? durable?.vote : votedFor,
       lastIndex: lastIndex ?? durable?.lastIndex,
     };
+  }
+
+  /** Notes that the entries after `index` may have left the disk. */
+  keepsOnly(index: number): void {
+    const { durable } = this;
+    if (durable?.lastIndex !== undefined) durable.lastIndex = Math.min(durable.lastIndex, index);
+  }
+
+  /** The term of the node's entry at `index`, if all its possible states agree on it. */
+  knownTermAt(index: number): number | undefined {
+    const { from, to } = this.states.map(({ log }) => log.termAt(index, Number.POSITIVE_INFINITY)).reduce(hull);
+    return from === to ? from : undefined;
   }
 
   restartUnseen(): void {

@@ -324,6 +324,7 @@ export class Observations {
   /** What the trace does not record, for the summary. */
   missing(): string[] {
     const has = (kind: Recorded) => [...this.nodes.values()].some((observed) => observed.has(kind));
+    const only = (['votes', 'acknowledgements'] as const).filter(has);
     const lacking: [string, boolean][] = [
       ['starts', !has('starts')],
       ['roles', !has('roles') && !this.seen.has('role')],
@@ -332,8 +333,7 @@ export class Observations {
       ["the log's length", !has('appends') && !this.seen.has('lastIndex')],
       ['commit indexes', !this.seen.has('commitIndex')],
       ['sent messages', !has('sends')],
-      ['received messages', !has('receives') && !has('votes')],
-      ['received messages other than votes', !has('receives') && has('votes')],
+      [`received messages${only.length > 0 ? ` other than ${only.join(' and ')}` : ''}`, !has('receives')],
       ['some kinds of messages', has('receives') && !this.allMessages],
       ['completed syncs', !has('durability')],
       ['applied entries', !this.seen.has('Apply') && !this.seen.has('applied')],

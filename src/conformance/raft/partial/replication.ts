@@ -103,14 +103,13 @@ function opened(state: PossibleState): PossibleState {
 export function append(at: At, event: Recorded<'Append'>): void {
   const { node } = at;
   const { from, entries } = event;
-  if (from !== undefined && node.durable?.lastIndex !== undefined && from <= node.durable.lastIndex)
-    node.durable.lastIndex = from - 1;
+  if (from !== undefined) node.keepsOnly(from - 1);
   if (from === undefined || entries === undefined) {
     node.states = node.states.map(opened);
     return;
   }
   noteEntries(at, from, entries);
-  const end = from + entries.length - 1;
+  const [end, before] = [from + entries.length - 1, node.knownTermAt(from - 1)];
   const claim = (state: PossibleState): PossibleState => ({
     ...state,
     log: replaced(state.log, from, entries) ?? KnownLog.unknown.open(0, exactly(end)),
@@ -144,7 +143,7 @@ export function append(at: At, event: Recorded<'Append'>): void {
     if (possible !== undefined) node.become(possible);
   }
   const leading = node.states.every(leadsOnly);
-  take(at, {
+  const isAllowed = take(at, {
     rule: leading ? PARTIAL_RULES.clientRequest : PARTIAL_RULES.accept,
     isChecked: leading || receives || node.states.some(({ commit }) => commit.from > 0),
     shows: 'log',
@@ -152,6 +151,7 @@ export function append(at: At, event: Recorded<'Append'>): void {
     to,
     claim,
   });
+  if (isAllowed) notePredecessors(at, from, entries, node.observed.has('appends') && node.started ? before : undefined);
 }
 
 /** The state after an unrecorded election: a candidate becomes leader. Other states stay unchanged. */
@@ -205,7 +205,9 @@ function refusedAppend(
  * along it.
  */
 function replaced(log: KnownLog, from: number, entries: Entries): KnownLog | undefined {
-  return withEntries(log.open(from - 1, exactly(from - 1 + entries.length)), from - 1, entries);
+  const { from: least, to: most } = log.termAt(from - 1, Number.POSITIVE_INFINITY);
+  const last = { term: from > 1 && least === most ? least : undefined };
+  return withEntries(log.open(from - 1, exactly(from - 1 + entries.length)), from - 2, [last, ...entries]);
 }
 
 /** §5.3: whether the append would truncate a log that already has all these entries. */
@@ -290,17 +292,20 @@ export function committed(at: At, index: number, { advanced = false } = {}): voi
   const { observations, findings, node, event } = at;
   const { states } = node;
   const fell = states.every(({ commit }) => index < commit.from);
-  const rises = ({ commit }: PossibleState) => index > (advanced ? commit.from : commit.to);
-  const rose = states.every(rises);
   const leading = states.every(leadsOnly);
   const term = termOf(node);
   // Whether a leader must have reached this commit index by counting acknowledgements. The first index that a new
   // leader records is exempt, because it may have learnt that index as a follower.
-  const byCounting = advanced || (term !== undefined && node.committedIn === term);
+  const earlier = leading && node.committedIn?.term === term ? node.committedIn?.index : undefined;
+  const byCounting = advanced || (term !== undefined && node.committedIn?.term === term);
+  // Compare with the index that the leader last recorded, because an `Apply` may have shown the advance before this event.
+  const rises = ({ commit }: PossibleState) => index > (advanced ? commit.from : Math.min(commit.to, earlier ?? index));
+  const rose = states.every(rises);
   // Count a majority only if the voters at the time of the advance are known. If the event merely reports the commit
   // index, the configuration may have changed since the advance.
-  const votersAreKnown = advanced || node.voters !== undefined;
-  const counts = node.receives && observations.messagesTell('matchIndex') && votersAreKnown;
+  const votersAreKnown = node.voters === undefined ? advanced : node.voters.length > 0;
+  const knowsCopies = node.receivesAcknowledgements || (node.receives && observations.messagesTell('matchIndex'));
+  const counts = knowsCopies && votersAreKnown;
   const receives = node.receives && observations.messagesTell('AppendEntries');
   if (!node.mayHaveRestarted && states.some(({ commit }) => commit.from > 0)) {
     findings.checked(PARTIAL_RULES.commitMonotonic);
@@ -347,7 +352,7 @@ export function committed(at: At, index: number, { advanced = false } = {}): voi
   const isCounted = leading && allowed && rose && byCounting && term !== undefined;
   compareCommitted(at, index, !isCounted);
   if (term === undefined) return;
-  if (leading) node.committedIn = term;
+  if (leading) node.committedIn = { term, index };
   // Attribute the commit to `term` only if the leader counted it or the event itself records that term. An event
   // without a term may belong to a later one.
   if (isCounted || (allowed && !isRecovered && ownTerm(event) === term)) committedBy(at, index, term);
@@ -531,18 +536,42 @@ export function noteEntries(at: At, from: number, entries: Entries): void {
   entries.forEach(({ term, digest }, place) => {
     if (term === undefined || digest === undefined) return;
     const index = from + place;
-    const others = at.cluster.digests.get(index) ?? [];
-    const known = others.find((other) => other.term === term);
+    const entry = at.cluster.entryAt(index, term);
+    const { digest: known } = entry;
     if (known === undefined) {
-      at.cluster.digests.set(index, others.concat({ term, digest, node: node.id }));
+      entry.digest = { value: digest, node: node.id };
       return;
     }
     at.findings.checked(PARTIAL_RULES.logMatching);
-    if (known.digest === digest) return;
+    if (known.value === digest) return;
     contradict(at, {
       rule: PARTIAL_RULES.logMatching,
-      allowed: `the same entry of term ${term} at index ${index} that ${known.node} has, with digest ${known.digest}`,
+      allowed: `the same entry of term ${term} at index ${index} that ${known.node} has, with digest ${known.value}`,
       did: `had an entry of term ${term} at index ${index} with digest ${digest}`,
+    });
+  });
+}
+
+/**
+ * Checks the other half of LogMatching for entries of the node's own log: equal entries follow equal entries (§5.3).
+ *
+ * @param first the term of the entry before them, if it is known
+ */
+export function notePredecessors(at: At, from: number, entries: Entries, first: number | undefined): void {
+  const { node } = at;
+  entries.forEach(({ term }, place) => {
+    const before = place === 0 ? first : entries[place - 1]?.term;
+    // The term 0 also stands for an entry that a node no longer has.
+    if (term === undefined || !before) return;
+    const index = from + place;
+    const entry = at.cluster.entryAt(index, term);
+    entry.before ??= { value: before, node: node.id };
+    if (entry.before.value === before) return;
+    at.findings.checked(PARTIAL_RULES.logMatching);
+    contradict(at, {
+      rule: PARTIAL_RULES.logMatching,
+      allowed: `the entry of term ${term} at index ${index} only after one of term ${entry.before.value}, as in the log of ${entry.before.node}`,
+      did: `had the entry of term ${term} at index ${index} after one of term ${before}`,
     });
   });
 }

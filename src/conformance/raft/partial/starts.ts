@@ -2,7 +2,7 @@ import { type At, contradict, type Recorded, take } from './context.js';
 import { KnownLog } from './known-log.js';
 import { ANYTHING } from './possible-state.js';
 import { ANY, atLeast, exactly } from './range.js';
-import { noteEntries } from './replication.js';
+import { noteEntries, notePredecessors } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
 
 /**
@@ -29,6 +29,8 @@ export function start(at: At, event: Recorded<'InitState'>): void {
   const entries = snapshotIndex === undefined ? undefined : log;
   const recovered = entries === undefined ? KnownLog.unknown : logAfter(at, base, entries);
   if (entries !== undefined) noteEntries(at, base.index + 1, entries);
+  if (entries !== undefined && recovered !== KnownLog.unknown) notePredecessors(at, base.index + 1, entries, base.term);
+  const lostLog = lostEntries(at, recovered, base.index);
   node.snapshotIndex = base.index;
   node.recoveredUnseen = { term: term === undefined, lastIndex: entries === undefined };
   const first = { ...ANYTHING, roles: ['follower'] as const, log: recovered };
@@ -55,11 +57,7 @@ export function start(at: At, event: Recorded<'InitState'>): void {
       votedFor !== undefined &&
       votedFor !== durable.vote &&
       `the vote for ${durable.vote}`,
-    durable.lastIndex !== undefined &&
-      node.observed.has('appends') &&
-      !at.observations.fields.lacks('Append', 'from') &&
-      recovered.lastIndex.to < durable.lastIndex &&
-      `the log up to index ${durable.lastIndex}`,
+    lostLog,
   ].filter((what) => typeof what === 'string');
   take(at, {
     rule: PARTIAL_RULES.durable,
@@ -74,6 +72,18 @@ export function start(at: At, event: Recorded<'InitState'>): void {
     vote: votedFor === undefined ? keptVote : votedFor,
     lastIndex: entries === undefined ? durable.lastIndex : lengthOf(recovered),
   };
+}
+
+/** The durable entries that a recovered log lacks, in words. Called while the node has its states from before the start. */
+function lostEntries({ observations, node }: At, recovered: KnownLog, snapshotIndex: number): string | undefined {
+  const index = node.durable?.lastIndex;
+  if (index === undefined || !node.observed.has('appends') || observations.fields.lacks('Append', 'from')) return;
+  if (recovered.lastIndex.to < index) return `the log up to index ${index}`;
+  // Entries that the node had replaced have come back. An entry of a later term may be one whose `Append` a kill kept
+  // from the trace.
+  const term = index > snapshotIndex ? node.knownTermAt(index) : undefined;
+  const isOlder = term !== undefined && recovered.termAt(index, Number.POSITIVE_INFINITY).to < term;
+  return isOlder ? `its entry of term ${term} at index ${index}` : undefined;
 }
 
 /** Whether the node may start with an empty disk. It says so with a higher `joinedIndex`, or Assay has wiped it. */

@@ -263,7 +263,7 @@ const stateSchema = z
       .array(z.array(node).readonly())
       .readonly()
       .optional()
-      .describe('the voting nodes: one list, or two during a change of membership'),
+      .describe('the voting nodes: one list, two during a change of membership, or none while they are unknown'),
   })
   .describe('The state of a node between two steps: any of its variables.');
 
@@ -279,6 +279,8 @@ export const RECORDED = {
   sends: 'each sent message',
   receives: 'each received message',
   votes: 'each received RequestVote and RequestVoteResponse, if other received messages may be missing',
+  acknowledgements:
+    'each received AppendEntriesResponse that raises its sender’s matchIndex, if other received messages may be missing',
   durability: 'each completed sync (Durable)',
 } as const;
 export type Recorded = keyof typeof RECORDED;

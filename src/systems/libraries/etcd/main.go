@@ -163,12 +163,18 @@ var roles = map[raft.StateType]string{
 	raft.StateFollower: "follower", raft.StatePreCandidate: "candidate", raft.StateCandidate: "candidate", raft.StateLeader: "leader",
 }
 
+func (r *replica) Durable() node.Durable {
+	r.Lock()
+	defer r.Unlock()
+	return node.Durable{Term: r.storage.state.Term, Vote: r.nameOf(r.storage.state.Vote), LastIndex: r.storage.lastIndex()}
+}
+
 // Status reports a term only once it is on the disk.
 func (r *replica) Status() node.Status {
 	r.Lock()
 	defer r.Unlock()
 	status := r.raft.BasicStatus()
-	reported := node.Status{Term: r.storage.state.Term, CommitIndex: status.Commit}
+	reported := node.Status{Term: r.storage.state.Term, CommitIndex: status.Commit, Applied: r.applied, Digest: r.store.Digest()}
 	if status.Term == reported.Term {
 		reported.Role, reported.Leader = roles[status.RaftState], r.nameOf(status.Lead)
 	}

@@ -64,6 +64,13 @@ func (s *storage) save(snapshot raftpb.Snapshot, entries []raftpb.Entry, state r
 	s.write(record, mustSync || !isCommitOnly || options.SyncCommit)
 }
 
+// lastIndex is durable, because entries and snapshots enter the memory only after their sync.
+func (s *storage) lastIndex() uint64 {
+	index, err := s.LastIndex()
+	node.Must(err)
+	return index
+}
+
 // syncCommit makes it durable that a stored entry is committed.
 func (s *storage) syncCommit(index uint64) {
 	s.write(with(nil, hardState, &raftpb.HardState{Term: s.state.Term, Vote: s.state.Vote, Commit: index}), true)

@@ -41,7 +41,8 @@ func (r *replica) send(m raftpb.Message) {
 				entries[i].Command = entry.Data
 			}
 		}
-		send("append_entries", "term", m.Term, "prev_log_index", m.Index, "prev_log_term", m.LogTerm, "entries", entries, "leader_commit", m.Commit)
+		send("append_entries", "term", m.Term, "prev_log_index", m.Index, "prev_log_term", m.LogTerm, "entries", entries, "leader_commit", m.Commit,
+			"durable_term", r.storage.state.Term, "durable_index", r.storage.lastIndex())
 	case raftpb.MsgAppResp:
 		send("append_entries_res", "term", m.Term, "success", !m.Reject, "match_index", m.Index)
 	case raftpb.MsgSnap:

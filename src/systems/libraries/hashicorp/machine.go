@@ -49,6 +49,12 @@ func (m *machine) execute(command node.Message) node.Result {
 	return m.Store.Apply(command)
 }
 
+func (m *machine) digest() (applied, digest uint64) {
+	m.Lock()
+	defer m.Unlock()
+	return m.Applied, m.Store.Digest()
+}
+
 // applyInOrder ends the process if the state already has this command or a later one. Otherwise the damage would show only
 // if this server became the leader while clients still used the key.
 func (m *machine) applyInOrder(log *raft.Log) node.Result {

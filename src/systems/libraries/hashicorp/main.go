@@ -55,7 +55,8 @@ func start(cluster node.Cluster) node.Replica {
 		options.SnapshotPadding = 0
 	}
 	snapshots := openSnapshots()
-	r := &replica{transport: newTransport(id), logs: newStorage(snapshots), snapshots: snapshots}
+	logs := newStorage(snapshots)
+	r := &replica{transport: newTransport(id, logs), logs: logs, snapshots: snapshots}
 	if cluster.Joined == "" {
 		// Bootstrap in memory at each start. On the disk, a crash could leave the bootstrap half done.
 		var founders raft.Configuration
@@ -118,8 +119,11 @@ func (r *replica) Status() node.Status {
 		status.Role, status.Leader = state.String(), nameOf(leader)
 	}
 	status.CommitIndex = s.commitIndex()
+	status.Applied, status.Digest = s.machine.digest()
 	return status
 }
+
+func (r *replica) Durable() node.Durable { return r.logs.durable() }
 
 func (s *server) commitIndex() uint64 {
 	index, _ := strconv.ParseUint(s.Stats()["commit_index"], 10, 64)

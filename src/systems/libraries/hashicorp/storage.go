@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -24,6 +25,8 @@ type storage struct {
 	committed uint64
 	// applied is the index of the last command that the state machine has got.
 	applied atomic.Uint64
+	// synced can be read without waiting for a write.
+	synced atomic.Pointer[node.Durable]
 }
 
 // The kinds of records.
@@ -33,7 +36,8 @@ const (
 	setValue
 )
 
-const termKey = "CurrentTerm"
+// The keys of the library.
+const termKey, voteTermKey, voteKey = "CurrentTerm", "LastVoteTerm", "LastVoteCand"
 
 // cachedEntries is small, so that the cache also has misses.
 const cachedEntries = 32
@@ -99,6 +103,22 @@ func (s *storage) apply(data []byte) {
 		key := string(record.Bytes())
 		s.values[key] = record.Bytes()
 	}
+	synced := node.Durable{LastIndex: s.last}
+	if term := s.values[termKey]; term != nil {
+		synced.Term = binary.BigEndian.Uint64(term)
+		if bytes.Equal(s.values[voteTermKey], term) {
+			synced.Vote = nameOf(string(s.values[voteKey]))
+		}
+	}
+	s.synced.Store(&synced)
+}
+
+func (s *storage) durable() (disk node.Durable) {
+	if synced := s.synced.Load(); synced != nil {
+		disk = *synced
+	}
+	disk.LastIndex = max(disk.LastIndex, s.snapshots.covered.Load())
+	return disk
 }
 
 func (s *storage) include(index uint64) {

@@ -16,6 +16,7 @@ import (
 // order, and heartbeats bypass the library's main loop.
 type transport struct {
 	address     string
+	disk        *storage
 	rpcs        chan raft.RPC
 	onHeartbeat atomic.Value
 	// calls has a channel for each answer that is due, by id.
@@ -31,9 +32,10 @@ type incoming struct {
 	serveNext              func()
 }
 
-func newTransport(address string) *transport {
+func newTransport(address string, disk *storage) *transport {
 	return &transport{
 		address:  address,
+		disk:     disk,
 		rpcs:     make(chan raft.RPC),
 		requests: map[uint64]*incoming{},
 	}
@@ -87,8 +89,10 @@ func (t *transport) sendEntries(target raft.ServerAddress, request *raft.AppendE
 			entries[i].Command, entries[i].Data = log.Data, nil
 		}
 	}
+	disk := t.disk.durable()
 	return t.send(target, "append_entries", "term", request.Term, "prev_log_index", request.PrevLogEntry,
-		"prev_log_term", request.PrevLogTerm, "entries", entries, "leader_commit", request.LeaderCommitIndex, "after", after)
+		"prev_log_term", request.PrevLogTerm, "entries", entries, "leader_commit", request.LeaderCommitIndex, "after", after,
+		"durable_term", disk.Term, "durable_index", disk.LastIndex)
 }
 
 func (t *transport) awaitEntries(c call, response *raft.AppendEntriesResponse) error {

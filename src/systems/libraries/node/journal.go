@@ -36,7 +36,11 @@ func OpenJournal(replay func(record []byte)) *Journal {
 		j.cutOffRest()
 	}
 	// A killed process may have left a record, or the file's name, unsynced.
-	Must(file.Sync())
+	if err := file.Sync(); err != nil {
+		// No later sync would write these bytes, although the next process could read them.
+		_, _ = file.WriteAt(content[:whole], 0)
+		Must(err)
+	}
 	SyncFolder(".")
 	return j
 }

@@ -20,11 +20,23 @@ type Replica interface {
 	ChangeMembership(request Request)
 	TransferLeadership(request Request)
 	Status() Status
+	Durable() Durable
 }
 
 type Status struct {
 	Role, Leader      string
 	Term, CommitIndex uint64
+	// Digest is that of the store after the entry Applied.
+	Applied, Digest uint64
+}
+
+// Durable is what a power failure can no longer take from a node.
+type Durable struct {
+	Term uint64
+	// Vote is the name of a node, or empty.
+	Vote string
+	// LastIndex is where the log ends, or the snapshot if that reaches further.
+	LastIndex uint64
 }
 
 // Cluster is what a node knows when it starts.
@@ -55,12 +67,14 @@ func Run(options any, start func(Cluster) Replica) {
 			cluster = Cluster{Self: self, Joined: joinedAs()}
 			Must(json.Unmarshal(message.JSON("node_ids"), &cluster.Names))
 			replica = start(cluster)
-			request.Answer("joined", cluster.Joined)
+			disk := replica.Durable()
+			request.Answer("joined", cluster.Joined, "durable_term", disk.Term, "durable_vote", disk.Vote, "durable_index", disk.LastIndex)
 		case replica == nil:
 			// A message of another node that has come before `init` is lost.
 		case message.Type() == "status":
 			status := replica.Status()
-			request.Answer("role", status.Role, "leader", status.Leader, "term", status.Term, "commit_index", status.CommitIndex)
+			request.Answer("role", status.Role, "leader", status.Leader, "term", status.Term, "commit_index", status.CommitIndex,
+				"last_index", replica.Durable().LastIndex, "applied", status.applied())
 		case message.Type() == "change_membership":
 			replica.ChangeMembership(request)
 		case message.Type() == "transfer_leadership":
@@ -71,6 +85,13 @@ func Run(options any, start func(Cluster) Replica) {
 			replica.Execute(request)
 		}
 	}
+}
+
+func (s Status) applied() json.RawMessage {
+	if s.Applied == 0 {
+		return nil
+	}
+	return fmt.Appendf(nil, `{"index":%d,"digest":%d}`, s.Applied, s.Digest)
 }
 
 func joinedAs() string {

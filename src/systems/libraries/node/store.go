@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"encoding/json"
+	"hash/crc32"
 )
 
 // Store is the replicated state: a JSON value for each key.
@@ -37,6 +38,14 @@ func (s Store) Apply(command Message) Result {
 		return func(r Request) { r.fail(codeMismatch, "") }
 	}
 	return func(r Request) { r.Answer() }
+}
+
+// Digest is equal for equal stores.
+func (s Store) Digest() (sum uint64) {
+	for key, value := range s {
+		sum += uint64(crc32.Update(crc32.ChecksumIEEE([]byte(key+":")), crc32.IEEETable, value))
+	}
+	return sum
 }
 
 func (s Store) Snapshot() []byte {

@@ -27,10 +27,10 @@ export interface RaftContext {
   /** The name of the run's workload. */
   readonly workload?: string | undefined;
   /**
-   * Derives a step from a message between a node and a client, such as the state that the node started with or the set
-   * of voters.
+   * Derives steps that Raft's own fields do not show from a message, such as the state that the node started with or the
+   * set of voters. They follow the message.
    */
-  readonly implied?: (message: Envelope) => PartialStep | undefined;
+  readonly implied?: (message: Envelope) => readonly PartialStep[];
 }
 
 /** Makes a partial trace of the messages between nodes, and checks it against Raft's specification as the run goes on. */
@@ -73,12 +73,16 @@ class MessageTrace implements Observer {
   }
 
   sent(timeUs: Micros, envelope: Envelope): void {
-    const { writer, src, dest, body } = envelope;
-    const implied = this.isFull ? undefined : this.context.implied?.(envelope);
-    if (implied !== undefined) {
+    const { writer, dest } = envelope;
+    this.takeSent(timeUs, envelope);
+    for (const step of (this.isFull ? undefined : this.context.implied?.(envelope)) ?? []) {
       this.begin();
-      this.take(timeUs, this.nodes.has(writer) ? writer : dest, implied);
+      this.take(timeUs, this.nodes.has(writer) ? writer : dest, step);
     }
+  }
+
+  private takeSent(timeUs: Micros, envelope: Envelope): void {
+    const { writer, src, dest, body } = envelope;
     // Skip all but messages between two different nodes. `src` is checked too, because a node may forward a request
     // under the client's name.
     if (!this.nodes.has(writer) || !this.nodes.has(dest) || !this.nodes.has(src) || writer === dest) return;

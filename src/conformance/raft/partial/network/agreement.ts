@@ -11,25 +11,24 @@ type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
  */
 export function sameCommands(sighting: Sighting, leader: LeaderLog, first: number, entries: Entries): boolean {
   const { context, node } = sighting;
-  const { digests } = context.cluster;
   for (const [place, { term, digest }] of entries.entries()) {
     const index = first + place;
     if (term === undefined || digest === undefined || !Number.isInteger(index)) continue;
-    const others = digests.get(index) ?? [];
-    const known = others.find((other) => other.term === term);
+    const entry = context.cluster.entryAt(index, term);
+    const { digest: known } = entry;
     if (known === undefined) {
-      digests.set(index, others.concat({ term, digest, node: node.id }));
+      entry.digest = { value: digest, node: node.id };
       continue;
     }
     context.findings.checked(PARTIAL_RULES.logMatching);
-    if (known.digest === digest) continue;
+    if (known.value === digest) continue;
     if (leader.differs) return false;
     leader.differs = true;
     const isOwn = term === leader.term && leader.process === node.process && leader.rivals.size === 0;
     leader.isVoid ||= isOwn;
     report(sighting, {
       rule: isOwn ? LEADER_APPEND_ONLY : PARTIAL_RULES.logMatching,
-      evidence: [`${known.node} has sent a command with the digest ${known.digest} at ${inWords({ index, term })}.`],
+      evidence: [`${known.node} has sent a command with the digest ${known.value} at ${inWords({ index, term })}.`],
       allowed: 'only one command at each index and term',
       did: `sent another command at ${inWords({ index, term })}, with the digest ${digest}, as leader of term ${leader.term}`,
     });

@@ -5,6 +5,7 @@ import type { PartialNode } from '../node.js';
 import { answersLeader, getsAcknowledgement, getsAnything, getsEntries } from './following.js';
 import { LeaderLogs } from './leader-logs.js';
 import { sendsEntries } from './leading.js';
+import { recovers, syncs } from './restarts.js';
 import type { NetworkContext, Sighting } from './sighting.js';
 import { answersCandidate, asksForVotes, getsRequest, getsVote } from './votes.js';
 import { WatchedNode } from './watched-node.js';
@@ -46,6 +47,8 @@ export class NetworkTrace {
       if (snapshotTerm !== undefined) node.gets(snapshotTerm, { from: 0, to: snapshotIndex });
       context.snapshotIndex = Math.max(context.snapshotIndex, snapshotIndex);
     }
+    if (event.name === 'Durable') syncs(context, node, event);
+    if (event.name === 'State') recovers(context, node, event);
     if (event.name === 'State' && event.voters) {
       const [voters = []] = event.voters;
       context.quorum = Math.min(context.quorum, majority(voters.length));

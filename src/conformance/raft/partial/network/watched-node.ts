@@ -10,7 +10,7 @@ import { hull, includes, type Range } from '../range.js';
  */
 const MOST_RECEIPTS = 4096;
 /** Maximum number of {@link Holding}s kept per node. The oldest is dropped first. */
-const MOST_HOLDINGS = 4;
+const MOST_HOLDINGS = 6;
 /**
  * Maximum number of index ranges kept for the delivered entries of one term. Beyond that, the first two ranges are
  * merged.
@@ -28,8 +28,8 @@ export interface Holding {
   readonly term: number;
   readonly entry: Point;
   readonly line: number;
-  /** The kind of message that is the evidence. Only an acknowledgement also promises that the entry is durable. */
-  readonly by: 'acknowledged' | 'sent as leader' | 'asked for votes with';
+  /** The kind of evidence. Only the first two also promise that the entry is durable. */
+  readonly by: 'acknowledged' | 'had synced' | 'sent as leader' | 'asked for votes with';
 }
 
 /**
@@ -58,6 +58,8 @@ export class WatchedNode {
   promised: ShownTerm = this.shown;
   /** Sorted by term, oldest first. The array is replaced, never mutated. */
   holdings: readonly Holding[] = [];
+  /** What earlier processes have promised, until the current one says what it has recovered. */
+  inherited: { readonly promised: ShownTerm; readonly holdings: readonly Holding[] } | undefined;
   /** The votes that the node has cast, by term. */
   readonly votes = new Map<number, { readonly candidate: NodeId; readonly process: number; readonly line: number }>();
   /** The vote requests that the node has sent, by term. */
@@ -86,9 +88,16 @@ export class WatchedNode {
     this.process++;
     if (!isDurable) this.promised = { term: 0, line: 0 };
     this.shown = this.promised;
-    this.holdings = this.holdings.filter(({ by }) => isDurable && by === 'acknowledged');
+    this.holdings = this.holdings.filter(({ by }) => isDurable && (by === 'acknowledged' || by === 'had synced'));
+    this.inherited = isDurable ? { promised: this.promised, holdings: this.holdings } : undefined;
     this.candidacies.clear();
     this.receipts.clear();
+  }
+
+  forgetPromises(): void {
+    this.promised = this.shown = { term: 0, line: 0 };
+    this.holdings = [];
+    this.votes.clear();
   }
 
   shows(term: number, line: number, { promises = false } = {}): void {

@@ -178,7 +178,7 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
   ],
   [
     'b started in term 0 with a log to index 1',
-    'to start with term 1, which was durable',
+    'to start with term 1 and its entry of term 1 at index 1, which was durable',
     [...kept, begins('b', [0], 0)],
   ],
   ['b started in term 0', 'to start with term 1, which was durable', [...kept, at('b', 'InitState', { term: 0 })]],

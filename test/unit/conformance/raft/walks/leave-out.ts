@@ -71,6 +71,7 @@ const CLASSES: Readonly<Record<Recorded, readonly string[]>> = {
   sends: ['Send'],
   receives: ['Receive'],
   votes: ['Receive RequestVote', 'Receive RequestVoteResponse'],
+  acknowledgements: ['Receive AppendEntriesResponse'],
   durability: ['Durable'],
 };
 

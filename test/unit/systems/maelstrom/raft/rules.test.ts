@@ -1,4 +1,6 @@
+import type { PartialStep } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
+import { TUTORIAL } from '../../../../../src/systems/maelstrom/raft/mapping.js';
 import type { RaftContext } from '../../../../../src/systems/maelstrom/raft/observer.js';
 import { brokenRules, EMPTY, FIVE, Wire } from './wire.js';
 
@@ -11,7 +13,58 @@ interface Pair {
   readonly play: (wire: Wire, bug: boolean) => void;
 }
 
+/** Durable nodes that also tell of their disks. */
+const TELLING: Partial<RaftContext> = {
+  durable: true,
+  mapping: TUTORIAL,
+  implied: ({ body }) => (body.step ? [body.step as PartialStep] : []),
+};
+
+function restart(wire: Wire, node: string, recovered: object): void {
+  wire.start(node);
+  wire.write(node, 'c1', { type: 'init_ok', step: { name: 'State', ...recovered } });
+}
+
 const PAIRS: readonly Pair[] = [
+  ...(
+    [
+      ['term', { term: 0 }, 'n1 started in term 0'],
+      ['vote', { votedFor: null }, 'n1 started in term 1 without that vote'],
+      ['acknowledged entries', { lastIndex: 1 }, 'n1 started with a log to index 1'],
+    ] as const
+  ).map(
+    ([what, less, title]): Pair => ({
+      what: `a start without the ${what}`,
+      rule: 'DurableSurvivesRestart',
+      title,
+      context: TELLING,
+      play: (wire, bug) =>
+        restart(wire.replicated(), 'n1', { term: 1, votedFor: 'n0', lastIndex: 3, ...(bug && less) }),
+    }),
+  ),
+  {
+    what: 'a start without entries that a leader had synced',
+    rule: 'DurableSurvivesRestart',
+    title: 'n0 started with a log to index 2',
+    context: TELLING,
+    play(wire, bug) {
+      wire.replicated().write('n0', 'c1', { type: 'sync', step: { name: 'Durable', term: 1, lastIndex: bug ? 3 : 2 } });
+      restart(wire, 'n0', { term: 1, lastIndex: 2 });
+    },
+  },
+  {
+    what: 'a start with fewer entries, unless a later leader may have replaced them',
+    rule: 'DurableSurvivesRestart',
+    title: 'n1 started with a log to index 2',
+    context: { ...TELLING, nodes: FIVE },
+    play(wire, bug) {
+      for (const voter of ['n1', 'n3']) wire.agree(wire.ask('n0', voter, 1));
+      wire.agree(wire.append('n0', 'n1', 1, EMPTY, [1, 1]));
+      for (const voter of ['n3', 'n4']) wire.agree(wire.ask('n2', voter, 2));
+      wire.append('n2', bug ? 'n3' : 'n1', 2, EMPTY, [2]);
+      restart(wire, 'n1', { term: 1, lastIndex: 2 });
+    },
+  },
   {
     what: 'a second vote, even if none arrives',
     rule: 'VoteOnce',
@@ -38,7 +91,7 @@ const PAIRS: readonly Pair[] = [
     title: 'n1 voted for n0 and for n2 in term 1',
     context: {
       durable: true,
-      implied: ({ body }) => (body.joined ? { name: 'InitState', joinedIndex: 0 } : undefined),
+      implied: ({ body }) => (body.joined ? [{ name: 'InitState', joinedIndex: 0 }] : []),
     },
     play(wire, bug) {
       wire.answer(wire.ask('n0', 'n1', 1));
@@ -258,7 +311,7 @@ describe('a trace of messages', () => {
     ['n1', ['HandleRequestVoteRequest']],
   ])('lets the candidate n2 vote for another only if it may be no voter: %s is being removed', (removed, rules) => {
     const voters = [['n0', 'n1', 'n2'].filter((node) => node !== removed)];
-    const wire = new Wire({ implied: ({ body }) => (body.type === 'remove' ? { name: 'State', voters } : undefined) });
+    const wire = new Wire({ implied: ({ body }) => (body.type === 'remove' ? [{ name: 'State', voters }] : []) });
     wire.write('n0', 'c1', { type: 'remove' });
     wire.ask('n2', 'n1', 1);
     wire.answer(wire.ask('n0', 'n2', 1));
