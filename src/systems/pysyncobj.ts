@@ -54,6 +54,8 @@ const statusSchema = z.object({
   leader: z.string().optional(),
   term: z.number(),
   commitIndex: z.number(),
+  lastIndex: z.number().exactOptional(),
+  applied: z.object({ index: z.number(), digest: z.number() }).exactOptional(),
 });
 const resultSchema = z.tuple([z.boolean(), z.json()]);
 
@@ -64,7 +66,7 @@ export default defineSystem({
   options: optionsSchema,
   offers: ['read', 'write', 'cas'],
   defaultNodes: 3,
-  specification: { name: 'raft', recorded: ['starts', 'receives'] },
+  specification: { name: 'raft', recorded: ['starts', 'receives', 'appends'] },
   node: {
     kind: 'container',
     image: ([options = {}]) => imageOf(options as Options),

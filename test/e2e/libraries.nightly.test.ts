@@ -30,7 +30,10 @@ describe.skipIf(lacksLibraft || (await lacksSupervisor()))("the node over Debian
       JSON.parse(readFileSync(join(folder, 'latest/run.json'), 'utf8')),
     );
     expect(verdict, all).toBe('valid');
-    expect(checks.find(({ checker }) => checker === 'raft-partial')?.facts['step Apply']).toBeGreaterThan(100);
+    const facts = checks.find(({ checker }) => checker === 'raft-partial')?.facts;
+    expect(facts?.['step Apply']).toBeGreaterThan(100);
+    for (const rule of ['LogMatching', 'AdvanceCommitIndex', 'PersistentBeforeAnswer'])
+      expect(facts?.[`in part: ${rule}`] ?? facts?.[`checked ${rule}`], rule).toBeGreaterThan(20);
     expect(checks.find(({ checker }) => checker === 'at-rest')?.summary).toMatch(/transfers.*changes/);
   });
 });

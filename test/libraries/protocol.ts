@@ -49,7 +49,7 @@ function environmentOf(options: object): Record<string, string> {
 /** The fields that all these adapters have. */
 export const protocol = {
   offers: ['read', 'write', 'cas'],
-  specification: { name: 'raft', recorded: ['starts'] },
+  specification: { name: 'raft', recorded: ['starts', 'appends', 'durability', 'acknowledgements'] },
   setUp,
   client,
   status,

@@ -25,7 +25,7 @@ SURELY_NOT = [FAIL_REASON.QUEUE_FULL, FAIL_REASON.MISSING_LEADER, FAIL_REASON.NO
 CHANGE_TIMEOUT = 2
 own, options = sys.argv[1], json.loads(sys.argv[2])
 election = options['electionTimeoutMs'] / 1000
-slow = {'ms': 0, 'delayed': 0}
+slow, reported = {'ms': 0, 'delayed': 0}, {}
 changing, resigning, started = threading.Lock(), threading.Event(), threading.Event()
 
 def exit_with(*error):
@@ -109,7 +109,7 @@ def status():
     """Only the library's thread can read role and term at one instant."""
     leader = raft._getLeader()
     known = {'leader': name_of(leader)} if leader else {}
-    return {**trace.last, **known}
+    return {**trace.last, **reported, **known}
 
 def serve(path, request, answer):
     def answer_result(result, error):
@@ -141,8 +141,17 @@ class TracedTransport(TCPTransport):
             observe()
         super().setOnMessageReceivedCallback(receive)
 
-def observe():
+def observe_state():
     trace.state(raft._getTerm(), raft.raftCommitIndex, members())
+
+def observe():
+    """Runs in the library's thread. The library has no public way to read its log."""
+    trace.log(raft._SyncObj__raftLog, raft._getTerm())
+    observe_state()
+
+def note_applied():
+    reported['applied'] = {'index': raft.raftLastApplied, 'digest': registers.digest}
+    if trace.end: reported['lastIndex'] = trace.end[1]
 
 threading.excepthook = die
 with open('${MEMBERS_FILE}') as file: first_members = file.read().split()
@@ -151,8 +160,9 @@ files = {'journalFile': '/assay/data/journal', 'fullDumpFile': '/assay/data/dump
 registers = Registers()
 others = [node for node in first_members if node != own]
 raft = start(address(own), others, registers, TracedTransport, onStateChanged=trace.role_changed, **files)
-observe()
+observe_state()
 raft.addOnTickCallback(observe)
+raft.addOnTickCallback(note_applied)
 raft.addOnTickCallback(trace.flush)
 raft.addOnTickCallback(sit_out_election)
 started.set()

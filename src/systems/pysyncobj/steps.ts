@@ -1,13 +1,13 @@
-/** Records a node's partial trace: its starts, its state, the votes and acknowledgements that it gets, and what it applies. */
+/** Records a node's partial trace: its starts, its state, its log, the votes and acknowledgements that it gets, and what it applies. */
 export const STEPS = String.raw`
-import json, os
+import json, os, zlib
 
 class Trace:
     def __init__(self, joined_index):
         path = os.environ.get('ASSAY_TRACE')
         self.file = path and open(path, 'ab', buffering=0)
         self.role, self.last, self.voters, self.last_applied = 'follower', None, None, 0
-        self.lines = []
+        self.lines, self.entries, self.end = [], {}, None
         self.record({'name': 'InitState', 'joinedIndex': joined_index})
         self.flush()
 
@@ -30,6 +30,25 @@ class Trace:
         self.record(*steps)
         if self.last is None or (self.role, term) != (self.last['role'], self.last['term']): self.flush()
         self.last, self.voters = now, voters
+
+    def log(self, log, term):
+        """Records how the library's log differs from the last call. An entry is (command, index, term)."""
+        if not len(log) or log[-1] == self.end: return
+        count = len(log)
+        while count and log[count - 1] != self.entries.get(log[count - 1][1]): count -= 1
+        later = [log[place] for place in range(count, len(log))]
+        if count:
+            first = log[count - 1][1] + 1
+            for index in range(first, self.end[1] + 1): self.entries.pop(index, None)
+            entries = [{'term': entry[2], 'digest': zlib.crc32(entry[0])} for entry in later]
+            self.record({'name': 'Append', 'term': term, 'from': first, 'entries': entries})
+        else:
+            # The log comes from the disk, or from a snapshot.
+            if self.end: self.record({'name': 'InstallSnapshot'})
+            self.record({'name': 'State', 'lastIndex': log[-1][1]})
+            self.entries = {}
+        self.entries.update((entry[1], entry) for entry in later)
+        self.end = log[-1]
 
     def received(self, sender, message, own_term):
         if message['type'] == 'response_vote':

@@ -1,5 +1,6 @@
 // A register store over the callback API of cowsql/raft, with the library's own storage and transport.
 #include "../node/node.h"
+#include "watched_io.h"
 
 #include <raft.h>
 #include <raft/uv.h>
@@ -152,6 +153,8 @@ static void on_transferred(struct raft_transfer *transfer) {
 static void handle(struct request *request, const char *path) {
   if (has_verb(path, "/status")) {
     struct state state = state_now();
+    state.applied = raft_last_applied(&raft);
+    state.digest = store_digest();
     return answer(request, DONE, status_of(&state));
   }
   if (raft_state(&raft) != RAFT_LEADER) return answer(request, REFUSED, "not the leader");
@@ -224,9 +227,10 @@ int main(void) {
 #ifdef RAFT_VERSION_MAJOR
   transport.version = 1;
 #endif
-  record_start();
+  open_trace();
   require(raft_uv_tcp_init(&transport, loop), "raft_uv_tcp_init", "");
   require(raft_uv_init(&io, loop, "/assay/data", &transport), "raft_uv_init", io.errmsg);
+  watch_io(&io, &raft);
   // The library has seeded rand() from the clocks alone. Nodes that start together would split one vote after another.
   srand(arc4random());
   require(raft_init(&raft, &io, &fsm, own_id(), address_of(own_id())), "raft_init", raft.errmsg);

@@ -1,4 +1,4 @@
-// What the nodes share: their settings, the store, the trace and the clients' port. Nothing here is thread-safe.
+// What the nodes share: their settings, the store, the trace and the clients' port. Only the trace is thread-safe.
 #pragma once
 
 #include <stdbool.h>
@@ -25,10 +25,14 @@ __attribute__((noreturn)) void die(const char *what);
 
 // store.c. A command is the path of a client's request.
 
+// FNV-1a, continued from `hash`.
+uint64_t hash_of(uint64_t hash, const void *data, size_t size);
 // Executes the command at this index of the log, and records that. The result lasts until the store's next call.
 const char *store_apply(uint64_t index, const char *command);
 // Answers a command `/read/KEY` that bypasses the log.
 const char *store_read(const char *command);
+// Equal states have equal digests.
+uint64_t store_digest(void);
 // The whole state as text, which the caller frees.
 char *store_dump(void);
 void store_load(const char *dump, size_t size);
@@ -49,9 +53,64 @@ struct state {
   uint64_t last_index;
   // By the number in the node's name.
   bool is_voter[MOST_NODES + 1];
+  bool are_voters_unknown;
+  // Only for `/status`: the applied index, or 0 if it is unknown, and the store's digest there.
+  uint64_t applied, digest;
 };
 
-void record_start(void);
+// An entry of the log. With the term 0, nothing is recorded of it but its place.
+struct entry {
+  uint64_t term, type;
+  const void *data;
+  size_t size;
+};
+
+// A snapshot, and the entries after it.
+struct stored {
+  uint64_t snapshot_index, snapshot_term;
+  const struct entry *entries;
+  size_t count;
+};
+
+struct recovered {
+  uint64_t term, vote;
+  struct stored log;
+  // Whether the log may be ahead of the term, because it was copied from a cluster that the node has yet to join.
+  bool is_joining;
+};
+
+// The log as it was when a sync began.
+struct sync {
+  uint64_t last_index;
+  size_t truncations;
+};
+
+// In `term`, a follower has the leader's log up to `index`.
+struct acknowledgement {
+  uint64_t term, index;
+};
+
+void open_trace(void);
+// The first step of a process. What it has recovered must be durable.
+void record_start(const struct recovered *state);
+// After the entry was handed to the storage.
+void record_entry(uint64_t index, struct entry entry);
+// Before the storage drops the entries from this index on, if there are any.
+void record_truncation(uint64_t from);
+// Nobody knows what the log has from this index on.
+void record_failed_write(uint64_t from);
+// Before the storage gives up any of the log for a leader's snapshot.
+void record_installing(void);
+// Once that snapshot, and the entries that stay after it, are durable.
+void record_installed(const struct stored *log);
+struct sync begin_sync(void);
+// After the sync has succeeded. It covers the entries that were in the log when it began, and still are.
+void record_sync(struct sync sync);
+void record_durable_vote(uint64_t term, uint64_t vote);
+// These two leave out what an earlier acknowledgement covers.
+void record_sent_acknowledgement(uint64_t to, struct acknowledgement sent);
+void record_received_acknowledgement(uint64_t from, struct acknowledgement received);
+void record_sent_vote(uint64_t to, uint64_t term);
 // Records the state if it has changed.
 void record_state(const struct state *state);
 void record_apply(uint64_t index, uint64_t digest);

@@ -46,11 +46,23 @@ static void put(const char *key, const char *value) {
   cell->value = strdup(value);
 }
 
+uint64_t hash_of(uint64_t sum, const void *data, size_t size) {
+  for (size_t place = 0; place < size; place++) sum = (sum ^ ((const unsigned char *)data)[place]) * 0x100000001b3;
+  return sum;
+}
+
+uint64_t store_digest(void) {
+  uint64_t digest = hash;
+  for (const struct cell *cell = cells; cell < cells + cell_count; cell++)
+    digest = hash_of(hash_of(digest, cell->key, strlen(cell->key) + 1), cell->value, strlen(cell->value) + 1);
+  return digest;
+}
+
 const char *store_apply(uint64_t index, const char *command) {
   static char *before;
   store_delay();
-  // FNV-1a. A digest has 53 bits.
-  for (const char *each = command; *each != 0; each++) hash = (hash ^ (unsigned char)*each) * 0x100000001b3;
+  hash = hash_of(hash, command, strlen(command));
+  // A digest in a trace has 53 bits.
   record_apply(index, hash >> 11);
 
   char *words = strdup(command), *rest = words + 1;

@@ -1,6 +1,9 @@
 // The node's only file: records with checksums, which are never deleted.
 #pragma once
 
+#include "../node/node.h"
+
+#include <cerrno>
 #include <cstdio>
 #include <fcntl.h>
 #include <functional>
@@ -38,7 +41,11 @@ public:
   }
 
   void sync() {
-    require(fdatasync(file) == 0, "sync the journal");
+    struct sync begun = begin_sync();
+    bool is_synced = fdatasync(file) == 0;
+    if (!is_synced) write_again();
+    require(is_synced, "sync the journal");
+    record_sync(begun);
   }
 
 private:
@@ -48,6 +55,14 @@ private:
     uint64_t index, checksum;
   };
   int file = -1;
+
+  // After a failed sync, no later one would write the bytes that the next process can still read.
+  static void write_again() {
+    int error = errno, again = ::open("/assay/data/journal", O_RDWR);
+    std::string all(std::max(lseek(again, 0, SEEK_END), off_t(0)), 0);
+    if (pread(again, all.data(), all.size(), 0) == ssize_t(all.size())) (void)!pwrite(again, all.data(), all.size(), 0);
+    errno = error;
+  }
 
   static uint64_t checksum(Kind kind, uint64_t index, const std::string &bytes) {
     return std::hash<std::string>()(bytes) ^ (index << 8) ^ kind;

@@ -6,13 +6,27 @@
 #include "journal.h"
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
 #include <mutex>
+
+// Equal sets of voters have equal hashes.
+inline uint64_t hash_of_voters(const cluster_config &config) {
+  uint64_t sum = 0;
+  for (const auto &server : config.get_servers()) {
+    int id = server->get_id();
+    if (!server->is_learner() && !server->is_new_joiner()) sum ^= hash_of(1, &id, sizeof id);
+  }
+  return sum;
+}
 
 class Log : public log_store {
 public:
   // If it is set, a thread of its own syncs each batch, and then calls this.
   std::function<void()> on_synced;
+
+  // Of the last configuration that this process has stored.
+  std::atomic<uint64_t> latest_voters = 0;
 
   explicit Log(Journal &journal) : journal(journal) {
   }
@@ -32,6 +46,18 @@ public:
     entries.erase(entries.begin(), entries.begin() + std::min(last + 1 - start, ulong(entries.size())));
     start = last + 1;
     durable = std::max(durable, last);
+  }
+
+  // Passes the snapshot and the entries after it to `record`.
+  void describe(ulong index, ulong term, const std::function<void(const stored &)> &record) const {
+    std::lock_guard guard(lock);
+    std::vector<entry> later;
+    for (ulong each = index + 1; each < end(); each++) {
+      later.push_back(each < start ? entry{} : entry_of(entries[each - start]));
+      // Unlike Raft, NuRaft keeps the entries after a snapshot that conflicts with them, until the leader sends others.
+      if (later.back().term < term) later.back().term = 0;
+    }
+    record({index, term, later.data(), later.size()});
   }
 
   ulong next_slot() const override {
@@ -144,9 +170,17 @@ private:
     return decode<log_entry>(entries[index - start]);
   }
 
+  static struct entry entry_of(const std::string &bytes) {
+    return {decode<log_entry>(bytes)->get_term(), 0, bytes.data(), bytes.size()};
+  }
+
   void store(ulong index, const std::string &entry) {
     if (index < start) throw std::out_of_range("NuRaft overwrites an entry that it has compacted");
+    record_truncation(index);
     journal.write(Journal::ENTRY, index, entry);
     put(index, entry);
+    record_entry(index, entry_of(entry));
+    ptr<log_entry> added = at(index);
+    if (added->get_val_type() == conf) latest_voters = hash_of_voters(*cluster_config::deserialize(added->get_buf()));
   }
 };

@@ -13,6 +13,8 @@ class Machine : public state_machine {
 public:
   // Called before a command is applied.
   std::function<void()> on_commit;
+  // Called once a leader's snapshot is durable.
+  std::function<void(const snapshot &)> on_installed;
 
   // The index of the latest snapshot that came from a leader.
   std::atomic<ulong> installed = 0;
@@ -39,6 +41,12 @@ public:
 
   void restore() {
     if (!snapshots.empty()) load(snapshots.rbegin()->first, snapshots.rbegin()->second.dump);
+  }
+
+  // Adds the applied index and the digest, unless that would have to wait for a slow call.
+  void describe(state &now) {
+    std::unique_lock guard(store_lock, std::try_to_lock);
+    if (guard) now.applied = applied, now.digest = store_digest();
   }
 
   ptr<buffer> commit(ulong index, buffer &command) override {
@@ -107,6 +115,7 @@ public:
       for (const auto &[number, part] : parts[index]) dump += part;
     }
     save_snapshot(index, bytes_of(*received.serialize()) + dump);
+    on_installed(received);
     load(index, dump);
     return true;
   }

@@ -1,5 +1,6 @@
 // A register store over eBay/NuRaft and its own transport. ../README.md describes the protocol.
 #include "manager.h"
+#include "transport.h"
 
 #include <condition_variable>
 #include <uv.h>
@@ -9,6 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // Set once, before the server starts.
+ptr<Manager> manager;
 ptr<raft_server> raft;
 
 class Logger : public logger {
@@ -24,17 +26,23 @@ class Logger : public logger {
 // NuRaft's getters cannot read role and term at one instant, so its callbacks maintain them here.
 std::mutex observed_lock;
 state observed{"follower"};
+// The index of a snapshot that is installed, until NuRaft has moved its commit index there.
+std::atomic<ulong> installed = 0;
 
 void observe(const std::function<void()> &change = [] {}) {
   std::lock_guard guard(observed_lock);
   change();
   // A joining server commits copies of the log without learning the leader's term, which is no step of Raft.
-  if (raft->is_catching_up()) return;
+  if (raft->is_catching_up() || raft->get_target_committed_log_idx() < installed) return;
+  installed = 0;
   observed.commit_index = raft->get_target_committed_log_idx();
   std::fill(std::begin(observed.is_voter), std::end(observed.is_voter), false);
   ptr<cluster_config> config = raft->get_config();
   for (const auto &server : config->get_servers())
     observed.is_voter[number_of(server->get_id())] = !server->is_learner() && !server->is_new_joiner();
+  // Until a change is committed, the leader that has proposed it may count by the new voters, and others by the old
+  // ones.
+  observed.are_voters_unknown = manager->log->latest_voters != hash_of_voters(*config);
   record_state(&observed);
 }
 
@@ -46,13 +54,24 @@ void observe_saved(const srv_state &saved) {
   });
 }
 
+void observe_installed(const snapshot &received) {
+  installed = received.get_last_log_idx();
+  manager->log->describe(received.get_last_log_idx(), received.get_last_log_term(),
+                         [](const stored &rest) { record_installed(&rest); });
+}
+
 std::mutex config_lock;
 std::condition_variable config_changed;
 
-cb_func::ReturnCode on_event(cb_func::Type event, cb_func::Param *) {
+cb_func::ReturnCode on_event(cb_func::Type event, cb_func::Param *parameter) {
   if (event == cb_func::BecomeLeader) observe([] { observed.role = "leader"; });
   if (event == cb_func::BecomeFollower) observe([] { observed.role = "follower"; });
-  if (event == cb_func::SentAppendEntriesResp) observe();
+  if (event == cb_func::SentAppendEntriesResp) {
+    auto *sent = static_cast<resp_msg *>(parameter->ctx);
+    if (sent && sent->get_accepted())
+      record_sent_acknowledgement(sent->get_dst(), {sent->get_term(), sent->get_next_idx() - 1});
+    observe();
+  }
   if (event == cb_func::NewConfig) {
     std::lock_guard guard(config_lock);
     config_changed.notify_all();
@@ -67,6 +86,7 @@ std::string status() {
   now.leader = std::max(raft->get_leader(), 0);
   now.commit_index = raft->get_committed_log_idx();
   now.last_index = raft->get_last_log_idx();
+  manager->machine->describe(now);
   return status_of(&now);
 }
 
@@ -185,13 +205,14 @@ raft_params parameters() {
 } // namespace
 
 int main() {
-  record_start();
+  open_trace();
   uv_async_init(uv_default_loop(), &answers_ready, send_answers);
   serve(handle);
 
-  auto manager = cs_new<Manager>();
+  manager = cs_new<Manager>();
   manager->on_state_saved = observe_saved;
   manager->machine->on_commit = [] { observe(); };
+  manager->machine->on_installed = observe_installed;
   if (option("parallelAppends")) manager->log->on_synced = [] { raft->notify_log_append_completion(true); };
   ptr<srv_state> recovered = manager->read_state();
   if (recovered) observed.term = recovered->get_term(), observed.vote = std::max(recovered->get_voted_for(), 0);
@@ -208,8 +229,9 @@ int main() {
   raft_server::init_options start;
   start.raft_callback_ = on_event;
   start.start_server_in_constructor_ = false;
+  auto clients = cs_new<WatchedClients>(service);
   raft =
-      cs_new<raft_server>(new context(manager, manager->machine, listener, log, service, service, parameters()), start);
+      cs_new<raft_server>(new context(manager, manager->machine, listener, log, clients, service, parameters()), start);
   // A new server must not elect itself while it waits to be added. NuRaft stores that wish until a leader has called.
   raft->start_server(founder_count() == 0 && !recovered);
   listener->listen(raft);

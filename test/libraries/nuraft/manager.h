@@ -49,6 +49,7 @@ public:
       if (config->get_log_idx() > recovered_config->get_log_idx()) recovered_config = config;
     }
     log->flush();
+    record_recovered();
   }
 
   ptr<srv_state> read_state() override {
@@ -68,8 +69,12 @@ public:
   }
 
   void save_state(const srv_state &state) override {
-    journal.write(Journal::STATE, 0, bytes_of(*state.serialize()));
+    // Another thread may change `state` meanwhile.
+    std::string bytes = bytes_of(*state.serialize());
+    journal.write(Journal::STATE, 0, bytes);
     journal.sync();
+    ptr<srv_state> saved = decode<srv_state>(bytes);
+    record_durable_vote(saved->get_term(), std::max(saved->get_voted_for(), 0));
     on_state_saved(state);
   }
 
@@ -83,5 +88,16 @@ public:
     bool is_advice = code == N22_unrecoverable_isolation;
     fprintf(stderr, "%s: %s\n", is_advice ? "NuRaft advises a restart" : "fatal: NuRaft exits", raft_err_msg[-code]);
     if (!is_advice) _exit(1);
+  }
+
+private:
+  void record_recovered() {
+    ptr<snapshot> latest = machine->last_snapshot();
+    ptr<srv_state> saved = recovered_state ? recovered_state : cs_new<srv_state>();
+    log->describe(
+        latest ? latest->get_last_log_idx() : 0, latest ? latest->get_last_log_term() : 0, [&](const stored &rest) {
+          recovered all{saved->get_term(), ulong(std::max(saved->get_voted_for(), 0)), rest, saved->is_catching_up()};
+          record_start(&all);
+        });
   }
 };

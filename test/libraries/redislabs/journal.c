@@ -26,10 +26,7 @@ static raft_entry_t **entries;
 static raft_index_t first = 1, count;
 
 static uint64_t checksum_with(const struct record *record) {
-  uint64_t hash = checksum + 1;
-  for (const char *each = (char *)&record->kind; each < record->data + record->size; each++)
-    hash = (hash ^ (unsigned char)*each) * 0x100000001b3;
-  return hash;
+  return hash_of(checksum + 1, &record->kind, record->data + record->size - (char *)&record->kind);
 }
 
 static size_t size_of(size_t data_size) {
@@ -54,6 +51,7 @@ int journal_sync(void) {
   if (pwrite(file, bytes + synced, size - synced, synced) != (ssize_t)(size - synced) || fdatasync(file) != 0)
     return -1;
   synced = size;
+  record_sync(begin_sync());
   return 0;
 }
 
@@ -75,6 +73,10 @@ int journal_put_snapshot(const struct snapshot *snapshot) {
 }
 
 // The log
+
+static struct entry entry_of(const raft_entry_t *entry) {
+  return (struct entry){.term = entry->term, .type = entry->type, .data = entry->data, .size = entry->data_len};
+}
 
 static void keep(raft_entry_t *entry) {
   entries = realloc(entries, (count + 1) * sizeof *entries);
@@ -104,16 +106,20 @@ static void reset(void *log, raft_index_t index, raft_term_t term) {
   drop_from(first);
   add(TRUNCATION, &first, sizeof first);
   first = index;
+  // The node has stored the snapshot before.
+  record_installed(&(struct stored){.snapshot_index = index - 1, .snapshot_term = term});
 }
 
 static int append(void *log, raft_entry_t *entry) {
   add(ENTRY, entry, sizeof *entry + entry->data_len);
   raft_entry_hold(entry);
   keep(entry);
+  record_entry(first + count - 1, entry_of(entry));
   return 0;
 }
 
 static int pop(void *log, raft_index_t index) {
+  record_truncation(index);
   add(TRUNCATION, &index, sizeof index);
   drop_from(index);
   return 0;
@@ -192,6 +198,17 @@ static void write_file_anew(void) {
   close(folder);
 }
 
+static void record_recovered(const struct metadata *metadata, const struct snapshot *snapshot) {
+  struct entry *all = calloc(count + 1, sizeof *all);
+  for (raft_index_t place = 0; place < count; place++) all[place] = entry_of(entries[place]);
+  record_start(&(struct recovered){
+      .term = metadata->term,
+      .vote = metadata->vote == RAFT_NODE_ID_NONE ? 0 : metadata->vote,
+      .log = {first - 1, snapshot == NULL ? 0 : snapshot->term, all, count},
+  });
+  free(all);
+}
+
 struct snapshot *journal_open(struct metadata *metadata) {
   struct snapshot *snapshot = NULL;
   for (size_t length = read_file(); size + sizeof(struct record) <= length;) {
@@ -208,5 +225,6 @@ struct snapshot *journal_open(struct metadata *metadata) {
     }
   }
   write_file_anew();
+  record_recovered(metadata, snapshot);
   return snapshot;
 }

@@ -148,6 +148,8 @@ static void on_readable(void *request, int can_read) {
 static void handle(struct request *request, const char *path) {
   if (has_verb(path, "/status")) {
     struct state state = state_now();
+    state.applied = raft_get_last_applied_idx(raft);
+    state.digest = store_digest();
     answer(request, DONE, status_of(&state));
   } else if (!raft_is_leader(raft)) {
     answer(request, REFUSED, "not the leader");
@@ -183,7 +185,9 @@ static void before_waiting(uv_prepare_t *handle) {
 }
 
 static int persist_metadata(raft_server_t *server, void *data, raft_term_t term, raft_node_id_t vote) {
-  return journal_put_metadata(&(struct metadata){.term = term, .vote = vote});
+  if (journal_put_metadata(&(struct metadata){.term = term, .vote = vote}) != 0) return -1;
+  record_durable_vote(term, vote == RAFT_NODE_ID_NONE ? 0 : vote);
+  return 0;
 }
 
 static raft_time_t now_us(raft_server_t *server, void *data) {
@@ -227,7 +231,7 @@ int main(void) {
   uv_loop_t *loop = uv_default_loop();
   // The library draws its timeouts with rand().
   srand(arc4random());
-  record_start();
+  open_trace();
   start_raft();
   uv_timer_init(loop, &ticker);
   uv_timer_start(&ticker, on_tick, 0, heartbeat_ms());

@@ -199,6 +199,10 @@ static int receive_append(raft_node_t *node, struct message *message, raft_appen
   return error;
 }
 
+static struct acknowledgement acknowledgement_in(const raft_appendentries_resp_t *answer) {
+  return (struct acknowledgement){answer->term, answer->current_idx};
+}
+
 static void receive(struct message *message) {
   raft_node_t *node = raft_get_node(raft, message->from);
   struct message reply = {0};
@@ -207,10 +211,14 @@ static void receive(struct message *message) {
     case VOTE:
       reply.kind = VOTE_ANSWER;
       error = raft_recv_requestvote(raft, node, &message->vote, &reply.vote_answer);
+      if (error == 0 && reply.vote_answer.vote_granted && !reply.vote_answer.prevote)
+        record_sent_vote(message->from, reply.vote_answer.term);
       break;
     case APPEND:
       reply.kind = APPEND_ANSWER;
       error = receive_append(node, message, &reply.append_answer);
+      if (error == 0 && reply.append_answer.success)
+        record_sent_acknowledgement(message->from, acknowledgement_in(&reply.append_answer));
       break;
     case SNAPSHOT:
       reply.kind = SNAPSHOT_ANSWER;
@@ -221,6 +229,8 @@ static void receive(struct message *message) {
       return check(raft_recv_requestvote_response(raft, node, &message->vote_answer));
     case APPEND_ANSWER:
       if (in_flight[number_of(message->from)] > 0) in_flight[number_of(message->from)]--;
+      if (message->append_answer.success)
+        record_received_acknowledgement(message->from, acknowledgement_in(&message->append_answer));
       return check(raft_recv_appendentries_response(raft, node, &message->append_answer));
     case SNAPSHOT_ANSWER:
       return check(raft_recv_snapshot_response(raft, node, &message->snapshot_answer));
