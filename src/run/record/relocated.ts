@@ -21,6 +21,11 @@ export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): 
   };
 }
 
+/** Adds the option `thrifty` if the run has chosen it by default. A run with its schedule would not. */
+export function asThrifty(options: RunOptions, { thrifty }: RunOptions): RunOptions {
+  return thrifty ? { ...options, thrifty } : options;
+}
+
 /**
  * Adapts a stored run's options to the current folder. If an option names a file that is missing here, the file is
  * looked up in the folder from which the run was started.

@@ -93,7 +93,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     });
     const recorder = new ScheduleRecorder();
     const original = await performTrial(options, { ...environment, onEvent: recorder.observe });
-    const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+    const scheduled = recorder.scheduled(original.options, { rule: 'none', checker: 'none' });
     const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
     const repeated = await performTrial({ ...scheduled, schedule }, environment);
     expect(schedule.faults.length).toBeGreaterThan(1);
