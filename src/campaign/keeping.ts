@@ -9,8 +9,8 @@ import {
   nameOf,
   sameFailure,
 } from '../results/verdict/failure.js';
-import { leadOf } from '../results/verdict/findings.js';
-import { setAside } from '../results/verdict/known.js';
+import { inTime, leadOf } from '../results/verdict/findings.js';
+import { setAside, WAKE_US } from '../results/verdict/known.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { countTriggers } from '../results/verdict/triggers.js';
 import type { RunRequest } from './run-request.js';
@@ -73,12 +73,23 @@ function laterFailures(record: RunRecord, first: readonly Failure[], request: Ru
 export function sightingsIn({ news, failures, later }: Reading, after: string | undefined): Sighting[] {
   const all = [...failures.map((failure) => ({ failure, after, headline: leadOf(news).join(' ') })), ...later];
   const names = all.map(({ failure }) => nameOf(failure));
-  return all.map(({ failure, headline, after: known }, place) => {
-    const anomalies = news.checks.flatMap(({ checker, anomalies }) =>
+  const occurrences = all.map(({ failure }) =>
+    news.checks.flatMap(({ checker, anomalies }) =>
       anomalies.filter((anomaly) => anomaly.place === failure.place && isFindingOf(failure, { checker, anomaly })),
+    ),
+  );
+  return all.map(({ failure, headline, after: known }, place) => {
+    const own = occurrences[place] ?? [];
+    const [{ fromUs = Number.NaN, nodes: [node] = [] } = {}] = inTime(own, (each) => each);
+    const earlier = names.slice(0, place);
+    const atOnce = earlier.filter((_, other) =>
+      occurrences[other]?.some(
+        (each) =>
+          node !== undefined && each.nodes?.[0] === node && Math.abs(fromUs - (each.fromUs ?? Number.NaN)) <= WAKE_US,
+      ),
     );
-    const behind = [...new Set([known ?? [], names.slice(0, place)].flat())];
-    return { ...failure, headline, runs: 1, beside: names.toSpliced(place, 1), behind, ...countTriggers(anomalies) };
+    const others = { beside: names.toSpliced(place, 1), behind: [...new Set([known ?? [], earlier].flat())], atOnce };
+    return { ...failure, headline, runs: 1, ...others, ...countTriggers(own) };
   });
 }
 

@@ -8,8 +8,9 @@ import { mayRepeat } from '../../results/verdict/doubt.js';
 import { type Failure, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { addPlaces } from '../../results/verdict/known.js';
 import { readingOf, sumOfReadings } from '../../results/verdict/read-messages.js';
-import { byCause, sumOfSightings } from '../../results/verdict/sightings.js';
+import { byCause, isApart, sumOfSightings } from '../../results/verdict/sightings.js';
 import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
+import { triggerOf } from '../../results/verdict/triggers.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DETERMINISM } from '../../run/judge/determinism.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
@@ -62,15 +63,7 @@ export class SearchLedger implements Ledger {
     const { record } = this;
     if (record.hunt && run.sightings)
       record.sightings = sumOfSightings([...(record.sightings ?? []), ...run.sightings]);
-    let isNew = run.failures.some((seen) => !this.found(seen));
-    for (const seen of run.failures) this.addFailure(seen, run);
-    // A failure that was found before must not hide the next one. What follows a new one is mostly its consequence.
-    const { later = [] } = run;
-    for (const [place, { failure, ...told }] of later.entries()) {
-      if (isNew) break;
-      isNew = !this.found(failure);
-      this.addFailure(failure, { ...run, ...told, later: later.slice(place + 1) });
-    }
+    this.addFailures(run);
     if (run.verdict !== 'invalid') this.addWarnings(run);
     this.discardUnused(run.runId);
     this.queue.update(run.failures.length > 0);
@@ -133,6 +126,29 @@ export class SearchLedger implements Ledger {
       const known = search.warnings?.find((each) => each.checker === checker);
       if (known) known.runs++;
       else search.warnings = [...(search.warnings ?? []), { checker, runs: 1, title, summary, replay, runId }];
+    }
+  }
+
+  /**
+   * A failure that was found before must not hide the next one. What follows a new one is mostly its consequence, and
+   * counts only if another fault has triggered it.
+   */
+  private addFailures(run: RunSummary): void {
+    const { failures, later = [], sightings = [] } = run;
+    const hasOwnTrigger = (place: number): boolean => {
+      const [seen, earlier] = [sightings[failures.length + place], sightings.slice(0, failures.length + place)];
+      return seen !== undefined && isApart(seen, earlier) && earlier.some((each) => triggerOf(each) !== undefined);
+    };
+    const consequences = (from: number) => {
+      const end = later.findIndex((_, place) => place >= from && hasOwnTrigger(place));
+      return later.slice(from, end < 0 ? undefined : end);
+    };
+    let isNew = failures.some((seen) => !this.found(seen));
+    for (const seen of failures) this.addFailure(seen, { ...run, later: consequences(0) });
+    for (const [place, { failure, ...told }] of later.entries()) {
+      if (isNew && !hasOwnTrigger(place)) continue;
+      isNew = !this.found(failure);
+      this.addFailure(failure, { ...run, ...told, later: consequences(place + 1) });
     }
   }
 

@@ -16,6 +16,8 @@ export const sightingSchema = failureSchema.extend({
   /** The names of the failures that each of these runs had too, and of those that came earlier in each. */
   beside: z.array(z.string()),
   behind: z.array(z.string()),
+  /** Those that its node had just before, in each. */
+  atOnce: z.array(z.string()),
   ...triggerCountsSchema.shape,
 });
 

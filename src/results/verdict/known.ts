@@ -13,16 +13,16 @@ import type { Sighting } from '../store/sightings.js';
 import { type Failure, failureOf, isFindingOf, nameOf, sameFailure, sameName } from './failure.js';
 import { inTime } from './findings.js';
 import { judge, type Standard } from './judge.js';
-import { causeAmong, sightingOf } from './sightings.js';
+import { causeAmong, isApart, sightingOf } from './sightings.js';
 import { isOnlySlow } from './slow-service.js';
 import { byVerdict, runsIn, type Tally, tallyOf } from './tally.js';
-import { cameWith, triggerOf } from './triggers.js';
+import { triggerOf } from './triggers.js';
 
 type Checks = RunRecord['checks'];
 type Anomaly = Checks[number]['anomalies'][number];
 
 /** For this long after a known failure of a node, that node's other violations count as its consequences. */
-const WAKE_US = 1_000_000;
+export const WAKE_US = 1_000_000;
 
 export interface SetAside {
   /** The known failures that the run had, as indexes into the list. */
@@ -191,9 +191,8 @@ function entryOf(seen: Sighting, { failures = [], sightings = [] }: CampaignReco
   const trigger = TRIGGERS.find((each) => each === triggerOf(seen));
   const earlier = sightings.filter((other) => seen.behind.includes(nameOf(other)));
   const [first] = seen.behind;
-  // A trigger that the earlier failures lacked is a sign of another bug.
-  const isApart = trigger !== undefined && earlier.length > 0 && !earlier.some((other) => cameWith(other, trigger));
   const found = failures.find((failure) => sameFailure(failure, seen));
   const after = found && !found.after ? undefined : first;
-  return after && !isApart ? { ...entry, after } : { ...entry, ...(trigger && { with: [trigger] }) };
+  const standsAlone = isApart(seen, earlier) || (found !== undefined && trigger !== undefined && seen.times > 1);
+  return after && !standsAlone ? { ...entry, after } : { ...entry, ...(trigger && { with: [trigger] }) };
 }

@@ -22,26 +22,39 @@ export function sumOfSightings(all: readonly Sighting[]): Sighting[] {
         runs: sum.runs + seen.runs,
         beside: sum.beside.filter((name) => seen.beside.includes(name)),
         behind: sum.behind.filter((name) => seen.behind.includes(name)),
+        atOnce: sum.atOnce.filter((name) => seen.atOnce.includes(name)),
       };
   }
   return sums;
 }
 
 /**
- * The failure of which this one seems to be another sign: no run had it without that one, and it comes with what
- * triggers that one. A crash is always a failure of its own.
+ * The failure of which this one seems to be another sign: no run had it without that one, and it comes right
+ * after it at the same node, or with what triggers it. A crash is always a failure of its own.
  *
  * @param all the candidates, the first found first
  */
 export function causeAmong(seen: Sighting, all: readonly Sighting[]): Sighting | undefined {
   if (seen.checker === CRASHES) return undefined;
-  const cause = all.find(
-    (other, place) =>
-      seen.beside.includes(nameOf(other)) &&
-      (other.runs > seen.runs || (other.runs === seen.runs && place < all.indexOf(seen))) &&
-      cameWith(seen, triggerOf(other, USUALLY)),
-  );
+  const closenessOf = (other: Sighting): number => {
+    if (seen.atOnce.includes(nameOf(other))) return seen.times + 1;
+    return seen.triggers.find(({ name }) => name === triggerOf(other, USUALLY) && cameWith(seen, name))?.closest ?? 0;
+  };
+  const [cause] = all
+    .filter(
+      (other, place) =>
+        seen.beside.includes(nameOf(other)) &&
+        (other.runs > seen.runs || (other.runs === seen.runs && place < all.indexOf(seen))) &&
+        closenessOf(other) > 0,
+    )
+    .sort((left, right) => closenessOf(right) - closenessOf(left));
   return cause && (causeAmong(cause, all) ?? cause);
+}
+
+/** Whether a failure has a trigger that the earlier ones lacked. That is a sign of another bug. */
+export function isApart(seen: Sighting, earlier: readonly Sighting[]): boolean {
+  const trigger = triggerOf(seen);
+  return trigger !== undefined && earlier.length > 0 && !earlier.some((other) => cameWith(other, trigger));
 }
 
 /** Undefined unless it covers all runs of the failure. Explorations and older versions record none. */

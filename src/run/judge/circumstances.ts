@@ -1,4 +1,6 @@
+import { CRASHES } from '../../checkers/crashes.js';
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
+import { AFTER_CRASH } from '../../checkers/liveness/health.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
 import { RESTARTING, type Trigger } from '../../core/contracts/triggers.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
@@ -24,6 +26,7 @@ const JUST_BEFORE_US = 3_000_000;
 interface Span {
   readonly fault: Fault;
   readonly at: Entry | undefined;
+  readonly nemesis: string;
   readonly fromUs: Micros;
   /** Infinite if it was not healed. */
   toUs: Micros;
@@ -65,24 +68,30 @@ export class Circumstances {
   };
 
   addTo(checks: readonly CheckResult[]): CheckResult[] {
-    return checks.map((check) => ({ ...check, anomalies: check.anomalies.map((anomaly) => this.told(anomaly)) }));
+    return checks.map((check) => ({
+      ...check,
+      anomalies: check.anomalies.map((anomaly) => this.told(anomaly, check.checker)),
+    }));
   }
 
-  private told(anomaly: Anomaly): Anomaly {
+  private told(anomaly: Anomaly, checker: string): Anomaly {
     const answers = this.whoAnswered(anomaly);
     const during = this.faultsDuring(anomaly);
     const faults =
       [during, this.lastHold(anomaly, during), this.lastLoss(anomaly)].filter(Boolean).join(' ') || undefined;
     if (answers === undefined && faults === undefined) return anomaly;
-    const triggers = this.triggersOf(anomaly);
+    const triggers = this.triggersOf(anomaly, checker === CRASHES);
     const sentences = { ...(answers && { answers }), ...(faults && { faults }) };
     return { ...anomaly, circumstances: { ...sentences, ...(triggers.length > 0 && { triggers }) } };
   }
 
   /** The faults during the anomaly and just before it. If it came in a calm time, those before the calm. */
-  private triggersOf({ nodes = [], fromUs, toUs = fromUs }: Anomaly): Trigger[] {
+  private triggersOf({ nodes = [], fromUs, toUs = fromUs }: Anomaly, isCrash: boolean): Trigger[] {
     if (fromUs === undefined || toUs === undefined) return [];
-    const begun = [...this.faults.values()].filter((span) => span.fromUs <= toUs);
+    // A node that crashes again and again is restarted each time, but that is not why it crashes.
+    const begun = [...this.faults.values()].filter(
+      (span) => span.fromUs <= toUs && !(isCrash && span.nemesis === AFTER_CRASH),
+    );
     const calmUs = begun.reduce((latestUs, span) => Math.max(latestUs, span.toUs), 0);
     const isHit = ({ fault, toUs: endUs }: Span) =>
       endUs >= fromUs && 'nodes' in fault && fault.nodes.some((node) => nodes.includes(node));
@@ -103,8 +112,9 @@ export class Circumstances {
     answers.lastUs = timeUs;
   }
 
-  private observeFault({ id, phase, fault, at, timeUs, beganUs = timeUs }: FaultEvent): void {
-    if (phase === 'inject') this.faults.set(id, { fault, at, fromUs: beganUs, toUs: Number.POSITIVE_INFINITY });
+  private observeFault({ id, phase, fault, at, nemesis, timeUs, beganUs = timeUs }: FaultEvent): void {
+    if (phase === 'inject')
+      this.faults.set(id, { fault, at, nemesis, fromUs: beganUs, toUs: Number.POSITIVE_INFINITY });
     const span = this.faults.get(id);
     if (phase === 'heal' && span) span.toUs = timeUs;
   }

@@ -74,7 +74,7 @@ describe('a hunt of a server in the simulator', () => {
     const restarts = ({ options }: RunRequest) =>
       options.nemeses.some(({ name }) => name === 'kill' || name === 'power');
     const counts = { times: 1, triggers: [{ name: 'restart', near: 1, closest: 1 }] };
-    const sightings = [{ ...CRASH, ...counts, headline: '', runs: 1, beside: [], behind: [] }];
+    const sightings = [{ ...CRASH, ...counts, headline: '', runs: 1, beside: [], behind: [], atOnce: [] }];
     const pool = imaginaryPool(
       1,
       (_, request) => (restarts(request) ? CRASH : 'valid'),

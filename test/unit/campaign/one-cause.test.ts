@@ -2,6 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readingOf, sightingsIn } from '../../../src/campaign/keeping.js';
+import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
+import { AFTER_CRASH } from '../../../src/checkers/liveness/health.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
@@ -11,23 +13,32 @@ import { offeredEntries, setAside } from '../../../src/results/verdict/known.js'
 import { byCause, sumOfSightings } from '../../../src/results/verdict/sightings.js';
 import { Circumstances } from '../../../src/run/judge/circumstances.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { huntedRequest } from '../../support/campaign-runs.js';
+import { huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
+import { smallEnvironment } from '../../support/small-campaign.js';
+import { inTurn } from '../../support/turns.js';
+
+const REQUEST = huntedRequest(runOptions({ system: 'raft' }));
 
 const KILL: Fault = { kind: 'kill', nodes: ['n1'] };
 const CUT: Fault = { kind: 'cut', links: [{ from: 'n1', to: 'n2' }] };
 
-/** An episode of 10 s: its fault, and the rules that are broken after it. Each rule has a checker of its own. */
-type Episode = readonly [Fault, ...rules: string[]];
+const FAULT = { kind: 'fault', probe: { confirmed: true, detail: '' } } as const;
+const ANOMALY = { title: '', story: [], operations: [] };
+
+/** An episode of 10 s: its faults, and the rules that are broken after it. Each rule has a checker of its own. */
+type Episode = readonly [Fault | Fault[], ...rules: string[]];
 
 function runWith(...episodes: Episode[]): RunRecord {
   const circumstances = new Circumstances();
-  const checks = episodes.flatMap(([fault, ...rules], id) => {
-    const event = { kind: 'fault', id, nemesis: fault.kind, fault, probe: { confirmed: true, detail: '' } } as const;
-    circumstances.observe({ ...event, phase: 'inject', timeUs: id * 1e7 });
-    circumstances.observe({ ...event, phase: 'heal', timeUs: id * 1e7 + 1e6 });
+  const checks = episodes.flatMap(([faults, ...rules], episode) => {
+    for (const [place, fault] of [faults].flat().entries()) {
+      const event = { ...FAULT, id: 10 * episode + place, nemesis: fault.kind, fault };
+      circumstances.observe({ ...event, phase: 'inject', timeUs: episode * 1e7 });
+      circumstances.observe({ ...event, phase: 'heal', timeUs: episode * 1e7 + 1e6 + place });
+    }
     return rules.map((kind, place): CheckResult => {
-      const anomaly = { kind, title: kind, story: [], operations: [], fromUs: id * 1e7 + 2e6 + place };
+      const anomaly = { ...ANOMALY, kind, fromUs: episode * 1e7 + 2e6 + place };
       const checker = kind === 'panic' ? 'crashes' : kind;
       return { checker, verdict: 'invalid', summary: '', facts: {}, anomalies: [anomaly] };
     });
@@ -37,8 +48,7 @@ function runWith(...episodes: Episode[]): RunRecord {
 
 /** A hunt with these runs, which has counted each failure. */
 function huntOf(...runs: RunRecord[]): CampaignRecord {
-  const request = huntedRequest(runOptions({ system: 'raft' }));
-  const sightings = sumOfSightings(runs.flatMap((run) => sightingsIn(readingOf(run, request, false), undefined)));
+  const sightings = sumOfSightings(runs.flatMap((run) => sightingsIn(readingOf(run, REQUEST, false), undefined)));
   const failures = sightings.map(({ rule, checker, headline }) => ({ rule, checker, headline, runs: 1 }));
   return { runs: [], sightings, failures } as unknown as CampaignRecord;
 }
@@ -53,10 +63,45 @@ describe('rules that a hunt has seen broken', () => {
     expect(groupsOf(FORGETS, runWith([KILL, 'TermFell']))).toEqual([['TermFell', 'VoteOnce', 'ElectionSafety']]);
   });
 
+  it('are one without any fault if one node breaks them within a second', () => {
+    const groupsAt = (...steps: [node: string, fromUs: number][]) => {
+      const checks = steps.map(([node, fromUs], place) => ({
+        ...runWith([[], `Rule${place}`]).checks[0],
+        anomalies: [{ ...ANOMALY, kind: `Rule${place}`, nodes: [node], fromUs }],
+      }));
+      return groupsOf({ verdict: 'invalid', checks } as unknown as RunRecord);
+    };
+    expect(groupsAt(['n1', 0], ['n1', 9], ['n2', 10], ['n1', 2e6])).toEqual([['Rule0', 'Rule1'], ['Rule2'], ['Rule3']]);
+  });
+
   it('are two as soon as a run has one without the other', () => {
     expect(groupsOf(FORGETS, runWith([KILL, 'TermFell']), runWith([CUT, 'ElectionSafety']))).toEqual([
       ['TermFell', 'VoteOnce'],
       ['ElectionSafety'],
+    ]);
+  });
+
+  it('belong to the failure whose trigger is closest to them', () => {
+    const run = runWith([CUT, 'CommitFell'], [KILL, 'TermFell'], [[CUT, KILL], 'ElectionSafety']);
+    expect(groupsOf(run)).toEqual([['CommitFell'], ['TermFell', 'ElectionSafety']]);
+  });
+
+  inTurn(it)('count in their first run if their trigger is another than that of its first failure', async () => {
+    const run = runWith([CUT, 'CommitFell', 'LostWrite'], [KILL, 'TermFell', 'VoteOnce']);
+    const reading = readingOf(run, REQUEST, false);
+    const seen = { failures: reading.failures, later: reading.later, sightings: sightingsIn(reading, undefined) };
+    const pool = imaginaryPool(
+      1,
+      () => ({ rule: 'CommitFell', checker: 'CommitFell' }),
+      () => seen,
+    );
+    const { record } = await hunt(
+      { system: 'raft', systemOptions: {}, seed: 1 },
+      await smallEnvironment({ pool, runs: 1 }),
+    );
+    expect(record.failures).toMatchObject([
+      { rule: 'CommitFell', alsoFound: [{ rule: 'LostWrite' }] },
+      { rule: 'TermFell', alsoFound: [{ rule: 'VoteOnce' }] },
     ]);
   });
 
@@ -67,8 +112,8 @@ describe('rules that a hunt has seen broken', () => {
 });
 
 describe('the known failures that a hunt offers', () => {
-  const newIn = (run: RunRecord, hunt: CampaignRecord) =>
-    setAside(run.checks, offeredEntries(hunt)).checks.map(({ checker }) => checker);
+  const newIn = (run: RunRecord, record: CampaignRecord) =>
+    setAside(run.checks, offeredEntries(record)).checks.map(({ checker }) => checker);
 
   it('name the trigger, and need a reason only for the cause', () => {
     const follows = { after: 'TermFell', reason: 'It seems to follow from TermFell.' };
@@ -90,6 +135,17 @@ describe('the known failures that a hunt offers', () => {
   it('hide no violation of the same rules that comes without the trigger', () => {
     const run = runWith([CUT, 'ElectionSafety'], [KILL, 'TermFell'], [CUT, 'TermFell']);
     expect(newIn(run, huntOf(FORGETS))).toEqual(['ElectionSafety', 'TermFell']);
+  });
+
+  it('do not blame a crash on the restarts that it has caused', () => {
+    const triggersAfter = (nemesis: string) => {
+      const { checks } = runWith([KILL, 'panic']);
+      const circumstances = new Circumstances();
+      circumstances.observe({ ...FAULT, id: 0, nemesis, fault: KILL, phase: 'inject', timeUs: 0 });
+      const untold = checks.map((check) => ({ ...check, anomalies: [{ ...ANOMALY, kind: 'panic', fromUs: 1 }] }));
+      return circumstances.addTo(untold as CheckResult[])[0]?.anomalies[0]?.circumstances?.triggers;
+    };
+    expect([triggersAfter('kill'), triggersAfter(AFTER_CRASH)]).toEqual([['restart', 'kill'], undefined]);
   });
 
   it('are refused with a trigger that does not exist', () => {
