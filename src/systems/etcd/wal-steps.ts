@@ -5,6 +5,8 @@ import type { WalRecord } from './write-ahead-log.js';
 /** The state that a starting process recovers from the disk. */
 type Recovered = LogEnd & { readonly term: number; readonly commitIndex: number };
 
+type SnapshotStep = 'TakeSnapshot' | 'InstallSnapshot';
+
 /**
  * Merges the records of a member's write-ahead log with the messages of its text log. The two share no clock, so each
  * message is positioned by its content: the state recovered at a start, the end of the Raft log, and the term.
@@ -12,6 +14,7 @@ type Recovered = LogEnd & { readonly term: number; readonly commitIndex: number 
 export class WalSteps {
   /** The state on the disk before each record, and after the last one. */
   private readonly states: readonly Recovered[];
+  private readonly snapshots: ReadonlyMap<WalRecord, SnapshotStep>;
   /** Index of the first record that has not yet been emitted as steps. */
   private next = 0;
   /** Index of the first record that the current process did not write. */
@@ -26,7 +29,8 @@ export class WalSteps {
     private readonly names: ReadonlyMap<string, NodeId>,
     private readonly starts: readonly Recovered[],
   ) {
-    this.states = statesBetween(records);
+    this.snapshots = snapshotSteps(records);
+    this.states = statesBetween(records, this.snapshots);
     this.until = this.placeOf(starts[0], 0) ?? records.length;
   }
 
@@ -137,9 +141,8 @@ export class WalSteps {
         ];
       }
       case 'snapshot': {
-        const { index, term } = record;
-        if (index === 0) return [];
-        return [{ ...at, name: index > lastIndex ? 'InstallSnapshot' : 'TakeSnapshot', index, term }];
+        const name = this.snapshots.get(record);
+        return name ? [{ ...at, name, index: record.index, term: record.term }] : [];
       }
     }
   }
@@ -149,13 +152,44 @@ function endIn(message: LogMessage | undefined): LogEnd | undefined {
   return message?.is === 'asked' || message?.is === 'asks' ? message.end : undefined;
 }
 
-function statesBetween(records: readonly WalRecord[]): Recovered[] {
+/**
+ * Tells a member's own snapshots from those of a leader, which end with an entry that its log lacks. It leaves out a
+ * leader's snapshot that a crash has undone, and an own one that a leader's has overtaken.
+ */
+function snapshotSteps(records: readonly WalRecord[]): Map<WalRecord, SnapshotStep> {
+  const steps = new Map<WalRecord, SnapshotStep>();
+  const terms = new Map<number, number>();
+  let [lastIndex, covered] = [0, 0];
+  for (const [place, record] of records.entries()) {
+    if (record.is === 'entry') {
+      terms.set(record.index, record.term);
+      lastIndex = record.index;
+    }
+    if (record.is !== 'snapshot' || record.index <= covered) continue;
+    const isOwn = record.index <= lastIndex && terms.get(record.index) === record.term;
+    if (!isOwn && !isCommitted(record.index, records.slice(place + 1))) continue;
+    steps.set(record, isOwn ? 'TakeSnapshot' : 'InstallSnapshot');
+    covered = record.index;
+    if (!isOwn) lastIndex = record.index;
+  }
+  return steps;
+}
+
+/** A start ignores a leader's snapshot unless the hard state after it covers it (`ValidSnapshotEntries` in wal.go). */
+function isCommitted(index: number, later: readonly WalRecord[]): boolean {
+  const belongs = (record: WalRecord) =>
+    (record.is === 'entry' && record.index > index) || (record.is === 'snapshot' && record.index < index);
+  const next = later.find((record) => !belongs(record));
+  return next?.is === 'state' && next.commitIndex >= index;
+}
+
+function statesBetween(records: readonly WalRecord[], snapshots: ReadonlyMap<WalRecord, SnapshotStep>): Recovered[] {
   let state: Recovered = { term: 0, commitIndex: 0, lastIndex: 0, lastTerm: 0 };
   const states = [state];
   for (const record of records) {
     if (record.is === 'entry') state = { ...state, lastIndex: record.index, lastTerm: record.term };
     if (record.is === 'state') state = { ...state, term: record.term, commitIndex: record.commitIndex };
-    if (record.is === 'snapshot' && record.index > state.lastIndex) {
+    if (record.is === 'snapshot' && snapshots.get(record) === 'InstallSnapshot') {
       state = { ...state, lastIndex: record.index, lastTerm: record.term };
     }
     states.push(state);

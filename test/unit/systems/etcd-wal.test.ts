@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { checkServerLogs } from '../../../src/conformance/server-logs.js';
-import { readWriteAheadLog } from '../../../src/systems/etcd/write-ahead-log.js';
+import { WalSteps } from '../../../src/systems/etcd/wal-steps.js';
+import { readWriteAheadLog, type WalRecord } from '../../../src/systems/etcd/write-ahead-log.js';
 import etcd from '../../../src/systems/etcd.js';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -150,3 +151,21 @@ function crc32c(bytes: Uint8Array, before: number): number {
   }
   return ~crc >>> 0;
 }
+
+describe('a snapshot in a write-ahead log whose entries end with index 3 of term 1', () => {
+  const entry = (index: number, term: number): WalRecord => ({ number: 0, is: 'entry', index, term, digest: 0 });
+  const snapshot = (index: number, term: number): WalRecord => ({ number: 0, is: 'snapshot', index, term });
+  const commit = (commitIndex: number): WalRecord => ({ number: 0, is: 'state', term: 2, vote: '0', commitIndex });
+
+  it.each([
+    ['is its own if the log has that entry', [snapshot(2, 1)], ['TakeSnapshot']],
+    ["is a leader's if it goes further", [snapshot(9, 2), entry(10, 2), commit(9)], ['InstallSnapshot']],
+    ["is a leader's if that entry has another term", [snapshot(2, 2), commit(2)], ['InstallSnapshot']],
+    ['is no step if a crash came before its commit index', [snapshot(9, 2), entry(4, 2), commit(9)], []],
+    ["is no step if a leader's has overtaken it", [snapshot(9, 2), snapshot(3, 1), commit(9)], ['InstallSnapshot']],
+  ])('%s', (_, later, expected) => {
+    const records = [snapshot(0, 0), entry(1, 1), entry(2, 1), entry(3, 1), ...later];
+    const steps = new WalSteps({ node: 'n1', file: 'wal' }, records, new Map(), []).rest();
+    expect(steps.map(({ name }) => name).filter((name) => name.endsWith('Snapshot'))).toEqual(expected);
+  });
+});
