@@ -1,5 +1,6 @@
 import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { etcdClient } from './etcd/client.js';
+import { DEFRAGMENTS } from './etcd/defragment.js';
 import { readLogSteps } from './etcd/log-steps.js';
 import { PEER_PORT, peerUrl } from './etcd/members.js';
 import { CLUSTER_FILE, changeMembers, clusterText } from './etcd/membership.js';
@@ -28,6 +29,12 @@ const FLAGS = {
   batchInterval: '--backend-batch-interval',
 } as const;
 
+/** Those for flags of 3.6. An older release would not start with such a flag, but ignores an unknown variable. */
+const VARIABLES = {
+  catchUpEntries: 'ETCD_SNAPSHOT_CATCHUP_ENTRIES',
+  compactionBatch: 'ETCD_COMPACTION_BATCH_LIMIT',
+} as const;
+
 const optionsSchema = z
   .object({
     reads: z
@@ -43,8 +50,11 @@ const optionsSchema = z
     election: durationMs(1000).describe('time without a heartbeat after which a follower starts an election'),
     // etcd 3.4 keeps 5,000 entries behind a snapshot, and has no flag for that. But it loads none of them at a start.
     snapshotCount: wholeNumber(100_000, { min: 2 }).describe(
-      'entries between snapshots; a short run sends one only from a leader that has restarted',
+      'entries between snapshots; before 3.6, a short run sends one only from a leader that has restarted',
     ),
+    catchUpEntries: wholeNumber(5000, { min: 1 }).describe('entries that stay in the log after a snapshot (from 3.6)'),
+    compactionBatch: wholeNumber(1000, { min: 1 }).describe('revisions that a compaction deletes at a time (from 3.6)'),
+    defragment: DEFRAGMENTS,
     preVote: z
       .enum(['default', 'true', 'false'])
       .default('default')
@@ -110,6 +120,7 @@ export default defineSystem({
           ...['--logger', 'zap'],
           ...changedSettings(optionsSchema, options, FLAGS).map((setting) => setting.join('=')),
         ],
+        env: Object.fromEntries(changedSettings(optionsSchema, options, VARIABLES)),
         files: { [CLUSTER_FILE]: clusterText('new', nodes.map(peerUrl)) },
         envFile: CLUSTER_FILE,
       };
@@ -123,11 +134,14 @@ export default defineSystem({
   status: readStatus,
   promises: {
     consistency: 'linearizable',
-    steadiness: ({ election, heartbeat }, nodes) =>
-      raftSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes),
+    // A member serves nothing while it is defragmented.
+    steadiness: ({ election, heartbeat, defragment }, nodes) =>
+      defragment === 'never'
+        ? raftSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes)
+        : undefined,
   },
   limits: {
-    varies: Object.keys(FLAGS),
+    varies: [...Object.keys({ ...FLAGS, ...VARIABLES }), 'defragment'],
     unfit({ heartbeat, election }, run) {
       for (const [option, value] of Object.entries({ heartbeat, election })) {
         if (value < 1 || !Number.isInteger(value)) return { option, reason: 'etcd takes whole milliseconds' };

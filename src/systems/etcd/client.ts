@@ -1,6 +1,7 @@
 import { AssayError, type Client, failoverClient } from 'assay/plugin';
 import { Member, mayHaveArrived } from './api.js';
 import { counters } from './counters.js';
+import { defragmentIfDue } from './defragment.js';
 import { instances } from './leases.js';
 import { ledgers } from './ledgers.js';
 import { lists } from './lists.js';
@@ -41,6 +42,7 @@ export function etcdClient(context: EtcdContext): Client {
   });
   return {
     async invoke(operation) {
+      defragmentIfDue(context, context.options.defragment);
       wasLost = false;
       const answer = await client.invoke(operation);
       // A renewal is retried on other members like a read. But if an answer was lost, it may have extended the lease,

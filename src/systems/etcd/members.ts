@@ -35,3 +35,9 @@ export async function askForMembers(requests: Requests, node: NodeId): Promise<r
   });
   return reply.kind === 'answered' ? (listSchema.safeParse(reply.body).data?.members ?? []) : undefined;
 }
+
+/** Whether this list lacks the node. A user's adapter may give members other names than the node ids, and then none is missed. */
+export function lacks(members: readonly EtcdMember[], node: NodeId, nodes: readonly NodeId[]): boolean {
+  const names = members.map(({ name }) => name);
+  return names.some((name) => nodes.includes(name)) && !names.includes(node);
+}

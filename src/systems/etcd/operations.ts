@@ -1,8 +1,10 @@
 import { AssayError, type ClientContext, type Operation, type Outcome, type z } from 'assay/plugin';
 import type { Member } from './api.js';
+import type { Defragments } from './defragment.js';
 
 export interface EtcdClientOptions {
   readonly reads: 'linearizable' | 'serializable';
+  readonly defragment?: Defragments;
 }
 
 export type EtcdContext = ClientContext<EtcdClientOptions>;

@@ -172,3 +172,42 @@ describe("etcd's client", () => {
     expect(await clientWith(absent).client.invoke(READ)).toMatchObject({ type: 'ok', value: null });
   });
 });
+
+describe("etcd's maintenance", () => {
+  /** The members that two clients have asked to defragment, with an operation every 100 ms for three seconds. */
+  async function defragmented(given: object, members: readonly string[]): Promise<string[]> {
+    const asked: string[] = [];
+    let nowUs = 0;
+    const requests: Requests = {
+      async request(node, { path }) {
+        if (path === '/v3/maintenance/defragment') asked.push(node);
+        return { kind: 'answered', status: 200, body: { members: members.map((name) => ({ ID: name, name })) } };
+      },
+    };
+    const [options, clock] = [etcd.options.parse(given), { ...CLOCK, nowUs: () => nowUs }];
+    const shared = { options, clock, requests, nodes: NODES, address: noAddress, timeoutMs: 1000 };
+    const clients = [1, 2].map((seed) => etcd.client({ ...shared, random: new Random(seed), id: `c${seed}` }));
+    for (; nowUs < usFromMs(3000); nowUs += usFromMs(100)) for (const client of clients) await client.invoke(READ);
+    return asked;
+  }
+
+  it('defragments all members at one pace, however many clients there are, but none by default', async () => {
+    const asked = await defragmented({ defragment: 'often' }, NODES);
+    expect([asked.length, new Set(asked)]).toEqual([10, new Set(NODES)]);
+    expect(await defragmented({}, NODES)).toEqual([]);
+  });
+
+  it('does not defragment a removed member', async () => {
+    expect(new Set(await defragmented({ defragment: 'often' }, ['n1', 'n3']))).toEqual(new Set(['n1', 'n3']));
+  });
+
+  it('gives the flags of 3.6 as variables, which an older release ignores, and only if they are chosen', () => {
+    const started = (given: object) =>
+      etcd.node.command({ id: 'n1', nodes: NODES, options: etcd.options.parse(given) });
+    expect(started({ catchUpEntries: 2, compactionBatch: 3 })).toEqual({
+      ...started({}),
+      env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '2', ETCD_COMPACTION_BATCH_LIMIT: '3' },
+    });
+    expect(started({}).env).toEqual({});
+  });
+});
