@@ -1,0 +1,64 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { execa } from 'execa';
+import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
+import { campaignIn } from '../../../src/results/store/open-campaign.js';
+import { ResultsStore } from '../../../src/results/store/results.js';
+import { treeCpuSeconds } from '../cpu-seconds.js';
+import { WORKING_TREE } from '../measure-program.js';
+
+export interface LimitedHunt {
+  readonly record: CampaignRecord;
+  /** Whether the hunt told a violation within the limit, and then counted one. */
+  readonly isFound: boolean;
+  /** Processor time of the whole command, until it told the violation or was interrupted. */
+  readonly processorS: number;
+}
+
+const POLL_MS = 200;
+
+/** A budget is real time. This much more than the limit leaves the end to the limit, also on a busy machine. */
+const SLACK = 20;
+
+/**
+ * Runs `assay hunt` with one job, and interrupts it once it tells a violation or has used the processor time.
+ *
+ * @param results an empty folder
+ * @throws Error if the hunt left no record, or ended by itself
+ */
+export async function huntUntilFound(
+  args: readonly string[],
+  { cwd, results, limitS }: { readonly cwd: string; readonly results: string; readonly limitS: number },
+): Promise<LimitedHunt> {
+  const flags = ['--jobs', '1', '--budget', `${SLACK * limitS}s`, '--results', results];
+  const command = [join(WORKING_TREE, 'dist/src/cli/main.js'), 'hunt', ...args, ...flags];
+  const hunt = execa(process.execPath, command, { cwd, reject: false, all: true, env: { NO_COLOR: '1' } });
+  const { pid = 0 } = hunt;
+  let [printed, usedS] = ['', 0];
+  let toldS: number | undefined;
+  // A child that has ended counts only once its parent has waited for it.
+  const measure = () => Math.max(usedS, treeCpuSeconds(pid));
+  hunt.stderr.on('data', (chunk: Buffer) => {
+    printed += chunk;
+    if (/^invalid: /im.test(printed)) toldS ??= measure();
+  });
+
+  const isRunning = () => hunt.exitCode === null && hunt.signalCode === null;
+  while (isRunning() && toldS === undefined && usedS < limitS) {
+    await delay(POLL_MS);
+    usedS = measure();
+  }
+  const isInterrupted = isRunning() && process.kill(pid, 'SIGINT');
+  const toldInTimeS = toldS;
+  const { all } = await hunt;
+  const record = recordIn(results);
+  if (!record || !isInterrupted) throw new Error(`assay hunt ${args.join(' ')} has ended:\n${all}`);
+  const [{ failures = [] }, processorS] = [record, toldInTimeS ?? usedS];
+  return { record, processorS, isFound: failures.length > 0 && toldInTimeS !== undefined && processorS <= limitS };
+}
+
+function recordIn(results: string): CampaignRecord | undefined {
+  const id = existsSync(results) ? readdirSync(results).find((name) => name.includes('-hunt-')) : undefined;
+  return id === undefined ? undefined : campaignIn(new ResultsStore(results), id);
+}
