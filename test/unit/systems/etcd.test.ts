@@ -202,12 +202,13 @@ describe("etcd's maintenance", () => {
   });
 
   it('gives the flags of 3.6 as variables, which an older release ignores, and only if they are chosen', () => {
-    const started = (given: object) =>
-      etcd.node.command({ id: 'n1', nodes: NODES, options: etcd.options.parse(given) });
+    const { node } = etcd;
+    if (node.kind !== 'container') throw new Error('etcd is a server');
+    const started = (given: object) => node.command({ id: 'n1', nodes: NODES, options: etcd.options.parse(given) });
     expect(started({ catchUpEntries: 2, compactionBatch: 3 })).toEqual({
       ...started({}),
       env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '2', ETCD_COMPACTION_BATCH_LIMIT: '3' },
     });
-    expect(started({}).env).toEqual({});
+    expect(started({})).toHaveProperty('env', {});
   });
 });
