@@ -10,7 +10,7 @@ import { nameOf } from '../../src/results/verdict/failure.js';
 import { runsIn } from '../../src/results/verdict/tally.js';
 import { BUGS, type ClassicBug } from './classics/bugs.js';
 import { buildServer, CLASSICS } from './classics/build.js';
-import { huntUntilFound, type LimitedHunt } from './hunts/hunt-until-found.js';
+import { huntUntilFound, type LimitedHunt, withVerdict } from './hunts/hunt-until-found.js';
 
 // Goal: 34 of 36 are found. The correct server is valid.
 
@@ -47,7 +47,8 @@ export default async function classics(args: readonly string[]): Promise<void> {
       const [name, bin] = [bug?.name ?? 'correct', await buildServer(bug, folder)];
       for (const seed of seeds) {
         const place = { cwd: CLASSICS, results: join(folder, `${name}-${seed}`), limitS };
-        const hunt = await huntUntilFound(['classics', '--bin', bin, '--seed', seed], place);
+        const stopped = await huntUntilFound(['classics', '--bin', bin, '--seed', seed], place);
+        const hunt = bug || stopped.isFound ? stopped : await withVerdict(stopped, place);
         hunts.push(hunt);
         console.log(`${name.padEnd(23)}  seed ${seed.padStart(3)}  ${describe(hunt)}`);
       }
@@ -63,13 +64,14 @@ export default async function classics(args: readonly string[]): Promise<void> {
 }
 
 function describe(hunt: LimitedHunt): string {
-  const { failures: [failure] = [], search, tally = [], verdict } = hunt.record;
-  const runs = `${runsIn(tally)} runs, ${runsIn(tally, (row) => row.verdict === 'unknown')} unknown`;
+  const { failures: [failure] = [], search, tally = [], verdict, finished } = hunt.record;
+  const unknown = runsIn(tally, (row) => row.verdict === 'unknown');
+  const nothing = `nothing in ${runsIn(tally)} runs, of which ${unknown} unknown${finished ? `: ${verdict}` : ''}`;
   return [
     `${hunt.processorS.toFixed(1).padStart(5)} s`,
-    `${String(runsIn(tally) + (search?.laterSchedules ?? 0)).padStart(4)} episodes`,
+    `${String(search?.episodes ?? 0).padStart(4)} episodes`,
     `new runs ${shareOfNewRuns([hunt]).padStart(4)}`,
-    failure ? `${nameOf(failure)}${hunt.isFound ? '' : ' (too late)'}` : `nothing: ${verdict} after ${runs}`,
+    failure ? `${nameOf(failure)}${hunt.isFound ? '' : ' (too late)'}` : nothing,
   ].join('  ');
 }
 

@@ -6,7 +6,7 @@ import type { CampaignRecord } from '../../../src/results/store/campaign-record.
 import { campaignIn } from '../../../src/results/store/open-campaign.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { treeCpuSeconds } from '../cpu-seconds.js';
-import { WORKING_TREE } from '../measure-program.js';
+import { measureProgram, WORKING_TREE } from '../measure-program.js';
 
 export interface LimitedHunt {
   readonly record: CampaignRecord;
@@ -14,6 +14,13 @@ export interface LimitedHunt {
   readonly isFound: boolean;
   /** Processor time of the whole command, until it told the violation or was interrupted. */
   readonly processorS: number;
+}
+
+interface Place {
+  readonly cwd: string;
+  /** An empty folder. */
+  readonly results: string;
+  readonly limitS: number;
 }
 
 const POLL_MS = 200;
@@ -24,13 +31,9 @@ const SLACK = 20;
 /**
  * Runs `assay hunt` with one job, and interrupts it once it tells a violation or has used the processor time.
  *
- * @param results an empty folder
  * @throws Error if the hunt left no record, or ended by itself
  */
-export async function huntUntilFound(
-  args: readonly string[],
-  { cwd, results, limitS }: { readonly cwd: string; readonly results: string; readonly limitS: number },
-): Promise<LimitedHunt> {
+export async function huntUntilFound(args: readonly string[], { cwd, results, limitS }: Place): Promise<LimitedHunt> {
   const flags = ['--jobs', '1', '--budget', `${SLACK * limitS}s`, '--results', results];
   const command = [join(WORKING_TREE, 'dist/src/cli/main.js'), 'hunt', ...args, ...flags];
   const hunt = execa(process.execPath, command, { cwd, reject: false, all: true, env: { NO_COLOR: '1' } });
@@ -58,7 +61,17 @@ export async function huntUntilFound(
   return { record, processorS, isFound: failures.length > 0 && toldInTimeS !== undefined && processorS <= limitS };
 }
 
-function recordIn(results: string): CampaignRecord | undefined {
-  const id = existsSync(results) ? readdirSync(results).find((name) => name.includes('-hunt-')) : undefined;
+/** An interrupted hunt is never valid. This resumes it for one more run, after which it ends by itself. */
+export async function withVerdict(hunt: LimitedHunt, { cwd, results }: Place): Promise<LimitedHunt> {
+  const flags = ['--resume', join(results, hunt.record.id), '--runs', '1', '--jobs', '1', '--results', results];
+  const { output } = await measureProgram(['hunt', hunt.record.system, ...flags], cwd);
+  const record = recordIn(results, hunt.record.id);
+  if (!record) throw new Error(`${hunt.record.id} was not resumed:\n${output}`);
+  return { ...hunt, record };
+}
+
+function recordIn(results: string, except?: string): CampaignRecord | undefined {
+  const names = existsSync(results) ? readdirSync(results) : [];
+  const id = names.find((name) => name.includes('-hunt-') && name !== except);
   return id === undefined ? undefined : campaignIn(new ResultsStore(results), id);
 }
