@@ -191,7 +191,9 @@ export class Digests {
   private provenAt(point: Point): Difference | undefined {
     const isSure = ({ node, isRepeated, lastUs }: Reading) =>
       isRepeated && !this.faults.had(STALLING, node, lastUs, lastUs);
-    return this.differences([point]).find((each) => each.pair.every(isSure) && !this.isByDesign(each));
+    const proven = this.differences([point]).filter((each) => each.pair.every(isSure) && !this.isByDesign(each));
+    // A node that contradicts itself shows where to look.
+    return proven.find(({ pair: [earlier, later] }) => earlier.node === later.node) ?? proven[0];
   }
 
   private isEstranged(node: NodeId, fromUs: Micros, toUs: Micros): boolean {

@@ -4,7 +4,7 @@ import { digestsIn } from '../../core/history/state-digests.js';
 import { Replicas } from '../load/replicas.js';
 import { wrong } from './operation-steps.js';
 import type { Patient } from './patient.js';
-import { type Finding, failed, ok, warning } from './step.js';
+import { type Finding, failed, ok, skipped, warning } from './step.js';
 
 const SHAPE = '`{ index, digest }`, where the index is a whole number, and the digest a text or a number';
 
@@ -12,6 +12,7 @@ const SHAPE = '`{ index, digest }`, where the index is a whole number, and the d
 export async function tryDigests(patient: Patient): Promise<Finding | undefined> {
   const { cluster, plan } = patient;
   const { nodes, clock } = cluster;
+  if (plan.system.lacksStatus) return plan.system.stateDigest && warning('`stateDigest` is not used', 'Add `status`.');
   const judge = reportedStatus(undefined, undefined, undefined, { nodes, quorum: 0, losses: [] });
   const statuses = await Promise.all(nodes.map(async (node) => ({ node, status: await cluster.status(node) })));
   for (const each of statuses) judge.observe({ kind: 'status', timeUs: clock.nowUs(), ...each });
@@ -40,8 +41,13 @@ export async function tryDigests(patient: Patient): Promise<Finding | undefined>
     return failed(difference?.title ?? 'a node gave different digests for one index', wayOut);
   }
   const given = answers.flatMap(({ applied }) => digestsIn(applied));
-  if (given.length === 0)
-    return warning('no node gave a digest', `Return ${SHAPE}. A server may note its first one later.`);
+  if (given.length === 0) {
+    const own = await plan.system.stateDigest?.(cluster.requests, nodes[0] ?? '', undefined, cluster.address);
+    const hasNoneYet = Array.isArray(own) && own.length === 0;
+    return hasNoneYet
+      ? skipped('no node has noted a digest yet')
+      : warning('no node gave a digest', `Return ${SHAPE}.`);
+  }
   if (nodes.length > 1 && !facts.digestsCompared)
     return warning('no two nodes gave the same index and scope', 'Count the applied entries alike on all nodes.');
   const differ = (field: 'index' | 'digest') => new Set(given.map((each) => each[field])).size > 1;

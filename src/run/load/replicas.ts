@@ -17,7 +17,7 @@ const AT_REST = { tries: 5, pauseUs: usFromMs(250) } as const;
 const MOST_DISPUTES = 20;
 
 interface ReplicasContext {
-  readonly system: Pick<System, 'stateDigest'>;
+  readonly system: Pick<System, 'stateDigest' | 'lacksStatus'>;
   readonly cluster: Pick<Cluster, 'nodes' | 'clock' | 'requests' | 'address' | 'status'>;
   readonly judge: StatusJudge;
   /** Must pass the event to the judge. */
@@ -45,9 +45,10 @@ export class Replicas {
     if (this.unread.delete(node) && this.unread.size === 0) void this.compare();
   }
 
-  /** Whether the adapter gives digests. */
+  /** Whether the adapter gives digests. Without `status`, no check would compare them. */
   private get haveDigests(): boolean {
-    return this.context.system.stateDigest !== undefined || this.context.judge.hasDigests();
+    const { system, judge } = this.context;
+    return !system.lacksStatus && (system.stateDigest !== undefined || judge.hasDigests());
   }
 
   /** Call it after each status. If its digest differs from another, the nodes are asked again before a write can hide that. */

@@ -124,6 +124,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'which places a fault waits for, and the operations during a hold',
     affects: ({ options }) => options.nemeses.some(({ options: own }) => own.at !== undefined),
   },
+  {
+    revision: 7,
+    what: 'the fields `last_index` and `applied` in the status of a program',
+    affects: ({ options }) => options.systemOptions.status === true,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -95,9 +95,6 @@ function requireConsistent(system: System, place: Place): void {
   if (asker && system.lacksStatus) {
     throw place.error(`has \`${asker}\`, but no \`status\``, 'Add it: Assay must find the leader to ask it.');
   }
-  if (system.stateDigest && system.lacksStatus) {
-    throw place.error('has `stateDigest`, but no `status`', 'Add it: the check of the statuses compares the digests.');
-  }
   requireVariedOptions(system, place);
 }
 

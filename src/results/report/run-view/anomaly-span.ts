@@ -31,8 +31,9 @@ export function anomalySpan(view: RunView, anomaly: AnomalyTimes, rows: readonly
     if (anomaly.toUs !== undefined) ends.push(anomaly.toUs);
     if (starts.length + ends.length === 0) return undefined;
   }
-  const fromUs = Math.min(...starts, ...ends);
-  const toUs = Math.max(...starts, ...ends);
+  // The run's last phase comes after the end of the timeline.
+  const fromUs = Math.min(...starts, ...ends, view.endUs);
+  const toUs = Math.min(Math.max(...starts, ...ends), view.endUs);
   const margin = Math.max((toUs - fromUs) * 0.06, rows.length === 0 ? 500_000 : 500);
   return { fromUs: Math.max(0, fromUs - margin), toUs: Math.min(view.endUs, toUs + margin) };
 }
