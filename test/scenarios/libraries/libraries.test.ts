@@ -31,8 +31,9 @@ inTurn(describe.skipIf(LACKS.libraries)).each(['hashicorp-raft', 'etcd-raft'])('
       workload: 'append',
       nemeses,
       timeLimitMs: 15_000,
-      rate: 10,
-      concurrency: 30,
+      // With some seeds, the lower rate leaves too few operations under faults.
+      rate: sized(10, 20),
+      concurrency: sized(30, 60),
       seed,
     });
     const record = await performTrial(options, environment);
