@@ -10,7 +10,7 @@ import { isOfTopic } from '../../results/words/describe-gaps.js';
  * Work such as snapshots runs beside the requests, and is tested least. Misses in a row count more and more, because many
  * places are passed only at the start.
  */
-const DOUBLINGS = { firstLock: 1, laterLock: 3, topic: 2, hit: -4, miss: -1 } as const;
+const DOUBLINGS = { firstLock: 4, laterLock: 6, topic: 2, hit: -3, miss: -1 } as const;
 
 /** The share of a small program's places that is awaited at once. With more, the first place of a path would hide the others. */
 const MOST_SHARE = 0.25;

@@ -30,7 +30,7 @@ export interface Race {
 
 const SHARES = {
   /** Reads come first. An update would often make them wait for the held thread. */
-  readsFirst: 0.5,
+  readsFirst: 0.7,
   /** A second update follows one that succeeded. */
   secondUpdate: 0.25,
   /** The keys are renewed although no update got through. The other times they stay, so that some have a past. */

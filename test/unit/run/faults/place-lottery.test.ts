@@ -16,7 +16,7 @@ function sweep(places: readonly string[], waits: number, runs = (_: string) => t
 }
 
 it('a second lock in the code for snapshots is held among the first, and each place has its turn', () => {
-  const held = sweep([...PLAIN, 'main.saveSnapshot#lock2'], 700);
+  const held = sweep([...PLAIN, 'main.saveSnapshot#lock2'], 1000);
   expect(held.indexOf('main.saveSnapshot#lock2')).toBeLessThan(20);
   expect(new Set(held).size).toBe(201);
 });
