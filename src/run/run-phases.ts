@@ -129,12 +129,14 @@ export class RunPhases {
     const faults = plan.traits.virtualTime ? cluster.faults : refusingDamage(cluster.faults);
     this.clientRandom = random.fork('clients');
     this.syncs = new SyncWatch(clock);
+    const addOperation = (node?: NodeId) =>
+      node === undefined ? this.load?.addOperation() : void this.load?.ask({ node, takes: () => true });
     const faultLoad = plan.nemeses.some(({ episode }) => episode)
-      ? new FaultLoad(clock, random.fork('fault load'), () => this.load?.addOperation())
+      ? new FaultLoad(clock, random.fork('fault load'), addOperation)
       : undefined;
     this.faultLoad = faultLoad;
     this.aimLoad = plan.nemeses.some(({ at }) => at?.name === 'any')
-      ? (faultLoad ?? new FaultLoad(clock, random.fork('fault load'), () => this.load?.addOperation()))
+      ? (faultLoad ?? new FaultLoad(clock, random.fork('fault load'), addOperation))
       : faultLoad;
     const { lean, rate } = plan.options;
     this.replicas = this.newReplicas((event) => this.isOver || recorder.record(event));

@@ -23,14 +23,17 @@ const ANY = {
 /** The share of the waits for a place that runs seldom, as long as all of them succeed. */
 const SELDOM_SHARE = 0.5;
 
-/** The share of the waits that are for one node. Otherwise the leader would come first wherever all nodes pass. */
-const ONE_NODE_SHARE = 0.5;
+/** The share of the waits that are for one node, which gets their operations. Otherwise the leader would mostly come first. */
+const ONE_NODE_SHARE = 0.8;
 
 /** For `at=rare`: how many places are awaited at once. One that is passed within `quietUs` is not rare. */
 const RARE = { places: 64, quietUs: usFromMs(200) } as const;
 
-/** The operations that are added: to make a thread come, and to meet a fault that is no hold. */
-const OPERATIONS = { whileWaiting: 2, atEntry: 3 } as const;
+/**
+ * The operations that are added: to make a thread come, and to meet a fault that is no hold. Mostly one is under way at a
+ * time, so that it is known which one is held.
+ */
+const OPERATIONS = { whileWaiting: [1, 1, 1, 2], atEntry: 3 } as const;
 
 const NEAREST = 5;
 
@@ -82,15 +85,16 @@ export class Aim {
       const way = random.chance((SELDOM_SHARE * seldom.hits) / seldom.waits) ? 'seldom' : 'busy';
       const { places, quietUs, waitUs, lastEntry } = ANY[way];
       const functions = this.lotteries[way].draw(all.names('run'), places, random);
+      const node = random.chance(ONE_NODE_SHARE) ? random.pick(nodes) : undefined;
       const waiting = all.next({
         functions,
-        node: random.chance(ONE_NODE_SHARE) ? random.pick(nodes) : undefined,
+        node,
         entry: random.chance(0.5) ? 1 : random.int(1, lastEntry),
         notBeforeUs: clock.nowUs() + quietUs,
         untilUs: Math.min(untilUs, clock.nowUs() + waitUs),
       });
-      load?.add(OPERATIONS.whileWaiting);
-      const entered = await (load?.probing(waiting) ?? waiting);
+      load?.add(random.pick(OPERATIONS.whileWaiting), node);
+      const entered = await (load?.probing(waiting, node) ?? waiting);
       this.lotteries[way].learn(functions, entered?.function);
       if (way === 'seldom') seldom.waits++;
       if (way === 'seldom' && entered) seldom.hits++;

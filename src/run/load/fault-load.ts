@@ -1,4 +1,5 @@
 import type { FaultEvent } from '../../core/history/events.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
@@ -25,12 +26,14 @@ const PROBES = { share: 0.12, leastUs: usFromMs(40), followed: 12 } as const;
 export class FaultLoad {
   private isOver = false;
   private toFollow = 0;
+  /** The node that the probes go to. */
+  private probed: NodeId | undefined;
 
-  /** @param addOperation makes one more operation due at once */
+  /** @param addOperation makes one more operation due at once, by default for the node that its client chooses */
   constructor(
     private readonly clock: Clock,
     private readonly random: Random,
-    private readonly addOperation: () => void,
+    private readonly addOperation: (node?: NodeId) => void,
   ) {}
 
   /** Resolves when the fault is to begin. */
@@ -50,20 +53,21 @@ export class FaultLoad {
   onSuccess(): void {
     if (this.toFollow === 0) return;
     this.toFollow--;
-    this.add(1);
+    this.add(1, this.probed);
   }
 
   /** Adds operations at growing gaps until `waiting` ends, so that a long wait costs hardly more than a short one. */
-  async probing<Result>(waiting: Promise<Result>): Promise<Result> {
+  async probing<Result>(waiting: Promise<Result>, node?: NodeId): Promise<Result> {
     const { clock } = this;
     const fromUs = clock.nowUs();
     const gapUs = (): Micros => Math.max(PROBES.leastUs, Math.round(PROBES.share * (clock.nowUs() - fromUs)));
     const probe = (): void => {
-      this.add(1);
+      this.add(1, node);
       timer = clock.setTimer(gapUs(), probe);
     };
     let timer = clock.setTimer(gapUs(), probe);
     this.toFollow = PROBES.followed;
+    this.probed = node;
     try {
       return await waiting;
     } finally {
@@ -72,9 +76,9 @@ export class FaultLoad {
     }
   }
 
-  add(operations: number): void {
+  add(operations: number, node?: NodeId): void {
     for (let left = operations; left > 0; left--)
-      this.clock.setTimer(this.random.int(1, SPREAD_US), () => this.isOver || this.addOperation());
+      this.clock.setTimer(this.random.int(1, SPREAD_US), () => this.isOver || this.addOperation(node));
   }
 
   /** Ends with the load, because a schedule lists no later operation. */

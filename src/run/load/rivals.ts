@@ -99,9 +99,10 @@ export class Rivals {
     const suspect = () => suspects.find((each) => load().outstandingOperations.includes(each)) ?? suspects.at(-1);
     hold.updates.push(...suspects.filter((each) => !onlyReads(each)).slice(0, MOST_KEYS));
     const other = this.otherThan(hold.node);
-    const [read] = random.chance(SHARES.readsFirst) ? this.readsOf(hold.updates) : [];
+    const reads = random.chance(SHARES.readsFirst) ? this.readsOf(hold.updates) : [];
     // What one node has shown, the held one must show too.
-    if (read) for (const node of new Set([other, hold.node])) await this.send(hold, { ...read, node });
+    for (const node of new Set([other, hold.node]))
+      await Promise.all(reads.map((read) => this.send(hold, { ...read, node })));
     const first = await this.send(hold, this.updateOf(suspect(), hold.node, hold));
     if (first?.type !== 'ok' || random.chance(SHARES.secondUpdate))
       await this.send(hold, this.updateOf(suspect(), other, hold));
