@@ -124,7 +124,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
         expect((await observed({ ...options, systemOptions: { bin: file, race: 'none' } })).record.verdict).toBe(
           'valid',
         );
-        const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+        const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
         const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
         expect(schedule.faults[0]?.at?.function).toMatch(/put$/);
         const repeated = await performTrial({ ...scheduled, schedule }, environment);
@@ -188,7 +188,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
     ]);
     const options = runOf(file, { stall: { at: 'put', entry: '20', interval: '1ms', duration: '5ms', rounds: '1' } });
     const { record, recorder } = await observed(options);
-    const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+    const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
     const at = scheduled.schedule.faults[0]?.at;
     expect(at?.function).toMatch(/^put\(\w+\.c:\d+\)$/);
     expect(at?.entry).toBeLessThan(20);

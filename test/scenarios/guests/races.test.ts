@@ -59,7 +59,7 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
     const [anomaly] = record.checks.flatMap(({ anomalies }) => anomalies);
     expect(anomaly?.circumstances?.faults).toContain('as n1 takes lock 2 in `compare_and_set`');
 
-    const scheduled = recorder.scheduled(options, { rule: 'none', checker: 'none' });
+    const scheduled = recorder.scheduled(record.options, { rule: 'none', checker: 'none' });
     const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(scheduled.schedule)));
     const repeated = await played({ ...scheduled, schedule }, undefined, catalogue);
     const answers = (all: readonly RunEvent[]) => all.filter(({ kind }) => kind === 'ok');

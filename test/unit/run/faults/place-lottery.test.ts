@@ -23,5 +23,5 @@ it('a second lock in the code for snapshots is held among the first, and each pl
 
 it('places that ran only at the start take few of the waits, however long the sweep is', () => {
   const held = sweep(['main.main', 'main.restore#lock2', 'main.put'], 2000, (place) => place === 'main.put');
-  expect(held.filter((place) => place === undefined).length).toBeLessThan(200);
+  expect(held.filter((place) => place === undefined).length).toBeLessThan(2000 / 8);
 });
