@@ -45,7 +45,8 @@ export function raftSurvey(
       if (isForeign) surplus.add(`the message type ${Object(Object(event).message).type}`);
       else if (typeof step === 'string') surplus.add('steps that cannot be read');
       else if (step?.name === 'State') surplus.add('State');
-      else if (!isWholeEvent(event)) for (const what of lackedBy(event)) lacking.add(what);
+      else if (lackingFields(event).length > 0 || !isWholeEvent(event))
+        for (const what of lackedBy(event)) lacking.add(what);
       else if (!isAsInReference(event)) lacking.add(ROUNDS);
       if (typeof step === 'string') {
         unreadable.add(step, RUN_TRACE, line);

@@ -57,7 +57,8 @@ import { allowancesInWords } from './unrecorded-changes.js';
 export class RaftPartial {
   private readonly nodes: ReadonlyMap<NodeId, PartialNode>;
   private readonly context: PartialContext;
-  private readonly messages = new ExchangedMessages();
+  /** Undefined if no node records all its sends, so that no receipt can be shown to be forged. */
+  private readonly messages: ExchangedMessages | undefined;
   /**
    * Set if the network recorded the trace. It then handles all events, because they are not in the order of the nodes'
    * own steps.
@@ -81,6 +82,8 @@ export class RaftPartial {
       nodes.map((id) => [id, new PartialNode(id, voters, observations.of(id), recorded, unrecorded.fewestVoters)]),
     );
     this.context = { observations, cluster: new Cluster(), findings: new Findings(observations) };
+    const hasSends = [...this.nodes.values()].some(({ observed }) => observed.has('sends'));
+    this.messages = hasSends ? new ExchangedMessages() : undefined;
     this.network = observations.network && new NetworkTrace(this.context, this.nodes, observations.network.durable);
   }
 
@@ -193,12 +196,12 @@ export class RaftPartial {
         break;
       }
       case 'Send':
-        this.messages.send(node, event.to, event.message);
+        this.messages?.send(node, event.to, event.message);
         send(at, event.to, event.message);
         break;
       case 'Receive':
         hasCampaigned(at);
-        this.messages.receive(node, event.from, event.message, event);
+        this.messages?.receive(node, event.from, event.message, event);
         receive(at, event.from, event.message);
         break;
     }
@@ -304,6 +307,7 @@ export class RaftPartial {
 
   /** Reports each received message that was never sent. The network neither forges nor changes messages (§2). */
   private receivedWasSent(): void {
+    if (this.messages === undefined) return;
     for (const receiver of this.nodes.values()) {
       for (const sender of this.nodes.values()) {
         if (!sender.observed.has('sends') || !sender.observed.hasOnlyProcess) continue;
