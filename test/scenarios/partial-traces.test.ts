@@ -41,6 +41,7 @@ const SEEN: Readonly<Record<string, Readonly<Partial<Record<Level, string>>>>> =
   'elect-no-uptodate-check': {
     whole: 'HandleRequestVoteRequest',
     'log contents': 'HandleRequestVoteRequest',
+    'messages alone': 'AcceptAppendEntriesRequest',
     'without messages': 'LeaderCompleteness',
     roles: 'StateMachineSafety',
     etcd: 'HandleRequestVoteRequest',
