@@ -33,6 +33,9 @@ const MAX_LISTED = 20;
 const APPLIED_TERM =
   "If the adapter's `term` is the term of the last applied entry, this is not a violation: set `reportedTerm: 'applied'`.";
 
+const NO_INDEX =
+  "The logs were not judged, because a node's `lastIndex` fell below its commit index without a restart.";
+
 /** Time during which a node reported that it led in one term, without a pause or restart in between. */
 interface Leadership {
   readonly node: NodeId;
@@ -103,7 +106,7 @@ interface LostTerm extends Doubt {
 /** What the rules about logs and digests must know of a cluster. */
 export interface Replication {
   readonly nodes: readonly NodeId[];
-  /** The least number of nodes that store a committed entry. */
+  /** Any so many nodes can serve without the others. All nodes, if the system promises no fewer. */
   readonly quorum: number;
   readonly losses: Losses;
 }
@@ -269,9 +272,12 @@ class StatusChecker implements StatusJudge {
     }
     const difference = this.digests.doubt();
     const doubts = [logs?.doubt(), this.oddLostTerm(), difference].filter((doubt) => doubt !== undefined);
-    const compared = this.digests.applies && !difference ? [this.digests.held] : [];
+    const notes = [
+      ...(this.digests.applies && !difference ? [this.digests.held] : []),
+      ...(this.logs.isNoIndex ? [NO_INDEX] : []),
+    ];
     if (warnings.length + doubts.length > 0) {
-      const summary = [...doubts.map(({ said }) => said), ...warnings, ...compared].join(' ');
+      const summary = [...doubts.map(({ said }) => said), ...warnings, ...notes].join(' ');
       return {
         ...base,
         verdict: 'valid',
@@ -285,7 +291,7 @@ class StatusChecker implements StatusJudge {
       const rest = summary.replace('Not judged: the nodes', 'They');
       return { ...base, verdict: 'valid', summary: `By the nodes' own reports, ${this.digests.held} ${rest}` };
     }
-    return { ...base, verdict: 'valid', ...(caveat && { caveat }), summary: [summary, ...compared].join(' ') };
+    return { ...base, verdict: 'valid', ...(caveat && { caveat }), summary: [summary, ...notes].join(' ') };
   }
 
   /** The first lost term that its node had had time to store. */

@@ -56,21 +56,23 @@ interface Setback {
   readonly sinceUs: Micros;
   readonly endedUs: Micros;
   readonly end: End;
-  /** So many nodes that lacked a committed entry that it cannot have been on the disks of a quorum. */
+  /** A quorum of nodes that lacked a committed entry. */
   lacking?: readonly End[];
 }
 
 /**
  * Finds the nodes that return from a restart without entries that they had reported as committed.
  *
- * One such node proves nothing: it may know of a commit before its own disk has the entry. But a quorum has stored each
- * committed entry, and none of them ever drops it. So it is a violation if too many nodes lack one afterwards.
+ * One such node proves nothing: it may know of a commit before its own disk has the entry. But nodes that can serve
+ * without the others must have each committed entry among them. That holds however the system counts votes and copies.
  */
 export class ShortLogs {
   private readonly logs = new Map<NodeId, Log>();
   private readonly setbacks: Setback[] = [];
   /** Whether `lastIndex` has fallen below committed entries without a restart. It then counts something else. */
-  private isNoIndex = false;
+  isNoIndex = false;
+  /** Whether a log has reached beyond its node's commit index. Until then, `lastIndex` may be the applied index. */
+  private wasAhead = false;
 
   constructor(
     private readonly cluster: { readonly nodes: readonly NodeId[]; readonly quorum: number },
@@ -84,6 +86,7 @@ export class ShortLogs {
     log.answeredUs = timeUs;
     const { lastIndex, commitIndex = 0 } = status;
     if (!status.up || typeof lastIndex !== 'number') return;
+    this.wasAhead ||= lastIndex > (status.commitIndex ?? lastIndex);
     // A server that is starting may not have read all of its log yet.
     const takesPart = status.leader !== undefined || status.role === 'leader' || status.role === 'candidate';
     const isSteady = lastIndex > 0 && lastIndex === log.latest?.lastIndex;
@@ -146,8 +149,7 @@ export class ShortLogs {
       });
       // Some protocols let a node return empty, and get its log from the others before it takes part again.
       const stored = lacking.filter(({ lastIndex }) => lastIndex > 0);
-      if (nodes.length > 0 && (stored.length > nodes.length - quorum || lacking.length === nodes.length))
-        open.lacking = lacking;
+      if (nodes.length > 0 && (stored.length >= quorum || lacking.length === nodes.length)) open.lacking = lacking;
     }
   }
 
@@ -158,7 +160,7 @@ export class ShortLogs {
   }
 
   private isProven({ lacking }: Setback): boolean {
-    if (!lacking) return false;
+    if (!lacking || !this.wasAhead) return false;
     const untilUs = Math.max(...lacking.map(({ timeUs }) => timeUs));
     const isExcused = this.cluster.nodes.some((node) => this.faults.had(EXCUSING, node, 0, untilUs));
     return !isExcused && !this.faults.mayHaveChanged(untilUs) && !this.faults.mayHaveLost(untilUs);
@@ -177,7 +179,7 @@ export class ShortLogs {
         ...[end, ...others].map(
           ({ node, timeUs, lastIndex }) => `${showTime(timeUs)}: the log of ${node} ended at index ${lastIndex}.`,
         ),
-        `An entry is committed once ${this.cluster.quorum} of ${this.cluster.nodes.length} nodes have it on disk, and they never drop it.`,
+        `Any ${this.cluster.quorum} of the ${this.cluster.nodes.length} nodes can serve without others, so one of them must keep each committed entry.`,
       ],
       operations: [],
       nodes: [end, ...others].map(({ node }) => node),

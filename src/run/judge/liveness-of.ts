@@ -6,7 +6,7 @@ import type { Checker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import { promiseOf } from '../../core/contracts/system.js';
-import { majority, runNodes } from '../../core/kernel/ids.js';
+import { runNodes } from '../../core/kernel/ids.js';
 import { FAULT_KINDS } from '../../core/ports/faults.js';
 import { type RunPlan, reportsLeader } from '../plan/plan-run.js';
 
@@ -32,7 +32,8 @@ export function livenessOf(
     judgesChanges = schedule?.shows === undefined,
   } = options;
   const nodes = runNodes(options);
-  const quorum = Math.min(majority(nodes.length), progressLimitsOf(system, systemOptions, nodes.length).quorum);
+  // Without a promise, a majority may be no quorum: some nodes may have no vote.
+  const quorum = progressLimitsOf(system, systemOptions, nodes.length).steadiness?.quorum ?? nodes.length;
   const status = reportedStatus(system.words, system.reportedTerm, memberChanges, {
     nodes,
     quorum,

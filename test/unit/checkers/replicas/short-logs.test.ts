@@ -23,12 +23,23 @@ describe('a node that returns with less', () => {
     expect(judge.returnedWithLess()).toEqual(['n2']);
   });
 
-  it('is a violation if no quorum can have had the entry', () => {
+  it('is a violation if a quorum lacks the entry', () => {
     expect(judged([RETURN, BEHIND]).conclude().anomalies).toMatchObject([
       { kind: 'committed-entries-lost', nodes: ['n2', 'n3'] },
     ]);
-    expect(markAfter([RETURN], { nodes: ['n1', 'n2'] })).toBe('committed-entries-lost');
+    expect(markAfter([RETURN], { nodes: ['n1'], quorum: 1 })).toBe('committed-entries-lost');
     expect(markAfter([RETURN, BEHIND], { nodes: ['n1', 'n2', 'n3', 'n4', 'n5'], quorum: 3 })).toBe('warning');
+  });
+
+  it('is no violation if the nodes that lack the entry cannot serve alone', () => {
+    // Only n1 may have a vote.
+    expect(markAfter([RETURN, BEHIND], { quorum: 3 })).toBe('warning');
+    // Two of four nodes may commit, if three must elect.
+    expect(markAfter([RETURN, BEHIND], { nodes: ['n1', 'n2', 'n3', 'n4'], quorum: 3 })).toBe('warning');
+  });
+
+  it('is not proven by a `lastIndex` that may be the applied index', () => {
+    expect(markAfter([log(1, 'n2', 216, 216), killed(2, 'n2'), log(3, 'n2', 121, 121), BEHIND])).toBe('warning');
   });
 
   it('is not proven by an answer that may be older than the commit, or by a server that is starting', () => {
@@ -62,8 +73,10 @@ describe('a node that returns with less', () => {
     expect(markAfter([RETURN, BEHIND], { losses: ['kill'] })).toBe('valid');
   });
 
-  it('is not judged by a `lastIndex` that counts the entries since the last snapshot', () => {
-    expect(markAfter([log(0.1, 'n1', 50, 50), log(0.2, 'n1', 60, 10), RETURN, BEHIND])).toBe('valid');
+  it('is not judged by a `lastIndex` that counts the entries since the last snapshot, and says so', () => {
+    const events = [log(0.1, 'n1', 50, 50), log(0.2, 'n1', 60, 10), RETURN, BEHIND];
+    expect(markAfter(events)).toBe('valid');
+    expect(judged(events).conclude().summary).toContain('The logs were not judged');
   });
 
   it('gets a warning for a term that it reported too briefly for a violation', () => {
