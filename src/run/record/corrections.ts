@@ -129,6 +129,12 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'the fields `last_index` and `applied` in the status of a program',
     affects: ({ options }) => options.systemOptions.status === true,
   },
+  {
+    revision: 7,
+    what: "what PySyncObj's node records",
+    // Its program is Python, whose hash does not cover the node's script.
+    affects: ({ options }) => options.system === 'pysyncobj',
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

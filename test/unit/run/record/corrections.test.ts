@@ -18,6 +18,7 @@ it.each([
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
   [3, stored('kill', { ...OF_GUEST, checks: [{ checker: 'catch-up', verdict: 'invalid' }] }), 'a stuck cluster'],
+  [6, stored('kill', { options: runOptions({ system: 'pysyncobj' }) }), "PySyncObj's node"],
 ])('a replay of revision %i names the one correction that concerns its run (%#)', (revision, run, what) => {
   expect(correctedSince(revision, run)).toEqual([expect.stringContaining(what)]);
   expect(correctedSince(REVISION, run)).toEqual([]);
