@@ -76,7 +76,8 @@ it('a fault cannot wait for a function where Assay sees none, nor for two things
 
 describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () => {
   const folder = buildFolder();
-  const holds = { stall: { at: 'put', duration: '30ms', interval: '10ms' } };
+  // If a nemesis outlasts the load, the recovery begins an event later than in its schedule.
+  const holds = { stall: { at: 'put', duration: '30ms', interval: '10ms', rounds: '15' } };
   let bin: string;
   beforeAll(async () => {
     bin = await buildRaces('cc', folder);
