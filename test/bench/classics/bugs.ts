@@ -40,8 +40,9 @@ export const BUGS: readonly ClassicBug[] = [
     directedRun: `--time-limit 4s --rate 60 --concurrency 40 --node-clients 4 --workload register:keys=50 --nemesis disk:kind=slow,target=majority,delay=200ms,interval=1ms,duration=3s,rounds=1,${ISOLATED_LEADER},${BLACKOUT},after=fault,interval=1ms`,
   },
   {
+    // A node that stays down gets a snapshot, which repairs it. So the delays give the evidence for a verdict.
     name: 'index-apart',
-    directedRun: `--time-limit 6s ${LASTING_DAMAGE} --snapshot-entries 25 --nemesis kill:at=replaceFile,entry=2,interval=1ms,duration=1s,rounds=1`,
+    directedRun: `--time-limit 6s ${LASTING_DAMAGE} --snapshot-entries 25 --nemesis kill:at=replaceFile,entry=2,interval=1ms,duration=1s,rounds=1,packet:kind=delay,delay=5ms,after=rounds,interval=1ms,duration=1s`,
   },
   {
     name: 'replaced-entries-return',
