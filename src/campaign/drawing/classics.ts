@@ -1,3 +1,4 @@
+import type { FaultKind } from '../../core/ports/faults.js';
 import type { Family } from './families.js';
 import { MINORITY_LEADS } from './schedules/mixing.js';
 import {
@@ -16,6 +17,8 @@ import { PAUSE_CUT_RESUME } from './schedules/sequences.js';
 
 /** A fault that finds one of the commonest bugs. Of its schedules, the first that is possible counts. */
 export interface Classic extends Pick<Family, 'name' | 'needs'> {
+  /** It counts as played only if its run had a confirmed fault of one of these kinds. */
+  readonly kinds: readonly FaultKind[];
   readonly schedules: readonly DirectedSchedule[];
   /** For servers with episodes: the run that plays it, and in how many episodes. */
   readonly ofServers: readonly [run: number, episodes: number];
@@ -31,6 +34,7 @@ const BEHIND = { lastsMs: [600, 1200], pausesMs: [100, 300], outrunsLog: true } 
 
 export const CUT_OFF_LEADER = classic(
   'a cut-off leader',
+  ['cut'],
   ['successor'],
   [1, 1],
   [[partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })]],
@@ -39,6 +43,7 @@ export const CUT_OFF_LEADER = classic(
 /** Finds a missing sync. */
 export const POWER_OF_ALL = classic(
   'a power failure of all nodes',
+  ['power'],
   [],
   [1, 1],
   [
@@ -50,6 +55,7 @@ export const POWER_OF_ALL = classic(
 /** Finds a missing flush, and a wrong recovery. */
 export const KILL_OF_ALL = classic(
   'a kill of all nodes',
+  ['kill'],
   [],
   [1, 1],
   [[kill({ target: 'all', cue: 'ack' }, AFTER_ACK)]],
@@ -58,6 +64,7 @@ export const KILL_OF_ALL = classic(
 /** Finds a stale read. */
 export const PAUSED_LEADER = classic(
   'a paused leader',
+  ['pause'],
   ['successor'],
   [1, 1],
   [twice(PAUSE_CUT_RESUME), twice(PAUSE_CUT_RESUME.slice(0, 1))],
@@ -72,6 +79,7 @@ export const CLASSICS: readonly Classic[] = [
   // Snapshots that are taken, sent or installed wrongly.
   classic(
     'a node far behind',
+    ['kill', 'cut'],
     ['successor'],
     [2, 1],
     [
@@ -82,6 +90,7 @@ export const CLASSICS: readonly Classic[] = [
   // Files that belong together, and are written apart.
   classic(
     'crashes between writes',
+    ['kill', 'power'],
     [],
     [2, 2],
     [
@@ -91,11 +100,12 @@ export const CLASSICS: readonly Classic[] = [
     ],
   ),
   // Races.
-  classic('held threads', ['program'], [2, 4], RACES.slice(0, 1)),
+  classic('held threads', ['pause'], ['program'], [2, 4], RACES.slice(0, 1)),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
     ...classic(
       'late messages',
+      ['delay'],
       [],
       [3, 3],
       [[packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)]],
@@ -103,10 +113,11 @@ export const CLASSICS: readonly Classic[] = [
     prefers: 'append',
   },
   // Entries that are overwritten, and return or count as committed.
-  classic('a leader with a minority', ['successor'], [3, 1], [[MINORITY_LEADS]]),
+  classic('a leader with a minority', ['cut'], ['successor'], [3, 1], [[MINORITY_LEADS]]),
   // A forgotten vote.
   classic(
     'crashes in elections',
+    ['cut'],
     ['successor'],
     [3, 1],
     [
@@ -116,9 +127,16 @@ export const CLASSICS: readonly Classic[] = [
       ],
     ],
   ),
-  classic('changes of members', ['leader'], [3, 1], [[membership({}, { lastsMs: [50, 1500], pausesMs: [20, 400] })]]),
+  classic(
+    'changes of members',
+    ['remove-member'],
+    ['leader'],
+    [3, 1],
+    [[membership({}, { lastsMs: [50, 1500], pausesMs: [20, 400] })]],
+  ),
   classic(
     'failed writes',
+    ['disk-error', 'disk-full'],
     [],
     [3, 1],
     [
@@ -130,9 +148,10 @@ export const CLASSICS: readonly Classic[] = [
 
 function classic(
   name: string,
+  kinds: Classic['kinds'],
   needs: Classic['needs'],
   ofServers: Classic['ofServers'],
   schedules: Classic['schedules'],
 ): Classic {
-  return { name, needs, ofServers, schedules };
+  return { name, kinds, needs, ofServers, schedules };
 }

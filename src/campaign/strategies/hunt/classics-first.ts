@@ -62,9 +62,13 @@ export class ClassicsFirst {
   learn(number: number, { options, stoppedBy, counts }: RunSummary): void {
     const classics = this.playing.get(number) ?? [];
     this.playing.delete(number);
-    if (!this.state || stoppedBy || Object.values(counts.faults).every(({ confirmed }) => confirmed === 0)) return;
-    const played = classics.slice(0, episodesIn(options) || 1);
-    this.state.unplayed = this.state.unplayed.filter((name) => !played.includes(name));
+    if (!this.state || stoppedBy) return;
+    const begun = classics.slice(0, episodesIn(options) || 1);
+    // A classic may wait in vain, as holds do in a program whose functions Assay cannot see.
+    const played = CLASSICS.filter(
+      ({ name, kinds }) => begun.includes(name) && kinds.some((kind) => counts.faults[kind]?.confirmed),
+    );
+    this.state.unplayed = this.state.unplayed.filter((name) => !played.some((each) => each.name === name));
   }
 
   private dueIn(number: number, possible: Classic[]): readonly Classic[] {

@@ -6,6 +6,7 @@ import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
 import type { SearchOptions } from '../../../../../src/campaign/search.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import type { FaultKind } from '../../../../../src/core/ports/faults.js';
 import { episodeOf, episodesIn, type RunOptions } from '../../../../../src/results/store/run-record.js';
 import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
 import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
@@ -15,6 +16,14 @@ import { smallEnvironment } from '../../../../support/small-campaign.js';
 const catalogue = await loadCatalogue('.');
 const SERVERS = withImaginaryServers(catalogue);
 const ETCD = { system: 'etcd', backend: 'sim', nodes: 3, workload: { name: 'register', options: {} } };
+
+const KINDS = [...new Set(CLASSICS.flatMap(({ kinds }) => kinds))];
+
+/** The counts of a run with one confirmed fault of each of these kinds. */
+function countsWith(kinds: readonly FaultKind[]): RunSummary['counts'] {
+  const faults = Object.fromEntries(kinds.map((kind) => [kind, { injected: 1, confirmed: 1 }]));
+  return { ok: 100, fail: 0, info: 0, shed: 0, okDuringFaults: 0, leaderChanges: 0, traceEvents: 0, faults };
+}
 
 async function hunted(
   options: Partial<SearchOptions>,
@@ -27,7 +36,8 @@ async function hunted(
     () => 'valid',
     (_, request) => {
       requests.push(request);
-      return { ...(request.measures && { calibration: { answerMs: 7, electionMs: 400 } }), ...played(request) };
+      const pace = request.measures && { calibration: { answerMs: 7, electionMs: 400 } };
+      return { counts: countsWith(KINDS), ...pace, ...played(request) };
     },
   );
   const environment = await smallEnvironment({ catalogue, pool, ...more });
@@ -44,7 +54,9 @@ it('a hunt plays the classics first, in the same order for every seed, and says 
   expect(await firstFaults(1)).toEqual(['partition', 'power', 'kill', 'pause']);
   expect(await firstFaults(2)).toEqual(await firstFaults(1));
   expect((await hunted({}, { runs: CLASSICS.length })).lines).toEqual([
-    'Tested: 1,200 operations and 24 confirmed faults (12 kill, 12 pause).',
+    expect.stringMatching(
+      /^Tested: 1,200 operations and 96 confirmed faults \(12 cut, 12 delay, .*, 12 remove-member\)\.$/,
+    ),
     'Classic faults not played: held threads (not possible here).',
   ]);
 });
@@ -85,6 +97,12 @@ it('the episodes that a run has left out count as not played', async () => {
   });
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 1 }, twoEpisodes);
   expect(lines[1]).toMatch(/^Classic faults not played: a power failure of all nodes, /);
+});
+
+it('a classic that injected no fault counts as not played, although its audits crashed the nodes', async () => {
+  const withoutHolds = ({ number }: RunRequest) => (number === 2 ? { counts: countsWith(['kill', 'power']) } : {});
+  const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, withoutHolds);
+  expect(lines[1]).toBe('Classic faults not played: held threads (not reached).');
 });
 
 it('no audit has a fault under which the system may fail, because that would excuse every run', async () => {
