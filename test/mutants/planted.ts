@@ -17,7 +17,7 @@ const FAULTS: readonly (readonly [file: string, line: string])[] = [
   ['sockets/udp-socket.ts', 'if (familyOf(name) === undefined) return ERR'],
   ['hosting/guest-process.ts', "if (halt.kind !== 'waits') return halt;"],
   ['plugin/named-specification.ts', 'if (isFile(named)) return titleOf(named);'],
-  ['verdict/known.ts', 'if (at >= 0) known.add(at);'],
+  ['verdict/known.ts', 'if (at >= 0) getOrAdd(known, at, () => []).'],
   ['app/operation-filter.ts', "if (outcome !== '') keepEqual(matches, opera"],
   ['reach/coverage.ts', 'if (node.log.length > 0 && node.log.length ='],
   ['linearizability-checker/visited-configurations.ts', 'if (arena[entry] !== hash || arena[entry + 2'],
