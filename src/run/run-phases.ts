@@ -159,7 +159,7 @@ export class RunPhases {
     };
     // Other simulated runs keep the events of their seeds.
     const asksAtRestart =
-      isAudited(plan) || !plan.traits.virtualTime || nodeTraitsOf(plan.system).program !== undefined;
+      plan.options.audits || !plan.traits.virtualTime || nodeTraitsOf(plan.system).program !== undefined;
     const record = (event: FaultEvent): void => {
       recorder.record(event);
       faultLoad?.onFault(event);
@@ -531,14 +531,13 @@ export class RunPhases {
     const { plan, cluster, recorder, cues, random, workload } = this.context;
     const { options } = plan;
     const { clock } = cluster;
-    const hasAudits = isAudited(this.context.plan);
     const onOutcome = (operation: Operation, answer: Answer, invokedUs: Micros): void => {
       if (answer.type === 'ok') recovery.onSuccess(operation, invokedUs);
       if (answer.type === 'ok') this.faultLoad?.onSuccess();
       if (answer.type === 'ok' && serviceOf(operation) === 'update') cues.acknowledged(answer.node);
       if (this.firstOperations.length < LONE_OPERATIONS) this.firstOperations.push(operation);
       this.audit?.reads.onOutcome(operation, answer);
-      if (hasAudits && answer.type === 'ok' && operation.node) this.replicas.afterRead(operation.node);
+      if (options.audits && answer.type === 'ok' && operation.node) this.replicas.afterRead(operation.node);
       this.rivals?.onOutcome(operation, answer);
       this.sequences.onOutcome(operation, answer, invokedUs);
       this.tellWorkload(operation, answer);
@@ -559,6 +558,7 @@ export class RunPhases {
         }),
       onOutcome,
       skip,
+      keepsNodes: hasSessions(plan),
     });
     this.load = load;
     const expire = () => {
@@ -632,9 +632,10 @@ export class RunPhases {
   }
 }
 
-/** Whether the run has audits, or is the schedule of such a run. */
-function isAudited({ options: { audits, schedule } }: RunPlan): boolean {
-  return audits === true || (schedule?.operations?.some(({ operation }) => operation !== undefined) ?? false);
+/** Whether the system promises an order only within a session, which a move to another node may end. */
+function hasSessions({ system, systemOptions }: RunPlan): boolean {
+  const isolation = isolationOf(system, systemOptions);
+  return promiseOf(system, systemOptions) === 'sequential' || isolation.startsWith('strong-session');
 }
 
 /** Nodes that may lose their state in a restart stay down, because they could then break any promise. */

@@ -123,10 +123,10 @@ export class ScheduleRecorder {
     const operations = all.filter(({ atUs }) => atUs < loadUs);
     const schedule: Schedule = { shows, faults, operations, ...(renewals.length > 0 && { renewals }) };
     const changesMembers = faults.some(({ fault }) => fault.kind === 'remove-member');
-    const { audits: _, ...others } = options;
     return {
-      ...others,
+      ...options,
       ...longer,
+      ...(options.nemeses.some(({ options: own }) => own.after === 'episode') && { audits: true }),
       ...(options.nemeses.some(({ name, options: own }) => name === 'stall' && own.at) && { holdsThreads: true }),
       nemeses: [],
       ...(!options.schedule?.shows && changesMembers && { judgesChanges: options.judgesChanges ?? true }),

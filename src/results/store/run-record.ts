@@ -136,7 +136,10 @@ export const runOptionsSchema = z.object({
    * restarts among its faults, and ignores the option. Default: false.
    */
   restartsCrashed: z.boolean().optional(),
-  /** Whether each episode ends with an audit. A schedule has its faults and reads. Default: only with a nemesis for one. */
+  /**
+   * Whether each episode ends with an audit. A schedule lists its faults and reads, and keeps the option for what the nodes
+   * are asked beside those. Default: only with a nemesis for one.
+   */
   audits: z.boolean().optional(),
   concurrency: z.number().int().min(1),
   /** Number of extra clients per node that are pinned to that node. Absent: none. */

@@ -108,7 +108,7 @@ export class FaultSequences {
       await sleep(clock, usFromMs(sequence[0]?.intervalMs ?? 0));
       if (!leaderless) await this.until(() => leaders().length === 1, SETTLE_MS);
       const [victim = turns[number % turns.length] as NodeId] = leaders();
-      // A schedule cannot say when keys were renewed, and a hunt's runs with episodes or a last resort are made to be shrunk.
+      // A schedule does not record this renewal, and a hunt's runs with episodes or a last resort are made to be shrunk.
       if (number > 0 && episode === undefined && sequence[0]?.until !== 'evidence') this.context.renewKeys();
       await this.play(sequence, victim, own.fork(`sequence ${number}`));
     }

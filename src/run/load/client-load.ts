@@ -49,6 +49,8 @@ export interface ClientLoadContext {
   readonly onOutcome: (operation: Operation, answer: Answer, invokedUs: Micros) => void;
   /** Tells the workload that a drawn operation was not invoked. */
   readonly skip?: (operation: Operation) => void;
+  /** Whether {@link ClientLoad.ask} leaves the choice of the node to the client. Default: false. */
+  readonly keepsNodes?: boolean;
 }
 
 /** How final reads are retried. */
@@ -304,13 +306,21 @@ export class ClientLoad {
   }
 
   private take(request: Due['request'], next: () => Operation): [Operation, Origin | undefined] {
-    if (request && 'f' in request) return [request, asAdded(request)];
+    const node = this.context.keepsNodes ? undefined : request?.node;
+    const aim = node === undefined ? {} : { node };
+    if (request && 'f' in request) {
+      const { node: _, ...operation } = request;
+      return [
+        { ...operation, ...aim },
+        { isAdded: true, ...aim },
+      ];
+    }
     const origin = this.renew();
     if (!request) return [next(), origin];
     for (let skipped = 0; ; skipped++) {
       const operation = next();
       if (request.takes(operation, skipped))
-        return [aimedAt(operation, request.node), { ...origin, ...(skipped > 0 && { skipped }), node: request.node }];
+        return [aimedAt(operation, node), { ...origin, ...(skipped > 0 && { skipped }), ...aim }];
       this.context.skip?.(operation);
     }
   }
@@ -371,10 +381,6 @@ export class ClientLoad {
       this.onAllIdle = resolve;
     });
   }
-}
-
-function asAdded({ node }: Operation): Origin {
-  return { isAdded: true, ...(node !== undefined && { node }) };
 }
 
 function pauseAfter(failures: number, { pauseUs, longestPauseUs = pauseUs }: Retries): Micros {

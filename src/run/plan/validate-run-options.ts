@@ -25,7 +25,7 @@ export function validateRunOptions(
     const message = '--heal majority-first needs the simulator: a busy machine would look like a standstill';
     throw new AssayError('bad-argument', message, 'Try --backend sim, or leave it out.');
   }
-  if (options.audits && episodesIn(options) === 0) {
+  if (options.audits && !options.schedule && episodesIn(options) === 0) {
     const wayOut = 'Give each nemesis its episode, as in --nemesis partition:episode=1,kill:episode=2.';
     throw new AssayError('bad-argument', '--audit needs episodes', wayOut);
   }

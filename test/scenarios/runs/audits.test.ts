@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import type { System } from '../../../src/core/contracts/system.js';
+import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { nodesOf } from '../../../src/core/ports/faults.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
@@ -61,6 +63,25 @@ it('the stored schedule of a run with audits gives the same history', async () =
   const history = (events: RunEvent[]) =>
     events.map((event) => ({ ...event, ...(event.kind === 'invoke' && { isAdded: 0, renewsKeys: 0, node: 0 }) }));
   expect(history(again.events)).toEqual(history(whole.events));
+});
+
+it('a schedule without any added read still asks the nodes as its audits did', async () => {
+  const register = CATALOGUE.workloads.get('register') as Workload;
+  const create: Workload['create'] = (context) => ({ ...register.create(context), readsOf: () => [] });
+  const catalogue = { ...CATALOGUE, workloads: new Map([['register', { ...register, create }]]) };
+  const options = run([[KILL]], { workload: 'register' });
+  const first = await played(options, undefined, catalogue);
+  const again = await played(first.recorder.scheduled(options, { rule: 'any', checker: 'any' }), undefined, catalogue);
+  const statuses = ({ events }: typeof first) => events.filter(({ kind }) => kind === 'status');
+  expect(statuses(again)).toEqual(statuses(first));
+});
+
+it('an audit sends no client to another node if the system promises an order only within a session', async () => {
+  const raft = { ...(CATALOGUE.systems.get('raft') as System), promises: 'sequential' } as const;
+  const { events } = await played(run([[KILL]]), undefined, { ...CATALOGUE, systems: new Map([['raft', raft]]) });
+  const added = events.filter((event) => event.kind === 'invoke' && event.isAdded);
+  expect(added).not.toEqual([]);
+  expect(added.filter((event) => 'node' in event)).toEqual([]);
 });
 
 it.each([
