@@ -1,5 +1,7 @@
 /** What the adapters in `systems/` share. README.md describes the protocol that their nodes speak. */
+import { readFileSync, statSync } from 'node:fs';
 import {
+  AssayError,
   type Client,
   type ClientContext,
   httpClient,
@@ -32,7 +34,7 @@ export const HEARTBEATS = wholeNumber(4, { min: 3 })
 
 /** Starts the program `--bin`, with its name, its peers and the options as environment variables. */
 export const libraryServer = {
-  program: ({ bin }: { bin: string }) => bin,
+  program: ({ bin }: { bin: string }) => upToDate(bin),
   command: ({ id, nodes, options }: { id: NodeId; nodes: readonly NodeId[]; options: object }) => ({
     command: ['node'],
     env: { ...environmentOf(options), NODE: id, NODES: nodes.join(',') },
@@ -40,6 +42,21 @@ export const libraryServer = {
   clientPort: 8080,
   dataFolder: '/assay/data',
 };
+
+const checkedPrograms = new Set<string>();
+
+/** Refuses a node whose trace lacks what `protocol` declares, because the checks would blame the library for that. */
+function upToDate(bin: string): string {
+  if (checkedPrograms.has(bin) || !statSync(bin, { throwIfNoEntry: false })?.isFile()) return bin;
+  const program = readFileSync(bin);
+  const records = (step: string) => program.includes(`{"name":"${step}"`);
+  if (records('InitState') && !records('Durable')) {
+    const wayOut = 'Build it again, as test/libraries/README.md says.';
+    throw new AssayError('bad-option', `${bin} is an old build, which records neither its log nor its syncs`, wayOut);
+  }
+  checkedPrograms.add(bin);
+  return bin;
+}
 
 function environmentOf(options: object): Record<string, string> {
   const text = (value: unknown) => String(typeof value === 'string' ? value : Math.round(Number(value)));
