@@ -134,8 +134,8 @@ export default defineSystem({
   status: readStatus,
   promises: {
     consistency: 'linearizable',
-    // A member serves nothing while it is defragmented.
-    steadiness: ({ election, heartbeat, defragment }, nodes) =>
+    // A member serves nothing while it is defragmented. An adapter that builds on this one may lack that option.
+    steadiness: ({ election, heartbeat, defragment = 'never' }, nodes) =>
       defragment === 'never'
         ? raftSteadiness({ electionTimeoutMs: election, heartbeatMs: heartbeat }, nodes)
         : undefined,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { System } from '../../../src/core/contracts/system.js';
 import type { Operation } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import { usFromMs } from '../../../src/core/kernel/units.js';
@@ -199,6 +200,12 @@ describe("etcd's maintenance", () => {
 
   it('does not defragment a removed member', async () => {
     expect(new Set(await defragmented({ defragment: 'often' }, ['n1', 'n3']))).toEqual(new Set(['n1', 'n3']));
+  });
+
+  it('ends the promise of steady service, which an adapter without that option keeps', () => {
+    const { defragment: _, ...others } = etcd.options.parse({});
+    const promises = (options: object) => (etcd as System).steadiness?.({ ...options }, 3) !== undefined;
+    expect([promises({ ...others, defragment: 'often' }), promises(others)]).toEqual([false, true]);
   });
 
   it('gives the flags of 3.6 as variables, which an older release ignores, and only if they are chosen', () => {
