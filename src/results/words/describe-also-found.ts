@@ -8,7 +8,10 @@ import { triggerOf } from '../verdict/triggers.js';
 export function describeAlsoFound({ failure, signs }: CountedFailure, record: CampaignRecord): string[] {
   const seen = sightingOf(failure, record);
   const trigger = seen && seen.times > 1 && triggerOf(seen);
-  const known = record.known?.failures.find((entry) => entry.with?.length && sameFailure(entry, failure));
+  // An entry with `after` or another place may have missed for that reason.
+  const known = record.known?.failures.find(
+    (entry) => entry.with?.length && !entry.after && entry.place === failure.place && sameFailure(entry, failure),
+  );
   const alsoFound = (failure.alsoFound ?? []).filter((each) => !signs.some((sign) => sameFailure(sign, each)));
   const names = enumerated(alsoFound.map((each) => `${nameOf(each)} (${each.checker})`));
   return [

@@ -6,11 +6,12 @@ import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { AFTER_CRASH } from '../../../src/checkers/liveness/health.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
-import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
+import type { CampaignRecord, FoundFailure } from '../../../src/results/store/campaign-record.js';
 import { readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { offeredEntries, setAside } from '../../../src/results/verdict/known.js';
 import { byCause, sumOfSightings } from '../../../src/results/verdict/sightings.js';
+import { describeAlsoFound } from '../../../src/results/words/describe-also-found.js';
 import { Circumstances } from '../../../src/run/judge/circumstances.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
@@ -135,6 +136,16 @@ describe('the known failures that a hunt offers', () => {
   it('hide no violation of the same rules that comes without the trigger', () => {
     const run = runWith([CUT, 'ElectionSafety'], [KILL, 'TermFell'], [CUT, 'TermFell']);
     expect(newIn(run, huntOf(FORGETS))).toEqual(['ElectionSafety', 'TermFell']);
+  });
+
+  it('are said to have missed for lack of their trigger only if nothing else can be the reason', () => {
+    const failure = { rule: 'TermFell', checker: 'raft', place: 'Restart' } as FoundFailure;
+    const saidWith = (entry: object) => {
+      const known = { failures: [{ ...failure, with: ['restart'], ...entry }] };
+      return describeAlsoFound({ failure, signs: [] }, { known } as unknown as CampaignRecord);
+    };
+    expect(saidWith({})).toEqual([expect.stringContaining('known only with restart, and came without')]);
+    expect([saidWith({ place: undefined }), saidWith({ after: 'panic' })]).toEqual([[], []]);
   });
 
   it('do not blame a crash on the restarts that it has caused', () => {
