@@ -32,6 +32,12 @@ interface AuditContext extends ReadsContext {
 /** How long all nodes are down together. */
 const DOWN_US = usFromMs(50);
 
+/**
+ * Every third audit leaves the episode's keys at the heal, so that nothing overwrites them. The others do so once the
+ * cluster serves, because a node that has just returned may decide an update by what it knew of them.
+ */
+const RENEWS_AT_ONCE = 3;
+
 const POLL_US = usFromMs(20);
 
 /** The share of the time for recovery within which a bare quorum should serve. */
@@ -46,6 +52,7 @@ export class Audit {
   private readonly order: CrashOrder;
   /** False once a bare quorum has not served. The system may need more nodes, and waiting again would only cost time. */
   private quorumServes = true;
+  private audits = 0;
 
   constructor(private readonly context: AuditContext) {
     const { cluster, quorum, random } = context;
@@ -63,8 +70,10 @@ export class Audit {
   async run(nemeses: readonly PlannedNemesis[], recover: () => Promise<boolean>): Promise<boolean> {
     const { reads } = this;
     const { injector, signal } = this.context;
-    this.renewKeys();
+    const renewsAtOnce = ++this.audits % RENEWS_AT_ONCE === 0;
+    if (renewsAtOnce) this.renewKeys();
     if (!(await recover())) return false;
+    if (!renewsAtOnce) this.renewKeys();
     await reads.askEach();
     if (!signal.aborted && !injector.hasLostNode && (await this.crashAll(nemeses))) {
       if (!(await recover())) return false;
