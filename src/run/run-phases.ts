@@ -203,6 +203,8 @@ export class RunPhases {
       workload: context.workload,
       random: random.fork('rivals'),
       load: () => this.load as ClientLoad,
+      maySkip:
+        context.workload.readsOf !== undefined || !plan.options.usersPlugins?.some(({ kind }) => kind === 'workload'),
       rewrites: (node: NodeId) => cues.rewrites.get(node) ?? 0,
     };
     this.rivals = plan.nemeses.some(({ at }) => at) ? new Rivals(rivals) : undefined;
@@ -633,9 +635,9 @@ export class RunPhases {
 }
 
 /** Whether the system promises an order only within a session, which a move to another node may end. */
-function hasSessions({ system, systemOptions }: RunPlan): boolean {
-  const isolation = isolationOf(system, systemOptions);
-  return promiseOf(system, systemOptions) === 'sequential' || isolation.startsWith('strong-session');
+function hasSessions({ system, systemOptions, workloadOptions }: RunPlan): boolean {
+  const levels = [isolationOf(system, systemOptions), String(workloadOptions.isolation)];
+  return promiseOf(system, systemOptions) === 'sequential' || levels.some((each) => each.startsWith('strong-session'));
 }
 
 /** Nodes that may lose their state in a restart stay down, because they could then break any promise. */

@@ -40,6 +40,7 @@ export interface WorkloadRun {
   renewKeys?(): void;
   /**
    * The reads that show the effect of this update. An audit sends them to each node, also while the load goes on.
+   * With it, a run may also skip operations of `next` to find a rival for a held thread, and tells `learn` that they failed.
    * Default: none, so only the workload's own reads can show a loss.
    */
   readsOf?(update: Operation): Operation[];

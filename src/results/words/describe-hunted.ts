@@ -21,7 +21,7 @@ export function describeHunted({ search, hunt }: CampaignRecord): string[] {
 function describeClassics({ unplayed, impossible }: ClassicsState): string {
   if (unplayed.length === 0) return 'All classic faults were played.';
   const reasons = [
-    [unplayed.filter((name) => !impossible.includes(name)), 'not reached'],
+    [unplayed.filter((name) => !impossible.includes(name)), 'not reached, or without effect'],
     [unplayed.filter((name) => impossible.includes(name)), 'not possible here'],
   ] as const;
   const parts = reasons.flatMap(([names, why]) => (names.length > 0 ? `${names.join(', ')} (${why})` : []));

@@ -115,8 +115,11 @@ export class Audit {
     const returned = heal([...early, ...first]);
     // Once this quorum has committed, the others can no longer repair a loss. A node may not finish its start while a
     // peer is down, so wait for service and not for the heal.
-    if (last.length > 0) await this.untilAcknowledged();
-    await Promise.all([returned, heal(last)]);
+    const healLast = async () => {
+      if (last.length > 0) await this.untilAcknowledged();
+      await heal(last);
+    };
+    await Promise.all([returned, healLast()]);
     return true;
   }
 

@@ -15,6 +15,8 @@ interface RivalsContext {
   readonly nodes: readonly NodeId[];
   readonly random: Random;
   readonly workload: Pick<WorkloadRun, 'readsOf' | 'renewKeys'>;
+  /** Whether the workload bears it that some of its draws are never invoked. */
+  readonly maySkip: boolean;
   readonly load: () => ClientLoad;
   /** How often the node has created, cut, renamed or removed a file. A log only appends, so these are snapshots and their like. */
   readonly rewrites: (node: NodeId) => number;
@@ -146,12 +148,13 @@ export class Rivals {
   private updateOf(suspect: Operation | undefined, node: NodeId, hold: Hold): Aimed {
     const keys = suspect ? keysOf(suspect) : [];
     const isOfKey = (operation: Operation) => keys.length === 0 || keysOf(operation).some((key) => keys.includes(key));
+    const { maySkip } = this.context;
     return {
       node,
       takes(operation, skipped) {
-        const isRival = !onlyReads(operation) && (skipped >= DRAWS.forKey || isOfKey(operation));
+        const isRival = !onlyReads(operation) && (!maySkip || skipped >= DRAWS.forKey || isOfKey(operation));
         if (isRival) hold.updates.unshift(operation);
-        return isRival || skipped >= DRAWS.inAll;
+        return isRival || !maySkip || skipped >= DRAWS.inAll;
       },
     };
   }

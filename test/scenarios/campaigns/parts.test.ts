@@ -13,48 +13,44 @@ import { inTurn } from '../../support/turns.js';
 const VARIED = { ...SMALL, variedRuns: 3 };
 
 describe('a campaign in parts', () => {
-  inTurn(it)(
-    'has the same outcome in one piece, continued after an interruption, and merged from shards',
-    async () => {
-      const whole = await certify(VARIED, await smallEnvironment());
-      expect(whole.record.runs).toHaveLength(4);
-      expect(whole.record.finished).toBe(true);
+  inTurn(it)('has the same outcome in one piece, continued after an interruption, and merged from shards', async () => {
+    const whole = await certify(VARIED, await smallEnvironment());
+    expect(whole.record.runs).toHaveLength(4);
+    expect(whole.record.finished).toBe(true);
 
-      const stop = new AbortController();
-      const first = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
-      const stopped = await certify(VARIED, first);
-      expect(stopped.record).toMatchObject({ finished: false, verdict: 'unknown', progress: { done: 4, of: 7 } });
-      const rest: string[] = [];
-      // Resume the campaign by the path of its folder, from an environment with a different results folder.
-      const elsewhere = await smallEnvironment({ onRun: (_, title) => rest.push(title) });
-      const resumed = await resumeCampaign(stopped.folder, elsewhere);
-      expect(rest).toHaveLength(3);
-      for (const { runId } of resumed.record.runs)
-        await expect(first.store.open(runId).readRecord()).resolves.toBeDefined();
-      await expect(resumeCampaign('latest', first)).rejects.toThrow(/is complete/);
-      expect(outcomeOf(resumed.record)).toEqual(outcomeOf(whole.record));
+    const stop = new AbortController();
+    const first = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
+    const stopped = await certify(VARIED, first);
+    expect(stopped.record).toMatchObject({ finished: false, verdict: 'unknown', progress: { done: 4, of: 7 } });
+    const rest: string[] = [];
+    // Resume the campaign by the path of its folder, from an environment with a different results folder.
+    const elsewhere = await smallEnvironment({ onRun: (_, title) => rest.push(title) });
+    const resumed = await resumeCampaign(stopped.folder, elsewhere);
+    expect(rest).toHaveLength(3);
+    for (const { runId } of resumed.record.runs)
+      await expect(first.store.open(runId).readRecord()).resolves.toBeDefined();
+    await expect(resumeCampaign('latest', first)).rejects.toThrow(/is complete/);
+    expect(outcomeOf(resumed.record)).toEqual(outcomeOf(whole.record));
 
-      const shards = await Promise.all(
-        [2, 1].map(async (index) => {
-          const environment = await smallEnvironment({ shard: { index, of: 2 } });
-          await certify(VARIED, environment);
-          return environment.store.path;
-        }),
-      );
-      const { store } = await smallEnvironment();
-      const merged = await mergeShards(shards, store);
-      expect(outcomeOf(merged.record)).toEqual(outcomeOf(whole.record));
-      for (const { runId } of merged.record.runs) await expect(store.open(runId).readRecord()).resolves.toBeDefined();
+    const shards = await Promise.all(
+      [2, 1].map(async (index) => {
+        const environment = await smallEnvironment({ shard: { index, of: 2 } });
+        await certify(VARIED, environment);
+        return environment.store.path;
+      }),
+    );
+    const { store } = await smallEnvironment();
+    const merged = await mergeShards(shards, store);
+    expect(outcomeOf(merged.record)).toEqual(outcomeOf(whole.record));
+    for (const { runId } of merged.record.runs) await expect(store.open(runId).readRecord()).resolves.toBeDefined();
 
-      const half = await mergeShards(shards.slice(0, 1), (await smallEnvironment()).store);
-      expect(half.missing).toEqual([1]);
-      expect(half.record).toMatchObject({ finished: false, verdict: 'unknown' });
-      const copy = (await smallEnvironment()).store.path;
-      cpSync(shards[0] ?? '', copy, { recursive: true });
-      await expect(mergeShards([...shards, copy], store)).rejects.toThrow(/shard 2 appears twice/);
-    },
-    300_000,
-  );
+    const half = await mergeShards(shards.slice(0, 1), (await smallEnvironment()).store);
+    expect(half.missing).toEqual([1]);
+    expect(half.record).toMatchObject({ finished: false, verdict: 'unknown' });
+    const copy = (await smallEnvironment()).store.path;
+    cpSync(shards[0] ?? '', copy, { recursive: true });
+    await expect(mergeShards([...shards, copy], store)).rejects.toThrow(/shard 2 appears twice/);
+  });
 
   it('of an earlier version continues without varied runs', async () => {
     const stopped = await certify(

@@ -65,7 +65,7 @@ it('a hunt names the classics that it did not reach, was told to leave out, or l
   const cutOff = ({ number }: RunRequest) => (number === 1 ? { stoppedBy: 'budget' as const } : {});
   const { lines } = await hunted({ without: ['kill'] }, { runs: 9 }, cutOff);
   expect(lines[1]).toBe(
-    'Classic faults not played: a cut-off leader, failed writes (not reached); a kill of all nodes, held threads (not possible here).',
+    'Classic faults not played: a cut-off leader, failed writes (not reached, or without effect); a kill of all nodes, held threads (not possible here).',
   );
 });
 
