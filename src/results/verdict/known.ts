@@ -182,12 +182,17 @@ export function offeredEntries(record: CampaignRecord): KnownFailure[] {
   return entries.length === 0 ? [] : [...(known?.failures ?? []), ...entries];
 }
 
+const LEAST_RUNS_TOGETHER = 3;
+
 /** An entry that covers all occurrences of a hunt's failure, and little else. Only the other signs of a cause get a reason. */
 function entryOf(seen: Sighting, { failures = [], sightings = [] }: CampaignRecord): KnownFailure {
   const entry = { ...failureOf(seen), reason: '', example: seen.headline };
   const cause = causeAmong(seen, sightings);
-  if (cause && seen.behind.includes(nameOf(cause)))
-    return { ...entry, after: nameOf(cause), reason: `It seems to follow from ${nameOf(cause)}.` };
+  if (cause && seen.behind.includes(nameOf(cause))) {
+    // A shared trigger may be chance, because audits put a restart before most violations. The user must judge that.
+    const isClose = seen.atOnce.includes(nameOf(cause)) || seen.runs >= LEAST_RUNS_TOGETHER;
+    return { ...entry, after: nameOf(cause), ...(isClose && { reason: `It seems to follow from ${nameOf(cause)}.` }) };
+  }
   const trigger = TRIGGERS.find((each) => each === triggerOf(seen));
   const earlier = sightings.filter((other) => seen.behind.includes(nameOf(other)));
   const [first] = seen.behind;

@@ -118,7 +118,16 @@ describe('the known failures that a hunt offers', () => {
 
   it('name the trigger, and need a reason only for the cause', () => {
     const follows = { after: 'TermFell', reason: 'It seems to follow from TermFell.' };
-    expect(offeredEntries(huntOf(FORGETS))).toMatchObject([{ with: ['restart'], reason: '' }, follows, follows]);
+    expect(offeredEntries(huntOf(FORGETS, FORGETS, FORGETS))).toMatchObject([
+      { with: ['restart'], reason: '' },
+      follows,
+      follows,
+    ]);
+  });
+
+  it('leave the reason to the user if one run had two failures after two restarts', () => {
+    const run = runWith([KILL, 'TermFell'], [KILL, 'VoteOnce']);
+    expect(offeredEntries(huntOf(run))).toMatchObject([{ reason: '' }, { after: 'TermFell', reason: '' }]);
   });
 
   it('cover each run of that hunt', () => {
