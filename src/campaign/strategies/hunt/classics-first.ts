@@ -42,17 +42,20 @@ export class ClassicsFirst {
     avoiding: (run: RunOptions) => Promise<RunOptions>,
   ): Promise<RunOptions | undefined> {
     if (!this.state) return undefined;
-    const due = this.dueIn(number, await this.possibleOnes(this.state));
+    this.possible ??= this.survey();
+    const due = this.dueIn(number, await this.possible);
     if (due.length === 0) return undefined;
     const { run, classics = [] } = await this.drawer.drawClassics(due, seed);
     const left = await avoiding(run);
     if (left !== run && episodesIn(left) === 0) return undefined;
-    this.expect(number, left === run ? classics : []);
+    this.playing.set(number, left === run ? classics : []);
     return left;
   }
 
-  expect(number: number, classics: NonNullable<Drawn['classics']>): void {
+  /** Names the classics of a run that the cluster has made itself. */
+  async expect(number: number, classics: NonNullable<Drawn['classics']>): Promise<void> {
     this.playing.set(number, classics);
+    await this.survey();
   }
 
   isPlayedIn(number: number): boolean {
@@ -80,12 +83,11 @@ export class ClassicsFirst {
     return next < 0 ? [] : possible.splice(next, 1);
   }
 
-  private possibleOnes(state: ClassicsState): Promise<Classic[]> {
-    this.possible ??= this.drawer.possibleClassics().then((possible) => {
-      const names = possible.map(({ name }) => name);
-      state.impossible = state.unplayed.filter((name) => !names.includes(name));
-      return possible;
-    });
-    return this.possible;
+  /** Finds the classics that the cluster can have, and notes the others. */
+  private async survey(): Promise<Classic[]> {
+    const { state, drawer } = this;
+    const possible = await drawer.possibleClassics();
+    if (state) state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
+    return possible;
   }
 }

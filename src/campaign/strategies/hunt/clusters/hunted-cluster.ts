@@ -38,7 +38,7 @@ export interface NextRun {
   /** Draws the run that the hunt would like to make. */
   draw(): Promise<RunOptions>;
   /** Names the classics in the episodes of a run that the cluster has made itself. */
-  plays(classics: readonly (string | undefined)[]): void;
+  plays(classics: readonly (string | undefined)[]): Promise<void>;
 }
 
 /** A hunt that is about to begin. */

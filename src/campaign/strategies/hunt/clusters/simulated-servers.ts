@@ -60,7 +60,7 @@ export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {
     async request({ number, seed, draw, plays }) {
       if (number > 1) return { options: (await tourOfWorkloads(possible, number, seed)) ?? (await draw()) };
       const { run, classics } = await firstRun(possible, seed);
-      plays(classics);
+      await plays(classics);
       return { measures: true, options: run };
     },
     learn(run) {

@@ -102,7 +102,7 @@ it('the episodes that a run has left out count as not played', async () => {
 it('a classic that injected no fault counts as not played, although its audits crashed the nodes', async () => {
   const withoutHolds = ({ number }: RunRequest) => (number === 2 ? { counts: countsWith(['kill', 'power']) } : {});
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, withoutHolds);
-  expect(lines[1]).toBe('Classic faults not played: held threads (not reached).');
+  expect(lines[1]).toBe('Classic faults not played: held threads (not reached, or without effect).');
 });
 
 it('no audit has a fault under which the system may fail, because that would excuse every run', async () => {

@@ -302,8 +302,12 @@ describe('a hunt', () => {
     const mutant = { mutant: 'persist-nothing' };
     // Only the first cluster has the bug.
     let clusters = 0;
+    const fixed = { mutant: raft.options.parse({}).mutant };
     const start: typeof simBackend.start = (options) =>
-      simBackend.start({ ...options, systemOptions: raft.options.parse(clusters++ === 0 ? mutant : {}) });
+      simBackend.start({
+        ...options,
+        systemOptions: { ...(options.systemOptions as object), ...(clusters++ > 0 && fixed) },
+      });
     const once = { ...catalogue, backends: new Map([['sim', { ...simBackend, start }]]) };
     const { file } = await hunted(
       { nodes: 3, systemOptions: mutant },
