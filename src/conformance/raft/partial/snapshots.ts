@@ -15,7 +15,8 @@ export function install(at: At, event: Recorded<'InstallSnapshot'>): void {
   const { index, term, log } = event;
   // The snapshot may replace durable entries beyond it. Without its index, only the committed ones surely stay.
   const kept = index ?? Math.min(...node.states.map(({ commit }) => commit.from));
-  node.recoveredUnseen.lastIndex ||= index === undefined || (log === undefined && kept < (node.durable?.lastIndex ?? 0));
+  node.recoveredUnseen.lastIndex ||=
+    index === undefined || (log === undefined && kept < (node.durable?.lastIndex ?? 0));
   node.keepsOnly(kept + (log?.length ?? 0));
   if (index === undefined) {
     node.states = node.states.map((state) => ({
