@@ -9,7 +9,7 @@ const SLICE_MS = 50;
 /** Timeout for a worker that is not running guest code, but starting or copying bytes. */
 const SILENCE_MS = 120_000;
 /**
- * A turn counts as out of memory if this process's resident memory grows during it by this multiple of the worker's
+ * A turn counts as out of memory if this process's resident memory grows during it by this multiple of the guest's
  * heap limit.
  */
 const MOST_GROWTH = 4;
@@ -30,14 +30,19 @@ export class Thread {
   readonly channel = new Channel();
   isDead = false;
   private readonly id = started++;
-  private readonly heapMiB: number;
   private leftMs = 0;
   /** This process's resident memory when the current turn first outlasted {@link SLICE_MS}. */
   private rssBefore: number | undefined;
 
-  /** Returns when the worker is ready. */
-  constructor(launch: Launch) {
-    this.heapMiB = launch.resourceLimits.maxOldGenerationSizeMb ?? Number.POSITIVE_INFINITY;
+  /**
+   * Returns when the worker is ready.
+   *
+   * @param heapMiB the limit of the guest's heap. Default: that of the worker
+   */
+  constructor(
+    launch: Launch,
+    private readonly heapMiB = launch.resourceLimits.maxOldGenerationSizeMb ?? Number.POSITIVE_INFINITY,
+  ) {
     tell({ kind: 'start', id: this.id, shared: this.channel.shared, launch }, launch.transferList);
     this.awaitWorker();
   }

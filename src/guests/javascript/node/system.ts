@@ -129,7 +129,7 @@ export class System {
   private checkMemory(): void {
     const { limits } = this.start;
     const { external_memory, used_heap_size } = getHeapStatistics();
-    // Check the heap too, because a Node flag may have lifted its limit.
+    // The heap also holds garbage.
     if (Math.max(external_memory, used_heap_size / 4) > limits.memoryMiB * 2 ** 20)
       this.end({ kind: 'crashed', reason: outgrew(limits), stack: [] });
   }

@@ -7,6 +7,12 @@ import type { Answer, Setup } from './messages.js';
 /** CPU time allowed for draining the microtasks and ticks that a dead guest left behind. */
 const CLEAN_UP_MS = 500;
 
+/**
+ * V8 aborts the whole process if one allocation, such as the doubled table of a `Map`, goes far beyond a worker's limit.
+ * So that limit is this many times the guest's, and Assay's own watches end the guest first.
+ */
+const HEADROOM = 16;
+
 const idle: ScriptWorker[] = [];
 
 /** A worker for JavaScript. It runs one process after another, of any program. */
@@ -29,13 +35,14 @@ export class ScriptWorker {
   private constructor(private readonly memoryMiB: number) {
     const { port1, port2 } = new MessageChannel();
     this.port = port1;
-    this.thread = new Thread({
+    const launch = {
       program: new URL('./worker.js', import.meta.url).href,
       data: { port: port2 } satisfies Setup,
       transferList: [port2],
       execArgv: ['--experimental-vm-modules', '--no-warnings'],
-      resourceLimits: { maxOldGenerationSizeMb: memoryMiB, maxYoungGenerationSizeMb: 12 },
-    });
+      resourceLimits: { maxOldGenerationSizeMb: HEADROOM * memoryMiB, maxYoungGenerationSizeMb: 12 },
+    };
+    this.thread = new Thread(launch, memoryMiB);
   }
 
   /** Ends the process. The worker is reused if it could undo all the changes that the process made to it. */
