@@ -21,6 +21,14 @@ export interface Proposal extends Certificate {
   readonly requests?: readonly Request[] | null;
 }
 
+/**
+ * A view decides nothing up to its checkpoint. A vote there could replace a committed request in the next view, if the
+ * replica's VIEW-CHANGE names an earlier checkpoint. In a trace it may name the view's, so there only the invariants judge.
+ */
+function lowWatermark({ isTraced }: Setting, node: Replica): number {
+  return isTraced ? node.low : Math.max(node.low, beginningOf(node)?.minS ?? 0);
+}
+
 export function highWatermark({ bounds, defect }: Setting, node: Replica): number {
   return defect === 'no-watermarks' ? bounds.sequences : Math.min(provedBy(node) + bounds.window, bounds.sequences);
 }
@@ -38,8 +46,9 @@ export function acceptGuards(setting: Setting): PbftGuard<Proposal>[] {
     {
       name: 'BetweenWatermarks',
       statement: 'The sequence number is between the watermarks.',
-      holds: (node, { sequence }) => node.low < sequence && sequence <= highWatermark(setting, node),
-      allows: (node) => `only sequence numbers from ${node.low + 1} to ${highWatermark(setting, node)}`,
+      holds: (node, { sequence }) => lowWatermark(setting, node) < sequence && sequence <= highWatermark(setting, node),
+      allows: (node) =>
+        `only sequence numbers from ${lowWatermark(setting, node) + 1} to ${highWatermark(setting, node)}`,
     },
     {
       name: 'OneDigest',

@@ -67,6 +67,12 @@ describe('a traitor', () => {
     expect(proposed({ active: false })).toEqual([]);
   });
 
+  it("gets no vote up to the checkpoint of its view, also from a replica that lacks that checkpoint's state", () => {
+    const behind = { view: 1, begun: [{ view: 1, minS: 2, prePrepares: [] }], proved: 2 };
+    const proposed = acted('TraitorPrePrepare', behind, { self: 2, traitors: [1], requests: 1, stepwise: true });
+    expect(proposed[0]?.choice).toBe('r1 as 3');
+  });
+
   it('adds its vote wherever only votes of traitors are missing', () => {
     const advanced = (node: Partial<Replica>, traitors: number[]) =>
       acted('TraitorVotes', node, { traitors }).map(({ node, choice }) => [choice, node.slots[0]?.phase]);
