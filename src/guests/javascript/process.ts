@@ -34,7 +34,11 @@ export class ScriptProcess implements Guest {
       for (const request of messages as Request[]) last = this.serve(request);
       if (failure === 'spun') return { kind: 'spun', stack: framesIn(stack) };
       if (failure) return { kind: 'crashed', reason: outgrew(this.limits), stack: [] };
-      if (last && 'kind' in last) return last;
+      if (last && 'kind' in last) {
+        // The next process on this worker would be blamed for the garbage.
+        if (last.kind === 'crashed' && last.reason === outgrew(this.limits)) thread.terminate();
+        return last;
+      }
       next = { ...last, nowUs: machine.nowUs() };
     }
   }

@@ -234,6 +234,12 @@ describe('a process ends', () => {
     });
   grows('setInterval(() => all.push(Buffer.alloc(1e6)), 1)');
   grows('for (;;) all.push(new Array(1000).fill(1))');
+  it('if it leaks, and the next one is not blamed for that', async () => {
+    const limits = { memoryMiB: 32, cpuMs: 60_000 };
+    const leaked = await run('const all = []; setInterval(() => all.push(new Array(50_000).fill(1)), 1)', limits);
+    expect(leaked.halt).toMatchObject({ kind: 'crashed', reason: 'outgrew its memory of 32 MiB' });
+    expect((await run('setTimeout(() => {}, 5)', limits)).halt).toEqual(EXITED);
+  });
   nightly(grows)('for (;;) all.push(Buffer.alloc(1e6, 1))');
   nightly(grows)('for (;;) all.push(1.5)');
   nightly(grows)('const map = new Map(); for (let i = 0; ; i++) map.set(i, i)');
