@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import pc from 'picocolors';
 import { scheduleFor } from '../../campaign/shrink/elsewhere.js';
@@ -7,20 +5,16 @@ import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { isFile } from '../../core/reading/files.js';
-import { ResultsStore, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
+import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import { readScheduleFile, SCHEDULE_FILE } from '../../results/store/schedule-file.js';
 import { type Failure, firstFailureOf } from '../../results/verdict/failure.js';
 import { type Catalogue, find, traitsOf } from '../../run/catalogue/catalogue.js';
-import { catalogueFor, catalogueForRun } from '../../run/catalogue/namesakes.js';
 import { changeOfArchitecture } from '../../run/record/architecture.js';
 import { correctedSince } from '../../run/record/corrections.js';
-import { optionsToRepeat, relocated } from '../../run/record/relocated.js';
 import { performTrial } from '../../run/trial.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
-import { loadPlugins } from '../load-plugins.js';
+import { loadReplay } from '../load-replay.js';
 import { withProgress } from '../output/with-progress.js';
 import { performReplays } from '../perform-replays.js';
 import { performRun, showRun } from '../perform-run.js';
@@ -73,11 +67,9 @@ export function addReplay(program: Command, session: Session): void {
           session.noteUnused('--times', failure ? 'the seed gives the same run each time' : 'the run had no violation');
         return false;
       };
-      if (isScheduleFile(run)) {
-        const beside = await recordBeside(run);
-        const options = relocated(await readScheduleFile(run), beside);
-        noteArchitecture(beside, session);
-        const catalogue = await loadPlugins(session, (all) => catalogueFor(run, options.usersPlugins, all));
+      const loaded = await loadReplay(run, store, session);
+      if (loaded.kind === 'schedule') {
+        const { options, catalogue } = loaded;
         if (await replayedOften(options, options.schedule?.shows, catalogue)) return;
         const played = await performRun(options, catalogue, store, session);
         noteMissingViolation(played, session);
@@ -88,11 +80,7 @@ export function addReplay(program: Command, session: Session): void {
           session.print(pc.yellow(`Since this schedule was made, ${corrected}, so its events may differ.`));
         return;
       }
-      const earlier = await store.open(run).readRecord();
-      const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
-      session.note(`Replaying ${earlier.id}: ${earlier.replay}`);
-      noteArchitecture(earlier, session);
-      const options = relocated(optionsToRepeat(earlier), earlier);
+      const { options, catalogue, earlier } = loaded;
       if (await replayedOften(options, earlier.options.schedule?.shows ?? firstFailureOf(earlier), catalogue)) return;
       const limits = { repeats: await cutToRepeat(earlier, options, catalogue, session) };
       const again = await showRun(options, { catalogue, store, limits }, session);
@@ -162,25 +150,6 @@ async function cutToRepeat(
     performTrial(options, { catalogue, signal, limits: { repeats: cutOff } }),
   );
   return verdict === 'invalid' ? cutOff : undefined;
-}
-
-/** The record of the run whose folder holds the schedule. It is optional: the schedule also works without it. */
-function recordBeside(file: string): Promise<Pick<RunRecord, 'workingFolder' | 'facts'>> {
-  return new RunFolder(dirname(file)).readRecord().catch(() => ({ facts: {} }));
-}
-
-/** Said before the replay starts, because the run's program may be refused on this machine. */
-function noteArchitecture({ facts }: Pick<RunRecord, 'facts'>, session: Session): void {
-  const change = changeOfArchitecture(facts);
-  if (change === undefined) return;
-  const effect = facts.processor ? ' A Linux program needs a build for each, and its events differ between them.' : '';
-  session.note(`The architecture differs: ${change}.${effect}`);
-}
-
-/** Whether the name is a schedule file. Any other file in a run's folder stands for that run. */
-function isScheduleFile(name: string): boolean {
-  if (!isFile(name)) return false;
-  return basename(name) === SCHEDULE_FILE || !existsSync(join(dirname(name), RUN_RECORD_FILE));
 }
 
 function noteMissingViolation({ options, story, error }: RunRecord, session: Session): void {

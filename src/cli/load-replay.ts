@@ -1,0 +1,58 @@
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { isFile } from '../core/reading/files.js';
+import { type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../results/store/results.js';
+import type { RunOptions, RunRecord } from '../results/store/run-record.js';
+import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../results/store/schedule-file.js';
+import type { Catalogue } from '../run/catalogue/catalogue.js';
+import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
+import { changeOfArchitecture } from '../run/record/architecture.js';
+import { optionsToRepeat, relocated } from '../run/record/relocated.js';
+import { loadPlugins } from './load-plugins.js';
+import type { Session } from './session.js';
+
+/** What it takes to play a stored run or a schedule file again. */
+export type LoadedReplay = { readonly catalogue: Catalogue } & (
+  | { readonly kind: 'schedule'; readonly options: ScheduledRun }
+  | { readonly kind: 'run'; readonly options: RunOptions; readonly earlier: RunRecord; readonly folder: RunFolder }
+);
+
+/**
+ * Loads what `assay replay` and `assay debug` play.
+ *
+ * @param name a run's id, its folder, `latest`, or a schedule file
+ */
+export async function loadReplay(name: string, store: ResultsStore, session: Session): Promise<LoadedReplay> {
+  if (isScheduleFile(name)) {
+    const beside = await recordBeside(name);
+    const options = relocated(await readScheduleFile(name), beside);
+    noteArchitecture(beside, session);
+    const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
+    return { kind: 'schedule', options, catalogue };
+  }
+  const folder = store.open(name);
+  const earlier = await folder.readRecord();
+  const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
+  session.note(`Replaying ${earlier.id}: ${earlier.replay}`);
+  noteArchitecture(earlier, session);
+  return { kind: 'run', options: relocated(optionsToRepeat(earlier), earlier), catalogue, earlier, folder };
+}
+
+/** The record of the run whose folder holds the schedule. It is optional: the schedule also works without it. */
+function recordBeside(file: string): Promise<Pick<RunRecord, 'workingFolder' | 'facts'>> {
+  return new RunFolder(dirname(file)).readRecord().catch(() => ({ facts: {} }));
+}
+
+/** Said before the replay starts, because the run's program may be refused on this machine. */
+function noteArchitecture({ facts }: Pick<RunRecord, 'facts'>, session: Session): void {
+  const change = changeOfArchitecture(facts);
+  if (change === undefined) return;
+  const effect = facts.processor ? ' A Linux program needs a build for each, and its events differ between them.' : '';
+  session.note(`The architecture differs: ${change}.${effect}`);
+}
+
+/** Whether the name is a schedule file. Any other file in a run's folder stands for that run. */
+function isScheduleFile(name: string): boolean {
+  if (!isFile(name)) return false;
+  return basename(name) === SCHEDULE_FILE || !existsSync(join(dirname(name), RUN_RECORD_FILE));
+}
