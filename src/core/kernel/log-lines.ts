@@ -1,34 +1,165 @@
+import { isObject } from './is-object.js';
+
 /** Maximum length of a quoted line, in characters. */
 const LONGEST_QUOTE = 200;
-const TIME_FIELDS = ['time', 'ts', 't', 'timestamp'];
+/** Only this much of a line is searched for fields, because the search takes quadratic time at worst. */
+const LONGEST_PLAIN = 2000;
 
-/**
- * Renders a JSON log line as text: "warn: no leader term=3". Its timestamp is omitted. Undefined unless the line is
- * JSON with a message.
- */
-export function structuredLine(line: string): string | undefined {
-  if (!line.startsWith('{')) return undefined;
-  try {
-    const { level, ...fields } = JSON.parse(line) as Record<string, unknown>;
-    const { ['msg' in fields ? 'msg' : 'message']: message, ...rest } = fields;
-    if (typeof message !== 'string') return undefined;
-    const pairs = Object.entries(rest).flatMap(([name, value]) =>
-      TIME_FIELDS.includes(name) ? [] : [`${name}=${JSON.stringify(value)}`],
-    );
-    return [level === undefined ? message : `${level}: ${message}`, ...pairs].join(' ');
-  } catch {
-    return undefined;
-  }
+type Field = readonly [name: string, value: string];
+
+/** A line of a log in parts, without its time. */
+export interface LogEntry {
+  /** `trace`, `debug`, `info`, `warn`, `error`, `fatal` or `panic`. */
+  readonly level?: string;
+  readonly message: string;
+  /** A value that was no string is in JSON. */
+  readonly fields: readonly Field[];
+  /** "server.go:816" */
+  readonly caller?: string;
 }
 
-/** Formats a log line for use in a sentence: shortened, quoted, and without colours or JSON. */
-export function quoteLogLine(line: string): string {
+const LEVELS: Readonly<Record<string, RegExp>> = {
+  trace: /^(trace|trc)$/i,
+  debug: /^(d\d?|debug|dbg)$/i,
+  info: /^(i|info?|notice)$/i,
+  warn: /^(w|warn(ing)?|wrn)$/i,
+  error: /^(e|err(or)?|severe)$/i,
+  fatal: /^(f|fatal|ftl|crit(ical)?)$/i,
+  panic: /^d?panic$/i,
+};
+const NAMES = {
+  time: /^@?(t|ts|time|timestamp)$/,
+  level: /^@?(level|lvl|severity|s)$/,
+  message: /^@?(msg|message)$/,
+  caller: /^@?caller$/,
+  error: /err|reason|cause/i,
+  /** The same in every line of a node, or too long for a sentence. */
+  routine: /^@?(local[-_.].*|logger|pid|hostname|stack(trace)?)$/,
+} as const;
+
+const GLOG = /^([IWEF])\d{4,8} [\d:.]+ +\d+ (\S+:\d+)\] (.*)$/;
+/** The parts that may precede a message: a time, a level, or something in brackets, such as the name of a thread. */
+const HEAD =
+  /(?:(?<time>\[?(?:[a-z]*\d{4}[-/]\d\d[-/]\d\d[T _]|\d+:[A-Z] \d\d \w{3} \d{4} )?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?\]?)|\[(?<bracketed>[A-Za-z]{3,8}) *\]|(?<word>[A-Z]{3,8})\b:?|\[[^\]]*\]|[-|])\s+/gy;
+const PAIR = /([\w.@-]+)=(?:"((?:[^"\\]|\\.)*)"|([^\s"]*))/g;
+const LAST_PAIRS = /(?:(?:^| )[\w.@-]+=(?:"(?:[^"\\]|\\.)*"|[^\s"]*))+$/;
+
+/** Reads a line in JSON, logfmt or glog, or a plain one that may begin with a time and a level and end with `name=value`. */
+export function readLogLine(line: string): LogEntry {
   const plain = line
     .replace(/\p{Cc}\[[\d;]*m/gu, '')
     .replace(/\p{Cc}/gu, ' ')
     .trim();
-  const text = withoutJson(structuredLine(plain) ?? plain);
-  return `“${text.length > LONGEST_QUOTE ? `${text.slice(0, LONGEST_QUOTE)}…` : text}”`;
+  const structured = entryOf(fieldsOfJson(plain));
+  if (structured) return structured;
+  const { text, ...head } = headOf(plain);
+  const start = text.length > LONGEST_PLAIN ? -1 : text.search(LAST_PAIRS);
+  if (start < 0) return { ...head, message: text, fields: [] };
+  const fields = [...text.slice(start).matchAll(PAIR)].map(
+    ([, name = '', quoted, bare = '']): Field => [name, quoted?.replace(/\\(["\\])/g, '$1') ?? bare],
+  );
+  const logfmt = start === 0 && entryOf(fields);
+  return { ...head, ...(logfmt || { message: text.slice(0, start).trim(), fields }) };
+}
+
+function fieldsOfJson(line: string): Field[] {
+  if (!line.startsWith('{')) return [];
+  try {
+    const { fields, ...outer } = JSON.parse(line) as Record<string, unknown>;
+    // Rust's `tracing` has the message among the fields.
+    return Object.entries({ ...outer, ...(isObject(fields) ? fields : { fields }) }).flatMap(
+      ([name, value]): Field[] =>
+        value === undefined ? [] : [[name, typeof value === 'string' ? value : JSON.stringify(value)]],
+    );
+  } catch {
+    return [];
+  }
+}
+
+/** Undefined unless one of the fields is a message. */
+function entryOf(all: readonly Field[]): LogEntry | undefined {
+  const message = all.find(([name]) => NAMES.message.test(name));
+  if (message === undefined) return undefined;
+  const leveled = all.find(([name, value]) => NAMES.level.test(name) && levelOf(value));
+  const caller = all.find(([name]) => NAMES.caller.test(name));
+  const level = levelOf(leveled?.[1]);
+  const fields = all.filter((field) => ![message, leveled, caller].includes(field) && !NAMES.time.test(field[0]));
+  return { ...(level && { level }), message: message[1], fields, ...(caller && { caller: caller[1] }) };
+}
+
+/** Takes off what precedes the message, up to the last time or level. */
+function headOf(line: string): Pick<LogEntry, 'level' | 'caller'> & { readonly text: string } {
+  const [, letter, caller, rest] = GLOG.exec(line) ?? [];
+  let level = levelOf(letter);
+  if (level && caller) return { level, caller, text: rest ?? '' };
+  let end = 0;
+  for (const { 0: part, index, groups: { time, bracketed, word } = {} } of line.matchAll(HEAD)) {
+    const named = level ? undefined : levelOf(bracketed ?? word);
+    if (word && !named) break;
+    level ??= named;
+    if (time || named) end = index + part.length;
+  }
+  return { ...(level && { level }), text: line.slice(end) };
+}
+
+function levelOf(word = ''): string | undefined {
+  return Object.keys(LEVELS).find((level) => LEVELS[level]?.test(word));
+}
+
+/** Renders a JSON log line as text, with all but its time: "warn: no leader term=3". Undefined unless it has a message. */
+export function structuredLine(line: string): string | undefined {
+  const entry = entryOf(fieldsOfJson(line));
+  if (entry === undefined) return undefined;
+  const { level, message, fields, caller } = entry;
+  const all: readonly Field[] = caller ? [...fields, ['caller', caller]] : fields;
+  return [level ? `${level}: ${message}` : message, ...all.map(pairOf)].join(' ');
+}
+
+/**
+ * What a line of a log says, in about `most` characters: "warn: no leader term=3". The message comes first, and then as
+ * many fields as fit, errors and short ones before others. Time, colours, base64 and a harmless level are left out.
+ */
+export function tellLogLine(line: string, most = LONGEST_QUOTE): string {
+  const { level = '', message, fields } = readLogLine(line);
+  const tidy = (text: string) =>
+    withoutJson(text.replace(/[A-Za-z\d+/]{20,}={0,2}/g, (word) => (isBase64(word) ? '…' : word)))
+      .replace(/\p{Cc}+/gu, ' ')
+      .trim();
+  const said = tidy(/^(trace|debug|info|)$/.test(level) ? message : `${level}: ${message}`);
+  const pairs = fields
+    .filter(([name, value]) => value !== '' && !NAMES.routine.test(name) && !isBase64(value))
+    .map((field) => ({ isError: NAMES.error.test(field[0]), text: tidy(pairOf(field)) }));
+  const ranked = pairs.toSorted(
+    (left, right) => Number(right.isError) - Number(left.isError) || left.text.length - right.text.length,
+  );
+  let { length } = said;
+  // The first one is cut if need be, so that a long error is not lost.
+  const fitting = ranked.filter(({ text }, place) => {
+    length += 1 + text.length;
+    return length <= most || place === 0;
+  });
+  const kept = pairs.filter((pair) => fitting.includes(pair)).map(({ text }) => text);
+  const text = [said, ...kept].join(' ').trim();
+  if (text.length > most) return `${text.slice(0, most)}…`;
+  return kept.length < pairs.length ? `${text} …` : text;
+}
+
+/** {@link tellLogLine} in quotation marks. */
+export function quoteLogLine(line: string): string {
+  return `“${tellLogLine(line)}”`;
+}
+
+function pairOf([name, value]: Field): string {
+  return `${name}=${/^[[{]|^\S+$/.test(value) ? value : `"${value}"`}`;
+}
+
+/** Whether a text is bytes in base64. A name or a path has the same letters, but in words. */
+export function isBase64(text: string): boolean {
+  if (!/^[A-Za-z\d+/]+={0,2}$/.test(text)) return false;
+  if (text.endsWith('=') && text.length % 4 === 0 && /[A-Z]/.test(text)) return true;
+  const inWords = text.match(/[a-z]{3,}/g)?.join('').length ?? 0;
+  const isMixed = /[a-z]/.test(text) && /[A-Z]/.test(text);
+  return text.length >= 16 && (text.includes('AAAA') || (isMixed && inWords < 0.35 * text.length));
 }
 
 /**
