@@ -190,11 +190,11 @@ jobs:
       - name: A server for the tests of an engine behind SSH
         if: matrix.project == 'docker'
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends openssh-server
-      - name: Linux programs in the simulator, libraft, and compilers for WASI
+      - name: Linux programs in the simulator, libraft, debuggers, and compilers for WASI
         run: |
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-          sudo apt-get update -q && sudo RUNLEVEL=1 apt-get install -q -y --no-install-recommends etcd-server \
-            libraft-dev libuv1-dev \
+          sudo apt-get update -q && sudo RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends etcd-server \
+            libraft-dev libuv1-dev gdb delve tshark \
             clang lld wasi-libc libclang-rt-dev-wasm32
           rustup target add wasm32-wasip1
       - uses: ./.github/actions/tools
