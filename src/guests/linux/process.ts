@@ -15,7 +15,7 @@ import { refusalOf } from './refusals.js';
 import { controlInterface } from './sockets/interfaces.js';
 import { Sockets } from './sockets/sockets.js';
 import { Supervisor } from './supervisor.js';
-import type { Answer, Report, ReportAbout } from './wire/messages.js';
+import type { Answer, Order, Report, ReportAbout } from './wire/messages.js';
 import { bytesOfText } from './wire/texts.js';
 
 /** The most bytes of stdin sent to the supervisor at once. */
@@ -35,14 +35,19 @@ const OUTGROWN: Halt = {
 
 type LastReport = Report<'waits' | 'exited' | 'killed' | 'unsupported' | 'buried'>;
 
+/** The middle of a turn, in which the supervisor waits for a debugger. Its bytes last until the process is inspected. */
+export type Stop = Report<'dies' | 'output'>;
+
 /**
  * A Linux program with its threads and children. The supervisor runs the program, and asks this class for the outcome
  * of its file and network calls.
  */
 export class NativeProcess implements Guest {
   heldThread: number | undefined;
+  readonly supervisor: Supervisor;
+  /** The last report. If it is a question, the turn has not ended. */
+  report: Report | undefined;
   private readonly kernel: Kernel;
-  private readonly supervisor: Supervisor;
   private readonly mirror: Mirror;
   private readonly sockets: Sockets;
   private readonly breakpoints: Breakpoints | undefined;
@@ -53,10 +58,11 @@ export class NativeProcess implements Guest {
   private wallOffsetUs: Micros = 0;
   private hasUnreadInput = false;
   private isSupervised = true;
+  private onStop: ((stop: Stop) => void) | undefined;
 
   constructor(
     build: Build,
-    private readonly launch: Launch,
+    readonly launch: Launch,
     private readonly machine: Machine,
   ) {
     const { kernel } = machine;
@@ -111,6 +117,15 @@ export class NativeProcess implements Guest {
     if (points === undefined) this.heldThread = undefined;
   }
 
+  /**
+   * From now on, calls back within the turn: before any process ends by itself, or after each write to stdout or stderr,
+   * while the thread is still in that call. It changes no event.
+   */
+  stopAt(kinds: Partial<Order<'stopAt'>>, onStop: (stop: Stop) => void): void {
+    this.supervisor.wire.send('stopAt', kinds);
+    this.onStop = onStop;
+  }
+
   /** Ends the supervisor, after a last look at what outlives the process: its stores into mappings, and its pids. */
   dispose(): void {
     const { boot } = this.kernel;
@@ -162,6 +177,7 @@ export class NativeProcess implements Guest {
   private serve(): LastReport {
     for (;;) {
       const report = this.supervisor.receive();
+      this.report = report;
       this.nowUs = report.timeUs;
       this.kernel.passUntil(report.timeUs + this.aheadUs);
       switch (report.kind) {
@@ -188,9 +204,15 @@ export class NativeProcess implements Guest {
       case 'call':
         return void kernel.showCall?.(`${report.name} in thread ${report.thread}`);
       case 'output':
-        if (report.stream >= FIRST_SPAWNED)
-          return void this.spawned[report.stream - FIRST_SPAWNED]?.onOutput(report.bytes);
-        return void machine.writeOutput(report.stream === 1 ? 'stdout' : 'stderr', report.bytes);
+        if (report.stream >= FIRST_SPAWNED) this.spawned[report.stream - FIRST_SPAWNED]?.onOutput(report.bytes);
+        else machine.writeOutput(report.stream === 1 ? 'stdout' : 'stderr', report.bytes);
+        return report.isQuestion ? void this.onStop?.(report) : undefined;
+      case 'dies':
+        this.report = { ...report, cause: Uint8Array.from(report.cause) };
+        return void this.onStop?.(this.report);
+      case 'seen':
+      case 'seenThread':
+        throw new Error('the supervisor shows what nobody has asked for');
       case 'spawnEnded':
         return void this.spawned[report.stream - FIRST_SPAWNED]?.onEnd(report.code);
       case 'refused':
@@ -238,11 +260,8 @@ export class NativeProcess implements Guest {
       }
       case 'exited':
         return { kind: 'exited', code: report.code };
-      case 'killed': {
-        const [name = `the signal ${report.signal}`] =
-          Object.entries(constants.signals).find(([, number]) => number === report.signal) ?? [];
-        return { kind: 'crashed', reason: `was killed by ${name}`, stack: this.stackOf(report) };
-      }
+      case 'killed':
+        return { kind: 'crashed', reason: `was killed by ${signalName(report.signal)}`, stack: this.stackOf(report) };
       default:
         invariant(report.kind === 'unsupported', () => 'the supervisor has buried a living process');
         this.isSupervised = false;
@@ -258,6 +277,10 @@ export class NativeProcess implements Guest {
   private stackOf({ stack }: Report<'killed' | 'preempted'>): string[] {
     return describeStack(stack, (path) => pathOnMachine(this.launch, path));
   }
+}
+
+export function signalName(signal: number): string {
+  return Object.entries(constants.signals).find(([, number]) => number === signal)?.[0] ?? `the signal ${signal}`;
 }
 
 function isAboutFile(report: Report): report is ReportAbout<'file'> {

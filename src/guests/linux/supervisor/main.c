@@ -1,6 +1,7 @@
 // The supervisor of one node's process. Usage: supervisor VDSO. See ../README.md.
 #include "box/box.h"
 #include "entries/entries.h"
+#include "inspection/inspection.h"
 #include "scheduler.h"
 
 static Launch launch = {.folder = "/assay/data"};
@@ -94,6 +95,17 @@ static void carry_out(const Order *order) {
       report_all_stores();
       report_segments();
       return (void)TELL(Buried, .last_pid = last_id);
+    case STOP_AT:
+      stops_at = order->stop_at;
+      return;
+    case READ_THREADS:
+      return read_threads();
+    case READ_REGISTERS:
+      return read_registers(&order->read_registers);
+    case READ_MEMORY:
+      return read_memory(&order->read_memory);
+    case READ_ABOUT:
+      return read_about(&order->read_about);
     case ANSWER:
       fail("an answer without a question");
   }

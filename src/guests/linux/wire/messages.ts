@@ -89,6 +89,17 @@ export const ORDERS = {
   lastLook: {},
   /** The result is that of a call, or a negated errno. */
   answer: { result: 'number', flags: 'number', address: 'bytes', control: 'bytes', bytes: 'bytes' },
+
+  // For a debugger: between turns, or before an answer. They change nothing. Each that reads ends with `seen`.
+  /** From now on the supervisor asks with `dies`, or makes each `output` a question. */
+  stopAt: { ends: 'flag', output: 'flag' },
+  /** Each thread gets a `seenThread`. */
+  readThreads: {},
+  /** A set has the number of its note in a core, such as NT_PRSTATUS. */
+  readRegisters: { thread: 'number', set: 'number' },
+  readMemory: { thread: 'number', address: 'number', length: 'number' },
+  /** A file in the kernel's /proc/THREAD, or the target of a link there. */
+  readAbout: { thread: 'number', name: 'text', offset: 'number', length: 'number' },
 } as const satisfies Definitions;
 
 /** From the supervisor, without effect on the world. */
@@ -132,6 +143,22 @@ export const NOTICES = {
   /** An ioctl about network interfaces. */
   interfaces: { request: 'number', bytes: 'bytes' },
 
+  // For a debugger. The first process is the one whose end is the node's.
+  /** The thread is about to end its process: by a signal, whose `cause` is a siginfo_t, or else with a code. */
+  dies: { thread: 'number', isOfFirst: 'flag', signal: 'number', cause: 'bytes', code: 'number' },
+  /** `descriptor` and `leftUs` are -1 if the thread waits for none, or without a deadline. */
+  seenThread: {
+    id: 'number',
+    process: 'number',
+    isOfFirst: 'flag',
+    isBeside: 'flag',
+    state: 'text',
+    call: 'text',
+    descriptor: 'number',
+    leftUs: 'number',
+  },
+  seen: { bytes: 'bytes' },
+
   // An `address` is a sockaddr.
   socketOpen: { socket: 'number', family: 'number', type: 'number' },
   socketBind: { socket: 'number', address: 'bytes' },
@@ -152,7 +179,7 @@ export const NOTICES = {
 
 /** From the supervisor, with an effect that the rest of the world can see. */
 export const EFFECTS = {
-  output: { stream: 'number', bytes: 'bytes' },
+  output: { thread: 'number', stream: 'number', bytes: 'bytes' },
   /** The code is as a shell gives it. */
   spawnEnded: { stream: 'number', code: 'number' },
   socketConnect: { socket: 'number', address: 'bytes' },

@@ -14,6 +14,7 @@ const LAYERS = [
   'tracing',
   'loops',
   'entries',
+  'inspection',
   'descriptors',
   'time',
   'processes',

@@ -98,6 +98,10 @@ bool emulate_instruction(Registers *registers, const unsigned char *code) {
   return true;
 }
 
+bool may_be_planted(Trap found) {
+  return found == TRAP || (found <= LOWER_HALF && is_revealing(found | READ_OF_SYSTEM));
+}
+
 // Three of the sixteen main groups of encodings have nothing that compilers emit, except for zeros as padding.
 static bool looks_like_code(const char *text, size_t from, size_t to) {
   for (size_t at = from; at < to; at++) {

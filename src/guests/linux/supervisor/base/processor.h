@@ -85,5 +85,7 @@ typedef struct {
   // False if the bytes may be data, or part of another instruction.
   bool is_sure;
 } Revealing;
+// Whether this may be a TRAP, or the trap of such an instruction.
+bool may_be_planted(Trap found);
 // Finds the next such instruction from `found->offset` on.
 bool find_revealing_instruction(Bytes code, Revealing *found);

@@ -54,7 +54,7 @@ void fill_table(void) {
   KERNEL(sync_file_range);
 
   // The kernel makes them too. They trap because they may end the wait of another thread.
-  WATCH(execve); WATCH(execveat); WATCH(exit_group); WATCH(inotify_rm_watch);
+  WATCH(execve); WATCH(execveat); WATCH(inotify_rm_watch);
 
   // Time.
   HANDLE(clock_gettime); HANDLE(clock_getres); HANDLE(clock_adjtime); HANDLE(adjtimex); HANDLE(gettimeofday);
@@ -69,6 +69,7 @@ void fill_table(void) {
   HANDLE(prlimit64); HANDLE(setrlimit); HANDLE(setpriority); HANDLE(getpriority); HANDLE(sched_setscheduler);
   HANDLE(sched_getscheduler); HANDLE(sched_setparam); HANDLE(sched_rr_get_interval); HANDLE(sched_getaffinity);
   HANDLE(sched_setaffinity); HANDLE(ioprio_set); HANDLE(ioprio_get); HANDLE(shmget); HANDLE(shmctl);
+  HANDLE(exit_group);
 
   // Descriptors.
   HANDLE(read); HANDLE(readv); HANDLE(pread64); HANDLE(preadv); HANDLE(preadv2); HANDLE(recvfrom); HANDLE(recvmsg);

@@ -43,7 +43,8 @@ int stream_of(const struct stat *status) {
 long write_log(Thread *thread, const Transfer *transfer) {
   const char *bytes = gather(thread, transfer, transfer->length);
   if (!bytes) return -EFAULT;
-  TELL(Output, .stream = transfer->descriptor.stream, .bytes = {bytes, transfer->length});
+  ASK_IF(stops_at.output, Output, .thread = thread->id, .stream = transfer->descriptor.stream,
+         .bytes = {bytes, transfer->length});
   return (long)transfer->length;
 }
 

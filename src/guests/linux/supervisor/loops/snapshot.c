@@ -1,8 +1,6 @@
 // Everything besides the general registers in which a loop could leave a trace.
 #include "loops.h"
 
-#define PAGE_IS_PRESENT_OR_SWAPPED (3ULL << 62)
-
 static void add_page(Snapshot *snapshot, const Thread *thread, Address page) {
   char block[BLOCK_BYTES];
   for (Address at = page; at < page + PAGE_BYTES && peek(thread, at, block, sizeof block); at += sizeof block) {

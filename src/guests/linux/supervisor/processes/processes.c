@@ -30,9 +30,15 @@ static size_t threads_in(const Process *process) {
   return count;
 }
 
+HANDLER(exit_group, int code) {
+  note_exit(thread, code);
+  return pass_change(OF_CLOSING);
+}
+
 HANDLER(exit, int code) {
   Process *process = thread->process;
   if (threads_in(process) == 1) {
+    note_exit(thread, code);
     thread->call.number = SYS_exit_group;
     return MAKE(thread, exit_group, code);
   }

@@ -42,6 +42,10 @@ static uint64_t word_at(const Thread *thread, Address at) {
   return word;
 }
 
+uint64_t shown_auxiliary(uint64_t type, uint64_t value) {
+  return type == AT_SYSINFO_EHDR ? VDSO_ADDRESS : censor_auxiliary(type, value);
+}
+
 // The stack holds argc, the arguments, 0, the environment, 0 and the auxiliary vector.
 static void edit_auxiliary_vector(const Thread *thread) {
   const size_t word = sizeof(uint64_t);
@@ -51,7 +55,7 @@ static void edit_auxiliary_vector(const Thread *thread) {
     uint64_t type = word_at(thread, at);
     if (type == AT_NULL) return;
     uint64_t value = word_at(thread, at + word);
-    uint64_t shown = type == AT_SYSINFO_EHDR ? VDSO_ADDRESS : censor_auxiliary(type, value);
+    uint64_t shown = shown_auxiliary(type, value);
     if (shown != value) poke(thread, at + word, &shown, word);
     if (type != AT_RANDOM) continue;
     char bytes[16];

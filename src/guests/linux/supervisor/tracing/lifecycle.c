@@ -8,6 +8,7 @@
 #define CLONE_FLAGS_AT 0
 
 Ending ending;
+StopAtOrder stops_at;
 
 // A new thread may report its first stop before its parent reports it.
 static pid_t stopped_early;
@@ -110,7 +111,18 @@ Thread *adopt_child(Thread *parent, bool is_vfork) {
 
 void note_signal(const Thread *thread, int signal) {
   bool is_fault = signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE;
+  if (stops_at.ends && is_fatal(thread, signal)) {
+    siginfo_t cause;
+    MUST(ptrace(PTRACE_GETSIGINFO, thread->id, 0, &cause));
+    ASK(Dies, .thread = thread->id, .is_of_first = thread->process->id == ending.process, .signal = signal,
+        .cause = {(char *)&cause, sizeof cause});
+  }
   if (thread->process->id != ending.process) return;
   free(ending.stack);
   ending.stack = is_fault && !(signals_of(thread).caught & BIT_OF_SIGNAL(signal)) ? strdup(stack_of(thread)) : NULL;
+}
+
+void note_exit(const Thread *thread, int code) {
+  if (stops_at.ends)
+    ASK(Dies, .thread = thread->id, .is_of_first = thread->process->id == ending.process, .code = code & 0xff);
 }

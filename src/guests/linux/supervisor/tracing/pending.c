@@ -3,6 +3,7 @@
 
 #define IGNORED_BY_DEFAULT                                                                                             \
   (BIT_OF_SIGNAL(SIGCHLD) | BIT_OF_SIGNAL(SIGURG) | BIT_OF_SIGNAL(SIGWINCH) | BIT_OF_SIGNAL(SIGCONT))
+#define STOPPING (BIT_OF_SIGNAL(SIGSTOP) | BIT_OF_SIGNAL(SIGTSTP) | BIT_OF_SIGNAL(SIGTTIN) | BIT_OF_SIGNAL(SIGTTOU))
 
 Signals signals_of(const Thread *thread) {
   Signals signals = {0};
@@ -19,6 +20,11 @@ Signals signals_of(const Thread *thread) {
   }
   fclose(status);
   return signals;
+}
+
+bool is_fatal(const Thread *thread, int signal) {
+  Signals signals = signals_of(thread);
+  return !((signals.caught | signals.ignored | IGNORED_BY_DEFAULT | STOPPING) & BIT_OF_SIGNAL(signal));
 }
 
 void announce_signal(const Process *process) {

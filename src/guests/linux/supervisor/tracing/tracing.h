@@ -242,6 +242,9 @@ void peek_code(const Thread *thread, Address at, Code code);
 // -1 if there is no such descriptor. The caller closes it.
 int copy_descriptor(const Thread *thread, int number);
 
+// Bits of an entry of /proc/PID/pagemap.
+#define PAGE_IS_PRESENT_OR_SWAPPED (3ULL << 62)
+
 // A line of /proc/PID/maps.
 typedef struct {
   Address from, to;
@@ -286,6 +289,8 @@ typedef struct {
   uint64_t pending, blocked, ignored, caught;
 } Signals;
 Signals signals_of(const Thread *thread);
+// Whether the process ends when the thread takes this signal.
+bool is_fatal(const Thread *thread, int signal);
 // Call when some thread of the process, or of any process for NULL, may have a new pending signal.
 void announce_signal(const Process *process);
 bool has_unseen_signals(void);
@@ -312,14 +317,19 @@ int await_stop(Thread *thread);
 // Waits until all threads that are being killed have exited.
 void bury_the_dying(void);
 Thread *adopt_child(Thread *parent, bool is_vfork);
-// Remembers the stack, in case the signal kills the node.
+// See `stopAt` in ../../wire/messages.ts.
+extern StopAtOrder stops_at;
+// Call these before a thread takes a signal, and before it ends its process. They keep what a crash would destroy.
 void note_signal(const Thread *thread, int signal);
+void note_exit(const Thread *thread, int code);
 void release_vfork(Process *process);
 
 // image.c
 
 // Prepares a process that has just executed a program.
 void adopt_image(Thread *thread);
+// The value that a program finds in an entry of its auxiliary vector.
+uint64_t shown_auxiliary(uint64_t type, uint64_t value);
 
 // revealing.c
 

@@ -22,6 +22,11 @@ typedef struct { int64_t thread; } ReleaseOrder;
 typedef struct { int64_t now_us; int64_t wall_offset_us; int64_t is_disk_full; int64_t is_disk_unreadable; int64_t may_fail_write; } TurnOrder;
 typedef struct { } LastLookOrder;
 typedef struct { int64_t result; int64_t flags; Bytes address; Bytes control; Bytes bytes; } AnswerOrder;
+typedef struct { int64_t ends; int64_t output; } StopAtOrder;
+typedef struct { } ReadThreadsOrder;
+typedef struct { int64_t thread; int64_t set; } ReadRegistersOrder;
+typedef struct { int64_t thread; int64_t address; int64_t length; } ReadMemoryOrder;
+typedef struct { int64_t thread; const char *name; int64_t offset; int64_t length; } ReadAboutOrder;
 
 typedef enum {
   PUT_FILE,
@@ -43,6 +48,11 @@ typedef enum {
   TURN,
   LAST_LOOK,
   ANSWER,
+  STOP_AT,
+  READ_THREADS,
+  READ_REGISTERS,
+  READ_MEMORY,
+  READ_ABOUT,
 } OrderKind;
 
 typedef struct {
@@ -68,10 +78,15 @@ typedef struct {
     TurnOrder turn;
     LastLookOrder last_look;
     AnswerOrder answer;
+    StopAtOrder stop_at;
+    ReadThreadsOrder read_threads;
+    ReadRegistersOrder read_registers;
+    ReadMemoryOrder read_memory;
+    ReadAboutOrder read_about;
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "t", "t", "nnnnntt", "b", "n", "nnnbnnnnnnnn", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb"}
+#define ORDER_LAYOUTS {"tnnbnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "t", "t", "nnnnntt", "b", "n", "nnnbnnnnnnnn", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; } WaitsReport;
 typedef struct { int64_t code; } ExitedReport;
@@ -88,6 +103,9 @@ typedef struct { int64_t file; int64_t site; int64_t thread; } SiteReport;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } SegmentReport;
 typedef struct { const char *path; const char *real; const char *state; int64_t cpu_us; int64_t children_cpu_us; int64_t started_us; int64_t nice; int64_t threads; int64_t last_pid; } DescribeReport;
 typedef struct { int64_t request; Bytes bytes; } InterfacesReport;
+typedef struct { int64_t thread; int64_t is_of_first; int64_t signal; Bytes cause; int64_t code; } DiesReport;
+typedef struct { int64_t id; int64_t process; int64_t is_of_first; int64_t is_beside; const char *state; const char *call; int64_t descriptor; int64_t left_us; } SeenThreadReport;
+typedef struct { Bytes bytes; } SeenReport;
 typedef struct { int64_t socket; int64_t family; int64_t type; } SocketOpenReport;
 typedef struct { int64_t socket; Bytes address; } SocketBindReport;
 typedef struct { int64_t socket; int64_t backlog; } SocketListenReport;
@@ -98,7 +116,7 @@ typedef struct { int64_t socket; int64_t level; int64_t option; } SocketGetRepor
 typedef struct { int64_t socket; int64_t is_outgoing; } SocketQueuedReport;
 typedef struct { int64_t socket; int64_t flags; } SocketReceiveReport;
 typedef struct { int64_t socket; int64_t count; } SocketReadReport;
-typedef struct { int64_t stream; Bytes bytes; } OutputReport;
+typedef struct { int64_t thread; int64_t stream; Bytes bytes; } OutputReport;
 typedef struct { int64_t stream; int64_t code; } SpawnEndedReport;
 typedef struct { int64_t socket; Bytes address; } SocketConnectReport;
 typedef struct { int64_t socket; int64_t flags; Bytes address; Bytes control; Bytes bytes; } SocketSendReport;
@@ -130,28 +148,31 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_Segment {12, "nnnb", false}
 #define FORM_OF_Describe {13, "tttnnnnnn", false}
 #define FORM_OF_Interfaces {14, "nb", false}
-#define FORM_OF_SocketOpen {15, "nnn", false}
-#define FORM_OF_SocketBind {16, "nb", false}
-#define FORM_OF_SocketListen {17, "nn", false}
-#define FORM_OF_SocketAccept {18, "nn", false}
-#define FORM_OF_SocketName {19, "nn", false}
-#define FORM_OF_SocketSet {20, "nnnb", false}
-#define FORM_OF_SocketGet {21, "nnn", false}
-#define FORM_OF_SocketQueued {22, "nn", false}
-#define FORM_OF_SocketReceive {23, "nn", false}
-#define FORM_OF_SocketRead {24, "nn", false}
-#define FORM_OF_Output {25, "nb", true}
-#define FORM_OF_SpawnEnded {26, "nn", true}
-#define FORM_OF_SocketConnect {27, "nb", true}
-#define FORM_OF_SocketSend {28, "nnbbb", true}
-#define FORM_OF_SocketShutdown {29, "nn", true}
-#define FORM_OF_SocketClose {30, "n", true}
-#define FORM_OF_FileCreate {31, "ntnb", true}
-#define FORM_OF_FileLink {32, "nnt", true}
-#define FORM_OF_FileRemove {33, "nt", true}
-#define FORM_OF_FileRename {34, "ntnt", true}
-#define FORM_OF_FileAttributes {35, "nnnnnn", true}
-#define FORM_OF_FileWrite {36, "nnb", true}
-#define FORM_OF_FileResize {37, "nn", true}
-#define FORM_OF_FileStored {38, "nnb", true}
-#define FORM_OF_FileSync {39, "nnnnn", true}
+#define FORM_OF_Dies {15, "nnnbn", false}
+#define FORM_OF_SeenThread {16, "nnnnttnn", false}
+#define FORM_OF_Seen {17, "b", false}
+#define FORM_OF_SocketOpen {18, "nnn", false}
+#define FORM_OF_SocketBind {19, "nb", false}
+#define FORM_OF_SocketListen {20, "nn", false}
+#define FORM_OF_SocketAccept {21, "nn", false}
+#define FORM_OF_SocketName {22, "nn", false}
+#define FORM_OF_SocketSet {23, "nnnb", false}
+#define FORM_OF_SocketGet {24, "nnn", false}
+#define FORM_OF_SocketQueued {25, "nn", false}
+#define FORM_OF_SocketReceive {26, "nn", false}
+#define FORM_OF_SocketRead {27, "nn", false}
+#define FORM_OF_Output {28, "nnb", true}
+#define FORM_OF_SpawnEnded {29, "nn", true}
+#define FORM_OF_SocketConnect {30, "nb", true}
+#define FORM_OF_SocketSend {31, "nnbbb", true}
+#define FORM_OF_SocketShutdown {32, "nn", true}
+#define FORM_OF_SocketClose {33, "n", true}
+#define FORM_OF_FileCreate {34, "ntnb", true}
+#define FORM_OF_FileLink {35, "nnt", true}
+#define FORM_OF_FileRemove {36, "nt", true}
+#define FORM_OF_FileRename {37, "ntnt", true}
+#define FORM_OF_FileAttributes {38, "nnnnnn", true}
+#define FORM_OF_FileWrite {39, "nnb", true}
+#define FORM_OF_FileResize {40, "nn", true}
+#define FORM_OF_FileStored {41, "nnb", true}
+#define FORM_OF_FileSync {42, "nnnnn", true}

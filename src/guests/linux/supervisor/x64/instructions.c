@@ -137,6 +137,10 @@ bool emulate_instruction(Registers *at, const unsigned char *code) {
   return true;
 }
 
+bool may_be_planted(Trap found) {
+  return found == TRAP || found == RANDOM_TRAP;
+}
+
 typedef enum { UNDECODABLE, INSIDE_ANOTHER, AN_OPCODE } Reading;
 
 // What the byte at `offset` is, if an instruction begins at `start`.
