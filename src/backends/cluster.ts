@@ -14,6 +14,7 @@ import type { FaultKind, Faults, Link } from '../core/ports/faults.js';
 import type { Functions } from '../core/ports/functions.js';
 import type { Identities } from '../core/ports/keys.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
+import type { Onlooker } from './sim/onlooker.js';
 
 export interface ClusterOptions {
   readonly system: System;
@@ -93,6 +94,8 @@ export interface ClusterOptions {
    * lets the caller do periodic work instead. It may abort `signal`.
    */
   readonly onBusy?: (() => void) | undefined;
+  /** Only the simulator calls it. */
+  readonly onlooker?: Onlooker | undefined;
   readonly signal: AbortSignal;
 }
 

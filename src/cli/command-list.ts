@@ -69,6 +69,14 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => (await import('./commands/replay.js')).addReplay,
   },
   {
+    name: 'debug',
+    group: GROUPS.failure,
+    summary: 'stop a replay at a moment, and look inside the nodes',
+    description:
+      'replay a simulated run or a schedule file up to its violation or another moment, and look inside the nodes',
+    load: async () => (await import('./commands/debug.js')).addDebug,
+  },
+  {
     name: 'shrink',
     group: GROUPS.failure,
     summary: 'reduce a failed run to a story of a few steps',

@@ -4,7 +4,7 @@ import type { World } from '../backends/sim/world.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 import { functionsNamed, withoutParameters } from '../core/ports/function-names.js';
-import type { Entered, Functions, SeenFunction, Wanted } from '../core/ports/functions.js';
+import type { Entered, Functions, Observed, SeenFunction, Wanted } from '../core/ports/functions.js';
 
 /** A schedule begins to wait at most this long before an entry, so that it still means this one if times shift a little. */
 const LEAD_US = 20_000;
@@ -30,6 +30,14 @@ interface Wait {
   isTaken: boolean;
 }
 
+interface Observer {
+  readonly given: string;
+  readonly node: NodeId | undefined;
+  readonly onEntry: (entry: Observed) => void;
+  /** The functions that `given` names in the files that are loaded so far. */
+  functions: readonly string[];
+}
+
 /** What one run sees of the functions in its nodes' programs. It changes no event until a thread is held. */
 export class Sight implements Functions {
   readonly limits = new Set<string>();
@@ -42,6 +50,7 @@ export class Sight implements Functions {
   /** The functions that are inlined into one that ran. */
   private readonly hosted = new Set<string>();
   private readonly waits = new Set<Wait>();
+  private readonly observers: Observer[] = [];
 
   constructor(
     private readonly world: World,
@@ -90,6 +99,10 @@ export class Sight implements Functions {
     });
   }
 
+  observe(given: string, node: NodeId | undefined, onEntry: Observer['onEntry']): void {
+    this.observers.push({ given, node, onEntry, functions: [] });
+  }
+
   know(functions: readonly CodeFunction[]): void {
     if (this.files.has(functions)) return;
     this.files.add(functions);
@@ -98,6 +111,10 @@ export class Sight implements Functions {
       else if (!this.known.get(each.name)?.mayHide) this.known.set(each.name, each);
     }
     this.missing = this.missing.filter((given) => functionsNamed(given, this.names('known')).length === 0);
+    for (const observer of this.observers) {
+      const known = functionsNamed(observer.given, this.names('known'));
+      observer.functions = known.length > 0 ? known : functionsNamed(observer.given, this.names('extra'));
+    }
   }
 
   hasRun(name: string): boolean {
@@ -110,29 +127,36 @@ export class Sight implements Functions {
   }
 
   awaited(node: NodeId): string[] {
-    return this.waitsAt(node).flatMap(({ functions }) => [...functions]);
+    return [...this.waitsAt(node), ...this.observersAt(node)].flatMap(({ functions }) => [...functions]);
   }
 
   awaits(node: NodeId, name: string): boolean {
-    return this.waitsAt(node).some(({ functions }) => functions.has(name));
+    return (
+      this.waitsAt(node).some(({ functions }) => functions.has(name)) ||
+      this.observersAt(node).some(({ functions }) => functions.includes(name))
+    );
   }
 
   /** The view of one process. */
   of(node: NodeId, time: ProcessTime): ProcessSight {
+    // A thread that was held makes the same entry again.
+    const held = new Set<number>();
     return {
       run: this,
       node,
       enter: (names, thread, release) => {
+        if (!held.delete(thread)) this.tellObservers(node, names, thread);
         const taken = this.take(node, names);
         if (!taken) return false;
+        if (this.observersAt(node).some(({ functions }) => names.some((name) => functions.includes(name))))
+          held.add(thread);
         const { wait, name, entry } = taken;
-        const { file, line } = (this.known.get(name) ?? this.extras.get(name)) as CodeFunction;
         const entered: Entered = {
           node,
           thread,
           function: name,
           entry,
-          ...(file && line && { source: `${posix.basename(file)}:${line}` }),
+          ...this.sourceOf(name),
           sinceUs: entry === 1 ? Math.max(wait.sinceUs, this.world.nowUs - LEAD_US) : wait.sinceUs,
           release() {
             if (time.hasEnded) return;
@@ -148,6 +172,22 @@ export class Sight implements Functions {
         return true;
       },
     };
+  }
+
+  private sourceOf(name: string): Pick<Entered, 'source'> {
+    const { file, line } = (this.known.get(name) ?? this.extras.get(name)) as CodeFunction;
+    return file && line ? { source: `${posix.basename(file)}:${line}` } : {};
+  }
+
+  private tellObservers(node: NodeId, names: readonly string[], thread: number): void {
+    for (const { functions, onEntry } of this.observersAt(node)) {
+      const name = names.find((each) => functions.includes(each));
+      if (name !== undefined) onEntry({ node, thread, function: name, ...this.sourceOf(name) });
+    }
+  }
+
+  private observersAt(node: NodeId): Observer[] {
+    return this.observers.filter((observer) => (observer.node ?? node) === node);
   }
 
   private waitsAt(node: NodeId): Wait[] {

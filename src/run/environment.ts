@@ -34,6 +34,9 @@ export interface RunEnvironment {
   readonly onCall?: ClusterOptions['onCall'];
   readonly onStderr?: ClusterOptions['onStderr'];
   readonly onSave?: ClusterOptions['onSave'];
+  readonly onlooker?: ClusterOptions['onlooker'];
+  /** Functions that the cluster must see, as users type them. That changes no event. */
+  readonly awaitedFunctions?: readonly string[] | undefined;
   /** Receives, at the end of a run of guests, which of their functions ran. Setting it changes no event. */
   readonly onFunctions?: ((functions: Functions, firstFaultUs: Micros | undefined) => void) | undefined;
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */

@@ -309,8 +309,9 @@ class Run {
       isThrifty: plan.options.thrifty === true,
       seesFunctions:
         environment.onFunctions !== undefined ||
+        environment.awaitedFunctions !== undefined ||
         [...plan.nemeses, ...(plan.options.schedule?.faults ?? [])].some(({ at }) => at),
-      awaitedFunctions: awaitedFunctions(plan),
+      awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],
       holdsThreads: plan.options.holdsThreads,
       upgrades: [
         ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
@@ -329,6 +330,7 @@ class Run {
       ...this.nodeListeners(),
       onStderr: environment.onStderr,
       onSave: environment.onSave,
+      onlooker: environment.onlooker,
       onLog: (node, log) => this.logs.set(node, log),
       ...(plan.system.dataFiles && {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),

@@ -104,7 +104,7 @@ class SimCluster implements Cluster {
     populate: (surroundings: Surroundings) => Population,
   ) {
     const { nodes, random } = options;
-    this.world = new World(options.onBusy, options.isLean);
+    this.world = new World(options.onBusy, options.isLean, options.onlooker);
     const { world, simNodes, address } = this;
     const network = new LinkNetwork(world, nodes, random.fork('network'), MEAN_DELAY_US);
     const clock = new HarnessClock(world);
@@ -148,6 +148,7 @@ class SimCluster implements Cluster {
       disks: 'a sync takes 1 to 3 ms',
       ...population.facts,
     };
+    options.onlooker?.onStart({ world, nodes: simNodes, functions: this.functions });
   }
 
   status(node: NodeId): Promise<NodeStatus> {
@@ -206,6 +207,7 @@ class SimCluster implements Cluster {
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.disposed) return;
     this.disposed = true;
+    this.options.onlooker?.onEnd();
     for (const node of this.simNodes.values()) node.stop();
     this.population.stop?.();
   }

@@ -39,7 +39,7 @@ class HarnessTimer implements TimedEvent {
   ) {}
 
   happen(): void {
-    if (!this.pending) return;
+    if (!this.pending || this.world.isAlone) return;
     this.clear();
     this.fire();
   }

@@ -87,6 +87,7 @@ export class SimDisk {
   /** Applies a power loss to the file system. Call it after the process has died. */
   losePower(damage: readonly PowerDamage[], random = this.random): Losses {
     this.dropQueue();
-    return this.system.losePower(damage, random, this.nowUs);
+    const losePower = () => this.system.losePower(damage, random, this.nowUs);
+    return this.world.onlooker?.onPowerFailure(this, losePower) ?? losePower();
   }
 }

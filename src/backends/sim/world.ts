@@ -1,6 +1,7 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-queue.js';
+import type { Onlooker } from './onlooker.js';
 
 /**
  * How many microtask turns pass between an event that resumed the harness's code and the next event.
@@ -35,6 +36,8 @@ const SETTLED = Promise.resolve();
 export class World implements Scheduler {
   nowUs: Micros = 0;
   readonly queue = new EventQueue();
+  /** Whether {@link runAlone} has taken over. The harness's timers then never fire. */
+  isAlone = false;
   /** How many sleeps and requests the harness is waiting for. Only an event can resolve these promises. */
   private awaited = 0;
   private woken = false;
@@ -51,6 +54,7 @@ export class World implements Scheduler {
   constructor(
     private readonly onBusy: () => void = () => {},
     public alwaysLingers = false,
+    readonly onlooker?: Onlooker,
   ) {}
 
   at(timeUs: Micros, event: TimedEvent): void {
@@ -114,6 +118,17 @@ export class World implements Scheduler {
   }
 
   /**
+   * Lets the nodes go on without the harness, until `isDone` or for `mostUs`. No client sends a new request, and no fault
+   * begins or ends. The run cannot go on afterwards.
+   */
+  runAlone(isDone: () => boolean, mostUs: Micros): void {
+    const { queue } = this;
+    const untilUs = this.nowUs + mostUs;
+    this.isAlone = true;
+    while (!isDone() && queue.size > 0 && queue.nextTimeUs() <= untilUs) this.next();
+  }
+
+  /**
    * Processes events for a while, and lets the harness's code run in between. This is the hottest loop, so it uses
    * callbacks: a thousand awaits would cost more than the events.
    */
@@ -136,6 +151,7 @@ export class World implements Scheduler {
               resolve();
               return;
             }
+            this.onlooker?.beforeEvent(this.queue.nextTimeUs());
             this.next();
             if (events % EVENTS_PER_CALL !== 0) continue;
             this.onBusy();

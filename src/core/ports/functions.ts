@@ -36,6 +36,8 @@ export interface Entered extends Entry {
   release(): void;
 }
 
+export type Observed = Pick<Entered, 'node' | 'function' | 'source' | 'thread'>;
+
 export interface Wanted {
   /** Full names. Each function counts its own entries on each node, together with its overloads among them. */
   readonly functions: readonly string[];
@@ -58,6 +60,11 @@ export interface Functions {
   names(which: 'known' | 'run' | 'extra'): string[];
   /** Holds the first thread that makes the wanted entry. Undefined if none has by `untilUs`. */
   next(wanted: Wanted): Promise<Entered | undefined>;
+  /**
+   * Calls `onEntry` at each entry into the functions that `given` names, while the thread stands there. It holds no
+   * thread, and changes no event. Call it before the nodes start.
+   */
+  observe(given: string, node: NodeId | undefined, onEntry: (entry: Observed) => void): void;
 }
 
 /** The name without the folders of its package: `raft.(*raft).becomeLeader`. */
@@ -66,7 +73,7 @@ export function shortName(name: string): string {
 }
 
 /** What the node does at an entry: "enters `kv::put` (kv.cc:12)", or "takes lock 2 in `kv::serve`". */
-export function describeEntry({ function: place, source }: Entry): string {
+export function describeEntry({ function: place, source }: Pick<Entry, 'function' | 'source'>): string {
   const { function: name, lock } = lockOf(place);
   const does = lock === undefined ? 'enters' : `takes lock ${lock} in`;
   return `${does} \`${shortName(name)}\`${source ? ` (${source})` : ''}`;

@@ -18,7 +18,7 @@ import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import { Boot } from '../boot.js';
-import type { GuestProgram, Limit, Spawned } from '../guest.js';
+import type { Guest, GuestProgram, Limit, Spawned } from '../guest.js';
 import type { Sight } from '../sight.js';
 import { Caveats } from './caveats.js';
 import { GuestCrashes } from './guest-crashes.js';
@@ -114,6 +114,16 @@ export class GuestNode extends SimNode {
 
   get alive(): boolean {
     return this.process !== undefined;
+  }
+
+  /** The running process. Undefined while the node is down, and before the first turn. */
+  get guest(): Guest | undefined {
+    return this.process?.guest;
+  }
+
+  /** Whether stdout goes to the log, as stderr does. */
+  get logsStdout(): boolean {
+    return this.role.read === undefined;
   }
 
   boot(): void {

@@ -75,7 +75,8 @@ export class GuestProcess implements Machine {
    * election timeouts with the time.
    */
   private readonly wallAheadUs: Micros;
-  private guest: Guest | undefined;
+  /** Undefined before the first turn, and after a kill. */
+  guest: Guest | undefined;
   private hasEnded = false;
   private readonly input: { readonly bytes: Uint8Array; readonly isRequest: boolean }[] = [];
   private readonly unspawned: Spawned[] = [];
@@ -218,7 +219,11 @@ export class GuestProcess implements Machine {
     if (this.hasEnded) return;
     this.outputBytes = 0;
     this.time.spend(this.turnUs);
-    this.guest ??= this.context.program.start(this);
+    if (!this.guest) {
+      const { program, world, node } = this.context;
+      this.guest = program.start(this);
+      world.onlooker?.onProcess(node.id);
+    }
     for (const spawned of this.unspawned.splice(0)) this.guest.spawn?.(spawned);
     const halt = this.withinLimits(this.guest.turn());
     this.context.node.clock.onJump = halt.kind === 'waits' && halt.followsWall ? () => this.time.wake() : undefined;

@@ -1,0 +1,62 @@
+import type { Losses } from '../../backends/sim/files/file-system.js';
+import type { SimNode } from '../../backends/sim/node.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { GuestNode } from '../../guests/hosting/guest-node.js';
+import { NativeProcess } from '../../guests/linux/process.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import type { Listeners } from '../record/listeners.js';
+import type { Moment } from './moment.js';
+
+/**
+ * What one flag of `assay debug` does with a replay. The whole cluster stands still during each call, which may block.
+ * If a method throws, the replay ends with that error.
+ */
+export interface Look {
+  readonly listeners?: Listeners;
+  /** Called before the nodes boot, in each replay. It throws if the nodes cannot show what the flag asks for. */
+  onStart?(replay: Replay): void;
+  /** Called when a guest has a new process, before its first turn. */
+  onProcess?(node: SimNode, replay: Replay): void;
+  /** Called before a node's disk loses power. The function that it returns is called after that. */
+  onPowerFailure?(node: SimNode, replay: Replay): (losses: Losses) => void;
+  /** Called at the moment, which may be inside a turn. It must change nothing in the cluster. */
+  atMoment?(stop: Stop, replay: Replay): void;
+  /**
+   * Called after the moment, between two events, if the replay is to end there. It may change the cluster: `runAlone`
+   * lets the nodes go on without clients and new faults, until `isDone` or for `mostUs`.
+   */
+  atLast?(runAlone: (isDone: () => boolean, mostUs: Micros) => void, replay: Replay): void;
+  /** Called after each replay. It has a record if it went on to the end of the run. */
+  onEnd?(record: RunRecord | undefined): void;
+}
+
+/** A cluster that is being replayed. */
+export interface Replay {
+  readonly nowUs: Micros;
+  readonly nodes: ReadonlyMap<NodeId, SimNode>;
+  /** @throws AssayError `bad-argument` that names the flag, if the run has no such node */
+  node(id: string, flag: string): SimNode;
+  /** Keeps the replay from ending at the moment. It goes on as recorded, to the end of the run or until {@link end}. */
+  goOn(): void;
+  /** Ends the replay before the next event. A turn that has begun is finished first. */
+  end(): void;
+  /** Like {@link end}, and then starts another replay with the same looks. Without a moment, it stops nowhere. */
+  again(moment?: Moment): void;
+}
+
+/** Where a replay has stopped. */
+export interface Stop {
+  readonly timeUs: Micros;
+  /** Continues "Stopped at 1.250 s, ": "as n1 enters `put`". */
+  readonly why: string;
+  /** The nodes that the moment is about. Empty if it is about none in particular. */
+  readonly nodes: readonly NodeId[];
+  /** Present inside a turn: the thread of the one node in `nodes` that has come to the moment. */
+  readonly thread?: number | undefined;
+}
+
+/** The node's running process, if that is a Linux program. */
+export function linuxProcessOf(node: SimNode): NativeProcess | undefined {
+  return node instanceof GuestNode && node.guest instanceof NativeProcess ? node.guest : undefined;
+}

@@ -1,0 +1,102 @@
+import { CRASHES } from '../../checkers/crashes.js';
+import type { CrashEvent } from '../../core/history/events.js';
+import { count } from '../../core/kernel/count.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import { type Micros, parseDurationMs, showTime } from '../../core/kernel/units.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { findingOf } from '../../results/verdict/failure.js';
+import { findingsOf, provenAtUs } from '../../results/verdict/findings.js';
+
+/** Where a replay is to stop. `why` and `nodes` are as in a `Stop`. */
+export type Moment =
+  /** After all events up to this time. */
+  | { readonly kind: 'time'; readonly timeUs: Micros; readonly why: string; readonly nodes: readonly NodeId[] }
+  | { readonly kind: 'end'; readonly why: string; readonly nodes: readonly NodeId[] }
+  | { readonly kind: 'crash'; readonly crash: CrashEvent; readonly why: string }
+  /** The `nth` entry into a function, or line of a log with this text, counted over all nodes unless one is named. */
+  | {
+      readonly kind: 'function' | 'log';
+      readonly text: string;
+      readonly node?: NodeId | undefined;
+      readonly nth: number;
+    };
+
+/** A moment that only the outcome of the run can tell. */
+export type OfOutcome = { readonly kind: 'failure' } | { readonly kind: 'step'; readonly step: number };
+
+/** What a whole run has shown. */
+export interface Outcome {
+  readonly record: RunRecord;
+  readonly crashes: readonly CrashEvent[];
+}
+
+/** Reports round times to milliseconds. Everything that they show at a time has happened this much after it. */
+const ROUNDING_US = 499;
+
+const FORMS = 'Give a time (1.25s), a step of the story (step:3), function:NAME or log:TEXT.';
+
+/**
+ * The moment that `--at`, `--node` and `--nth` name.
+ *
+ * @throws AssayError `bad-argument`
+ */
+export function parseMoment({ at, node, nth }: { at?: string; node?: string; nth?: number }): Moment | OfOutcome {
+  const [, kind, text = ''] = /^(step|function|log):(.+)$/s.exec(at ?? '') ?? [];
+  if (kind === 'function' || kind === 'log') return { kind, text, node, nth: nth ?? 1 };
+  if (nth !== undefined) {
+    const wayOut = 'Add --at function:NAME or --at log:TEXT.';
+    throw new AssayError('bad-argument', '--nth counts the entries into a function, or the lines of a log', wayOut);
+  }
+  if (at === undefined) return { kind: 'failure' };
+  if (kind === 'step' && /^[1-9]\d*$/.test(text)) return { kind, step: Number(text) };
+  // A bare number could be a time or a step.
+  const ms = /[a-z]$/.test(at) ? parseDurationMs(at.replace(/(?<=\d) (?=[a-z]+$)/, '')) : undefined;
+  if (ms === undefined) throw new AssayError('bad-argument', `--at cannot be "${at}"`, FORMS);
+  const timeUs = Math.round(ms * 1000);
+  return { kind: 'time', timeUs: timeUs % 1000 === 0 ? timeUs + ROUNDING_US : timeUs, why: 'as asked', nodes: [] };
+}
+
+/** @throws AssayError `bad-argument` if the run has no such step */
+export function momentIn(outcome: Outcome, asked: OfOutcome): Moment {
+  return asked.kind === 'step' ? stepOf(outcome, asked.step) : failureOf(outcome);
+}
+
+function failureOf({ record, crashes }: Outcome): Moment {
+  const { options, checks, error, verdict } = record;
+  const shown = options.schedule?.shows && findingOf(checks, options.schedule.shows);
+  const finding = shown ?? findingsOf(checks)[0];
+  if (!finding) {
+    const why = error
+      ? `where the run ended with an error: ${error.message.split('\n', 1)[0]}`
+      : `at the end of the run${verdict === 'invalid' ? '' : ', which has no violation'}`;
+    return { kind: 'end', why, nodes: [] };
+  }
+  const { checker, anomaly } = finding;
+  const { title, nodes = [] } = anomaly;
+  const timeUs = provenAtUs(anomaly);
+  const crash = crashes.find((each) => checker === CRASHES && each.timeUs === timeUs && each.node === nodes[0]);
+  if (crash) return { kind: 'crash', crash, why: `at the crash: ${title}` };
+  return Number.isFinite(timeUs)
+    ? { kind: 'time', timeUs, why: `at the violation: ${title}`, nodes }
+    : { kind: 'end', why: `at the end of the run, where the violation shows: ${title}`, nodes };
+}
+
+function stepOf(outcome: Outcome, step: number): Moment {
+  const { story, id } = outcome.record;
+  if (!story) {
+    const wayOut = `Only a shrunk failure has one: assay shrink ${id}. Or give a time: --at 1.25s.`;
+    throw new AssayError('bad-argument', `--at step:${step} needs a story, and this run has none`, wayOut);
+  }
+  if (step > story.length) {
+    const message = `--at step:${step} is beyond the story, which has ${count(story.length, 'step')}`;
+    throw new AssayError('bad-argument', message, `Give a step from 1 to ${story.length}.`);
+  }
+  const [, seconds, text = ''] = /^([\d.]+) s: (.*?)\.?$/s.exec(story[step - 1] ?? '') ?? [];
+  if (step === story.length || seconds === undefined) return failureOf(outcome);
+  const timeUs = Math.round(Number(seconds) * 1e6);
+  const nodes = [...new Set(text.match(/\bn\d+\b/g))];
+  const crash = outcome.crashes.find((each) => showTime(each.timeUs) === showTime(timeUs) && each.node === nodes[0]);
+  if (crash) return { kind: 'crash', crash, why: `at step ${step}: ${text}` };
+  return { kind: 'time', timeUs: timeUs + ROUNDING_US, why: `after step ${step}: ${text}`, nodes };
+}

@@ -1,0 +1,160 @@
+import type { SimDisk } from '../../backends/sim/disk.js';
+import type { Losses } from '../../backends/sim/files/file-system.js';
+import type { SimNode } from '../../backends/sim/node.js';
+import type { Inside, Onlooker } from '../../backends/sim/onlooker.js';
+import { enumerated } from '../../core/kernel/count.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { RunEnvironment } from '../environment.js';
+import { executeRun } from '../execute-run.js';
+import { joinListeners } from '../record/listeners.js';
+import type { Look, Replay, Stop } from './look.js';
+import type { Moment } from './moment.js';
+import { MomentWatch } from './moment-watch.js';
+
+type Environment = Pick<RunEnvironment, 'catalogue' | 'limits' | 'onProgress'>;
+
+/**
+ * Replays a run up to a moment and shows it to the looks, in their order. It stores nothing.
+ *
+ * @throws AssayError if the moment never comes; the first error of a look
+ */
+export async function replayTo(
+  moment: Moment,
+  options: RunOptions,
+  looks: readonly Look[],
+  environment: Environment,
+): Promise<void> {
+  let replay: WatchedReplay | undefined = new WatchedReplay(moment, looks);
+  while (replay) replay = await replay.play(options, environment);
+}
+
+class WatchedReplay implements Onlooker, Replay {
+  private inside: Inside | undefined;
+  /** Undefined once the moment has come. */
+  private watch: MomentWatch | undefined;
+  /** `stopped`: the moment has come, and the replay ends as soon as it is between two events. */
+  private state: 'playing' | 'stopped' | 'ended' = 'playing';
+  private goesOn = false;
+  private next: WatchedReplay | undefined;
+  private failure: { readonly error: unknown } | undefined;
+  private readonly ending = new AbortController();
+
+  constructor(
+    private readonly moment: Moment | undefined,
+    private readonly looks: readonly Look[],
+  ) {}
+
+  /** Returns the replay that a look has asked for next. */
+  async play(options: RunOptions, environment: Environment): Promise<WatchedReplay | undefined> {
+    const { moment, looks } = this;
+    const record = await executeRun(options, {
+      ...environment,
+      ...joinListeners(...looks.map(({ listeners }) => listeners), {
+        onLogLine: (_, node, line) => this.watch?.onLogLine(node, line),
+      }),
+      onlooker: this,
+      awaitedFunctions: moment?.kind === 'function' ? [moment.text] : undefined,
+      hashed: true,
+      signal: this.ending.signal,
+    });
+    for (const look of looks) look.onEnd?.(this.state === 'playing' ? record : undefined);
+    if (this.failure) throw this.failure.error;
+    return this.next;
+  }
+
+  get nowUs(): Micros {
+    return this.inside?.world.nowUs ?? 0;
+  }
+
+  get nodes(): ReadonlyMap<NodeId, SimNode> {
+    return this.inside?.nodes ?? new Map();
+  }
+
+  node(id: string, flag: string): SimNode {
+    const node = this.nodes.get(id);
+    if (node) return node;
+    throw new AssayError(
+      'bad-argument',
+      `${flag} cannot be "${id}"`,
+      `The nodes are ${enumerated([...this.nodes.keys()])}.`,
+    );
+  }
+
+  goOn(): void {
+    this.goesOn = true;
+  }
+
+  end(): void {
+    this.state = 'ended';
+    this.watch = undefined;
+  }
+
+  again(moment?: Moment): void {
+    this.next = new WatchedReplay(moment, this.looks);
+    this.end();
+  }
+
+  onStart(inside: Inside): void {
+    this.inside = inside;
+    this.guarded(() => {
+      this.watch = this.moment && new MomentWatch(this.moment, inside, (stop) => this.stop(stop));
+    });
+    this.tell((look) => look.onStart?.(this));
+  }
+
+  beforeEvent(timeUs: Micros): void {
+    this.watch?.beforeEvent(timeUs);
+    if (this.state === 'playing') return;
+    this.leave();
+    this.ending.abort();
+    throw this.ending.signal.reason;
+  }
+
+  onProcess(id: NodeId): void {
+    this.tell((look) => look.onProcess?.(this.nodes.get(id) as SimNode, this));
+  }
+
+  onPowerFailure(disk: SimDisk, losePower: () => Losses): Losses {
+    const node = [...this.nodes.values()].find((each) => each.disk === disk) as SimNode;
+    const afterwards: (((losses: Losses) => void) | undefined)[] = [];
+    this.tell((look) => afterwards.push(look.onPowerFailure?.(node, this)));
+    const losses = losePower();
+    for (const each of afterwards) this.guarded(() => each?.(losses));
+    return losses;
+  }
+
+  onEnd(): void {
+    this.guarded(() => this.watch?.onEnd());
+    if (this.state === 'stopped') this.leave();
+  }
+
+  private stop(stop: Stop): void {
+    if (!this.watch) return;
+    this.watch = undefined;
+    this.tell((look) => look.atMoment?.(stop, this));
+    if (this.state === 'playing' && !this.goesOn) this.state = 'stopped';
+  }
+
+  private leave(): void {
+    const { world } = this.inside as Inside;
+    this.tell((look) => look.atLast?.((isDone, mostUs) => world.runAlone(isDone, mostUs), this));
+    this.end();
+  }
+
+  private tell(call: (look: Look) => void): void {
+    for (const look of this.looks) if (this.state !== 'ended') this.guarded(() => call(look));
+  }
+
+  /** Keeps an error for the end. The caller may be a node's turn or a fault, which must not get it. */
+  private guarded(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.failure ??= { error };
+      this.end();
+    }
+  }
+}
