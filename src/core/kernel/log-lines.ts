@@ -153,6 +153,16 @@ function pairOf([name, value]: Field): string {
   return `${name}=${/^[[{]|^\S+$/.test(value) ? value : `"${value}"`}`;
 }
 
+const STACK_LINES: readonly RegExp[] = [
+  // Frames and source lines of Go, Java, JavaScript and Python are indented.
+  /^(\t| {4}| {2}File ")/,
+  /^(goroutine \d+ .*:|created by \S+.*|[\w./%-]+\.\S+\([^()]*\)|Traceback \(most recent call last\):)$/,
+];
+
+export function isStackLine(line: string): boolean {
+  return STACK_LINES.some((pattern) => pattern.test(line));
+}
+
 /** Whether a text is bytes in base64. A name or a path has the same letters, but in words. */
 export function isBase64(text: string): boolean {
   if (!/^[A-Za-z\d+/]+={0,2}$/.test(text)) return false;

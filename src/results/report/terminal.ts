@@ -95,7 +95,7 @@ function numbered(story: readonly string[], columns: number): string[] {
 }
 
 /** A hanging indent: `head`, then the text, with further lines aligned below the text's start. */
-function hanging(head: string, text: string, columns: number): string {
+export function hanging(head: string, text: string, columns: number): string {
   return head + wrap(text, columns - head.length).replaceAll('\n', `\n${' '.repeat(head.length)}`);
 }
 

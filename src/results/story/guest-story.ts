@@ -5,6 +5,7 @@ import type { RunEvent } from '../../core/history/events.js';
 import { kindOfLine, kindOfMessage } from '../../core/history/signs.js';
 import { grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { isStackLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import type { Link } from '../../core/ports/faults.js';
@@ -25,13 +26,6 @@ const SOON_US = 5000;
 
 /** A kind of message or log line is routine if it exceeds both this share of the total and this count. */
 const ROUTINE = { share: 0.15, times: 12 } as const;
-
-/** Lines of stack traces. A story shows what the node logged before its crash instead; the report has the stack. */
-const STACK_LINES: readonly RegExp[] = [
-  // Frames and source lines of Go, Java, JavaScript and Python are indented.
-  /^(\t| {4}| {2}File ")/,
-  /^(goroutine \d+ .*:|created by \S+.*|[\w./%-]+\.\S+\([^()]*\)|Traceback \(most recent call last\):)$/,
-];
 
 /** A line with such a word tells more of a standstill than the other lines that come with it. */
 const COMPLAINT = /warn|error|fail|reject|refus/i;
@@ -63,7 +57,8 @@ export class GuestStory {
   };
 
   readonly onLogLine = (timeUs: Micros, node: NodeId, line: string): void => {
-    if (line.trim() === '' || STACK_LINES.some((pattern) => pattern.test(line))) return;
+    // A story shows what the node logged before its crash. The report has the stack.
+    if (line.trim() === '' || isStackLine(line)) return;
     this.lines.add({ timeUs, node, kind: kindOfLine(line), content: line });
   };
 

@@ -50,7 +50,7 @@ export async function readNodeLogs(
 }
 
 /** Each line of `n1.times` is the time of the same line in `n1.log`. */
-async function* timedLines(folder: string, node: NodeId): AsyncGenerator<LogLine> {
+export async function* timedLines(folder: string, node: NodeId): AsyncGenerator<LogLine> {
   const base = join(folder, 'nodes', node);
   const times = existsSync(`${base}.times`) ? readLines(`${base}.times`) : undefined;
   try {
