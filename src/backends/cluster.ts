@@ -25,6 +25,8 @@ export interface ClusterOptions {
   readonly isUsers?: boolean;
   /** Whether the run has few operations and few statuses. Default: false. */
   readonly isLean?: boolean | undefined;
+  /** See the run's option `freeLogs`. Default: true. */
+  readonly hasFreeLogs?: boolean;
   /** See the run's option `thrifty`. Default: true. */
   readonly isThrifty?: boolean | undefined;
   /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. Default: false. */

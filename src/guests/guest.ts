@@ -145,6 +145,10 @@ export interface Kernel {
   readonly sight?: ProcessSight | undefined;
   /** See the run's option `thrifty`. */
   readonly isThrifty: boolean;
+  /** The outputs that take no time. See the run's option `freeLogs`. */
+  readonly freeLogs: readonly ('stdout' | 'stderr')[];
+  /** As {@link Machine.writeOutput}, but it heeds `freeLogs`. */
+  writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
   refused(refusal: Refusal): void;
   /** Says why a replay may differ. `why` continues "n1 …". */
   doubtReplay(why: string): void;

@@ -2,13 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { didYouMean } from '../../src/core/kernel/did-you-mean.js';
 import { messageOf } from '../../src/core/kernel/errors.js';
 import { buildSupervisor } from '../../src/guests/linux/build.js';
 import { NEW_RUNS, shareOf, sumOfTimes } from '../../src/results/store/time-spent.js';
 import { nameOf } from '../../src/results/verdict/failure.js';
 import { runsIn } from '../../src/results/verdict/tally.js';
-import { BUGS, type ClassicBug } from './classics/bugs.js';
+import { BUGS, bugNamed, type ClassicBug } from './classics/bugs.js';
 import { buildServer, CLASSICS } from './classics/build.js';
 import { huntUntilFound, type LimitedHunt, withVerdict } from './hunts/hunt-until-found.js';
 
@@ -101,11 +100,4 @@ function chosenBy(args: readonly string[]): Choice | undefined {
     process.exitCode = 254;
     return undefined;
   }
-}
-
-function bugNamed(name: string): ClassicBug {
-  const bug = BUGS.find((each) => each.name === name);
-  if (bug) return bug;
-  const names = BUGS.map((each) => each.name);
-  throw new Error(`There is no bug "${name}". ${didYouMean(name, names)}`);
 }

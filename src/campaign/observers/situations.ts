@@ -5,7 +5,7 @@ import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, hasGuests } from '../../run/catalogue/catalogue.js';
 import { MessageOrders } from '../../run/faults/message-orders.js';
 import { joinListeners, type Listeners } from '../../run/record/listeners.js';
-import { asThrifty } from '../../run/record/relocated.js';
+import { withDefaultsOf } from '../../run/record/relocated.js';
 import type { RunRequest } from '../run-request.js';
 import { ScheduleRecorder } from '../shrink/schedule-recorder.js';
 import { GuestSituations } from './guest-situations.js';
@@ -67,7 +67,7 @@ function warnedIn({ verdict, checks, options: planned }: RunRecord, options: Run
     checks.find((each) => each.suspect?.lacksEntries) ?? checks.find((each) => each.suspect) ?? {};
   // A continuation draws its own operations, so it would not repeat a lean run up to the warning.
   if (verdict === 'invalid' || suspect === undefined || planned.lean) return {};
-  const run = recorder.scheduled(asThrifty(options, planned), { rule: 'warning', checker });
+  const run = recorder.scheduled(withDefaultsOf(options, planned), { rule: 'warning', checker });
   const { timeUs, node, lacksEntries } = suspect;
   return {
     warned: { run, nodes: runNodes(planned), atUs: Math.max(0, timeUs - recorder.startUs), node, lacksEntries },

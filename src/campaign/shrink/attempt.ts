@@ -9,7 +9,7 @@ import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { type Failure, failureOf, findingOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { STUCK } from '../../results/verdict/slow-service.js';
-import { asThrifty, optionsToRepeat, relocated } from '../../run/record/relocated.js';
+import { optionsToRepeat, relocated, withDefaultsOf } from '../../run/record/relocated.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { type Involved, ScheduleRecorder } from './schedule-recorder.js';
 
@@ -92,7 +92,7 @@ function failingRun<Options extends RunOptions>(
     failure,
     atUs,
     isFirst: sameFailure(failure, firstFailureOf(record)),
-    scheduled: recorder.scheduled(asThrifty(options, record.options), failure, record.facts.programHash),
+    scheduled: recorder.scheduled(withDefaultsOf(options, record.options), failure, record.facts.programHash),
     operations: recorder.operationsUntil(atUs),
     involved: recorder.involvedBy(finding?.anomaly.operations ?? [], options.schedule?.operations),
   };

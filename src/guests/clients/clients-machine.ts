@@ -89,6 +89,8 @@ export class ClientsMachine implements Machine {
       countCalls: ignore,
       showCall: undefined,
       isThrifty: false,
+      freeLogs: [],
+      writeOutput: (to, bytes) => this.writeOutput(to, bytes),
     };
   }
 

@@ -161,6 +161,7 @@ export class GuestNode extends SimNode {
       caveats: this.caveats,
       sight: this.cluster.sight,
       isThrifty: options.isThrifty ?? true,
+      freeLogs: options.hasFreeLogs === false ? [] : role.read ? ['stderr'] : ['stdout', 'stderr'],
       node: this,
       random: this.random.fork(`process ${this.incarnation}`),
       onOutput: (to, bytes) => {

@@ -44,6 +44,8 @@ export interface ProcessContext {
   readonly caveats: Caveats;
   readonly sight?: Sight | undefined;
   readonly isThrifty: boolean;
+  /** Default: none. */
+  readonly freeLogs?: Kernel['freeLogs'];
   readonly program: GuestProgram;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -86,7 +88,7 @@ export class GuestProcess implements Machine {
   private alarm: { readonly untilUs: Micros; readonly timer: unknown } | undefined;
 
   constructor(private readonly context: ProcessContext) {
-    const { world, node, tcp, host, boot, caveats, onDiskStep, onCalls, onCall } = context;
+    const { world, node, tcp, host, boot, caveats, onDiskStep, onCalls, onCall, freeLogs = [] } = context;
     const time = new ProcessTime(world, node, () => this.turn());
     this.name = context.hostName ?? node.id;
     this.args = context.args;
@@ -115,6 +117,8 @@ export class GuestProcess implements Machine {
       boot,
       sight: context.sight?.of(node.id, time),
       isThrifty: context.isThrifty,
+      freeLogs,
+      writeOutput: (to, bytes) => this.output(bytes, (copy) => context.onOutput(to, copy), freeLogs.includes(to)),
       refused: (refusal) => caveats.refuse(refusal, world.nowUs),
       doubtReplay: (why) => caveats.doubts.add(why),
       passUntil: (timeUs) => this.passUntil(timeUs),
@@ -194,11 +198,11 @@ export class GuestProcess implements Machine {
     this.guest = undefined;
   }
 
-  private output(bytes: Uint8Array, take: (copy: Buffer) => void): void {
+  private output(bytes: Uint8Array, take: (copy: Buffer) => void, isFree = false): void {
     this.outputBytes += bytes.length;
     if (this.floods()) return;
     const copy = Buffer.from(bytes);
-    this.time.spend(COST_US.output);
+    if (!isFree) this.time.spend(COST_US.output);
     this.time.defer(() => take(copy));
   }
 

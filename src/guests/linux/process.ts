@@ -21,7 +21,8 @@ import { bytesOfText } from './wire/texts.js';
 /** The most bytes of stdin sent to the supervisor at once. */
 const INPUT_BYTES = 2 ** 20;
 
-/** The output number of the first spawned program. Numbers 1 and 2 are the main program's stdout and stderr. */
+/** The output numbers of the main program, and that of the first spawned one. */
+const STREAMS = { stdout: 1, stderr: 2 } as const;
 const FIRST_SPAWNED = 3;
 
 /** After the last, pids begin again at the first. */
@@ -144,7 +145,7 @@ export class NativeProcess implements Guest {
   private start(): void {
     const { launch, machine } = this;
     const { wire } = this.supervisor;
-    const { boot, streams, showCall, isThrifty } = this.kernel;
+    const { boot, streams, showCall, isThrifty, freeLogs } = this.kernel;
     const { name, random } = machine;
     this.mirror.restore();
     const fixed = fixedFiles({
@@ -169,6 +170,7 @@ export class NativeProcess implements Guest {
       reportsCalls: showCall !== undefined,
       hasSites: this.breakpoints !== undefined,
       isThrifty,
+      freeLogs: freeLogs.reduce((bits, to) => bits | (1 << STREAMS[to]), 0),
       hostName: name,
     });
   }
@@ -205,7 +207,7 @@ export class NativeProcess implements Guest {
         return void kernel.showCall?.(`${report.name} in thread ${report.thread}`);
       case 'output':
         if (report.stream >= FIRST_SPAWNED) this.spawned[report.stream - FIRST_SPAWNED]?.onOutput(report.bytes);
-        else machine.writeOutput(report.stream === 1 ? 'stdout' : 'stderr', report.bytes);
+        else kernel.writeOutput(report.stream === STREAMS.stdout ? 'stdout' : 'stderr', report.bytes);
         return report.isQuestion ? void this.onStop?.(report) : undefined;
       case 'dies':
         this.report = { ...report, cause: Uint8Array.from(report.cause) };

@@ -164,6 +164,11 @@ export const runOptionsSchema = z.object({
    */
   thrifty: z.boolean().optional(),
   /**
+   * Whether a Linux program writes to stdout and stderr, and reads the clock, without moving any later event. It can then
+   * log more and keep its course. Older runs and schedules have other events. Default: true, except with a schedule.
+   */
+  freeLogs: z.boolean().optional(),
+  /**
    * Whether the nodes are asked for their status no more often than clients invoke operations. A run with episodes sets
    * it, and its schedules keep it.
    */

@@ -78,7 +78,8 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const file = path === undefined ? undefined : { path, isBuiltIn: isBuiltInFile(path) };
   const standIn = await backend.standIn?.(system, systemOptions, file);
   const { usersPlugins: _, firstNode: _first, ...asked } = options;
-  const { pacesFinalReads = !options.schedule?.shows, thrifty = !options.schedule, ...given } = asked;
+  const isFresh = !options.schedule;
+  const { pacesFinalReads = !options.schedule?.shows, thrifty = isFresh, freeLogs = isFresh, ...given } = asked;
   const specs = nemeses.map(({ spec }) => spec);
   const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
   return {
@@ -90,6 +91,7 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
       ...names,
       ...(pacesFinalReads && areGuests(system, traits) && { pacesFinalReads }),
       ...(thrifty && areGuests(system, traits) && { thrifty }),
+      ...(freeLogs && areGuests(system, traits) && { freeLogs }),
       ...(nemeses.some(({ episode }) => episode) && { lean: true }),
       ...(nemeses.some(isOfAudit) && { audits: true }),
       ...(holdsThreads(options, nemeses) && { holdsThreads: true }),

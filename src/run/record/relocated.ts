@@ -15,15 +15,15 @@ export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): 
   const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
   const hadGuests = facts.programHash !== undefined;
   return {
-    ...(hadGuests && { pacesFinalReads: false, thrifty: false }),
+    ...(hadGuests && { pacesFinalReads: false, thrifty: false, freeLogs: false }),
     ...options,
     ...(mayHaveWaited && !wasJudged && { judgesChanges: false }),
   };
 }
 
-/** Adds the option `thrifty` if the run has chosen it by default. A run with its schedule would not. */
-export function asThrifty(options: RunOptions, { thrifty }: RunOptions): RunOptions {
-  return thrifty ? { ...options, thrifty } : options;
+/** Adds the options that the run has chosen by default. A run with its schedule would not. */
+export function withDefaultsOf(options: RunOptions, { thrifty, freeLogs }: RunOptions): RunOptions {
+  return { ...options, ...(thrifty && { thrifty }), ...(freeLogs && { freeLogs }) };
 }
 
 /**

@@ -1,3 +1,5 @@
+import { didYouMean } from '../../../src/core/kernel/did-you-mean.js';
+
 /** A switch of the server's build. */
 export interface ClassicBug {
   readonly name: string;
@@ -68,4 +70,11 @@ export const BUGS: readonly ClassicBug[] = [
 
 function heldAt(place: string): string {
   return `--time-limit 3s --rate 40 --node-clients 2 --workload register:keys=1 --nemesis stall:at=${place},duration=200ms,interval=100ms`;
+}
+
+export function bugNamed(name: string): ClassicBug {
+  const bug = BUGS.find((each) => each.name === name);
+  if (bug) return bug;
+  const names = BUGS.map((each) => each.name);
+  throw new Error(`There is no bug "${name}". ${didYouMean(name, names)}`);
 }

@@ -218,6 +218,31 @@ static void flood(void) {
   printf("%d\n", sends);
 }
 
+// Threads take turns in naming themselves in a string, and may log each turn with its time.
+static char turns[201];
+static int turn_count;
+
+static void *take_turns(void *name) {
+  for (int turn = 0; turn < 100; turn++) {
+    if (flag) fprintf(stderr, "%f: turn %d\n", (double)seconds(CLOCK_REALTIME), turn);
+    turns[turn_count++] = *(char *)name;
+    if (turn % 10 == 0) usleep(200);
+    else close(-1);
+  }
+  return NULL;
+}
+
+static void race(const char *way) {
+  pthread_t other;
+  struct timespec end;
+  flag = !strcmp(way, "logging");
+  pthread_create(&other, NULL, take_turns, "a");
+  take_turns("b");
+  pthread_join(other, NULL);
+  clock_gettime(CLOCK_MONOTONIC, &end);
+  printf("%s at %ld\n", turns, end.tv_nsec / 1000);
+}
+
 int main(int count, char **words) {
   const char *act = count > 1 ? words[1] : "";
   pthread_t thread;
@@ -266,6 +291,11 @@ int main(int count, char **words) {
   else if (!strcmp(act, "gossip")) gossip();
   else if (!strcmp(act, "block")) block(words[2]);
   else if (!strcmp(act, "flood")) flood();
-  else if (!strcmp(act, "reach")) reach_out(words[2], atoi(words[3]));
+  else if (!strcmp(act, "race")) race(words[2]);
+  else if (!strcmp(act, "log-until-raised")) {
+    pthread_create(&thread, NULL, raise_flag_under_lock, NULL);
+    while (!flag) puts("waiting");
+    puts("raised");
+  } else if (!strcmp(act, "reach")) reach_out(words[2], atoi(words[3]));
   pause();
 }

@@ -26,7 +26,7 @@ static void start(const StartOrder *order) {
   seed_chance(order->seed);
   open_hub();
   fill_table();
-  start_scheduler(order->reports_calls);
+  start_scheduler(order);
   has_sites = order->has_sites;
   is_thrifty = order->is_thrifty;
   skip_to_pid((pid_t)order->first_pid);

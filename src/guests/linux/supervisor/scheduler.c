@@ -14,8 +14,13 @@
 #define RESTLESS_CALLS 20000
 #define RESTLESS_CALL_NANOS (100 * MICROSECOND)
 #define READINGS_BETWEEN_CALLS 2000
+#define QUICK_READINGS 100
+// A thread that logs more often without waiting pays for it, so that a loop that only logs lets time pass.
+#define MOST_FREE_CALLS 1000
 
 static bool reports_calls;
+// A bit for each output stream that is a free log.
+static uint64_t free_logs;
 static uint64_t call_count, call_hash;
 // A thread is preempted at one in this many preemption points. Each process draws its own value.
 static uint64_t preemption_odds;
@@ -26,8 +31,10 @@ static pid_t held;
 // Up to this time, the running thread has been charged.
 static Nanos charged;
 
-void start_scheduler(bool reports_each_call) {
-  reports_calls = reports_each_call;
+void start_scheduler(const StartOrder *order) {
+  reports_calls = order->reports_calls;
+  free_logs = order->free_logs;
+  hides_readings = free_logs != 0;
   preemption_odds = 4U << draw(FOR_SCHEDULE) % 5;
 }
 
@@ -64,11 +71,34 @@ static void charge_until_now(Thread *thread) {
 
 static void count_call(Thread *thread) {
   thread->call.name = name_of_call(thread->call.number);
-  advance_to(now() + (++thread->calls_awake > RESTLESS_CALLS ? RESTLESS_CALL_NANOS : CALL_NANOS));
+  advance_to(end_of_call(++thread->calls_awake > RESTLESS_CALLS ? RESTLESS_CALL_NANOS : CALL_NANOS));
   charge_until_now(thread);
   call_count++;
   call_hash = mix(mix(call_hash, now()), (uint64_t)thread->id << 16 | (uint64_t)thread->call.number);
   if (reports_calls) TELL(Call, .thread = thread->id, .name = thread->call.name);
+}
+
+// Whether the call writes to a free log, or asks what kind of file that is. A stall may still begin at such a call.
+static bool is_free(Thread *thread) {
+  long number = thread->call.number;
+  bool may_log = number == SYS_write || number == SYS_writev || number == SYS_fstat || number == SYS_newfstatat ||
+                 number == SYS_ioctl;
+  if (!free_logs || !may_log || points_until_stall > 0) return false;
+  int stream = stream_behind(thread, (int)thread->call.args[0]);
+  return stream <= STDERR_FILENO && free_logs >> stream & 1 && ++thread->free_calls_awake <= MOST_FREE_CALLS;
+}
+
+// It takes no time, is no preemption point, and does not end the turn. So a program may log more, and keep its course.
+static void handle_free_call(Thread *thread) {
+  uint64_t effects = effect_count;
+  thread->call.name = name_of_call(thread->call.number);
+  handle_call(thread);
+  effect_count = effects;
+}
+
+static void allow_readings(void) {
+  clock_page->readings_left = READINGS_BETWEEN_CALLS;
+  clock_page->quick_readings = hides_readings ? QUICK_READINGS : 0;
 }
 
 static void take_signal(Thread *thread, int signal) {
@@ -83,7 +113,7 @@ static void welcome(const Thread *child) {
 
 // Lets the thread execute until it stops at its next call. False if it cannot get there now.
 static bool run_to_call(Thread *thread) {
-  clock_page->readings_left = READINGS_BETWEEN_CALLS;
+  allow_readings();
   while (thread->state == RUNNABLE) {
     plant_new_image(thread);
     int status = pass_site(thread, preempt_if_spinning(thread, resume(thread)));
@@ -99,8 +129,13 @@ static bool run_to_call(Thread *thread) {
       case PTRACE_EVENT_SECCOMP:
         leave_spin(thread);
         begin_call(thread);
-        count_call(thread);
-        return true;
+        if (!is_free(thread)) {
+          count_call(thread);
+          return true;
+        }
+        handle_free_call(thread);
+        allow_readings();
+        break;
       case PTRACE_EVENT_EXEC:
         adopt_image(thread);
         drop_timers(thread->process->id, false);
@@ -188,6 +223,8 @@ static Nanos next_deadline(bool *any_on_wall) {
 void take_turn(void) {
   turn_end = now() + TURN_NANOS;
   effects_before_turn = effect_count;
+  // A call more then changes the choices of its own turn only.
+  if (free_logs) restart_chance(FOR_SCHEDULE, now() / MICROSECOND);
   settle_on_processor();
   Nanos next = NEVER;
   bool any_on_wall = false;

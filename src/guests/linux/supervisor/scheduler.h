@@ -2,7 +2,7 @@
 #pragma once
 #include "calls/calls.h"
 
-void start_scheduler(bool reports_each_call);
+void start_scheduler(const StartOrder *order);
 // Runs threads until all wait or the turn's time is up, and tells the simulator how it ended.
 void take_turn(void);
 // See `stall` and `release` in ../wire/messages.ts.

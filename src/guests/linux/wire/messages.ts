@@ -47,6 +47,8 @@ export const ORDERS = {
     reportsCalls: 'flag',
     hasSites: 'flag',
     isThrifty: 'flag',
+    /** A bit for each of the streams 1 and 2 that is a free log. */
+    freeLogs: 'number',
     hostName: 'text',
     program: 'text',
   },

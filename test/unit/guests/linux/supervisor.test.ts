@@ -106,6 +106,18 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     expect(sends).toBeLessThan(2000);
   });
 
+  it('keeps the order of its threads and its times if it logs more', async () => {
+    const logOf = async (way: string) => (await outcomeOf(await act('race', way), 1)).log;
+    const [[quiet], logging] = [await logOf('quiet'), await logOf('logging')];
+    expect(quiet).toMatch(/ab+a.*ba+b.* at \d+$/);
+    expect(logging).toHaveLength(201);
+    expect(logging.at(-1)).toBe(quiet);
+  });
+
+  it('lets time pass while it logs in a loop', async () => {
+    expect((await outcomeOf(await act('log-until-raised'), 1)).log.at(-1)).toBe('raised');
+  });
+
   describe('on its disk', () => {
     it('keeps all after a kill, and only what it has synced is safe from a power failure', async () => {
       const found = (seed: number, fault: 'kill' | 'losePower') =>

@@ -42,7 +42,7 @@ describe('replayCommand', () => {
       // A run derives it from its nemeses, but its record lacks those of the episodes that it left out.
       holdsThreads: true,
     };
-    const derived = ['firstNode', 'usersPlugins', 'lean', 'judgesChanges', 'pacesFinalReads', 'thrifty'];
+    const derived = ['firstNode', 'usersPlugins', 'lean', 'judgesChanges', 'pacesFinalReads', 'thrifty', 'freeLogs'];
     const others = Object.keys(runOptionsSchema.shape).filter((name) => !(name in options || name in optional));
     expect(others.sort()).toEqual([...derived, 'schedule'].sort());
     for (const [name, value] of Object.entries(optional))

@@ -85,6 +85,8 @@ void dequeue(Queue *queue, size_t count);
 // Each use has its own random stream, so that an extra draw in one does not change the others.
 typedef enum { FOR_SCHEDULE, FOR_PROGRAM } Use;
 void seed_chance(uint64_t seed);
+// The next draws depend on the seed and the label, but not on the number of earlier draws.
+void restart_chance(Use use, uint64_t label);
 uint64_t draw(Use use);
 void draw_bytes(void *to, size_t length);
 uint64_t mix(uint64_t hash, uint64_t value);
@@ -114,6 +116,12 @@ void create_clock(int vdso_image);
 Nanos now(void);
 Nanos wall_now(void);
 void advance_to(Nanos time);
+// Whether times are rounded, so that a few more readings of the clock move no later call and no deadline.
+extern bool hides_readings;
+// When a call that begins now ends.
+Nanos end_of_call(Nanos duration);
+// The time at which a sleep with some slack ends.
+Nanos end_of_sleep(Nanos time);
 // The sum, or NEVER.
 Nanos later(Nanos time, Nanos by);
 Deadline after(Nanos duration);

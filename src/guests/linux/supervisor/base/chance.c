@@ -1,7 +1,7 @@
 // Randomness from the simulator's seed (SplitMix64).
 #include "base.h"
 
-static uint64_t states[2];
+static uint64_t first_state, states[2];
 
 uint64_t mix(uint64_t hash, uint64_t value) {
   uint64_t bits = hash + value + 0x9e3779b97f4a7c15;
@@ -11,7 +11,12 @@ uint64_t mix(uint64_t hash, uint64_t value) {
 }
 
 void seed_chance(uint64_t seed) {
-  for (size_t use = 0; use < COUNT(states); use++) states[use] = mix(mix(0, seed), use);
+  first_state = mix(0, seed);
+  for (size_t use = 0; use < COUNT(states); use++) states[use] = mix(first_state, use);
+}
+
+void restart_chance(Use use, uint64_t label) {
+  states[use] = mix(mix(first_state, use), label);
 }
 
 uint64_t draw(Use use) {

@@ -14,6 +14,8 @@ typedef struct {
   long wall_offset;
   // When they are used up, the thread yields.
   long readings_left;
+  // So many more readings take only a nanosecond each. The next call evens that out.
+  long quick_readings;
 } ClockPage;
 
 // False for the clocks of CPU time, and for numbers that name no clock.
@@ -27,6 +29,6 @@ static inline int is_wall_clock(int clock) {
 }
 
 static inline long read_clock(volatile ClockPage *page, int clock) {
-  page->now += READING_NANOS;
+  page->now += --page->quick_readings >= 0 ? 1 : READING_NANOS;
   return page->now + (is_wall_clock(clock) ? page->wall_offset : 0);
 }

@@ -5,6 +5,7 @@
 
 static ClockPage before_start;
 volatile ClockPage *clock_page = &before_start;
+bool hides_readings;
 
 void create_clock(int vdso_image) {
   static char image[VDSO_BYTES];
@@ -27,6 +28,19 @@ Nanos wall_now(void) {
 
 void advance_to(Nanos time) {
   if (time > now()) clock_page->now = time;
+}
+
+// The last digits of the time still vary, because some programs take them for random.
+Nanos end_of_call(Nanos duration) {
+  if (!hides_readings) return now() + duration;
+  Nanos whole = now() / MICROSECOND * MICROSECOND + duration;
+  return whole + READING_NANOS * (Nanos)(1 + mix(0, whole) % 7);
+}
+
+// Programs compute with multiples of READING_NANOS, give or take their readings. So it rounds between two multiples.
+Nanos end_of_sleep(Nanos time) {
+  Nanos rounded = later(time, (MICROSECOND + READING_NANOS) / 2);
+  return hides_readings && rounded != NEVER ? rounded / MICROSECOND * MICROSECOND : time;
 }
 
 Nanos later(Nanos time, Nanos by) {

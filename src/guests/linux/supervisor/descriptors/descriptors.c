@@ -71,6 +71,15 @@ bool is_known_as_emulated(const Thread *thread, int number) {
   return known && known->generation == generation && known->emulated;
 }
 
+int stream_behind(const Thread *thread, int number) {
+  const Descriptor *known = kept(thread->process, number);
+  bool is_usual = number == STDOUT_FILENO || number == STDERR_FILENO;
+  if (!is_usual && !(known && known->generation == generation)) return 0;
+  int stream = borrow(thread, number).stream;
+  return_borrowed();
+  return stream;
+}
+
 void forget_descriptor(const Thread *thread, int number) {
   Descriptor *known = kept(thread->process, number);
   if (known) known->generation = 0;

@@ -71,7 +71,7 @@ long wait_in(Thread *thread, State state, Deadline deadline, long at_deadline, l
   call->result = at_deadline;
   call->if_interrupted = if_interrupted;
   thread->state = state;
-  thread->calls_awake = thread->yields_awake = thread->sends_in_a_row = 0;
+  thread->calls_awake = thread->free_calls_awake = thread->yields_awake = thread->sends_in_a_row = 0;
   return WAIT;
 }
 
@@ -131,7 +131,8 @@ void wake_due_threads(void) {
 
 Deadline wake_time(Nanos time, bool is_absolute, bool is_wall) {
   Nanos with_slack = later(time, SLACK_NANOS);
-  return is_absolute ? (Deadline){with_slack, is_wall} : after(with_slack);
+  Deadline deadline = is_absolute ? (Deadline){with_slack, is_wall} : after(with_slack);
+  return (Deadline){end_of_sleep(deadline.at), deadline.is_wall};
 }
 
 // A runtime's monitor naps again and again, and each time costs more than most work. Linux may wake it late, as a

@@ -143,8 +143,8 @@ struct Thread {
   bool is_held;
   // The futex that is cleared when the thread exits.
   Address cleared_at_exit;
-  // Calls and yields since the thread last waited.
-  uint64_t calls_awake, yields_awake;
+  // Calls, free calls and yields since the thread last waited.
+  uint64_t calls_awake, free_calls_awake, yields_awake;
   // Sends since it last waited or received.
   uint64_t sends_in_a_row;
   Nanos cpu;

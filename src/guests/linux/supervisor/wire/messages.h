@@ -11,7 +11,7 @@ typedef struct { const char *path; const char *path_on_machine; } ShareOrder;
 typedef struct { const char *image; const char *working_folder; } RootOrder;
 typedef struct { const char *text; } ArgumentOrder;
 typedef struct { const char *text; } VariableOrder;
-typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t is_thrifty; const char *host_name; const char *program; } StartOrder;
+typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t is_thrifty; int64_t free_logs; const char *host_name; const char *program; } StartOrder;
 typedef struct { Bytes bytes; } InputOrder;
 typedef struct { int64_t stream; } SpawnOrder;
 typedef struct { int64_t socket; int64_t events; int64_t edges; Bytes arrived; int64_t drops_unread; int64_t room; int64_t is_remote; int64_t twin; int64_t is_listening; int64_t low_water; int64_t receive_timeout_us; int64_t send_timeout_us; } SocketStateOrder;
@@ -86,7 +86,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "t", "t", "nnnnntt", "b", "n", "nnnbnnnnnnnn", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn"}
+#define ORDER_LAYOUTS {"tnnbnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "t", "t", "nnnnnntt", "b", "n", "nnnbnnnnnnnn", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; } WaitsReport;
 typedef struct { int64_t code; } ExitedReport;
