@@ -13,6 +13,7 @@ export const REGISTERS = { general: 1, float: 2, x64Extended: 0x202, arm64Thread
 
 /** The numbers of some words in the set `general`. */
 export const GENERAL = process.arch === 'arm64' ? { pc: 32, sp: 31, link: 30 } : { pc: 16, sp: 19, link: undefined };
+const FS_BASE = 21;
 
 const MOST = { name: 4096, maps: 2 ** 25 } as const;
 const HEAD_BYTES = 1024;
@@ -95,6 +96,12 @@ export class Inspector {
     const general = this.registers(thread);
     const word = (number: number): number => (general.length > 0 ? wordAt(general, 8 * number) : 0);
     return { pc: word(GENERAL.pc), sp: word(GENERAL.sp), link: GENERAL.link && word(GENERAL.link) };
+  }
+
+  /** Where the thread's own variables are. `pthread_self()` is there on x64, and a little below it on arm64. */
+  threadPointer(thread: number): number {
+    const own = this.registers(thread, REGISTERS.arm64ThreadPointer);
+    return own.length > 0 ? wordAt(own, 0) : wordAt(this.registers(thread), 8 * FS_BASE);
   }
 
   /** It ends at the first byte that is not mapped. Where the code of a file has a trap, it shows the file's bytes. */

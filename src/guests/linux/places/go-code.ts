@@ -17,8 +17,7 @@ const UNNAMED = /\.(func|gowrap|deferwrap)\d|-(fm|range\d)|\.init(\.\d+)?$|\.glo
 const OF_COMPILER = /^(type|go)[:.][.(a-z]\W/;
 
 /** Undefined unless the file is a Go program whose table can be read. */
-export function goCode(elf: Elf, binary: string): Code | undefined {
-  const bodies = goBodies(elf);
+export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): Code | undefined {
   if (!bodies) return undefined;
   const info = elf.bytesOf('.go.buildinfo').toString('latin1');
   const [, named] = /\nmod\t(\S+)/.exec(info) ?? /path\t(?!command-line-arguments)(\S+)\n/.exec(info) ?? [];

@@ -1,5 +1,6 @@
 // Reads the table by which Go's runtime names its frames. Stripped programs keep it. See runtime/symtab.go.
-import type { Body, Inlined } from './body.js';
+import { firstAt } from '../../../core/kernel/binary-search.js';
+import type { Body, Declared, Inlined } from './body.js';
 import { Cursor } from './cursor.js';
 import { type Elf, textAt, wordAt } from './elf.js';
 
@@ -12,7 +13,7 @@ const LAYOUTS = new Map([
 const HEAD = { count: 8, text: 24, names: 32, units: 40, files: 48, values: 56, functions: 64 } as const;
 /** The byte of the head that has the unit of lengths of code: 1 on x64, 4 on arm64. */
 const QUANTUM_AT = 6;
-const FUNCTION = { name: 4, files: 20, lines: 24, tables: 28, unit: 32, startLine: 36 } as const;
+const FUNCTION = { name: 4, frames: 16, files: 20, lines: 24, tables: 28, unit: 32, startLine: 36 } as const;
 const CALL_START_LINE = 12;
 /** The numbers of words in the module's data: `minpc`, `maxpc` and `text`. */
 const MODULE = { first: 20, last: 21, text: 22 } as const;
@@ -22,13 +23,33 @@ const MODULE = { first: 20, last: 21, text: 22 } as const;
  */
 const TREES_WORDS = [40, 43, 38, 39, 41, 42, 44, 45, 46, 47, 48];
 const INLINE = { table: 2, tree: 3 } as const;
+/** The flags of a function that has no caller, or that changes stacks. They lie 3 bytes before the end of its head. */
+const ENDS_STACK = { at: -3, flags: 3 } as const;
 const NONE = 0xffffffff;
 
 /** In this stretch of a function, a table has this value. */
 type Row = readonly [offset: number, value: number, length: number];
 
-/** The functions of a Go program. Undefined for any other file, before Go 1.18, and if the table does not fit the file. */
+export interface GoTable {
+  readonly bodies: Body[];
+  /** Undefined if the address is not in Go's code. */
+  frameAt(address: number): GoFrame | undefined;
+}
+
+export interface GoFrame {
+  /** The functions that the instruction belongs to, from the innermost inlined one, with the lines at which they stand. */
+  readonly calls: readonly Declared[];
+  /** How far the stack pointer has moved since the entry. */
+  readonly bytes: number;
+  readonly endsStack: boolean;
+}
+
 export function goBodies(elf: Elf): Body[] | undefined {
+  return goTable(elf)?.bodies;
+}
+
+/** The functions of a Go program. Undefined for any other file, before Go 1.18, and if the table does not fit the file. */
+export function goTable(elf: Elf): GoTable | undefined {
   const found = findTable(elf);
   const layout = found && LAYOUTS.get(found.table.readUInt32LE());
   if (!found || !layout) return undefined;
@@ -61,14 +82,16 @@ export function goBodies(elf: Elf): Body[] | undefined {
 
     const size = functions.readUInt32LE(8 * index + 8) - start;
 
+    const tables = field(FUNCTION.tables);
+    const data = functions.readUInt8(head + layout.functionBytes - 1);
+    const tree = data > INLINE.tree ? field(layout.functionBytes + 4 * (tables + INLINE.tree)) : NONE;
+    const callRows = (): Row[] =>
+      tables <= INLINE.table || tree === NONE ? [] : rowsAt(field(layout.functionBytes + 4 * INLINE.table));
+
     /** Undefined if these bytes do not have the function's tree. */
     const inlinedIn = (calls: Buffer): Inlined[] | undefined => {
-      const tables = field(FUNCTION.tables);
-      const data = functions.readUInt8(head + layout.functionBytes - 1);
-      const tree = data > INLINE.tree ? field(layout.functionBytes + 4 * (tables + INLINE.tree)) : NONE;
-      if (tables <= INLINE.table || tree === NONE) return [];
       const found = new Map<number, Inlined & { addresses: number[]; size: number }>();
-      for (const [offset, call, length] of rowsAt(field(layout.functionBytes + 4 * INLINE.table))) {
+      for (const [offset, call, length] of callRows()) {
         if (call < 0) continue;
         const at = tree + call * layout.callBytes;
         if (at + layout.callBytes > calls.length) return undefined;
@@ -97,7 +120,31 @@ export function goBodies(elf: Elf): Body[] | undefined {
       address: text + start,
       size,
     };
-    return { body, inlinedIn };
+
+    const frameAt = (offset: number, trees: Buffer | undefined): GoFrame => {
+      const [lines, rows] = [rowsAt(field(FUNCTION.lines)), callRows()];
+      const callsAt = (at: number): Declared[] => {
+        const place = { file: fileOf(valueAt(fileRows, at)), line: valueAt(lines, at) };
+        const call = valueAt(rows, at) ?? -1;
+        if (!trees || call < 0) return [{ name: body.name, ...place }];
+        const name = tree + call * layout.callBytes + layout.callName;
+        return [{ name: nameAt(trees.readUInt32LE(name)), ...place }, ...callsAt(trees.readUInt32LE(name + 4))];
+      };
+      return {
+        calls: callsAt(offset),
+        bytes: valueAt(rowsAt(field(FUNCTION.frames)), offset) ?? 0,
+        endsStack: (functions.readUInt8(head + layout.functionBytes + ENDS_STACK.at) & ENDS_STACK.flags) !== 0,
+      };
+    };
+    return { body, inlinedIn, frameAt };
+  });
+
+  const tableOf = (bodies: Body[], trees?: Buffer): GoTable => ({
+    bodies,
+    frameAt(at) {
+      const within = at < last ? all[firstAt(all, ({ body }) => body.address > at) - 1] : undefined;
+      return within?.frameAt(at - within.body.address, trees);
+    },
   });
 
   for (const word of TREES_WORDS) {
@@ -109,9 +156,9 @@ export function goBodies(elf: Elf): Body[] | undefined {
       if (!inlined) break;
       bodies.push({ ...body, inlined });
     }
-    if (bodies.length === total) return bodies;
+    if (bodies.length === total) return tableOf(bodies, trees);
   }
-  return all.map(({ body }) => body);
+  return tableOf(all.map(({ body }) => body));
 }
 
 /** In a position-independent program, the linker may have merged the table into another section. */

@@ -106,6 +106,14 @@ static void carry_out(const Order *order) {
       return read_memory(&order->read_memory);
     case READ_ABOUT:
       return read_about(&order->read_about);
+    case HOLD:
+      return hold((pid_t)order->hold.thread);
+    case RAISE:
+      return raise_for_dump(&order->raise);
+    case DIVERT:
+      return divert(&order->divert);
+    case LEAVE:
+      leave(0);
     case ANSWER:
       fail("an answer without a question");
   }

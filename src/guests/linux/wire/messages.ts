@@ -102,6 +102,15 @@ export const ORDERS = {
   readMemory: { thread: 'number', address: 'number', length: 'number' },
   /** A file in the kernel's /proc/THREAD, or the target of a link there. */
   readAbout: { thread: 'number', name: 'text', offset: 'number', length: 'number' },
+
+  // These make a runtime print its stacks, and so end the exact replay. A `turn` may follow them even before an answer.
+  /** Until `release`. */
+  hold: { thread: 'number' },
+  raise: { thread: 'number', signal: 'number' },
+  /** The thread drops what it does, and calls a function that takes a text and never returns. */
+  divert: { thread: 'number', address: 'number', text: 'text' },
+  /** Ends all processes and the supervisor. */
+  leave: {},
 } as const satisfies Definitions;
 
 /** From the supervisor, without effect on the world. */

@@ -15,7 +15,7 @@
 #define APART __attribute__((noinline))
 
 long term = 7;
-char *heap;
+char *heap, *mapped;
 int *volatile nowhere;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
@@ -60,7 +60,7 @@ int main(int count, char **arguments) {
   pthread_t thread;
   long file = open("holes", O_RDWR | O_CREAT, 0644);
   if (ftruncate(file, 1 << 20) < 0) return 1;
-  strcpy(mmap(NULL, 1 << 20, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0), "in a file");
+  mapped = strcpy(mmap(NULL, 1 << 20, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0), "in a file");
   heap = strcpy((char *)malloc(1 << 30) + (1 << 29), "in the heap");
   pthread_mutex_lock(&lock);
   for (int at = 0; at < 4; at++) {

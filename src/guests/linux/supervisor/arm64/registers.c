@@ -94,6 +94,12 @@ void prepare_call(Registers *registers, long number, const uint64_t args[6]) {
   registers->general.x[CALL_NUMBER_IN] = number;
 }
 
+void prepare_function(Registers *registers, Address function, uint64_t argument, Address top) {
+  replace_call(registers, -1, (uint64_t[6]){argument});
+  registers->general.pc = function;
+  registers->general.sp = top;
+}
+
 // The thread is still at the trap.
 void return_to_trap(Registers *registers) {
 }

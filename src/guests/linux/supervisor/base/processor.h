@@ -30,6 +30,9 @@ void rewind_call(Registers *registers);
 // Prepares the registers for the code CALL_AND_STOP.
 void prepare_call(Registers *registers, long number, const uint64_t args[6]);
 
+// The thread calls a function that does not return, on the stack below `top`, which is aligned to 16 bytes.
+void prepare_function(Registers *registers, Address function, uint64_t argument, Address top);
+
 // After the SIGTRAP of a planted TRAP: the next instruction is the one that the trap has replaced.
 void return_to_trap(Registers *registers);
 

@@ -12,6 +12,12 @@ void read_about(const ReadAboutOrder *order);
 // The general registers, without what the supervisor has put there to make another call.
 void registers_as_seen(const Thread *thread, Registers *registers);
 
+// dumps.c, whose orders do change the process
+
+void hold(pid_t id);
+void raise_for_dump(const RaiseOrder *order);
+void divert(const DivertOrder *order);
+
 // contents.c
 
 // Copies memory up to the first byte that is not there, and returns the count. It hides the traps in the code of files.

@@ -27,6 +27,10 @@ typedef struct { } ReadThreadsOrder;
 typedef struct { int64_t thread; int64_t set; } ReadRegistersOrder;
 typedef struct { int64_t thread; int64_t address; int64_t length; } ReadMemoryOrder;
 typedef struct { int64_t thread; const char *name; int64_t offset; int64_t length; } ReadAboutOrder;
+typedef struct { int64_t thread; } HoldOrder;
+typedef struct { int64_t thread; int64_t signal; } RaiseOrder;
+typedef struct { int64_t thread; int64_t address; const char *text; } DivertOrder;
+typedef struct { } LeaveOrder;
 
 typedef enum {
   PUT_FILE,
@@ -53,6 +57,10 @@ typedef enum {
   READ_REGISTERS,
   READ_MEMORY,
   READ_ABOUT,
+  HOLD,
+  RAISE,
+  DIVERT,
+  LEAVE,
 } OrderKind;
 
 typedef struct {
@@ -83,10 +91,14 @@ typedef struct {
     ReadRegistersOrder read_registers;
     ReadMemoryOrder read_memory;
     ReadAboutOrder read_about;
+    HoldOrder hold;
+    RaiseOrder raise;
+    DivertOrder divert;
+    LeaveOrder leave;
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "t", "t", "nnnnnntt", "b", "n", "nnnbnnnnnnnn", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn"}
+#define ORDER_LAYOUTS {"tnnbnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "t", "t", "nnnnnntt", "b", "n", "nnnbnnnnnnnn", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", ""}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; } WaitsReport;
 typedef struct { int64_t code; } ExitedReport;

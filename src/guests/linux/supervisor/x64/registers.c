@@ -82,6 +82,12 @@ void prepare_call(Registers *registers, long number, const uint64_t args[6]) {
   put_arguments(registers, args);
 }
 
+void prepare_function(Registers *registers, Address function, uint64_t argument, Address top) {
+  replace_call(registers, -1, (uint64_t[6]){argument});
+  registers->rip = function;
+  registers->rsp = top - sizeof(Address);
+}
+
 void return_to_trap(Registers *registers) {
   registers->rip -= sizeof(Trap);
 }

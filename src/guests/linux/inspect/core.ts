@@ -1,0 +1,39 @@
+import { writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { pathOnMachine } from '../launch.js';
+import { Elf } from '../places/elf.js';
+import { debugFileOf } from '../places/symbols.js';
+import { isBelowSysroot, writeCore } from './core-file.js';
+import type { Program } from './programs.js';
+
+/** No file on a node's disk is larger. */
+const MOST_FILE_BYTES = 2 ** 28;
+
+/** A core on this machine, and how debuggers open it. */
+export interface Core {
+  /** The arguments of gdb. */
+  readonly gdb: readonly string[];
+  /** Present for Go: the arguments of dlv, and whether the program has the debug information that it needs. */
+  readonly delve?: { readonly args: readonly string[]; readonly hasInformation: boolean };
+}
+
+/** Writes the core to `path`. An executable that only the node's disk has is copied beside it. */
+export function dumpCore(program: Program, path: string): Core {
+  const { inspector, id, mappings, executable } = program;
+  writeCore(program, path);
+  const file = executable?.onMachine ?? `${path}.exe`;
+  if (!executable?.onMachine) writeFileSync(file, inspector.about(id, `root${executable?.path}`, MOST_FILE_BYTES));
+  const mounted = mappings.filter((each) => each.path !== executable?.path && !isBelowSysroot(program, each));
+  const folders = new Set(mounted.flatMap(({ onMachine }) => (onMachine === undefined ? [] : dirname(onMachine))));
+  const settings = [
+    ...(inspector.sysroot === '/' ? [] : [`set sysroot ${inspector.sysroot}`]),
+    ...(folders.size === 0 ? [] : [`set solib-search-path ${[...folders].join(':')}`]),
+  ];
+  const gdb = [...settings.flatMap((setting) => ['-iex', setting]), file, path];
+  const elf = Elf.open(file);
+  if (!elf?.section('.go.buildinfo')) return { gdb };
+  const hasInformation =
+    ['.debug_info', '.zdebug_info'].some((name) => elf.section(name)) ||
+    debugFileOf(elf, executable?.path ?? '', (each) => pathOnMachine(inspector.native.launch, each)) !== undefined;
+  return { gdb, delve: { args: ['core', '--check-go-version=false', file, path], hasInformation } };
+}

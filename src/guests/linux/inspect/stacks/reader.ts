@@ -1,0 +1,73 @@
+import type { Inspector } from '../inspector.js';
+import { type Program, programsOf } from '../programs.js';
+import { type GoFile, goFileOf, goStacks } from './goroutines.js';
+import { canDumpJava, javaStacks } from './java.js';
+import { fatalErrorOf, pythonStacks } from './python.js';
+import { type Stack, type Stacks, stackOfThread } from './stack.js';
+import { nativeStacks } from './unwound.js';
+
+export interface Choice {
+  /** Whether shells and the commands beside a server count too. */
+  readonly all: boolean;
+  /** Whether a runtime may print its own stacks. That ends the node. */
+  readonly mayDump: boolean;
+}
+
+/** Reads the stacks of nodes, in the way that suits each process. */
+export class StackReader {
+  /** Whether a node has ended for a dump. */
+  hasDumped = false;
+  private readonly goFiles = new Map<string | undefined, GoFile | undefined>();
+
+  constructor(private readonly choice: Choice) {}
+
+  read(inspector: Inspector): Stacks {
+    const programs = programsOf(inspector).filter(({ isAside }) => this.choice.all || !isAside);
+    // A dump changes the node, so all else is read first.
+    const dumps = programs.map((program) => (this.choice.mayDump ? dumpOf(program) : undefined));
+    const found = programs.map((program, at) => (dumps[at] ? crashOf(program) : this.undumped(program)));
+    found.push(...dumps.flatMap((dump, at) => (dump ? orThreads(programs[at] as Program, dump()) : [])));
+    if (dumps.some(Boolean)) {
+      const { wire } = inspector.native.supervisor;
+      wire.send('leave');
+      this.hasDumped = true;
+    }
+    return { stacks: found.flatMap(({ stacks }) => stacks), notes: found.flatMap(({ notes }) => notes) };
+  }
+
+  private undumped(program: Program): Stacks {
+    const { executable, language, threads } = program;
+    const path = executable?.onMachine;
+    if (!this.goFiles.has(path)) this.goFiles.set(path, goFileOf(program));
+    const goFile = this.goFiles.get(path);
+    if (goFile) return goStacks(program, goFile);
+    const { stacks, notes } = nativeStacks(program, threads);
+    if (language === undefined) return { stacks, notes };
+    const why = dumpOf(program)
+      ? 'Its own dump ends the replay, so it needs --stacks alone.'
+      : 'It cannot print those of the program here.';
+    return { stacks, notes: [...notes, `These are the frames of the runtime of ${language}. ${why}`] };
+  }
+}
+
+function dumpOf(program: Program): (() => Stack[]) | undefined {
+  if (program.language === 'Java') return canDumpJava(program) ? () => javaStacks(program) : undefined;
+  const fatalError = program.language === 'Python' ? fatalErrorOf(program) : undefined;
+  return fatalError === undefined ? undefined : () => pythonStacks(program, fatalError);
+}
+
+/** A signal strikes in machine code, which no dump shows. */
+function crashOf(program: Program): Stacks {
+  const { report } = program.inspector.native;
+  const isStruck = report?.kind === 'dies' && report.signal !== 0;
+  return nativeStacks(
+    program,
+    program.threads.filter(({ state }) => isStruck && state === 'runs'),
+  );
+}
+
+function orThreads(program: Program, dumped: readonly Stack[]): Stacks {
+  if (dumped.length > 0) return { stacks: dumped, notes: [] };
+  const note = `${program.language} has printed no stacks. It is starting or ending, or its output is discarded.`;
+  return { stacks: program.threads.map((thread) => stackOfThread(program, thread, [])), notes: [note] };
+}

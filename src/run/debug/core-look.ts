@@ -1,0 +1,55 @@
+import { mkdirSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { AssayError } from '../../core/kernel/errors.js';
+import { dumpCore } from '../../guests/linux/inspect/core.js';
+import { type Program, programsOf } from '../../guests/linux/inspect/programs.js';
+import { quote } from '../record/replay-command.js';
+import { inspectedNodes } from './inspected-nodes.js';
+import type { Look } from './look.js';
+
+/** `--core`: writes a core of each node's program, or of that of `only`, and prints the commands that open it. */
+export function coreLook(folder: string, only: string | undefined, print: (line: string) => void): Look {
+  return {
+    onStart: () => void writing(folder, () => mkdirSync(folder, { recursive: true })),
+    atMoment(_stop, replay) {
+      const { inspectors, notes, otherWay } = inspectedNodes(replay, only);
+      if (otherWay) throw new AssayError('unsupported', 'only Linux programs have a core', otherWay);
+      const hints = new Set(notes);
+      for (const [node, inspector] of inspectors) {
+        const programs = programsOf(inspector).filter(({ isAside }) => !isAside);
+        for (const program of programs) {
+          const path = join(folder, `${node}${programs.length > 1 ? `-${program.id}` : ''}.core`);
+          const { gdb, delve } = writing(path, () => dumpCore(program, path));
+          const megabytes = Math.ceil((statSync(path).blocks * 512) / 1e6);
+          print(`${node}: ${path} has ${nameOf(program)} (${megabytes} MB). Open it with:`);
+          if (delve?.hasInformation) print(`    dlv ${delve.args.map(quote).join(' ')}`);
+          else if (delve) hints.add(lacksInformation(program));
+          print(`    gdb ${gdb.map(quote).join(' ')}`);
+        }
+      }
+      for (const hint of hints) print(hint);
+    },
+  };
+}
+
+function nameOf({ executable, id }: Program): string {
+  return `${basename(executable?.path ?? '')}, process ${id}`.replace(/^, /, '');
+}
+
+function lacksInformation({ executable }: Program): string {
+  return `${executable?.path} has no debug information, which Delve needs. Build it without -ldflags='-s -w', or use --stacks.`;
+}
+
+function writing<Result>(path: string, write: () => Result): Result {
+  try {
+    return write();
+  } catch (error) {
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (syscall === undefined) throw error;
+    throw new AssayError(
+      'bad-argument',
+      `--core cannot write ${path} (${code})`,
+      'Name another folder: --core FOLDER.',
+    );
+  }
+}

@@ -1,0 +1,33 @@
+import { AssayError } from '../../core/kernel/errors.js';
+import { type Choice, StackReader } from '../../guests/linux/inspect/stacks/reader.js';
+import { describeStacks } from '../../guests/linux/inspect/stacks/text.js';
+import { inspectedNodes } from './inspected-nodes.js';
+import type { Look } from './look.js';
+
+export interface StacksOptions extends Choice {
+  readonly node: string | undefined;
+  /** False if the stacks are only the default. Nodes that have none are then no error. */
+  readonly isAsked: boolean;
+}
+
+const ONLY_LINUX = 'only Linux programs have stacks to print';
+
+/** `--stacks`: prints where the threads of the nodes stand. */
+export function stacksLook(options: StacksOptions, print: (line: string) => void): Look {
+  return {
+    atMoment(stop, replay) {
+      const { inspectors, notes, otherWay } = inspectedNodes(replay, options.node);
+      if (otherWay && options.isAsked) throw new AssayError('unsupported', ONLY_LINUX, otherWay);
+      if (otherWay) return print(`Only Linux programs have stacks to print. ${otherWay}`);
+      const reader = new StackReader(options);
+      const isAbout = (node: string): number => Number(stop.nodes.includes(node));
+      const found = [...inspectors]
+        .sort(([left], [right]) => isAbout(right) - isAbout(left))
+        .map(([node, inspector]) => ({ node, ...reader.read(inspector) }));
+      if (reader.hasDumped) replay.end();
+      const stacks = found.flatMap(({ node, stacks }) => stacks.map((stack) => ({ ...stack, node })));
+      const allNotes = new Set([...notes, ...found.flatMap((each) => each.notes)]);
+      for (const line of ['', ...describeStacks(stacks, options.all), ...allNotes]) print(line);
+    },
+  };
+}
