@@ -13,6 +13,7 @@ import { causeOf, haveSameCause } from '../results/verdict/causes.js';
 import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js';
 import { byCause } from '../results/verdict/sightings.js';
 import { runsIn } from '../results/verdict/tally.js';
+import { splitHeadline } from '../results/words/headline.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { mostWaitingRuns } from '../run/machine/headroom.js';
 import { EXIT, exitCodeOfCampaign, exitCodeOfError } from './exit-codes.js';
@@ -70,7 +71,8 @@ export async function performCampaign(
       told.push(failure);
       tell(
         `${verdictWord('invalid')}: ${nameOf(failure)} ${where}`,
-        `  ${headline}`,
+        // The summary tells the circumstances.
+        `  ${splitHeadline(headline).headline}`,
         ...(steps.length > 0 ? [renderAbridgedStory(steps)] : []),
       );
     };

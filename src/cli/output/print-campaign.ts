@@ -10,7 +10,7 @@ import { count, grouped } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
-import { renderAbridgedStory, renderStory } from '../../results/report/terminal.js';
+import { renderAbridgedStory, renderHeadline, renderStory } from '../../results/report/terminal.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
 import { KNOWN_FILE } from '../../results/store/known-failures.js';
@@ -217,7 +217,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
     const origin = smallest?.runId;
     return [
       `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after ${failure.after}` : ''}`,
-      story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : `  ${headline}`,
+      story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : renderHeadline(headline),
       ...describeAlsoFound(counted, record).map((sentence) => `  ${sentence}`),
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
       divergence && `  ${divergence}`,

@@ -1,3 +1,4 @@
+import { tellLogLine } from '../kernel/log-lines.js';
 import type { CrashCause, CrashEvent } from './events.js';
 
 /** The sentence after the node's name. `code` is " with code 2", or empty. */
@@ -10,9 +11,6 @@ const WHAT: Readonly<Record<CrashCause, (code: string) => string>> = {
   'no-memory': (code) => `ended${code} for lack of memory`,
   'no-space': (code) => `ended${code} for lack of disk space`,
 };
-
-/** The most characters quoted from a line of the log. */
-const MOST_QUOTED = 200;
 
 /** The line that the simulator adds to the log of a program that has aborted. */
 const ABORTED = 'was killed by SIGABRT';
@@ -75,7 +73,7 @@ export function describeCrash(crash: CrashEvent, when?: string): string {
   // A server that gives up usually says why, but in no form that tells the line from any other.
   const last = (cause === 'exit' && reason === undefined ? log.at(-1) : lineBeforeAbort(crash))?.trim();
   if (!last) return said;
-  return `${said}, after it had logged "${last.length > MOST_QUOTED ? `${last.slice(0, MOST_QUOTED)}…` : last}"`;
+  return `${said}, after it had logged "${tellLogLine(last)}"`;
 }
 
 /** The last line that a program logged before it called `abort`, unless the crash has a better reason. */

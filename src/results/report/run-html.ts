@@ -2,6 +2,7 @@ import { scenarioOf } from '../words/describe-run.js';
 import { appScript } from './app-bundle.js';
 import { anomalySection } from './page/anomaly-section.js';
 import { checksSection } from './page/checks-section.js';
+import { crashSection } from './page/crash-section.js';
 import { faultsSection } from './page/faults-section.js';
 import { groupsSection } from './page/groups-section.js';
 import { html, type Markup } from './page/markup.js';
@@ -22,6 +23,7 @@ import type { RunView } from './run-view/run-view.js';
 
 /** The sections of a report, from top to bottom. A section that has nothing to say of a run returns undefined. */
 const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
+  crashSection,
   storySection,
   anomalySection,
   timelineSection,

@@ -7,6 +7,7 @@ import { describeBugEffects } from '../words/describe-bug-effects.js';
 import { openingOf } from '../words/describe-reproduced.js';
 import { describeSetting } from '../words/describe-run.js';
 import { describeTraitors } from '../words/describe-traitors.js';
+import { splitHeadline } from '../words/headline.js';
 import { headFigures } from './head-figures.js';
 
 export interface TerminalStyle {
@@ -71,6 +72,12 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
 export function paintsOf(colors: ReturnType<typeof pc.createColors>): Readonly<Record<Mark, (text: string) => string>> {
   const { green, red, yellow, dim } = colors;
   return { valid: green, invalid: red, unknown: yellow, 'not-judged': dim, warning: yellow };
+}
+
+/** What a campaign says of a failure: its headline, and below it the rest, dimmed. Both are indented. */
+export function renderHeadline(text: string, columns = 100): string {
+  const { headline, rest } = splitHeadline(text);
+  return [hanging('  ', headline, columns), ...(rest ? [pc.dim(hanging('  ', rest, columns))] : [])].join('\n');
 }
 
 /** The events of a story as a numbered list. */

@@ -11,6 +11,7 @@ const STRIKES_ONCE: ReadonlySet<FaultKind> = new Set(['disk-error', 'reset']);
 
 /** The story events for the start and end of each fault. A fault that its probe did not confirm is marked as such. */
 export function faultEvents(faults: readonly FaultEvent[]): StoryEvent[] {
+  const explained = new Set<PowerDamage>();
   return faults.flatMap((event) => {
     const { probe, timeUs, beganUs = timeUs } = event;
     // Such a fault is told by what it has hit, unless the run ended before its heal.
@@ -19,8 +20,9 @@ export function faultEvents(faults: readonly FaultEvent[]): StoryEvent[] {
       if (faults.some(({ id, phase }) => id === event.id && phase === 'heal')) return [];
     }
     const text = textOf(event, faults);
+    const damage = event.phase === 'inject' ? explainDamage(event.fault, explained) : '';
     const doubt = probe.confirmed ? '' : probe.accepted ? ', which fails' : ' (not confirmed)';
-    return text === undefined ? [] : [{ timeUs: beganUs, text: text + doubt }];
+    return text === undefined ? [] : [{ timeUs: beganUs, text: text + damage + doubt }];
   });
 }
 
@@ -50,7 +52,7 @@ function wordsFor(fault: Fault): Words {
     case 'kill':
       return [`${they('is', 'are')} killed`, restart];
     case 'power':
-      return [`${they('loses', 'lose')} power${damageWords(fault.damage)}`, restart];
+      return [`${they('loses', 'lose')} power`, restart];
     case 'pause':
       if (fault.oneThread)
         return [`${they('has', 'have')} one thread stalled`, `${they('lets', 'let')} that thread go on`];
@@ -124,8 +126,11 @@ const DAMAGE_WORDS: Readonly<Record<PowerDamage, string>> = {
   backlog: 'missed messages arrive right after the restart',
 };
 
-function damageWords(damage: readonly PowerDamage[] = []): string {
-  return damage.length === 0 ? '' : ` (${damage.map((each) => DAMAGE_WORDS[each]).join('; ')})`;
+/** Explains the kinds of damage of a power failure that no earlier step has explained, and adds them to `explained`. */
+function explainDamage(fault: Fault, explained: Set<PowerDamage>): string {
+  const news = fault.kind === 'power' ? (fault.damage ?? []).filter((each) => !explained.has(each)) : [];
+  for (const each of news) explained.add(each);
+  return news.length === 0 ? '' : ` (${news.map((each) => DAMAGE_WORDS[each]).join('; ')})`;
 }
 
 function linkWords(fault: Extract<Fault, { readonly links: readonly Link[] }>): Words {

@@ -5,18 +5,18 @@ import type { RunEvent } from '../../core/history/events.js';
 import { kindOfLine, kindOfMessage } from '../../core/history/signs.js';
 import { grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { isStackLine } from '../../core/kernel/log-lines.js';
+import { isStackLine, readLogLine, tellLogLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import type { Link } from '../../core/ports/faults.js';
 import { provenAtUs } from '../verdict/findings.js';
-import { describeDiskLosses } from '../words/describe-disk-loss.js';
+import { LossWords } from '../words/describe-disk-loss.js';
 import { describeMessage } from '../words/describe-message.js';
 import { Repetitions, type Sign } from './repetitions.js';
 import { named, type StoryEvent } from './story-event.js';
 
 /** How many of the last messages and log lines a story includes, and how many are kept to choose from. */
-const MOST = { messages: 4, lines: 3, kept: 20_000, characters: 120 } as const;
+const MOST = { messages: 4, lines: 3, kept: 20_000, characters: 150 } as const;
 
 /**
  * A disk step is mentioned if a crash follows within this time, because the crash may have interrupted a sequence of
@@ -48,6 +48,9 @@ export class GuestStory {
   private readonly lines = new Signs();
   private readonly latestSteps = new Map<NodeId, StoryEvent>();
   private readonly losses: StoryEvent[] = [];
+  private readonly lossWords = new LossWords();
+  /** When the first operation or fault began. */
+  private startUs: Micros | undefined;
   private readonly crashes: { readonly timeUs: Micros; readonly node: NodeId; readonly step?: StoryEvent }[] = [];
 
   readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
@@ -59,19 +62,26 @@ export class GuestStory {
   readonly onLogLine = (timeUs: Micros, node: NodeId, line: string): void => {
     // A story shows what the node logged before its crash. The report has the stack.
     if (line.trim() === '' || isStackLine(line)) return;
-    this.lines.add({ timeUs, node, kind: kindOfLine(line), content: line });
+    const { level, message } = readLogLine(line);
+    this.lines.add({ timeUs, node, kind: kindOfLine(`${level ?? ''} ${message || line}`), content: line });
   };
 
   readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {
-    this.latestSteps.set(node, { timeUs, text: `${node} ${DONE[step] ?? step} ${posix.basename(path) || path}` });
+    const file = posix.basename(path) || path || 'a file without a name';
+    this.latestSteps.set(node, { timeUs, text: `${node} ${DONE[step] ?? step} ${file}` });
   };
 
   readonly onDiskLoss = (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]): void => {
     if (losses.length > 0)
-      this.losses.push({ timeUs, isEffect: true, text: `the disk of ${node} loses ${describeDiskLosses(losses)}` });
+      this.losses.push({
+        timeUs,
+        isEffect: true,
+        text: `the disk of ${node} loses ${this.lossWords.describe(losses)}`,
+      });
   };
 
   readonly onEvent = (event: RunEvent): void => {
+    if (event.kind === 'invoke' || event.kind === 'fault') this.startUs ??= event.timeUs;
     if (event.kind !== 'fault' || event.phase !== 'inject') return;
     const { fault, timeUs: confirmedUs, beganUs: timeUs = confirmedUs } = event;
     for (const { repetitions } of [this.messages, this.lines]) repetitions.disturb();
@@ -111,6 +121,8 @@ export class GuestStory {
     const { nodes = [] } = anomaly;
     const isRelevant = ({ timeUs, node }: Pick<Sign, 'timeUs' | 'node'>) =>
       timeUs <= endUs && (nodes.length === 0 || nodes.includes(node));
+    // What nodes log as they start tells nothing, unless they fail then.
+    const startUs = this.startUs !== undefined && this.startUs < endUs ? this.startUs : 0;
     const sent = broadcasts(this.messages.unusual()).filter(isRelevant);
     // Include what the node sent just before the crash, such as a vote: after a missing fsync, it may contradict that
     // message.
@@ -121,8 +133,9 @@ export class GuestStory {
       ...this.lines
         .unusual()
         .filter(isRelevant)
+        .filter(({ timeUs }) => timeUs >= startUs)
         // Skip the line that the story's last step quotes, such as a panic.
-        .filter(({ content }) => !anomaly.title.endsWith(String(content).trim()))
+        .filter(({ content }) => !isQuoted(String(content), anomaly))
         .slice(-MOST.lines)
         .map(logging),
     ];
@@ -134,7 +147,12 @@ function sending({ timeUs, node, to = [], content }: Sign): StoryEvent {
 }
 
 function logging({ timeUs, node, content }: Sign): StoryEvent {
-  return { timeUs, text: `${node} logs "${short(String(content))}"` };
+  return { timeUs, text: `${node} logs “${tellLogLine(String(content), MOST.characters)}”` };
+}
+
+function isQuoted(line: string, { title }: Anomaly): boolean {
+  const withoutEnd = (text: string) => text.replace(/[\s."]+$/, '');
+  return [line.trim(), tellLogLine(line)].some((text) => withoutEnd(title).endsWith(withoutEnd(text)));
 }
 
 class Signs {

@@ -160,10 +160,13 @@ function violationEvent({ anomaly }: Finding): StoryEvent {
     [' (', ': '].some((next) => sentence.startsWith(anomaly.kind + next)),
   );
   const rule = quoted === undefined ? brokenRule(anomaly) : `, which breaks ${quoted.replace(/\.$/, '')}`;
+  return { timeUs: provenAtUs(anomaly), text: titleInStory(anomaly) + rule };
+}
+
+/** An anomaly's title without the time with which its step begins. */
+export function titleInStory(anomaly: Finding['anomaly']): string {
   const timeUs = provenAtUs(anomaly);
-  // The step begins with its time already.
-  const title = Number.isFinite(timeUs) ? anomaly.title.replace(` at ${showTime(timeUs)}`, '') : anomaly.title;
-  return { timeUs, text: title + rule };
+  return Number.isFinite(timeUs) ? anomaly.title.replace(` at ${showTime(timeUs)}`, '') : anomaly.title;
 }
 
 /** Joins what happens in the same microsecond, such as an election and the leader's first entry. */

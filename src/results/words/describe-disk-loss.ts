@@ -7,27 +7,39 @@ const UNDONE = { create: 'the creation of', remove: 'the removal of', rename: 't
 
 const MOST_NAMED = 3;
 
-/** What one disk lost in one power failure. */
-export function describeDiskLosses(losses: readonly DiskLoss[]): string {
-  const told = losses.slice(0, MOST_NAMED).map(describeDiskLoss);
-  return enumerated(losses.length > told.length ? [...told, count(losses.length - told.length, 'more change')] : told);
+/** Describes what disks lost. It says which file systems could lose a thing only if that differs from the thing before. */
+export class LossWords {
+  private readonly lastWhy = { name: '', bytes: '' };
+
+  /** What one disk lost in one power failure: "the unsynced bytes 512 to 1,023 of wal (ext4 and XFS could lose them)" */
+  describe(losses: readonly DiskLoss[]): string {
+    const told = losses.slice(0, MOST_NAMED).map((loss) => {
+      const why = whyOf(loss);
+      const isNew = why !== this.lastWhy[loss.kind];
+      this.lastWhy[loss.kind] = why;
+      return isNew ? `${whatOf(loss)} (${why})` : whatOf(loss);
+    });
+    return enumerated(
+      losses.length > told.length ? [...told, count(losses.length - told.length, 'more change')] : told,
+    );
+  }
 }
 
-/** "bytes 512 to 1,023 of wal (ext4, XFS and btrfs could lose them)" */
-export function describeDiskLoss(loss: DiskLoss): string {
+function whatOf(loss: DiskLoss): string {
   const file = posix.basename(loss.path);
-  if (loss.kind === 'name') {
-    const { step, ageUs, isCommitted } = loss;
-    const what = `${UNDONE[step]} ${file} ${formatDuration(ageUs)} before`;
-    if (isCommitted) return `${what} (POSIX allows that, but ext4 and XFS would have stored it)`;
-    return `${what} (${ageUs > COMMIT_US.ext4 ? 'XFS and btrfs' : 'ext4, XFS and btrfs'} could undo it)`;
-  }
-  const { bytes, from, to, hasGap, hasReplaced, isOnlyPosix } = loss;
+  if (loss.kind === 'name') return `${UNDONE[loss.step]} ${file} ${formatDuration(loss.ageUs)} before`;
+  const { bytes, from, to, hasGap } = loss;
   const range = `${grouped(from)} to ${grouped(to - 1)}`;
   const what = bytes === to - from ? `the unsynced bytes ${range}` : `${count(bytes, 'unsynced byte')} from ${range}`;
-  // Name the file systems that could lose these bytes. Ext4 and btrfs flush a file before it replaces another by
-  // rename, and btrfs never overwrites in place.
-  const who = hasReplaced ? 'XFS' : hasGap ? 'ext4 and XFS' : 'ext4, XFS and btrfs';
-  const why = isOnlyPosix ? 'POSIX allows that; ext4 and XFS promise more' : `${who} could lose them`;
-  return `${what} of ${file}${hasGap ? ', but not all later ones' : ''} (${why})`;
+  return `${what} of ${file}${hasGap ? ', but not all later ones' : ''}`;
+}
+
+function whyOf(loss: DiskLoss): string {
+  if (loss.kind === 'name') {
+    if (loss.isCommitted) return 'POSIX allows that, but ext4 and XFS would have stored it';
+    return `${loss.ageUs > COMMIT_US.ext4 ? 'XFS and btrfs' : 'ext4, XFS and btrfs'} could undo it`;
+  }
+  if (loss.isOnlyPosix) return 'POSIX allows that; ext4 and XFS promise more';
+  // Ext4 and btrfs flush a file before it replaces another by rename, and btrfs never overwrites in place.
+  return `${loss.hasReplaced ? 'XFS' : loss.hasGap ? 'ext4 and XFS' : 'ext4, XFS and btrfs'} could lose them`;
 }

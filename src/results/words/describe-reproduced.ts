@@ -1,3 +1,4 @@
+import type { RunRecord } from '../store/run-record.js';
 import { leadOf, NOT_REPRODUCED } from '../verdict/findings.js';
 
 /**
@@ -13,8 +14,11 @@ export function describeReproduced(
   return [reproduced ? 'This happened again with the same seed.' : NOT_REPRODUCED];
 }
 
-/** The sentences with which the report of a run opens. */
-export function openingOf(run: Parameters<typeof leadOf>[0]): string[] {
-  const lead = leadOf(run);
+/** The sentences with which the report of a run opens. If it has a story, that tells the faults and who answered. */
+export function openingOf(run: Parameters<typeof leadOf>[0] & Pick<RunRecord, 'story'>): string[] {
+  const told = run.checks.flatMap(({ anomalies }) =>
+    anomalies.flatMap(({ circumstances }) => [circumstances?.answers, circumstances?.faults]),
+  );
+  const lead = leadOf(run).filter((sentence) => run.story === undefined || !told.includes(sentence));
   return [...lead, ...describeReproduced(run, lead.join(' '))];
 }

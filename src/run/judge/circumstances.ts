@@ -4,14 +4,14 @@ import { AFTER_CRASH } from '../../checkers/liveness/health.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
 import { RESTARTING, type Trigger } from '../../core/contracts/triggers.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
-import { enumerated, grouped } from '../../core/kernel/count.js';
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { asAt, type Entry } from '../../core/ports/functions.js';
-import { describeDiskLosses } from '../../results/words/describe-disk-loss.js';
+import { LossWords } from '../../results/words/describe-disk-loss.js';
 import { describeFault } from '../../results/words/describe-fault.js';
 
 /** How many faults a sentence names at most, and the maximum length of each. */
@@ -47,7 +47,8 @@ interface Answers {
 export class Circumstances {
   private readonly faults = new Map<number, Span>();
   private readonly answers = new Map<ProcessId, Answers>();
-  private readonly losses: { readonly timeUs: Micros; readonly node: NodeId; readonly text: string }[] = [];
+  private readonly losses: { readonly timeUs: Micros; readonly node: NodeId; readonly lost: readonly DiskLoss[] }[] =
+    [];
   private changes = 0;
   private knownUntilUs: Micros = Number.POSITIVE_INFINITY;
 
@@ -64,7 +65,7 @@ export class Circumstances {
   }
 
   readonly onDiskLoss = (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]): void => {
-    if (losses.length > 0) this.losses.push({ timeUs, node, text: describeDiskLosses(losses) });
+    if (losses.length > 0) this.losses.push({ timeUs, node, lost: losses });
   };
 
   addTo(checks: readonly CheckResult[]): CheckResult[] {
@@ -137,12 +138,22 @@ export class Circumstances {
       : `The answer came from ${node}; ${enumerated([...others].sort())} answered ${rest}.`;
   }
 
-  /** What the last power failure before the anomaly cost one of its nodes, or else the node that gave the answer. */
+  /**
+   * What disks lost in the last power failure that hit one of the anomaly's nodes, or else the node that gave the answer.
+   * Which loss matters is not known here, so it names all of that failure, and counts the other failures.
+   */
   private lastLoss({ nodes = [], operations, fromUs, toUs = fromUs }: Anomaly): string | undefined {
     const before = this.losses.filter(({ timeUs }) => timeUs <= (toUs ?? Number.POSITIVE_INFINITY));
     const own = nodes.length > 0 ? nodes : operations.map((operation) => this.nodeOf(operation));
     const last = before.findLast(({ node }) => own.includes(node)) ?? (nodes.length > 0 ? undefined : before.at(-1));
-    return last && `In the power failure at ${showTime(last.timeUs)}, the disk of ${last.node} lost ${last.text}.`;
+    if (last === undefined) return undefined;
+    const words = new LossWords();
+    const disks = before
+      .filter(({ timeUs }) => timeUs === last.timeUs)
+      .map(({ node, lost }) => `the disk of ${node} lost ${words.describe(lost)}`);
+    const others = new Set(before.map(({ timeUs }) => timeUs)).size - 1;
+    const also = others > 0 ? ` Disks also lost data in ${count(others, 'other power failure')}.` : '';
+    return `In the power failure at ${showTime(last.timeUs)}, ${disks.join('; ')}.${also}`;
   }
 
   /** A race may show long after its hold. The suspect is the last hold that met one of the operations, or else the last of all. */
@@ -156,32 +167,44 @@ export class Circumstances {
     return `The last hold${met ? ' that met one of the operations' : ''} was ${describeSpan(hold)}.`;
   }
 
-  private faultsDuring({ operations, nodes = [], fromUs, toUs = fromUs }: Anomaly): string | undefined {
+  /** The faults in force when the anomaly showed, and apart from them those that had ended while it came about. */
+  private faultsDuring(anomaly: Anomaly): string | undefined {
+    const { operations, violating = operations.length - 1, nodes = [], fromUs, toUs = fromUs } = anomaly;
     if (fromUs === undefined || toUs === undefined || this.faults.size === 0) return undefined;
-    const all = [...this.faults.values()];
-    const during = all.filter((span) => span.fromUs <= toUs && span.toUs >= fromUs);
-    const restart = all.findLast(
+    const begun = [...this.faults.values()].filter((span) => span.fromUs <= toUs);
+    if (begun.length === 0) return 'No fault had been injected yet.';
+    const shownFromUs = operations[violating]?.invokeUs ?? toUs;
+    const inForce = begun.filter((span) => span.toUs >= shownFromUs);
+    const over = begun.filter((span) => span.toUs < shownFromUs).sort((left, right) => left.toUs - right.toUs);
+    const meanwhile = over.filter((span) => span.toUs >= fromUs);
+    const restart = over.findLast(
       ({ fault, toUs: endUs }) =>
-        endUs < fromUs &&
         endUs >= fromUs - JUST_BEFORE_US &&
         endsProcess(fault) &&
         (nodes.length === 0 || nodesOf(fault).some((node) => nodes.includes(node))),
     );
-    const earlier = restart ? `; just before: ${describeSpan(restart)}` : '';
-    if (during.length === 0) {
-      const [last] = all.filter((span) => span.toUs < fromUs).sort((left, right) => right.toUs - left.toUs);
-      return last
-        ? `No fault was in force; the last was ${describeSpan(last)}${last === restart ? '' : earlier}.`
-        : 'No fault had been injected yet.';
-    }
-    // If there are many faults, prefer power failures, and then those that were active when one of the operations began.
+    const last = inForce.length === 0 ? over.slice(-1) : [];
+    const ended = [...new Set([...meanwhile, ...(restart ? [restart] : []), ...last])];
+    // If there are many faults, prefer power failures, then those that met one of the operations, and then late ones.
     const rank = (span: Span) =>
       span.fault.kind === 'power' ? -1 : Number(!operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
-    const named = during.toSorted((left, right) => rank(left) - rank(right)).slice(0, MOST_NAMED);
-    const listed = named.sort((left, right) => left.fromUs - right.fromUs).map(describeSpan);
-    const more = during.length > named.length ? `; and ${grouped(during.length - named.length)} more` : '';
-    return `${during.length === 1 ? 'Fault' : 'Faults'} in force: ${listed.join('; ')}${more}${earlier}.`;
+    const listed = (spans: readonly Span[]) => {
+      const named = spans
+        .toSorted((left, right) => rank(left) - rank(right) || right.fromUs - left.fromUs)
+        .slice(0, MOST_NAMED);
+      const more = spans.length > named.length ? [`and ${grouped(spans.length - named.length)} more`] : [];
+      return [...named.sort(byStart).map(describeSpan), ...more].join('; ');
+    };
+    const now =
+      inForce.length === 0
+        ? 'No fault was in force.'
+        : `${inForce.length === 1 ? 'Fault' : 'Faults'} in force: ${listed(inForce)}.`;
+    return ended.length === 0 ? now : `${now} Ended before: ${listed(ended)}.`;
   }
+}
+
+function byStart(left: Span, right: Span): number {
+  return left.fromUs - right.fromUs;
 }
 
 /** The most telling comes first. A kill does nothing but restart, which other faults do too. */
@@ -200,7 +223,8 @@ function endsProcess({ kind }: Fault): boolean {
 
 /** "cut n1 | n2 n3 (1.200 s to 5.310 s)" */
 function describeSpan({ fault, at, fromUs, toUs }: Span): string {
-  const text = describeFault(fault);
+  // What a power failure could have lost tells less than what it did lose.
+  const text = fault.kind === 'power' ? fault.nodes.join(' ') : describeFault(fault);
   const what = text.length > LONGEST_FAULT ? `${text.slice(0, LONGEST_FAULT)}…` : text;
   const when = Number.isFinite(toUs) ? `${showTime(fromUs)} to ${showTime(toUs)}` : `from ${showTime(fromUs)}`;
   return `${fault.kind} ${what}${asAt(at)} (${when})`;

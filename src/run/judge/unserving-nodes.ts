@@ -1,4 +1,5 @@
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
+import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import type { ServerLog } from '../../core/contracts/server-logs.js';
@@ -8,6 +9,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { quoteLogLine } from '../../core/kernel/log-lines.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
+import { findingsOf } from '../../results/verdict/findings.js';
 
 /** A node counts as serving nobody after this many consecutive unsuccessful operations. */
 const LEAST_FAILURES = 3;
@@ -28,8 +30,8 @@ interface Repeated {
 }
 
 /**
- * Adds a likely cause to a run that is not valid: if a node serves no client at the end, quotes the most repeated line
- * of its log.
+ * Adds a likely cause to a run that lacks progress: if a node serves no client at the end, quotes the line that it has
+ * repeated most since it stopped serving.
  */
 export class UnservingNodes {
   private readonly nodes = new Map<NodeId, Service>();
@@ -50,6 +52,9 @@ export class UnservingNodes {
     const blamed = open.find(({ facts }) => !(LIKELY_CAUSE in facts));
     // Add nothing if the streams check failed: it gives a better cause, and quotes the log itself.
     if (blamed === undefined || open.some(({ checker }) => checker === STREAMS)) return checks;
+    // After a crash or a wrong step, what a node repeats is an effect at best.
+    const [first] = findingsOf(checks);
+    if (first && !LIVENESS_CHECKS.includes(first.checker)) return checks;
     const isUnserving = (node: NodeId) => !this.hasServed || (this.nodes.get(node)?.failures ?? 0) >= LEAST_FAILURES;
     const isOutage = !this.hasServed || [...this.nodes.keys()].every(isUnserving);
     // Unless the whole cluster is down, suspect a node only if a check names it: a healthy follower may refuse every
@@ -74,15 +79,19 @@ export class UnservingNodes {
 
 /**
  * The repeated lines from `fromUs` on, the most frequent first. Lines that differ only in numbers count as the same
- * line.
+ * line. Those that were routine before are left out.
  */
 function repeatedLines({ lines }: ServerLog, fromUs: Micros): Repeated[] {
   const counts = new Map<string, Repeated>();
+  const before = new Map<string, number>();
   for (const { text, timeUs = fromUs } of lines.slice(-MOST_LINES)) {
     // Skip indented lines, which are stack frames, and lines without words.
-    if (timeUs < fromUs || !/^\S.*\p{L}/u.test(text)) continue;
+    if (!/^\S.*\p{L}/u.test(text)) continue;
     const form = text.replace(/\b[\da-f]{6,}\b|\d+/gi, '0');
-    counts.set(form, { text, times: (counts.get(form)?.times ?? 0) + 1 });
+    const earlier = before.get(form) ?? 0;
+    if (timeUs < fromUs) before.set(form, earlier + 1);
+    else if (earlier < LEAST_TIMES || SOUNDS_WRONG.test(text))
+      counts.set(form, { text, times: (counts.get(form)?.times ?? 0) + 1 });
   }
   const wrongness = ({ text }: Repeated) => Number(SOUNDS_WRONG.test(text));
   const repeated = [...counts.values()].filter(({ times }) => times >= LEAST_TIMES);

@@ -26,10 +26,7 @@ it.each(Object.entries(STACKS))('a story shows what a node logged before its sta
     fromUs: 1000,
     toUs: 1000,
   });
-  expect(events.map(({ text }) => text)).toEqual([
-    'n1 logs "INFO installed a snapshot"',
-    'n1 logs "entry 65 is missing"',
-  ]);
+  expect(events.map(({ text }) => text)).toEqual(['n1 logs “installed a snapshot”', 'n1 logs “entry 65 is missing”']);
 });
 
 it('the story of a stuck cluster tells where a repetition began, and not how it ended', () => {

@@ -29,6 +29,8 @@ export class LogPanel {
   private found: readonly Line[];
   private first = 0;
   private followed = '';
+  /** Whether the reader has just chosen a line, which then stays in view. */
+  private wasMoved = false;
 
   constructor(
     private readonly view: RunView,
@@ -58,6 +60,7 @@ export class LogPanel {
     const span = `${this.viewport.fromUs} ${this.viewport.toUs}`;
     if (span !== this.followed) this.showVisible();
     this.followed = span;
+    this.wasMoved = false;
   }
 
   private find(): void {
@@ -69,13 +72,15 @@ export class LogPanel {
     this.showVisible();
   }
 
-  /** Scrolls to the log line whose time is at the centre of the timeline. */
+  /** Scrolls to the panic if the timeline shows its time, and else to the line at the centre of the timeline. */
   private showVisible(): void {
     const middleUs = (this.viewport.fromUs + this.viewport.toUs) / 2;
-    const middle = Math.max(
+    const last = Math.max(
       0,
       this.found.findLastIndex(({ timeUs }) => timeUs <= middleUs + 1),
     );
+    const panic = this.found.findIndex((line) => this.isPanic(line) && this.isVisible(line));
+    const middle = panic >= 0 && !this.wasMoved ? panic : last;
     this.showFrom(middle - PAGE / 2);
     const row = this.list.children[middle - this.first];
     if (row instanceof HTMLElement) this.list.scrollTop = row.offsetTop - this.list.clientHeight / 3;
@@ -100,14 +105,22 @@ export class LogPanel {
     return timeUs >= this.viewport.fromUs && Math.min(timeUs, this.view.endUs) <= this.viewport.toUs;
   }
 
+  private isPanic(line: Line): boolean {
+    const { crashLog } = this.view;
+    return 'node' in line && line.node === crashLog?.node && line.number === crashLog.number;
+  }
+
   private row(line: Line): HTMLElement {
     const time = formatTime(line.timeUs, 1000);
     return element(
       'li',
       this.isVisible(line) ? { class: 'visible' } : {},
-      button(time, `Move the timeline to ${time}`, () => this.goTo(line.timeUs)),
+      button(time, `Move the timeline to ${time}`, () => {
+        this.wasMoved = true;
+        this.goTo(line.timeUs);
+      }),
       element('b', {}, 'node' in line ? `${line.node}.log:${line.number}` : HARNESS),
-      element('code', {}, line.text),
+      element('code', {}, this.isPanic(line) ? element('mark', {}, line.text) : line.text),
     );
   }
 }

@@ -13,10 +13,10 @@ import { describeReadings } from '../../verdict/read-messages.js';
 import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../../verdict/tally.js';
 import { describeHunted } from '../../words/describe-hunted.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
-import { withOptions } from '../../words/describe-run.js';
+import { splitHeadline } from '../../words/headline.js';
 import { html, type Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
-import { readableTime } from '../page/verdict-banner.js';
+import { leadParagraphs, readableTime, systemWords } from '../page/verdict-banner.js';
 import { foldedCommand } from './folded-command.js';
 import { isCertification, kindOf } from './kind.js';
 import { judgedRuns, sumCounts } from './sum-counts.js';
@@ -37,12 +37,12 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
     ...(shard ? [`shard ${shard.index} of ${shard.of}`] : []),
     `${formatDuration(campaign.wallMs * 1000)} of real time`,
   ];
-  const system = withOptions(campaign.system, (campaign.plan?.options ?? campaign.search)?.systemOptions ?? {});
+  const system = systemWords(campaign.system, (campaign.plan?.options ?? campaign.search)?.systemOptions ?? {});
   return html`<header class="verdict ${verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> ${noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
 <h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
-<p class="subject"><b>${system}</b> on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
-<p class="lead">${narrative(campaign)}</p>
+${leadParagraphs(narrative(campaign))}
+<p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
 ${describeHunted(campaign).map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${foldedCommand(`repeat this ${noun}`, campaign.command)}
 </div></header>`;
@@ -68,7 +68,7 @@ function figuresOf(campaign: CampaignRecord): Figure[] {
 }
 
 /** The campaign's verdict in a few sentences, which name the first run that decided it. */
-function narrative(campaign: CampaignRecord): Markup | string {
+function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const { runs, verdict, finished, evidence, failures = [] } = campaign;
   const tally = tallyOf(campaign);
   const all = count(runsIn(tally), 'run');
@@ -78,23 +78,25 @@ function narrative(campaign: CampaignRecord): Markup | string {
     const run = runs.find((each) => each.verdict === 'invalid' && !each.isKnown);
     const [failure] = failures;
     const first = run ?? (failure && { ...failure, title: `run ${grouped(failure.firstRun)}` });
-    return html`${first && html`<b>${first.headline}</b> `}${sentences(
+    return [
+      // The rest of a run's headline is told with its failure.
+      ...(first ? [splitHeadline(first.headline).headline] : []),
       `${grouped(invalid)} of ${all} found a violation.`,
       ...(first ? [`The first: ${first.title}.`, ...describeReproduced(first, first.headline)] : []),
       describeKnownRuns(campaign),
       campaign.proof && evidence?.summary,
       stopped,
-    )}`;
+    ];
   }
   if (verdict === 'valid') {
-    return sentences(
+    return [
       unknown === 0
         ? `No violation in ${all}, each with enough evidence to find one.`
         : `No violation in ${all}, of which ${grouped(unknown)} ${unknown === 1 ? 'was' : 'were'} inconclusive.`,
       ...caveatsOf(runs).map(({ caveat, checker, share }) => `${VERDICT_WORDS[caveat]}: ${checker} ${share}.`),
       evidence?.summary,
       stopped,
-    );
+    ];
   }
   const open = tally.filter(leavesOpen);
   const first = open[0]?.first;
@@ -106,15 +108,15 @@ function narrative(campaign: CampaignRecord): Markup | string {
       asSentence(withoutJson(first.summary)),
       stopped,
     );
-    return evidence ? `${why}\n${evidence.summary}` : why;
+    return [evidence ? `${why}\n${evidence.summary}` : why];
   }
-  if (evidence?.verdict !== 'unknown') return sentences('There is no verdict yet.', stopped);
-  return sentences(
+  if (evidence?.verdict !== 'unknown') return ['There is no verdict yet.', stopped];
+  return [
     `No violation in ${all}, but together they are too little evidence.`,
     evidence.summary,
     stopped,
     evidence.wayOut,
-  );
+  ];
 }
 
 function sentences(...parts: readonly (string | undefined)[]): string {

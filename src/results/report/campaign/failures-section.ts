@@ -5,6 +5,7 @@ import { describeComeback } from '../../verdict/findings.js';
 import { byCause, type CountedFailure } from '../../verdict/sightings.js';
 import { describeAlsoFound, describeAvoided, describeSign } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
+import { splitHeadline } from '../../words/headline.js';
 import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
 import { reportOf } from './report-link.js';
@@ -33,5 +34,5 @@ ${shown && html`<code class="pick">${commandWords(shown.replay)}</code>`}${signs
 
 function signPart(sign: FoundFailure, cause: FoundFailure): Markup {
   const runId = sign.smallest?.runId;
-  return html`<p>${describeSign(sign, cause)} ${sign.headline}${runId && html` <a href="${reportOf(runId)}">Open its report</a>.`}</p>`;
+  return html`<p>${describeSign(sign, cause)} ${splitHeadline(sign.headline).headline}${runId && html` <a href="${reportOf(runId)}">Open its report</a>.`}</p>`;
 }

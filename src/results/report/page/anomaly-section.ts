@@ -4,6 +4,7 @@ import { clientCalls } from '../messages/client-calls.js';
 import { closeUp } from '../messages/close-up.js';
 import { messageColours } from '../messages/message-colours.js';
 import { anomalySpan } from '../run-view/anomaly-span.js';
+import { mainCrashOf } from '../run-view/crash-log.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 import { messagesFigure } from './messages-figure.js';
@@ -29,7 +30,10 @@ export function anomalySection(view: RunView): Markup | undefined {
       ]),
     ),
   );
-  const body = ({ anomaly, others, times }: Finding) => html`${anomalyBody(view, anomaly, rowsOf.get(anomaly) ?? [])}
+  const body = (
+    { anomaly, others, times }: Finding,
+    isTold = false,
+  ) => html`${anomalyBody(view, anomaly, rowsOf.get(anomaly) ?? [], isTold)}
 ${messagesAround(view, anomaly, rowsOf.get(anomaly) ?? [])}
 ${othersOf(others, times - 1)}`;
   const [first, ...later] = findingsOf(checks);
@@ -38,10 +42,11 @@ ${othersOf(others, times - 1)}`;
     (finding) => html`<details class="more"><summary>${finding.anomaly.title} ${kindOf(finding)}</summary>
 ${body(finding)}</details>`,
   );
+  const isTold = view.run.story !== undefined || (view.crashLog && mainCrashOf(view.run)?.anomaly === first.anomaly);
   const unlisted = later.length - more.length;
   return html`<section id="anomaly" aria-labelledby="anomaly-heading">
 <h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : 'The first anomaly'} ${kindOf(first)}</h2>
-${body(first)}
+${body(first, isTold)}
 ${more.length > 0 ? html`<h3>What else was found</h3>${more}` : undefined}
 ${unlisted > 0 ? html`<p class="muted">run.json lists ${unlisted} more.</p>` : undefined}
 </section>`;
@@ -77,14 +82,17 @@ ${messagesFigure(exchange, view, { calls: clientCalls(view.operations, rows, exc
 <p class="mini-actions"><button type="button" data-jump="${messages[0]?.sentUs},${messages.at(-1)?.sentUs}">Explore the messages on the timeline</button></p>`;
 }
 
-function anomalyBody(view: RunView, anomaly: Anomaly, rows: readonly number[]): Markup {
+/** @param isTold whether a section above has told how it came about. The checker's steps are folded then. */
+function anomalyBody(view: RunView, anomaly: Anomaly, rows: readonly number[], isTold: boolean): Markup {
   const span = anomalySpan(view, anomaly, rows);
   const ordered = [...rows].sort((a, b) => a - b);
   // Split the story. Its first steps, one per operation, go above the drawing, and the checker's conclusions go below.
   const { length } = anomaly.operations;
   const steps = length > 0 && span ? anomaly.story.slice(0, length) : anomaly.story;
   const remarks = anomaly.story.slice(steps.length);
-  return html`${steps.length > 0 ? html`<ol class="story">${steps.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>` : undefined}
+  const list = html`<ol class="story">${steps.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>`;
+  const proof = isTold ? html`<details class="proof"><summary>The checker’s steps</summary>${list}</details>` : list;
+  return html`${steps.length > 0 ? proof : undefined}
 ${span ? miniTimeline(view, anomaly, span, ordered) : undefined}
 ${remarks.length > 0 ? html`<ul class="remarks">${remarks.map((remark) => html`<li>${storyStep(remark)}</li>`)}</ul>` : undefined}
 ${span ? html`<p class="mini-actions"><button type="button" data-jump="${Math.round(span.fromUs)},${Math.round(span.toUs)}">Show on the timeline</button></p>` : undefined}`;

@@ -1,11 +1,39 @@
+import { traitsByName } from '../../../core/contracts/traits.js';
+import type { RunRecord } from '../../store/run-record.js';
+import { titleInStory } from '../../story/storyteller.js';
+import { findingsOf } from '../../verdict/findings.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 
 /** What led to the violation, from the start of the cluster on. Undefined unless the run has a story. */
 export function storySection({ run }: RunView): Markup | undefined {
-  if (run.story === undefined) return undefined;
+  const { story } = run;
+  if (story === undefined) return undefined;
+  const [cause] = findingsOf(run.checks);
+  const title = cause && titleInStory(cause.anomaly);
+  const headlined = story.findLastIndex((step) => title && step.includes(title));
+  const debug = debugCommand(run);
+  const steps = story.map((step, at) => {
+    const command = debug && `${debug} --at step:${at + 1}`;
+    const copy = command
+      ? html`<button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button>`
+      : undefined;
+    if (at !== headlined || !title) return html`<li><p>${step}</p>${copy}</li>`;
+    // The headline has told this step, so it only adds what is new.
+    const [before, ...after] = step.split(title);
+    return html`<li class="failure"><p>${before}<a href="#top" title="${title}">the failure in the headline</a>${after.join(title)}</p>${copy}</li>`;
+  });
   return html`<section id="story" aria-labelledby="story-heading">
 <h2 id="story-heading">How it happened</h2>
-<ol class="story">${run.story.map((event) => html`<li>${event}</li>`)}</ol>
+<ol class="story steps">${steps}</ol>
+${debug ? html`<p class="muted">To stop a replay at a step and look inside the nodes: <code class="pick">${debug} --at step:${story.length}</code></p>` : undefined}
 </section>`;
+}
+
+/** `assay debug` for the run's folder. Undefined unless a replay takes the same course. */
+function debugCommand({ options, reproduced, replay }: RunRecord): string | undefined {
+  const [, folder, quote] = /^npx assay replay (.+)[/\\]schedule\.json('?)$/.exec(replay) ?? [];
+  return traitsByName(options.backend).replayable && reproduced !== false && folder
+    ? `npx assay debug ${folder}${quote}`
+    : undefined;
 }

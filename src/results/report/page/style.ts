@@ -40,9 +40,10 @@ code, .mono { font-family: var(--mono); font-size: 0.88em; }
 .eyebrow b { color: var(--ink); font-weight: 600; letter-spacing: 0.02em; }
 .verdict h1 { display: flex; align-items: center; gap: 14px; margin: 0; color: var(--tone); font: 600 44px/1.1 var(--serif); letter-spacing: -0.015em; }
 .verdict h1 svg { flex: none; width: 40px; height: 40px; }
-.subject { margin: 4px 0 14px; font-size: 16px; }
-.lead { text-wrap: pretty; font: 19px/1.5 var(--serif); max-width: 68ch; margin: 0 0 18px; overflow-wrap: anywhere; white-space: pre-line; }
-.lead b { display: block; font-weight: 600; }
+.headline { text-wrap: pretty; font: 600 19px/1.4 var(--serif); margin: 14px 0 8px; overflow-wrap: anywhere; }
+.lead { margin: 0 0 8px; overflow-wrap: anywhere; white-space: pre-line; }
+.subject { margin: 0 0 12px; color: var(--muted); font-size: 14px; overflow-wrap: anywhere; }
+.subject b { color: var(--ink); }
 .figures { display: flex; flex-wrap: wrap; gap: 12px 34px; margin: 0 0 18px; }
 .figures div { min-width: 0; }
 .figures dt { color: var(--muted); font-size: 12.5px; }
@@ -72,6 +73,19 @@ section + section { border-top: 1px solid var(--line); margin-top: 26px; }
 .story { margin: 0 0 18px; padding-left: 0; list-style: none; counter-reset: step; max-width: 82ch; }
 .story li { counter-increment: step; position: relative; padding: 4px 0 4px 36px; overflow-wrap: anywhere; }
 .story li::before { content: counter(step); position: absolute; left: 0; top: 5px; width: 22px; height: 22px; border-radius: 50%; background: var(--invalid-tint); color: var(--invalid); font: 600 12px/22px var(--sans); text-align: center; }
+.steps { max-width: none; margin-bottom: 10px; }
+.steps li { display: flex; gap: 16px; align-items: start; justify-content: space-between; }
+.steps li:hover { background: var(--faint); }
+.steps p { margin: 0; max-width: 100ch; }
+.steps button { flex: none; width: 13em; border-color: transparent; background: none; color: var(--accent); }
+.story .failure a { color: var(--invalid); font-weight: 600; }
+.story .failure::before { background: var(--invalid); color: var(--paper); }
+.proof > summary { cursor: pointer; margin: 0 0 10px; color: var(--muted); font-size: 13.5px; }
+mark { background: var(--invalid-tint); color: var(--invalid); font-weight: 600; }
+.crash { display: grid; margin: 8px 0 12px; padding: 8px 0; max-height: 360px; overflow: auto; font: 12.5px/1.5 var(--mono); color: var(--muted); }
+.crash > * { padding: 0 14px; }
+.crash mark { box-shadow: inset 3px 0 0 var(--invalid); }
+.crash b { color: var(--ink); }
 .remarks { margin: 0 0 16px; padding-left: 20px; max-width: 95ch; color: var(--muted); font-size: 14px; overflow-wrap: anywhere; }
 .quoted { margin: 6px 0 4px; padding: 8px 12px; border-left: 3px solid var(--line); background: var(--faint); font: 12.5px/1.5 var(--mono); white-space: pre-wrap; }
 .panel { background: var(--panel); border: 1px solid var(--line); border-radius: 8px; }
@@ -186,7 +200,7 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   .verdict { padding: 18px 0; }
   .verdict h1 { font-size: 34px; }
   .verdict h1 svg { width: 32px; height: 32px; }
-  .lead { font-size: 17px; }
+  .headline { font-size: 17px; }
   .replay code { white-space: pre; }
   .kind { display: block; margin: 6px 0; white-space: normal; overflow-wrap: anywhere; }
   .figures { display: grid; grid-template-columns: 1fr 1fr; gap: 10px 18px; }
@@ -198,7 +212,7 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   table.stack th, table.stack td { display: block; border: 0; padding: 1px 0; text-align: left; white-space: normal; }
   table.stack td[data-label]::before { content: attr(data-label) ": "; color: var(--muted); }
   table.stack td:empty { display: none; }
-  .keys { display: none; }
+  .keys, .steps button { display: none; }
 }
 @media print {
   body { background: #fff; font-size: 11pt; }
@@ -206,8 +220,9 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   section { break-inside: auto; }
   h2, h3 { break-after: avoid; }
   figure, tr, .instrument { break-inside: avoid; }
-  .toolbar, .mini-actions, .replay button, .keys, nav, .skip, .tip, .pinned, .overview { display: none !important; }
+  .toolbar, .mini-actions, .replay button, .steps button, .keys, nav, .skip, .tip, .pinned, .overview { display: none !important; }
   .mini svg { min-width: 0; }
+  .crash { max-height: none; white-space: pre-wrap; }
 }
 @media (prefers-reduced-motion: no-preference) { html { scroll-behavior: smooth; } }
 `;

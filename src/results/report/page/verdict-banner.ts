@@ -2,6 +2,7 @@ import { formatDuration } from '../../../core/kernel/units.js';
 import { describeBugEffects } from '../../words/describe-bug-effects.js';
 import { openingOf } from '../../words/describe-reproduced.js';
 import { scenarioOf, withOptions } from '../../words/describe-run.js';
+import { splitHeadline } from '../../words/headline.js';
 import { headFigures } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
 import { commandWords } from './command-words.js';
@@ -15,15 +16,27 @@ export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true 
   return html`<header class="verdict ${run.verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> run report</span><time datetime="${run.startedAt}">${readableTime(run.startedAt)}</time></p>
 <h1>${verdictSign(run.verdict)}<span>${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}</span></h1>
-<p class="subject"><b>${withOptions(options.system, options.systemOptions)}</b> on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${scenarioOf(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
+${run.finished ? leadParagraphs(openingOf(run)) : undefined}
+<p class="subject">${systemWords(options.system, options.systemOptions)} on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${scenarioOf(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
 ${run.finished ? undefined : html`<p class="error">The harness stopped before the end of the run, so there is no verdict. This page shows what the harness had recorded; <code>assay check</code> judges that.</p>`}
 ${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.message} ${run.error.wayOut}</p>` : undefined}
-${run.finished ? html`<p class="lead">${openingOf(run).map((sentence, index) => (index === 0 ? html`<b>${sentence}</b>` : html` ${sentence}`))}</p>` : undefined}
 <dl class="figures">${headFigures(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${run.counts.bugEffects ? html`<p>${describeBugEffects(run.counts.bugEffects)}</p>` : undefined}
 ${run.mutant ? knownBug(run.mutant) : undefined}
 ${replayCommand(run.replay, { hasScript })}
 </div></header>`;
+}
+
+/** The headline, and what follows it in smaller type. */
+export function leadParagraphs([first = '', ...others]: readonly (string | undefined)[]): Markup {
+  const { headline, rest } = splitHeadline(first);
+  const more = [rest, ...others].filter(Boolean).join(' ');
+  return html`<p class="headline">${headline}</p>${more ? html`\n<p class="lead">${more}</p>` : undefined}`;
+}
+
+/** The system's name in bold, and its options. */
+export function systemWords(name: string, options: Readonly<Record<string, unknown>>): Markup {
+  return html`<b>${name}</b>${withOptions('', options)}`;
 }
 
 /** The command that repeats a run, with a button that copies it if the page has a script. */

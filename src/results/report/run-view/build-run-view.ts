@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
-import type { RunEvent } from '../../../core/history/events.js';
+import type { CrashEvent, RunEvent } from '../../../core/history/events.js';
 import { isBuiltInStep } from '../../../core/history/trace-vocabulary.js';
 import { count } from '../../../core/kernel/count.js';
 import { runNodes } from '../../../core/kernel/ids.js';
@@ -12,6 +12,7 @@ import { idleTreasons } from '../fault-effect.js';
 import { readTraffic } from '../messages/read-traffic.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';
+import { crashLogOf, mainCrashOf } from './crash-log.js';
 import { type Damage, stepName, visitEvents } from './event-lines.js';
 import { fociOf } from './foci.js';
 import { GroupSurvey } from './group-survey.js';
@@ -52,7 +53,13 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
     outline ? visitAll(outline.steps, visit) : visitEvents(traceFile, visit, (line) => isOutlined(stepName(line)));
 
   const history = new HistorySummary(tracks);
-  const historyDamage = await visitHistory((event) => history.observe(event));
+  const crashed = mainCrashOf(run)?.anomaly;
+  let crash: CrashEvent | undefined;
+  const historyDamage = await visitHistory((event) => {
+    history.observe(event);
+    if (event.kind === 'crash' && event.timeUs === crashed?.fromUs && crashed.nodes?.includes(event.node))
+      crash ??= event;
+  });
   const traitors = history.traitors.list();
 
   const groups = new GroupSurvey(nodes);
@@ -96,6 +103,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
     anomalyOperations: forcing,
     notes: history.notes,
     logs: logs.lines,
+    crashLog: crash && crashLogOf(crash, logs.lines),
     omissions: [
       ...sample.omissions(),
       ...history.omissions(),

@@ -41,6 +41,7 @@ export interface RunView {
   readonly notes: readonly Note[];
   /** The nodes' logs, in the order of time. Simulated nodes have none. */
   readonly logs: readonly LogLine[];
+  readonly crashLog?: CrashLog | undefined;
   /** What the page leaves out, and why, each without a final full stop. Empty if the page shows everything. */
   readonly omissions: readonly string[];
 }
@@ -149,4 +150,14 @@ export interface LogLine extends Note {
   readonly node: string;
   /** Its line number in the log file, starting at 1. */
   readonly number: number;
+}
+
+/** A node's log around the line that says why it crashed. */
+export interface CrashLog {
+  readonly node: string;
+  readonly before: readonly string[];
+  readonly reason: string;
+  readonly after: readonly string[];
+  /** The line number of `reason`, if the stored log has it. */
+  readonly number?: number | undefined;
 }

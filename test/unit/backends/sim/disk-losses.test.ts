@@ -2,14 +2,16 @@ import { expect, it } from 'vitest';
 import { FileSystem } from '../../../../src/backends/sim/files/file-system.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import type { PowerDamage } from '../../../../src/core/ports/faults.js';
-import { describeDiskLoss } from '../../../../src/results/words/describe-disk-loss.js';
+import { LossWords } from '../../../../src/results/words/describe-disk-loss.js';
 
 /** Every distinct sentence, over many seeds, with which a story describes the losses of a power failure after `act`. */
 function told(damage: PowerDamage[], seconds: number, act: (system: FileSystem) => void): string[] {
   const sentences = Array.from({ length: 40 }, (_, seed) => {
     const system = new FileSystem();
     act(system);
-    return system.losePower(damage, new Random(seed), seconds * 1e6).each.map(describeDiskLoss);
+    return system
+      .losePower(damage, new Random(seed), seconds * 1e6)
+      .each.map((loss) => new LossWords().describe([loss]));
   });
   return [...new Set(sentences.flat())].sort();
 }

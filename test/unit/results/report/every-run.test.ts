@@ -121,7 +121,9 @@ describe('a certification', () => {
 
   it('is invalid, not unfinished, if it ended at its first violation', () => {
     const campaign = sampleCampaign([samples.invalid], { finished: false, progress: { done: 1, of: 144 } });
-    expect(wordsOf(renderCampaignHtml(campaign))).toMatch(/ Invalid raft .* was stopped with 143 runs still to make\./);
+    expect(wordsOf(renderCampaignHtml(campaign))).toMatch(
+      / Invalid Not linearizable.* was stopped with 143 runs still to make\./,
+    );
     expect(campaignJunit(campaign)).toMatch(/<testsuites [^>]* failures="1" errors="0"/);
   });
 });

@@ -2,8 +2,11 @@ import { expect, it } from 'vitest';
 import type { Anomaly } from '../../../../src/core/contracts/checker.js';
 import { LEADER_WORDS } from '../../../../src/core/contracts/node-words.js';
 import type { FaultEvent } from '../../../../src/core/history/events.js';
+import type { DiskLoss } from '../../../../src/core/ports/disk-loss.js';
+import type { PowerDamage } from '../../../../src/core/ports/faults.js';
 import { html, withCodeSpans } from '../../../../src/results/report/page/markup.js';
 import { NodeTracks } from '../../../../src/results/report/run-view/node-tracks.js';
+import { faultEvents } from '../../../../src/results/story/fault-events.js';
 import { GuestStory } from '../../../../src/results/story/guest-story.js';
 import { byReason } from '../../../../src/results/words/describe-left-out.js';
 import { Circumstances } from '../../../../src/run/judge/circumstances.js';
@@ -20,6 +23,17 @@ const anomaly: Anomaly = {
   operations: [],
   nodes: ['n1'],
   fromUs: 3e6,
+};
+
+const CUT: DiskLoss = {
+  kind: 'bytes',
+  path: '/wal',
+  bytes: 8,
+  from: 0,
+  to: 8,
+  hasGap: false,
+  hasReplaced: false,
+  isOnlyPosix: false,
 };
 
 it('a page shows words in backticks as code, but not in a quoted log or an attribute', () => {
@@ -59,8 +73,56 @@ it('an anomaly names the power failure just before it, and what that lost', () =
     { checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies: [anomaly] },
   ]);
   expect(check?.anomalies[0]?.circumstances?.faults).toMatch(
-    /^Fault in force: pause n2 .*; just before: power n1 \(1.000 s to 2.000 s\). .* n1 lost the creation of wal/,
+    /^Fault in force: pause n2 .*\. Ended before: power n1 \(1.000 s to 2.000 s\). .* n1 lost the creation of wal/,
   );
+});
+
+it('a fault that ended between the operations of an anomaly is not in force, and all disks of a power failure are named', () => {
+  const circumstances = new Circumstances();
+  for (const node of ['n1', 'n2']) circumstances.onDiskLoss(1e6, node, [CUT]);
+  circumstances.observe(fault('inject', 'power', 'n1', 1));
+  circumstances.observe(fault('heal', 'power', 'n1', 2));
+  circumstances.observe(fault('inject', 'pause', 'n2', 11));
+  const operations = [0, 12e6].map((invokeUs) => ({ process: 0, invokeUs }));
+  const anomalies = [{ ...anomaly, nodes: [], operations, fromUs: 0, toUs: 13e6 }];
+  const [check] = circumstances.addTo([{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }]);
+  expect(check?.anomalies[0]?.circumstances?.faults).toBe(
+    'Fault in force: pause n2 (from 11.000 s). Ended before: power n1 (1.000 s to 2.000 s). In the power failure at 1.000 s, ' +
+      'the disk of n1 lost the unsynced bytes 0 to 7 of wal (ext4, XFS and btrfs could lose them); the disk of n2 lost the unsynced bytes 0 to 7 of wal.',
+  );
+});
+
+it('a story explains each kind of damage once, and which file systems could do it', () => {
+  const failure = (id: number, damage: PowerDamage[]): FaultEvent => ({
+    ...fault('inject', 'power', 'n1', id),
+    id,
+    fault: { kind: 'power', nodes: ['n1'], damage },
+  });
+  const failures = [failure(1, ['unsynced']), failure(2, ['unsynced']), failure(3, ['unsynced', 'backlog'])];
+  expect(faultEvents(failures).map(({ text }) => text)).toEqual([
+    'n1 loses power (all unsynced writes are lost)',
+    'n1 loses power',
+    'n1 loses power (missed messages arrive right after the restart)',
+  ]);
+  const story = new GuestStory();
+  for (const timeUs of [1, 2]) story.onDiskLoss(timeUs, 'n1', [CUT]);
+  expect(story.tell(anomaly).map(({ text }) => text.includes('ext4'))).toEqual([true, false]);
+});
+
+it('a story quotes the message of a line of JSON, but neither base64 nor what a node logs as it starts', () => {
+  const story = new GuestStory();
+  const log = (timeUs: number, msg: string) =>
+    story.onLogLine(timeUs, 'n1', JSON.stringify({ level: 'info', ts: 1, caller: 'a/b/c/d/e.go:1', msg, index: 3 }));
+  log(1, 'starting');
+  story.onEvent(fault('inject', 'pause', 'n2', 1));
+  story.onSend(1e6, { from: 'n1', to: 'n2' }, { type: 'beat', term: 3, data: 'CAkQAxgBIAUoADAAQABKChII' });
+  log(2e6, 'saved a snapshot');
+  log(2e6, 'compacted');
+  expect(story.tell(anomaly).map(({ text }) => text)).toEqual([
+    'n1 sends beat (term 3) to n2',
+    'n1 logs “saved a snapshot index=3”',
+    'n1 logs “compacted index=3”',
+  ]);
 });
 
 it('a story tells a message in words, and no log line that its last step quotes', () => {

@@ -64,7 +64,7 @@ describe("the first lines of a run's verdict", () => {
     expect(leadOf({ verdict: 'invalid', checks: circumstances.addTo([checker.conclude(0) as CheckResult]) })).toEqual([
       '1 acknowledged element of n1 was lost.',
       'The answer came from n2; n1 answered the other operation.',
-      'Fault in force: cut n1 → n2 (1.000 s to 10.000 s).',
+      'No fault was in force. Ended before: cut n1 → n2 (1.000 s to 10.000 s).',
     ]);
   });
 
@@ -85,7 +85,7 @@ describe("the first lines of a run's verdict", () => {
     };
     expect(leadOf({ verdict: 'invalid', checks: circumstances.addTo([invalid('', [anomaly])]) }).slice(1)).toEqual([
       'The answer came from n1; n2 answered the other operation.',
-      'No fault was in force; the last was kill n3 (0.000 s to 0.500 s).',
+      'No fault was in force. Ended before: kill n3 (0.000 s to 0.500 s).',
     ]);
   });
 });
@@ -98,14 +98,14 @@ describe('a node that serves nobody', () => {
     ['n2', { lines: [...repeated(9, 'got request #'), ...repeated(4, 'cannot reach peer in try #')], isCutOff: false }],
   ]);
 
-  function lead(summary: string, n1: 'ok' | 'fail'): string[] {
+  function lead(summary: string, n1: 'ok' | 'fail', anomalies: Anomaly[] = [], all = logs): string[] {
     const unserving = new UnservingNodes();
     for (const event of operation(0, 'n1', 'write', 1)) unserving.observe(event);
     for (const atS of [1, 2, 3]) {
       for (const event of [...operation(atS, 'n1', 'write', 1, n1), ...operation(atS, 'n2', 'write', 1, 'fail')])
         unserving.observe(event);
     }
-    return leadOf({ verdict: 'invalid', checks: unserving.addTo([invalid(summary)], logs) }).slice(1);
+    return leadOf({ verdict: 'invalid', checks: unserving.addTo([invalid(summary, anomalies)], all) }).slice(1);
   }
 
   it('has the line quoted that it repeats most, and its most frequent error', () => {
@@ -115,6 +115,14 @@ describe('a node that serves nobody', () => {
     expect(lead('The cluster stands still.', 'fail')[0]).toMatch(
       /^n1 served nobody after 0\.001 s\. .*“all is well” \(50 times\)/,
     );
+  });
+
+  it('has no line quoted after a wrong step, and none that was routine while it served', () => {
+    const anomaly = { kind: 'VoteOnce', title: 'n2 voted twice', story: [], operations: [], fromUs: 0 };
+    expect(lead('n2 voted twice.', 'fail', [anomaly])).toEqual([]);
+    const early = repeated(3, 'all is well').map((line) => ({ ...line, timeUs: 0 }));
+    const routine = new Map([['n1', { lines: [...early, ...repeated(50, 'all is well')], isCutOff: false }]]);
+    expect(lead('The cluster stands still.', 'fail', [], routine)).toEqual([]);
   });
 
   it('is not blamed for what another node did wrong', () => {
