@@ -5,7 +5,7 @@ import { ownerOfError } from '../backends/stray-errors.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { assayVersion } from '../run/record/versions.js';
 import { COMMANDS } from './command-list.js';
-import { EXIT, type ExitCode, exitCodesHelp } from './exit-codes.js';
+import { EXIT, exitCodesHelp } from './exit-codes.js';
 import { noteRepeatedFlags } from './flags/repeated-flags.js';
 import { nodeShortcoming } from './required-node.js';
 import { Session } from './session.js';
@@ -20,7 +20,8 @@ const EXAMPLES = `Examples:
   assay check history.edn              check a history that Jepsen recorded`;
 
 /** Executes one command line and returns its exit code. Never throws. */
-export async function runCommandLine(args: readonly string[]): Promise<ExitCode> {
+export async function runCommandLine(given: readonly string[]): Promise<number> {
+  const args = withCommandApart(given);
   // Look for `--json` only before `--`, because the words after it are not for Assay.
   const session = new Session(args.slice(0, args.includes('--') ? args.indexOf('--') : undefined).includes('--json'));
   // Handle uncaught errors here. Otherwise Node would exit with 1, which is the code for a violation.
@@ -92,6 +93,13 @@ async function withSystemFlags(
   const meant = broken.find(({ kind, names }) => kind === 'systems' && names.includes(rest[0] ?? ''));
   if (meant) throw meant.error;
   return [name, ...addSystemFlags(command, systems.values(), rest)];
+}
+
+/** Puts `--` after `debug … --exec NODE`, because the flags that follow are those of the user's command. */
+function withCommandApart(args: readonly string[]): readonly string[] {
+  const at = args[0] === 'debug' ? args.findIndex((word) => /^--exec(=|$)/.test(word)) : -1;
+  const end = at + (args[at] === '--exec' ? 2 : 1);
+  return at < 0 || end >= args.length || args[end] === '--' ? args : args.toSpliced(end, 0, '--');
 }
 
 /** Turns `assay help run` into `assay run --help`, and `assay` alone into `assay --help`. */

@@ -3,7 +3,7 @@ import { AssayError } from '../core/kernel/errors.js';
 import { notUsed } from '../core/kernel/notes.js';
 import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
 import { pointerOfError } from './docs/pointers.js';
-import { EXIT, type ExitCode, exitCodeOfError } from './exit-codes.js';
+import { EXIT, exitCodeOfError } from './exit-codes.js';
 
 /** Signals that come this close together count as one: npm and `timeout` pass on the one that a terminal has sent too. */
 export const SAME_SIGNAL_MS = 200;
@@ -13,7 +13,8 @@ export const SAME_SIGNAL_MS = 200;
  * to stderr, so that `assay … --json | jq` and `assay … > file` hold nothing but the result.
  */
 export class Session {
-  exitCode: ExitCode = EXIT.valid;
+  /** One of {@link EXIT}, or that of a user's command that Assay has run. */
+  exitCode: number = EXIT.valid;
   /** The working directory. Plugins and results are found relative to it. */
   readonly folder = process.cwd();
   private readonly abort = new AbortController();

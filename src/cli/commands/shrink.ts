@@ -40,8 +40,8 @@ import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
-import { runWord } from '../output/print-campaign.js';
 import { printRun } from '../output/print-run.js';
+import { runWord } from '../output/run-word.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 

@@ -13,6 +13,8 @@ import type { Session } from '../session.js';
 interface Places {
   readonly results?: string;
   readonly resume?: string;
+  /** The node on which `debug` runs a command, whose exit code it passes on. */
+  readonly exec?: string;
 }
 
 /** Executes the command line again inside a container. Never throws. */
@@ -32,11 +34,10 @@ export async function runInContainer(
       await handOver(lack.wanted, receive, (text) => session.note(text));
     }
     const code = await relaunch.run([...nodeArguments('../main'), ...args], process, writtenBy(places));
-    const known = Object.values(EXIT).find((each) => each === code);
-    if (known === undefined) {
+    if (places.exec === undefined && !Object.values<number>(EXIT).includes(code)) {
       throw new AssayError('harness', `the container exited with code ${code}`, 'Give the engine more memory.');
     }
-    session.exitCode = known;
+    session.exitCode = code;
   } catch (error) {
     session.fail(error);
   }

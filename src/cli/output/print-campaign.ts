@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import pc from 'picocolors';
 import type { Campaign } from '../../campaign/campaign-files.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
 import type { System } from '../../core/contracts/system.js';
+import { traitsByName } from '../../core/contracts/traits.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
@@ -35,6 +36,7 @@ import { ownFlagName, quote } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath, verdictWord } from './print-checks.js';
+import { isUsual, pathWord, runWord } from './run-word.js';
 
 /** The most causes and failures that the terminal shows, so that everything fits on about one screen. */
 const MOST = { causes: 4, failures: 6 } as const;
@@ -174,19 +176,6 @@ export function shrinkCommand(failure: FoundFailure, results: string, runId: str
   return `npx assay shrink ${runWord(results, runId)}${rule}`;
 }
 
-function pathWord(path: string): string {
-  return quote(shortPath(path) || '.');
-}
-
-/** The argument that names the run in another command: its id, or its path if `--results` put it elsewhere. */
-export function runWord(results: string, runId: string): string {
-  return isUsual(results) ? runId : pathWord(`${results}/${runId}`);
-}
-
-function isUsual(results: string): boolean {
-  return results === resolve(process.env.ASSAY_RESULTS ?? 'results');
-}
-
 function headlineOf(record: CampaignRecord): string {
   const { system, search } = record;
   const knownRuns = record.known?.runs ?? 0;
@@ -224,6 +213,9 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
       cameBack && `  ${describeComeback(cameBack)}`,
       shown?.runId && reportLine(results, shown.runId),
       shown && replayLine(shown, place),
+      shown?.runId &&
+        record.backends.every((backend) => traitsByName(backend).replayable) &&
+        `  Debug: npx assay debug ${runWord(results, shown.runId)}${!story && smallest?.isLater ? ` --at ${quote(`violation:${nameOf(failure)}`)}` : ''}`,
       origin &&
         (shown?.runId === origin
           ? `  Shrink: ${shrinkCommand(failure, results, origin)}`
@@ -255,6 +247,9 @@ function causeLines({ runs }: CampaignRecord, place: Place): Line[] {
         `  ${shortest.headline}`,
         reportLine(place.results, shortest.runId),
         replayLine(shortest, place),
+        verdict === 'invalid' &&
+          traitsByName(shortest.backend).replayable &&
+          `  Debug: npx assay debug ${runWord(place.results, shortest.runId)}`,
       ]),
     causes.length > MOST.causes && `\nThe report shows ${count(causes.length - MOST.causes, 'more cause')}.`,
   ];

@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { traitsByName } from '../../core/contracts/traits.js';
 import { renderVerdict } from '../../results/report/terminal.js';
 import { REPORT_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
+import { runWord } from './run-word.js';
 
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
 export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
@@ -18,6 +21,8 @@ export function printRun(record: RunRecord, folder: RunFolder | undefined, sessi
   if (pointer !== undefined) session.print(pointer);
   if (folder && existsSync(folder.file(REPORT_FILE))) session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
   session.print(`Replay: ${record.replay}`);
+  if (folder && record.verdict === 'invalid' && traitsByName(record.options.backend).replayable)
+    session.print(`Debug: npx assay debug ${runWord(dirname(folder.path), record.id)}`);
   if (record.facts.replayDoubt !== undefined) session.print(`A replay may differ: ${record.facts.replayDoubt}.`);
   if (record.error?.wayOut !== undefined) session.note(record.error.wayOut);
 }

@@ -19,7 +19,7 @@ export class Mirror {
   private readonly opened = new Map<number, Opened>();
 
   constructor(
-    private readonly kernel: Pick<Kernel, 'files' | 'memory'>,
+    private readonly kernel: Pick<Kernel, 'files' | 'memory' | 'boot'>,
     private readonly wire: Wire,
   ) {}
 
@@ -27,6 +27,16 @@ export class Mirror {
   restore(): void {
     this.send(this.kernel.files, '/', new Map());
     this.send(this.kernel.memory, SHARED_MEMORY, new Map());
+  }
+
+  /** Gives the running node a program in its shared memory, and returns its path. Only between turns. */
+  addProgram(name: string, content: Uint8Array): string {
+    const path = posix.join(SHARED_MEMORY, name);
+    const { boot, memory } = this.kernel;
+    if (memory.list(SHARED_MEMORY).includes(name)) return path;
+    boot.memory.system.putFile(path, content, 0).mode = MODE.file | 0o755;
+    this.send(memory, path, new Map());
+    return path;
   }
 
   /** Carries out a report about a file, and returns its result. */

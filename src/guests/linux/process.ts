@@ -46,10 +46,10 @@ export type Stop = Report<'dies' | 'output'>;
 export class NativeProcess implements Guest {
   heldThread: number | undefined;
   readonly supervisor: Supervisor;
+  readonly mirror: Mirror;
   /** The last report. If it is a question, the turn has not ended. */
   report: Report | undefined;
   private readonly kernel: Kernel;
-  private readonly mirror: Mirror;
   private readonly sockets: Sockets;
   private readonly breakpoints: Breakpoints | undefined;
   private readonly spawned: Spawned[] = [];

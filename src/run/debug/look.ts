@@ -22,14 +22,14 @@ export interface Look {
   onPowerFailure?(node: SimNode, replay: Replay): (losses: Losses) => void;
   /** Called at the moment, which may be inside a turn. It must change nothing in the cluster. */
   atMoment?(stop: Stop, replay: Replay): void;
-  /**
-   * Called after the moment, between two events, if the replay is to end there. It may change the cluster: `runAlone`
-   * lets the nodes go on without clients and new faults, until `isDone` or for `mostUs`.
-   */
-  atLast?(runAlone: (isDone: () => boolean, mostUs: Micros) => void, replay: Replay): void;
+  /** Called after the moment, between two events, if the replay is to end there. It may change the cluster. */
+  atLast?(runAlone: RunAlone, replay: Replay): void;
   /** Called after each replay. It has a record if it went on to the end of the run. */
   onEnd?(record: RunRecord | undefined): void;
 }
+
+/** Lets the nodes go on without clients and new faults, until `isDone` or for `mostUs`. */
+export type RunAlone = (isDone: () => boolean, mostUs: Micros) => void;
 
 /** A cluster that is being replayed. */
 export interface Replay {

@@ -1,19 +1,20 @@
 import { CRASHES } from '../../checkers/crashes.js';
 import type { CrashEvent } from '../../core/history/events.js';
-import { count } from '../../core/kernel/count.js';
+import { count, enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, parseDurationMs, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { findingOf } from '../../results/verdict/failure.js';
-import { findingsOf, provenAtUs } from '../../results/verdict/findings.js';
+import { failureIn, findingOf, nameOf, sameName } from '../../results/verdict/failure.js';
+import { type Finding, findingsOf, provenAtUs } from '../../results/verdict/findings.js';
 
 /** Where a replay is to stop. `why` and `nodes` are as in a `Stop`. */
 export type Moment =
   /** After all events up to this time. */
   | { readonly kind: 'time'; readonly timeUs: Micros; readonly why: string; readonly nodes: readonly NodeId[] }
   | { readonly kind: 'end'; readonly why: string; readonly nodes: readonly NodeId[] }
-  | { readonly kind: 'crash'; readonly crash: CrashEvent; readonly why: string }
+  /** `afterUs` is the time of the node's crash before this one. */
+  | { readonly kind: 'crash'; readonly crash: CrashEvent; readonly afterUs: Micros; readonly why: string }
   /** The `nth` entry into a function, or line of a log with this text, counted over all nodes unless one is named. */
   | {
       readonly kind: 'function' | 'log';
@@ -23,7 +24,9 @@ export type Moment =
     };
 
 /** A moment that only the outcome of the run can tell. */
-export type OfOutcome = { readonly kind: 'failure' } | { readonly kind: 'step'; readonly step: number };
+export type OfOutcome =
+  | { readonly kind: 'failure'; readonly name?: string }
+  | { readonly kind: 'step'; readonly step: number };
 
 /** What a whole run has shown. */
 export interface Outcome {
@@ -32,9 +35,9 @@ export interface Outcome {
 }
 
 /** Reports round times to milliseconds. Everything that they show at a time has happened this much after it. */
-const ROUNDING_US = 499;
+export const ROUNDING_US = 499;
 
-const FORMS = 'Give a time (1.25s), a step of the story (step:3), function:NAME or log:TEXT.';
+const FORMS = 'Give a time (1.25s), a step of the story (step:3), function:NAME, log:TEXT or violation:NAME.';
 
 /**
  * The moment that `--at`, `--node` and `--nth` name.
@@ -42,13 +45,14 @@ const FORMS = 'Give a time (1.25s), a step of the story (step:3), function:NAME 
  * @throws AssayError `bad-argument`
  */
 export function parseMoment({ at, node, nth }: { at?: string; node?: string; nth?: number }): Moment | OfOutcome {
-  const [, kind, text = ''] = /^(step|function|log):(.+)$/s.exec(at ?? '') ?? [];
+  const [, kind, text = ''] = /^(step|function|log|violation):(.+)$/s.exec(at ?? '') ?? [];
   if (kind === 'function' || kind === 'log') return { kind, text, node, nth: nth ?? 1 };
   if (nth !== undefined) {
     const wayOut = 'Add --at function:NAME or --at log:TEXT.';
     throw new AssayError('bad-argument', '--nth counts the entries into a function, or the lines of a log', wayOut);
   }
   if (at === undefined) return { kind: 'failure' };
+  if (kind === 'violation') return { kind: 'failure', name: text };
   if (kind === 'step' && /^[1-9]\d*$/.test(text)) return { kind, step: Number(text) };
   // A bare number could be a time or a step.
   const ms = /[a-z]$/.test(at) ? parseDurationMs(at.replace(/(?<=\d) (?=[a-z]+$)/, '')) : undefined;
@@ -57,15 +61,27 @@ export function parseMoment({ at, node, nth }: { at?: string; node?: string; nth
   return { kind: 'time', timeUs: timeUs % 1000 === 0 ? timeUs + ROUNDING_US : timeUs, why: 'as asked', nodes: [] };
 }
 
-/** @throws AssayError `bad-argument` if the run has no such step */
+/** @throws AssayError `bad-argument` if the run has no such step or violation */
 export function momentIn(outcome: Outcome, asked: OfOutcome): Moment {
-  return asked.kind === 'step' ? stepOf(outcome, asked.step) : failureOf(outcome);
+  return asked.kind === 'step' ? stepOf(outcome, asked.step) : failureOf(outcome, asked.name);
 }
 
-function failureOf({ record, crashes }: Outcome): Moment {
+function findingNamed({ checks }: RunRecord, name: string): Finding {
+  const all = findingsOf(checks).flatMap((each) =>
+    [each.anomaly, ...each.others].map((anomaly) => ({ ...each, anomaly })),
+  );
+  const found =
+    all.find((each) => nameOf(failureIn(each)) === name) ?? all.find(({ anomaly }) => sameName(anomaly.kind, name));
+  if (found) return found;
+  const names = [...new Set(all.map(({ anomaly }) => anomaly.kind))];
+  const wayOut = names.length > 0 ? `It has ${enumerated(names)}.` : 'It has none: give another moment.';
+  throw new AssayError('bad-argument', `the run has no violation "${name}"`, wayOut);
+}
+
+function failureOf({ record, crashes }: Outcome, name?: string): Moment {
   const { options, checks, error, verdict } = record;
   const shown = options.schedule?.shows && findingOf(checks, options.schedule.shows);
-  const finding = shown ?? findingsOf(checks)[0];
+  const finding = name === undefined ? (shown ?? findingsOf(checks)[0]) : findingNamed(record, name);
   if (!finding) {
     const why = error
       ? `where the run ended with an error: ${error.message.split('\n', 1)[0]}`
@@ -76,10 +92,15 @@ function failureOf({ record, crashes }: Outcome): Moment {
   const { title, nodes = [] } = anomaly;
   const timeUs = provenAtUs(anomaly);
   const crash = crashes.find((each) => checker === CRASHES && each.timeUs === timeUs && each.node === nodes[0]);
-  if (crash) return { kind: 'crash', crash, why: `at the crash: ${title}` };
+  if (crash) return atCrash(crash, crashes, `at the crash: ${title}`);
   return Number.isFinite(timeUs)
     ? { kind: 'time', timeUs, why: `at the violation: ${title}`, nodes }
     : { kind: 'end', why: `at the end of the run, where the violation shows: ${title}`, nodes };
+}
+
+function atCrash(crash: CrashEvent, all: readonly CrashEvent[], why: string): Moment {
+  const earlier = all.filter(({ node, timeUs }) => node === crash.node && timeUs < crash.timeUs);
+  return { kind: 'crash', crash, afterUs: Math.max(-1, ...earlier.map(({ timeUs }) => timeUs)), why };
 }
 
 function stepOf(outcome: Outcome, step: number): Moment {
@@ -97,6 +118,6 @@ function stepOf(outcome: Outcome, step: number): Moment {
   const timeUs = Math.round(Number(seconds) * 1e6);
   const nodes = [...new Set(text.match(/\bn\d+\b/g))];
   const crash = outcome.crashes.find((each) => showTime(each.timeUs) === showTime(timeUs) && each.node === nodes[0]);
-  if (crash) return { kind: 'crash', crash, why: `at step ${step}: ${text}` };
+  if (crash) return atCrash(crash, outcome.crashes, `at step ${step}: ${text}`);
   return { kind: 'time', timeUs: timeUs + ROUNDING_US, why: `after step ${step}: ${text}`, nodes };
 }

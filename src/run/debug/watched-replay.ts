@@ -3,9 +3,9 @@ import type { Losses } from '../../backends/sim/files/file-system.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { Inside, Onlooker } from '../../backends/sim/onlooker.js';
 import { enumerated } from '../../core/kernel/count.js';
-import { AssayError } from '../../core/kernel/errors.js';
+import { AssayError, type ErrorCode } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import type { Micros } from '../../core/kernel/units.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
@@ -38,6 +38,7 @@ class WatchedReplay implements Onlooker, Replay {
   /** `stopped`: the moment has come, and the replay ends as soon as it is between two events. */
   private state: 'playing' | 'stopped' | 'ended' = 'playing';
   private goesOn = false;
+  private isMissed = false;
   private next: WatchedReplay | undefined;
   private failure: { readonly error: unknown } | undefined;
   private readonly ending = new AbortController();
@@ -61,6 +62,16 @@ class WatchedReplay implements Onlooker, Replay {
       signal: this.ending.signal,
     });
     for (const look of looks) look.onEnd?.(this.state === 'playing' ? record : undefined);
+    // A run that has failed by itself explains a missed moment.
+    const { error } = record;
+    if (error && (this.isMissed || !this.inside)) {
+      const wayOut = this.inside ? `Without --at, the replay stops there. ${error.wayOut ?? ''}`.trim() : error.wayOut;
+      throw new AssayError(
+        error.code as ErrorCode,
+        `the replay ended at ${showTime(this.nowUs)}, before the moment: ${error.message}`,
+        wayOut,
+      );
+    }
     if (this.failure) throw this.failure.error;
     return this.next;
   }
@@ -114,6 +125,7 @@ class WatchedReplay implements Onlooker, Replay {
   }
 
   onProcess(id: NodeId): void {
+    this.guarded(() => this.watch?.onProcess(id));
     this.tell((look) => look.onProcess?.(this.nodes.get(id) as SimNode, this));
   }
 
@@ -127,12 +139,16 @@ class WatchedReplay implements Onlooker, Replay {
   }
 
   onEnd(): void {
-    this.guarded(() => this.watch?.onEnd());
+    this.guarded(() => {
+      this.isMissed = this.watch !== undefined;
+      this.watch?.onEnd();
+    });
     if (this.state === 'stopped') this.leave();
   }
 
   private stop(stop: Stop): void {
     if (!this.watch) return;
+    this.isMissed = false;
     this.watch = undefined;
     this.tell((look) => look.atMoment?.(stop, this));
     if (this.state === 'playing' && !this.goesOn) this.state = 'stopped';

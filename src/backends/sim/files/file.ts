@@ -51,6 +51,10 @@ export class File {
     return this.unsynced.length === 0;
   }
 
+  get unsyncedChanges(): FileChange[] {
+    return withOffsets(this.unsynced, this.durable);
+  }
+
   /** @returns a function that undoes the change, valid while it is the latest change and unsynced */
   change(change: FileChange): () => void {
     const { current } = this;

@@ -46,6 +46,11 @@ export class UnsyncedNames {
     return this.changes.length;
   }
 
+  /** The calls with which processes made them. */
+  get calls(): NonNullable<NameChange['call']>[] {
+    return this.changes.flatMap(({ call }) => call ?? []);
+  }
+
   /** @returns a function that undoes the change, valid while it is the latest change and unsynced */
   add(change: NameChange): () => void {
     const before = change.namings.map((naming) => ({ ...naming, inode: naming.folder.current.get(naming.name) }));

@@ -1,0 +1,27 @@
+import pc from 'picocolors';
+import { showTime } from '../../core/kernel/units.js';
+import { type Look, linuxProcessOf, type Stop } from '../../run/debug/look.js';
+import type { Session } from '../session.js';
+
+/** Says where a replay has stopped, and why. */
+export function describeStop({ timeUs, why }: Stop): string {
+  return `${pc.bold(`Stopped at ${showTime(timeUs)}`)}, ${why.replace(/\.$/, '')}.`;
+}
+
+/** Lists the flags that can show more of these nodes. */
+export function nextSteps(session: Session): Look {
+  return {
+    atMoment(stop, { nodes }) {
+      const running = [...nodes.values()].filter(linuxProcessOf).map(({ id }) => id);
+      const node = stop.nodes.find((id) => running.includes(id)) ?? running[0];
+      const steps = [
+        ['--files DIR', "write each node's files, and say what was unsynced or lost"],
+        ...(node ? [[`--exec ${node} COMMAND`, 'run your own tool there, or a shell']] : []),
+        ['--at MOMENT', `stop elsewhere: 1.25s, step:3${node ? ', function:NAME, log:TEXT' : ''}`],
+      ];
+      session.print('\nTo go on, add:');
+      for (const [flag = '', effect] of steps) session.print(`  ${flag.padEnd(20)}${effect}`);
+      session.print('Explain: npx assay docs debug');
+    },
+  };
+}

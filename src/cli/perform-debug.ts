@@ -1,0 +1,88 @@
+import pc from 'picocolors';
+import { AssayError } from '../core/kernel/errors.js';
+import { showTime } from '../core/kernel/units.js';
+import { traitsOf } from '../run/catalogue/catalogue.js';
+import type { Look } from '../run/debug/look.js';
+import { type Moment, momentIn, type OfOutcome } from '../run/debug/moment.js';
+import { hasOtherProgram, playedOutcome } from '../run/debug/outcome.js';
+import { StoredHistory } from '../run/debug/stored-history.js';
+import { replayTo } from '../run/debug/watched-replay.js';
+import type { LoadedReplay } from './load-replay.js';
+import { describeStop } from './output/print-stop.js';
+import { progressView } from './output/progress.js';
+import { withProgress } from './output/with-progress.js';
+import type { Session } from './session.js';
+
+interface Wanted {
+  readonly asked: Moment | OfOutcome;
+  readonly node: string | undefined;
+  readonly looks: readonly Look[];
+  /** Whether to keep stdout free. */
+  readonly isQuiet: boolean;
+}
+
+/** Replays a run up to its moment, says where that is, and lets the looks do their work. */
+export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session: Session): Promise<void> {
+  const { options, catalogue } = loaded;
+  const { asked, node, looks, isQuiet } = wanted;
+  requireReplayable(loaded);
+  const stored = loaded.kind === 'run' ? loaded : undefined;
+  const history = stored && (await StoredHistory.read(stored.folder));
+  const isChanged = stored !== undefined && (await hasOtherProgram(stored.earlier, options, catalogue));
+  if (isChanged) session.note(pc.yellow('The program has changed since this run, so its events may differ.'));
+  const same = isChanged || !stored?.earlier.finished ? undefined : stored.earlier;
+
+  const outcome = async () => {
+    if (same && history) return { record: same, crashes: await history.crashes() };
+    session.note('Playing the whole run first, to find the moment.');
+    // A run that was cut off may never end by itself.
+    const limits = { endsAtViolation: stored?.earlier.cutOff !== undefined };
+    const played = await withProgress(session, (signal, view) =>
+      playedOutcome(options, { catalogue, signal, limits, onProgress: (progress) => view.update(progress) }),
+    );
+    session.signal.throwIfAborted();
+    return played;
+  };
+  const found = asked.kind === 'failure' || asked.kind === 'step' ? { asked, outcome: await outcome() } : undefined;
+  const moment = found ? momentIn(found.outcome, found.asked) : (asked as Moment);
+
+  // No heartbeat, and no handler of Ctrl-C: a look may give the terminal to a debugger or a shell.
+  const view = progressView(process.stderr, { nowMs: () => performance.now() });
+  const startedMs = performance.now();
+  let hasStopped = false;
+  const announce: Look = {
+    onStart: (replay) => void (node !== undefined && replay.node(node, '--node')),
+    atMoment(stop) {
+      if (hasStopped) return;
+      hasStopped = true;
+      view.clear();
+      if (isQuiet) session.note(describeStop(stop));
+      else session.print(describeStop(stop));
+    },
+  };
+  const comparing = history?.comparing((sinceUs) => {
+    const why = isChanged ? '' : ' `assay replay` says what has changed.';
+    session.noteOnce(pc.yellow(`From ${showTime(sinceUs)} on, this replay differs from the stored run.${why}`));
+  });
+  try {
+    await replayTo(moment, options, [announce, ...(comparing ? [comparing] : []), ...looks], {
+      catalogue,
+      limits: { repeats: (found?.outcome.record ?? same)?.cutOff },
+      onProgress: (progress) => void (hasStopped || performance.now() - startedMs < QUIET_MS || view.update(progress)),
+    });
+  } finally {
+    if (!hasStopped) view.clear();
+  }
+}
+
+/** A replay that is quicker than this shows no progress. */
+const QUIET_MS = 1000;
+
+function requireReplayable({ options: { backend, system }, catalogue }: LoadedReplay): void {
+  if (traitsOf(backend, catalogue).replayable) return;
+  throw new AssayError(
+    'unsupported',
+    `debug stops a replay, but this run was in ${backend}, where no run repeats exactly`,
+    `Its folder has the nodes' logs. To look inside, find the failure in the simulator: assay hunt ${system} --backend sim.`,
+  );
+}

@@ -1,0 +1,145 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { count, grouped } from '../../../core/kernel/count.js';
+import type { NodeId } from '../../../core/kernel/ids.js';
+import { type Micros, showTime } from '../../../core/kernel/units.js';
+import type { DiskLoss, NameStep } from '../../../core/ports/disk-loss.js';
+import type { Look } from '../look.js';
+import { type CopiedFile, copyDisk, type DiskCopy, type Range } from './disk-copy.js';
+import { fillNewFolder, requireUnused, writeTree } from './new-folder.js';
+
+/** The number of each node's last power failures that are kept. A long run has hundreds. */
+const MOST_FAILURES = 3;
+
+/** What the terminal shows of each disk. */
+const MOST_SHOWN = { lines: 6, ranges: 3 } as const;
+
+const INDEX_FILE = 'index.txt';
+
+const NAME_STEPS: Readonly<Record<NameStep, string>> = { create: 'creation', remove: 'removal', rename: 'new name' };
+
+interface PowerFailure {
+  readonly node: NodeId;
+  /** Counted from 1, for its node. */
+  readonly number: number;
+  readonly timeUs: Micros;
+  readonly before: DiskCopy;
+  readonly after: DiskCopy;
+  readonly losses: readonly DiskLoss[];
+}
+
+/**
+ * `--files`: writes each node's files at the moment, and on both sides of its last power failures.
+ *
+ * @throws AssayError `bad-argument` if the folder is in use
+ */
+export function filesLook(folder: string, print: (line: string) => void): Look {
+  requireUnused(folder);
+  let failures: PowerFailure[] = [];
+  let isWritten = false;
+  return {
+    onPowerFailure(node, { nowUs: timeUs }) {
+      if (isWritten) return () => {};
+      const before = copyDisk(node);
+      return ({ each: losses }) => {
+        const number = (failures.findLast((each) => each.node === node.id)?.number ?? 0) + 1;
+        failures = failures.filter((each) => each.node !== node.id || each.number > number - MOST_FAILURES);
+        failures.push({ node: node.id, number, timeUs, before, after: copyDisk(node), losses });
+      };
+    },
+    atMoment({ timeUs }, { nodes }) {
+      if (isWritten) return;
+      isWritten = true;
+      const disks = new Map([...nodes].map(([id, node]) => [id, copyDisk(node)]));
+      fillNewFolder(folder, (hidden) => {
+        for (const [id, { entries }] of disks) writeTree(join(hidden, id), entries);
+        for (const failure of failures) {
+          for (const side of ['before', 'after'] as const)
+            writeTree(join(hidden, folderOf(failure), side), failure[side].entries);
+        }
+        const lines = [`The nodes' files at ${showTime(timeUs)}:`, ...describe(disks, failures, true), ''];
+        writeFileSync(join(hidden, INDEX_FILE), lines.join('\n'));
+      });
+      print(`Wrote the nodes' files to ${folder}; its ${INDEX_FILE} lists every unsynced byte.`);
+      for (const line of describe(disks, failures, false)) print(line);
+    },
+  };
+}
+
+function folderOf({ node, number }: PowerFailure): string {
+  return `${node}-power-${number}`;
+}
+
+function describe(disks: ReadonlyMap<NodeId, DiskCopy>, failures: readonly PowerFailure[], isWhole: boolean): string[] {
+  const section = (heading: string, lines: readonly string[]): string[] => {
+    const shown = isWhole || lines.length <= MOST_SHOWN.lines + 1 ? lines : lines.slice(0, MOST_SHOWN.lines);
+    const more = shown === lines ? [] : [`and ${lines.length - shown.length} more`];
+    return [`  ${heading}`, ...[...shown, ...more].map((line) => `    ${printable(line)}`)];
+  };
+  const ofDisks = [...disks].flatMap(([id, disk]) => {
+    const unsynced = describeUnsynced(disk, isWhole);
+    const files = count(disk.entries.filter(({ kind }) => kind === 'file').length, 'file');
+    const special = disk.entries.filter(({ kind }) => isWhole && kind === 'special');
+    return section(`${id}/: ${files}${unsynced.length > 0 ? '' : ', all of them synced'}`, [
+      ...unsynced,
+      ...special.map(({ path }) => `${path}: a socket or a named pipe, not copied`),
+    ]);
+  });
+  const ofFailures = failures.flatMap((failure) => {
+    const { node, timeUs, before, losses } = failure;
+    const heading = `${folderOf(failure)}/before/ and after/: ${node} lost power at ${showTime(timeUs)}`;
+    return section(`${heading}${losses.length > 0 ? '' : ', and kept everything'}`, [
+      ...losses.map((loss) => describeLoss(loss, failure)),
+      ...(isWhole ? describeUnsynced(before, true).map((line) => `before: ${line}`) : []),
+    ]);
+  });
+  const leftOut = [...disks.keys()].reduce(
+    (sum, id) => sum + (failures.find(({ node }) => node === id)?.number ?? 1) - 1,
+    0,
+  );
+  const earlier = `  Left out: ${count(leftOut, 'earlier power failure')}. An earlier --at has them.`;
+  return [...ofDisks, ...ofFailures, ...(leftOut > 0 ? [earlier] : [])];
+}
+
+function describeUnsynced({ entries, unsyncedNames }: DiskCopy, isWhole: boolean): string[] {
+  const ofBytes = entries.flatMap((entry) => {
+    if (entry.kind !== 'file') return [];
+    const { path, unsynced, size, syncedSize } = entry;
+    if (unsynced.length === 0)
+      return size === syncedSize
+        ? []
+        : `${path}: its size is unsynced, ${grouped(size)} instead of ${grouped(syncedSize)} bytes`;
+    const bytes = unsynced.reduce((sum, { from, to }) => sum + to - from, 0);
+    const shown = unsynced.slice(0, isWhole ? undefined : MOST_SHOWN.ranges).map(showRange);
+    const more = shown.length < unsynced.length ? ', …' : '';
+    return `${path}: ${grouped(bytes)} of ${count(size, 'byte')} unsynced, at ${shown.join(', ')}${more}`;
+  });
+  // A file that was created and removed again matters only in the whole list.
+  const isGone = (path: string) =>
+    !entries.some((entry) => entry.path === path) &&
+    unsyncedNames.find((each) => each.path === path)?.step === 'create';
+  const ofNames = unsyncedNames
+    .filter(({ path }) => isWhole || !isGone(path))
+    .map(({ step, path }) => `${path}: its ${NAME_STEPS[step]} is unsynced in its folder`);
+  return [...ofBytes, ...new Set(ofNames)];
+}
+
+function describeLoss(loss: DiskLoss, { before, after }: PowerFailure): string {
+  const { path } = loss;
+  if (loss.kind === 'name') return `${path}: its ${NAME_STEPS[loss.step]} was undone`;
+  const [was, is] = [before, after].map(
+    ({ entries }) => (entries.find((entry) => entry.path === path) as CopiedFile | undefined)?.size,
+  );
+  const sizes =
+    was === undefined || is === undefined || was === is ? '' : `; its size went from ${grouped(was)} to ${grouped(is)}`;
+  return `${path}: lost ${count(loss.bytes, 'byte')}, ${loss.bytes < loss.to - loss.from ? 'within' : 'at'} ${showRange(loss)}${sizes}`;
+}
+
+/** The offsets of its first and its last byte. */
+function showRange({ from, to }: Range): string {
+  return to - from === 1 ? String(from) : `${from}-${to - 1}`;
+}
+
+function printable(line: string): string {
+  return line.replace(/\p{Cc}/gu, '?');
+}

@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs';
+import { decodeEvent, eventBytes } from '../../core/history/codec.js';
+import type { CrashEvent, RunEvent } from '../../core/history/events.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { readBytes } from '../../core/reading/read-bytes.js';
+import { recordedFile } from '../../core/reading/recorded-file.js';
+import { readLivenessEvents } from '../../results/store/liveness-file.js';
+import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
+import type { Look } from './look.js';
+
+const NEWLINE = 0x0a;
+const CRASH = '"kind":"crash"';
+
+/** The history of a stored run. It stays undecoded: decoding a long one would take longer than a replay of its start. */
+export class StoredHistory {
+  private constructor(
+    private readonly folder: RunFolder,
+    private readonly bytes: Buffer,
+  ) {}
+
+  /** Undefined if the folder has none. */
+  static async read(folder: RunFolder): Promise<StoredHistory | undefined> {
+    const file = recordedFile(folder.file(HISTORY_FILE));
+    if (!existsSync(file)) return undefined;
+    const pieces: Buffer[] = [];
+    for await (const piece of readBytes(file)) pieces.push(Buffer.from(piece));
+    return new StoredHistory(folder, Buffer.concat(pieces));
+  }
+
+  /** With those of the last phase. */
+  async crashes(): Promise<CrashEvent[]> {
+    const { bytes, folder } = this;
+    const events: { readonly kind: string }[] = [];
+    for (let at = bytes.indexOf(CRASH); at >= 0; at = bytes.indexOf(CRASH, at + 1)) {
+      const line = bytes.toString('utf8', bytes.lastIndexOf(NEWLINE, at) + 1, bytes.indexOf(NEWLINE, at));
+      if (line !== '') events.push(decodeEvent(line, { file: folder.file(HISTORY_FILE), line: 0 }));
+    }
+    events.push(...(await readLivenessEvents(folder.path)));
+    return events.filter((event): event is CrashEvent => event.kind === 'crash');
+  }
+
+  /** A look that tells at the moment if the replay has taken another course, and since when. */
+  comparing(onDifference: (sinceUs: Micros) => void): Look {
+    const { bytes } = this;
+    let offset = 0;
+    let sinceUs: Micros | undefined;
+    const onEvent = (event: RunEvent): void => {
+      if (event.kind === 'trace' || sinceUs !== undefined) return;
+      const line = eventBytes(event);
+      const end = offset + line.length;
+      // The history of an interrupted run ends early.
+      if (end >= bytes.length) offset = bytes.length;
+      else if (bytes[end] === NEWLINE && bytes.compare(line, 0, line.length, offset, end) === 0) offset = end + 1;
+      else sinceUs = event.timeUs;
+    };
+    return {
+      listeners: { onEvent },
+      onStart() {
+        [offset, sinceUs] = [0, undefined];
+      },
+      atMoment() {
+        if (sinceUs !== undefined) onDifference(sinceUs);
+      },
+    };
+  }
+}
