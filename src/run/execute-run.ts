@@ -409,7 +409,7 @@ class Run {
       { onDiskLoss: this.circumstances.onDiskLoss },
       ofCues,
       ofOrders,
-      this.plan.options.holdsThreads ? { onDiskStep: (_, node, step) => cues.countRewrite(node, step) } : {},
+      this.plan.options.holdsThreads ? { onDiskStep: (_, node, step) => cues.countStep(node, step) } : {},
     );
     const whileOpen = <Args extends unknown[]>(listener: ((...args: Args) => void) | undefined) =>
       listener && ((...args: Args) => void (recorder.isClosed || listener(...args)));

@@ -205,7 +205,7 @@ export class RunPhases {
       load: () => this.load as ClientLoad,
       maySkip:
         context.workload.readsOf !== undefined || !plan.options.usersPlugins?.some(({ kind }) => kind === 'workload'),
-      rewrites: (node: NodeId) => cues.rewrites.get(node) ?? 0,
+      cues,
     };
     this.rivals = plan.nemeses.some(({ at }) => at) ? new Rivals(rivals) : undefined;
     this.nemeses = new NemesisRounds(

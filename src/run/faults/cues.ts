@@ -13,10 +13,11 @@ import { MessageOrders, orderOption } from './message-orders.js';
  * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
  * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
  * - `between`: a guest has synced one change, and begun the next before it has sent a message.
+ * - `hold`: a node has synced a file while a held thread kept it from answering. It may have stored half of that thread's work.
  * - `join`: a removed node runs again, and has sent one of its first messages. It may be no member yet.
  * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
  */
-export const CUES = ['ack', 'message', 'disk', 'between', 'join', 'rare'] as const;
+export const CUES = ['ack', 'message', 'disk', 'between', 'hold', 'join', 'rare'] as const;
 export type Cue = (typeof CUES)[number];
 
 /** The cues that only guests give. */
@@ -48,6 +49,13 @@ export interface Cued {
   readonly node: NodeId | undefined;
 }
 
+/** How often a node has done these. */
+interface DiskSteps {
+  /** Created, cut, renamed or removed a file. A log only appends, so these are snapshots and their like. */
+  readonly rewrites: number;
+  readonly syncs: number;
+}
+
 interface Waiter {
   readonly cue: Cue;
   readonly order: string | undefined;
@@ -77,8 +85,7 @@ export class Cues {
   private readonly gaps = new Map<string, number>();
   /** How often each order of messages was sent. */
   private readonly orderTimes = new Map<string, number>();
-  /** By node: how often it has created, cut, renamed or removed a file. */
-  readonly rewrites = new Map<NodeId, number>();
+  private readonly counted = new Map<NodeId, DiskSteps>();
   readonly orders = new MessageOrders((order, from) => this.ordered(order, from));
 
   acknowledged(node: NodeId | undefined): void {
@@ -119,8 +126,20 @@ export class Cues {
     else if (this.synced.delete(node) && this.working.has(node)) this.giveByRarity('between', node, kind, this.gaps);
   }
 
-  countRewrite(node: NodeId, step: string): void {
-    if (step !== 'write' && step !== 'sync') this.rewrites.set(node, (this.rewrites.get(node) ?? 0) + 1);
+  countStep(node: NodeId, step: string): void {
+    if (step === 'write') return;
+    const steps = this.stepsOf(node);
+    const kind = step === 'sync' ? 'syncs' : 'rewrites';
+    this.counted.set(node, { ...steps, [kind]: steps[kind] + 1 });
+  }
+
+  /** Counted only in a run that holds threads. */
+  stepsOf(node: NodeId): DiskSteps {
+    return this.counted.get(node) ?? { rewrites: 0, syncs: 0 };
+  }
+
+  storedDuringHold(node: NodeId): void {
+    this.give('hold', node);
   }
 
   private giveByRarity(cue: Cue, node: NodeId, kind: string, counts: Map<string, number>): void {

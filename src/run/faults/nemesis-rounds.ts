@@ -57,8 +57,8 @@ const COURTESY_MS = 30_000;
  */
 const SKIPPED_CUES_PER_NODE = 4;
 
-/** The most skips of cues that are few. A burst of disk steps has about three gaps, and no join should be missed. */
-const FEW_SKIPS: Partial<Record<Cue, number>> = { between: 3, join: JOIN_MESSAGES - 1 };
+/** The most skips of cues that are few. A burst of disk steps has about three gaps, and no hold or join should be missed. */
+const FEW_SKIPS: Partial<Record<Cue, number>> = { between: 3, hold: 0, join: JOIN_MESSAGES - 1 };
 
 /**
  * How many times to draw a round in search of one that the backend can inject. After that, the nemesis counts as having

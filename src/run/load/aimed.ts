@@ -1,4 +1,5 @@
 import type { Operation } from '../../core/history/events.js';
+import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 
 /** Asks for one of the workload's next operations, and sends it to a node. Only the workload knows which values are unused. */
@@ -6,6 +7,36 @@ export interface Aimed {
   readonly node: NodeId;
   /** Whether to take this one. If not, the workload is told that it failed, and draws the next. */
   takes(operation: Operation, skipped: number): boolean;
+}
+
+/** How many operations are drawn to find an update of the right key, and then to find any update. */
+const DRAWS = { forKey: 48, inAll: 64 } as const;
+
+interface WantedUpdate {
+  /** An operation whose key the update should have. Default: any key. */
+  readonly like?: Operation | undefined;
+  /** Whether the workload bears it that some of its draws are never invoked. Default: true. */
+  readonly maySkip?: boolean;
+  readonly onTaken?: (update: Operation) => void;
+}
+
+/** The workload's next update, for this node. */
+export function updateAt(node: NodeId, { like, maySkip = true, onTaken }: WantedUpdate): Aimed {
+  const keys = like ? keysOf(like) : [];
+  const isOfKey = (operation: Operation) => keys.length === 0 || keysOf(operation).some((key) => keys.includes(key));
+  return {
+    node,
+    takes(operation, skipped) {
+      const isWanted = !onlyReads(operation) && (!maySkip || skipped >= DRAWS.forKey || isOfKey(operation));
+      if (isWanted) onTaken?.(operation);
+      return isWanted || !maySkip || skipped >= DRAWS.inAll;
+    },
+  };
+}
+
+function keysOf({ f, key, value }: Operation): unknown[] {
+  if (key !== undefined) return [key];
+  return f === 'txn' && Array.isArray(value) ? value.flatMap((step) => (Array.isArray(step) ? [step[1]] : [])) : [];
 }
 
 const drawn = new WeakMap<Operation, Operation>();

@@ -7,7 +7,8 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { Entered } from '../../core/ports/functions.js';
-import type { Aimed } from './aimed.js';
+import type { Cues } from '../faults/cues.js';
+import { type Aimed, updateAt } from './aimed.js';
 import type { ClientLoad } from './client-load.js';
 
 interface RivalsContext {
@@ -18,8 +19,7 @@ interface RivalsContext {
   /** Whether the workload bears it that some of its draws are never invoked. */
   readonly maySkip: boolean;
   readonly load: () => ClientLoad;
-  /** How often the node has created, cut, renamed or removed a file. A log only appends, so these are snapshots and their like. */
-  readonly rewrites: (node: NodeId) => number;
+  readonly cues: Pick<Cues, 'stepsOf' | 'storedDuringHold'>;
 }
 
 /** The operations that go with one hold. */
@@ -40,9 +40,6 @@ const SHARES = {
   /** Of the hold: how long an operation may take before the next one begins. */
   patience: 0.4,
 } as const;
-
-/** How many operations are drawn to find an update of the right key, and then to find any update. */
-const DRAWS = { forKey: 48, inAll: 64 } as const;
 
 const MOST_KEYS = 2;
 const GAP_US = 500;
@@ -78,8 +75,9 @@ export class Rivals {
    * @param endUs when the load ends, if that is fixed. A schedule lists no later operation.
    */
   race(entered: Entered, holdUs: Micros, endUs = Number.POSITIVE_INFINITY): Race {
-    const hold: Hold = { node: entered.node, holdUs, endUs, updates: [], isHeld: true, isRaced: false };
-    const rewrites = this.context.rewrites(hold.node);
+    const hold: Hold = { node: entered.node, holdUs, endUs, updates: [], isHeld: true, isRaced: false, isStuck: false };
+    const { cues } = this.context;
+    const { rewrites, syncs } = cues.stepsOf(hold.node);
     let after = Promise.resolve(false);
     this.holds++;
     void this.during(hold);
@@ -87,6 +85,7 @@ export class Rivals {
       hold.isHeld = false;
       after = this.after(hold, rewrites);
       entered.release();
+      if (hold.isStuck && cues.stepsOf(hold.node).syncs > syncs) cues.storedDuringHold(hold.node);
     };
     return {
       entered: { ...entered, release },
@@ -119,26 +118,27 @@ export class Rivals {
    * @returns whether the node went on to write a snapshot. Only a crash before its next one shows what that lacks.
    */
   private async after(hold: Hold, before: number): Promise<boolean> {
-    const { clock, random, workload, load, rewrites } = this.context;
+    const { clock, random, workload, load, cues } = this.context;
     const { node, isRaced } = hold;
+    const rewrites = () => cues.stepsOf(node).rewrites;
     const outstanding = load().outstandingOperations;
     const untilUs = Math.min(hold.endUs, clock.nowUs() + AFTER.longestUs);
     const wait = (us: Micros) => sleep(clock, Math.max(0, Math.min(us, untilUs - clock.nowUs())));
-    const atRelease = rewrites(node);
+    const atRelease = rewrites();
     if (isRaced || random.chance(SHARES.renewal)) {
       load().renewKeys(() => workload.renewKeys?.());
       this.latest = undefined;
     }
     await wait(POLL_US);
     // A node that did so during the hold may do so for each update.
-    const isSnapshot = isRaced && atRelease === before && rewrites(node) > before;
+    const isSnapshot = isRaced && atRelease === before && rewrites() > before;
     const isBusy = () => load().outstandingOperations.some((each) => outstanding.includes(each));
     while (isBusy() && clock.nowUs() < untilUs) await wait(POLL_US);
     const readers = new Set([node, isRaced ? this.otherThan(node) : node]);
     const reads = this.readsOf(hold.updates).flatMap((read) => [...readers].map((each) => ({ ...read, node: each })));
     await Promise.all(reads.map((read) => this.ask(read, Math.min(hold.endUs, clock.nowUs() + AFTER.longestUs))));
-    for (let seen = atRelease; isSnapshot && seen < rewrites(node) && clock.nowUs() < untilUs; ) {
-      seen = rewrites(node);
+    for (let seen = atRelease; isSnapshot && seen < rewrites() && clock.nowUs() < untilUs; ) {
+      seen = rewrites();
       await wait(AFTER.quietUs);
     }
     return isSnapshot;
@@ -146,17 +146,11 @@ export class Rivals {
 
   /** The workload's next update of a key that `suspect` has. */
   private updateOf(suspect: Operation | undefined, node: NodeId, hold: Hold): Aimed {
-    const keys = suspect ? keysOf(suspect) : [];
-    const isOfKey = (operation: Operation) => keys.length === 0 || keysOf(operation).some((key) => keys.includes(key));
-    const { maySkip } = this.context;
-    return {
-      node,
-      takes(operation, skipped) {
-        const isRival = !onlyReads(operation) && (!maySkip || skipped >= DRAWS.forKey || isOfKey(operation));
-        if (isRival) hold.updates.unshift(operation);
-        return isRival || !maySkip || skipped >= DRAWS.inAll;
-      },
-    };
+    return updateAt(node, {
+      like: suspect,
+      maySkip: this.context.maySkip,
+      onTaken: (each) => hold.updates.unshift(each),
+    });
   }
 
   private async send(hold: Hold, request: Operation | Aimed): Promise<Answer | undefined> {
@@ -166,7 +160,9 @@ export class Rivals {
       this.hasAnswered ||= type !== 'info' && node === hold.node;
     };
     const untilUs = Math.min(hold.endUs, this.context.clock.nowUs() + Math.round(SHARES.patience * hold.holdUs));
-    return await this.ask(request, untilUs, () => hold.isHeld, onAnswer);
+    const answer = await this.ask(request, untilUs, () => hold.isHeld, onAnswer);
+    hold.isStuck ||= !answer && request.node === hold.node;
+    return answer;
   }
 
   /** Undefined if no answer comes by `untilUs`. */
@@ -214,9 +210,6 @@ interface Hold {
   isHeld: boolean;
   /** Whether a rival has succeeded during the hold. */
   isRaced: boolean;
-}
-
-function keysOf({ f, key, value }: Operation): unknown[] {
-  if (key !== undefined) return [key];
-  return f === 'txn' && Array.isArray(value) ? value.flatMap((step) => (Array.isArray(step) ? [step[1]] : [])) : [];
+  /** Whether the held node has left a request unanswered. */
+  isStuck: boolean;
 }

@@ -180,7 +180,7 @@ function hasOwn({ options }: Nemesis, option: string): boolean {
 
 function cueOf(nemesis: Nemesis, { cue }: RoundOptions, { run, traits, system }: UpgradedRun): Cue | undefined {
   if (cue === 'none' || hasOwn(nemesis, 'cue')) return undefined;
-  if (DISK_CUES.includes(cue) && !areGuests(system, traits)) {
+  if ((DISK_CUES.includes(cue) || cue === 'hold') && !areGuests(system, traits)) {
     const message = `nemesis ${nemesis.name} cannot wait for cue=${cue}: only guests in the simulator show their disk steps`;
     throw new AssayError('unsupported', message, 'Try cue=ack.');
   }

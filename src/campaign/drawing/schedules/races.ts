@@ -4,14 +4,21 @@ import { type DirectedSchedule, kill, partition, stall, times } from './notation
 /** A short hold at one place after the other. It lets a few operations pass through the whole cluster. */
 const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs: [10, 10], isUnscaled: true });
 
+/** A thread in the background stores what the held one has half done, and the node crashes before it can store the rest. */
+const HALF_STORED: DirectedSchedule = [
+  { ...SWEEP, lastsMs: [120, 250] },
+  kill({ target: 'one', cue: 'hold', rounds: '30' }, { lastsMs: [1, 30], pausesMs: [1, 2] }),
+];
+
 const SELDOM = { at: 'rare' } as const;
 
 /** A long hold may outlast an election, and the run's other faults fall into it. */
 const LONG_HOLD = stall(SELDOM, { lastsMs: [20, 1700], pausesMs: [1, 2] });
 
-/** Holds without other faults, so that the audit comes right after the last one. */
+/** Holds with few other faults, so that the audit comes right after the last one. */
 export const RACES: readonly DirectedSchedule[] = [
   ...times(4, [SWEEP]),
+  ...times(3, HALF_STORED),
   // The program takes snapshots often.
   ...times(2, [{ ...SWEEP, outrunsLog: true }]),
   // Timers and work in the background overtake the held thread.

@@ -1,8 +1,12 @@
 import { expect, it } from 'vitest';
+import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
+import { World } from '../../../../src/backends/sim/world.js';
 import { RealClock } from '../../../../src/consensus/node/ports/clock.js';
 import type { Operation } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { sleep } from '../../../../src/core/ports/clock.js';
 import type { Entered } from '../../../../src/core/ports/functions.js';
+import { Cues } from '../../../../src/run/faults/cues.js';
 import type { Aimed } from '../../../../src/run/load/aimed.js';
 import type { ClientLoad } from '../../../../src/run/load/client-load.js';
 import { Rivals } from '../../../../src/run/load/rivals.js';
@@ -13,7 +17,7 @@ function rivalOf(maySkip: boolean): Promise<Aimed> {
     const outstandingOperations: Operation[] = [{ f: 'write', key: 'k1', value: 1 }];
     const ask = (request: Aimed) => Promise.resolve(asked(request));
     const load = () => ({ outstandingOperations, ask }) as unknown as ClientLoad;
-    const context = { clock: new RealClock(), nodes: ['n1'], random: new Random(1), workload: {}, rewrites: () => 0 };
+    const context = { clock: new RealClock(), nodes: ['n1'], random: new Random(1), workload: {}, cues: new Cues() };
     new Rivals({ ...context, load, maySkip }).race({ node: 'n1' } as Entered, 60e6);
   });
 }
@@ -27,4 +31,25 @@ it('a rival is an update of the held key, unless the workload does not bear skip
   ];
   expect(draws.map((each) => skipping.takes(each, 0))).toEqual([false, false, true]);
   expect(draws.map((each) => plain.takes(each, 0))).toEqual([true, true, true]);
+});
+
+it.each([
+  { answers: false, step: 'sync', cued: { node: 'n1' } },
+  { answers: false, step: 'write', cued: undefined },
+  { answers: true, step: 'sync', cued: undefined },
+])('a hold gives its cue only if the node has synced, and has not answered (%j)', async ({ answers, step, cued }) => {
+  const world = new World(undefined, true);
+  const [clock, cues] = [new HarnessClock(world), new Cues()];
+  const ask = () => new Promise((answer) => answers && answer({ type: 'ok' }));
+  const load = () => ({ outstandingOperations: [], ask, renewKeys: () => {} }) as unknown as ClientLoad;
+  const rivals = new Rivals({ clock, cues, load, nodes: ['n1'], random: new Random(1), workload: {}, maySkip: true });
+  const play = async () => {
+    const waiting = cues.next('hold', 0, clock, 200_000);
+    const { entered } = rivals.race({ node: 'n1', release: () => {} } as Entered, 100_000);
+    cues.countStep('n1', step);
+    await sleep(clock, 100_000);
+    entered.release();
+    return await waiting;
+  };
+  expect(await world.run(play, new AbortController().signal)).toEqual(cued);
 });
