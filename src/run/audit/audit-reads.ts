@@ -7,6 +7,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { type Fault, mostHitBy, stallsThread } from '../../core/ports/faults.js';
 import type { ActiveFault, FaultInjector } from '../faults/fault-injector.js';
+import type { Aimed } from '../load/aimed.js';
 import type { ClientLoad } from '../load/client-load.js';
 
 export interface ReadsContext {
@@ -17,8 +18,11 @@ export interface ReadsContext {
   readonly load: () => ClientLoad;
 }
 
-/** An audit reads the latest keys of its episode. The final reads take all. */
-const MOST_KEYS = 16;
+/** Reads by their JSON, the latest last. */
+type Reads = Map<string, Operation>;
+
+/** An audit reads the latest keys of these kinds. The final reads take all. */
+const MOST_KEYS = { written: 16, doubted: 4 } as const;
 
 /** How many acknowledged updates are read back at once: under each cut, and in the rest of an episode. */
 const READ_BACK = 2;
@@ -31,8 +35,9 @@ const ARRIVAL_US = 20_000;
 
 /** Knows which keys were written, and has chosen nodes read them. Ordinary clients soon leave a node that has a fault. */
 export class AuditReads {
-  /** The reads of this episode's keys, the latest last, by their JSON. */
-  private readonly written = new Map<string, Operation>();
+  /** For the keys of this episode. */
+  private readonly written: Reads = new Map();
+  private readonly doubted: Reads = new Map();
   private readonly earlier: Operation[] = [];
   private latestAcknowledged: Operation | undefined;
   /** By the id of a cut, or 0: how many updates were read back. */
@@ -44,11 +49,7 @@ export class AuditReads {
   onOutcome(operation: Operation, { type, node }: Answer): void {
     if (type === 'fail' || onlyReads(operation)) return;
     const reads = this.context.workload.readsOf?.(operation) ?? [];
-    for (const read of reads) {
-      const name = JSON.stringify(read);
-      this.written.delete(name);
-      this.written.set(name, read);
-    }
+    for (const read of reads) remember(this.written, read);
     if (type !== 'ok' || reads[0] === undefined) return;
     this.latestAcknowledged = reads[0];
     this.askWhoMayLag(reads[0], node);
@@ -60,27 +61,39 @@ export class AuditReads {
     const read = this.latestAcknowledged;
     const paused = faults.flatMap(({ fault }) => (isPause(fault) ? mostHitBy(fault) : []));
     if (read === undefined || paused.length === 0) return;
-    void this.ask(read, random.pick(paused));
+    void this.valueAt(random.pick(paused), read);
     await sleep(cluster.clock, ARRIVAL_US);
   }
 
+  /** Has the key of an update read until after the next crash, because a node may apply it when it reloads its log. */
+  doubt(update: Operation): void {
+    for (const read of this.context.workload.readsOf?.(update) ?? []) remember(this.doubted, read);
+  }
+
   /**
-   * Asks each node for the keys that were written since {@link endEpisode}, and for an earlier one. A node is asked no
-   * more once it has left a read unanswered, or to another node.
+   * Asks each node for the keys that were written since {@link endEpisode}, for those in doubt, and for an earlier one. A
+   * node is asked no more once it has left a read unanswered, or to another node.
    */
   async askEach(): Promise<void> {
     const { cluster, random } = this.context;
     const sample = this.earlier.length > 0 ? [random.pick(this.earlier)] : [];
-    const reads = [...[...this.written.values()].slice(-MOST_KEYS).reverse(), ...sample];
-    const answerers = await Promise.all(cluster.nodes.map((node) => this.askWhileItAnswers(node, reads)));
+    const latest = (reads: Reads, most: number) => [...reads].slice(-most).reverse();
+    const named = new Map([...latest(this.written, MOST_KEYS.written), ...latest(this.doubted, MOST_KEYS.doubted)]);
+    const reads = [...named.values(), ...sample];
+    const shown = await Promise.all(cluster.nodes.map((node) => this.askWhileItAnswers(node, reads)));
     // With one read each, no node has shown the other keys.
-    if (!answerers.includes(true)) for (const read of reads.slice(1)) if (!(await this.isServed(read))) return;
+    if (shown.every(({ length }) => length < reads.length))
+      for (const read of reads.slice(1)) if ((await this.ask(read))?.type !== 'ok') break;
+    // Reads that overlap may differ if an update with an unknown outcome takes effect between them. Later ones may not.
+    const disputed = reads.filter((_, place) => new Set(shown.flatMap((values) => values[place] ?? [])).size > 1);
+    if (disputed.length > 0) await Promise.all(cluster.nodes.map((node) => this.askWhileItAnswers(node, disputed)));
   }
 
-  endEpisode(): void {
+  endEpisode(hasCrashed: boolean): void {
     this.earlier.push(...this.written.values());
     this.written.clear();
     this.readBack.clear();
+    if (hasCrashed) this.doubted.clear();
   }
 
   /** Ends with the load, because a schedule lists no later operation. */
@@ -88,16 +101,27 @@ export class AuditReads {
     this.isOver = true;
   }
 
-  private async askWhileItAnswers(node: NodeId, reads: readonly Operation[]): Promise<boolean> {
-    for (const read of reads) {
-      const answer = await this.ask(read, node);
-      if (answer?.type !== 'ok' || (answer.node ?? node) !== node) return false;
-    }
-    return true;
+  /** The value as JSON. Undefined if the node does not answer, or leaves that to another. */
+  async valueAt(node: NodeId, read: Operation): Promise<string | undefined> {
+    const answer = await this.ask({ ...read, node });
+    return answer?.type === 'ok' && (answer.node ?? node) === node ? JSON.stringify(answer.value ?? null) : undefined;
   }
 
-  private async isServed(read: Operation): Promise<boolean> {
-    return (await this.ask(read))?.type === 'ok';
+  /** Undefined if the request is dropped, or the load has ended. */
+  async ask(request: Operation | Aimed): Promise<Answer | undefined> {
+    const { cluster, random, load } = this.context;
+    await sleep(cluster.clock, random.int(1, GAP_US));
+    return this.isOver ? undefined : await load().ask(request);
+  }
+
+  private async askWhileItAnswers(node: NodeId, reads: readonly Operation[]): Promise<string[]> {
+    const values: string[] = [];
+    for (const read of reads) {
+      const value = await this.valueAt(node, read);
+      if (value === undefined) break;
+      values.push(value);
+    }
+    return values;
   }
 
   /** Reads an update back at a node that is cut off, or else at any other than the one that has acknowledged it. */
@@ -108,16 +132,16 @@ export class AuditReads {
     const times = this.readBack.get(cut?.id ?? 0) ?? 0;
     if (others.length === 0 || times >= READ_BACK) return;
     this.readBack.set(cut?.id ?? 0, times + 1);
-    void this.ask(read, random.pick(others));
-  }
-
-  private async ask(read: Operation, node?: NodeId): Promise<Answer | undefined> {
-    const { cluster, random, load } = this.context;
-    await sleep(cluster.clock, random.int(1, GAP_US));
-    return this.isOver ? undefined : await load().ask(node === undefined ? read : { ...read, node });
+    void this.valueAt(random.pick(others), read);
   }
 }
 
 function isPause(fault: Fault): boolean {
   return fault.kind === 'pause' && !stallsThread(fault);
+}
+
+function remember(reads: Reads, read: Operation): void {
+  const name = JSON.stringify(read);
+  reads.delete(name);
+  reads.set(name, read);
 }

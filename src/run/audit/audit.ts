@@ -3,13 +3,14 @@ import type { WorkloadRun } from '../../core/contracts/workload.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
-import { type Fault, TAKES_AWAY } from '../../core/ports/faults.js';
+import type { Fault } from '../../core/ports/faults.js';
 import type { Cues } from '../faults/cues.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
 import { drawEpisode } from '../faults/nemesis-rounds.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import { AuditReads, type ReadsContext } from './audit-reads.js';
+import { Baits } from './baits.js';
 import { aimedAtUnsynced, CrashOrder } from './crash-order.js';
 
 interface AuditContext extends ReadsContext {
@@ -49,6 +50,7 @@ const PATIENCE_SHARE = 1 / 3;
  */
 export class Audit {
   readonly reads: AuditReads;
+  private readonly baits: Baits;
   private readonly order: CrashOrder;
   /** False once a bare quorum has not served. The system may need more nodes, and waiting again would only cost time. */
   private quorumServes = true;
@@ -57,6 +59,7 @@ export class Audit {
   constructor(private readonly context: AuditContext) {
     const { cluster, quorum, random } = context;
     this.reads = new AuditReads(context);
+    this.baits = new Baits({ ...context, renewKeys: () => this.renewKeys() }, this.reads);
     this.order = new CrashOrder(cluster.nodes, quorum, random.fork('order'));
   }
 
@@ -75,17 +78,21 @@ export class Audit {
     if (!(await recover())) return false;
     if (!renewsAtOnce) this.renewKeys();
     await reads.askEach();
-    if (!signal.aborted && !injector.hasLostNode && (await this.crashAll(nemeses))) {
+    const hasCrashed = !signal.aborted && !injector.hasLostNode && (await this.crashAll(nemeses));
+    if (hasCrashed) {
       if (!(await recover())) return false;
       await reads.askEach();
     }
-    reads.endEpisode();
+    reads.endEpisode(hasCrashed);
+    this.baits.endEpisode();
     return true;
   }
 
-  /** A crash may lose writes, which later ones must not hide. */
-  onFault({ phase, fault }: FaultEvent): void {
+  onFault(event: FaultEvent): void {
+    const { phase, fault } = event;
+    // A crash may lose writes, which later ones must not hide.
     if (phase === 'inject' && (fault.kind === 'kill' || fault.kind === 'power')) this.renewKeys();
+    this.baits.onFault(event);
   }
 
   /** Returns false if no nemesis crashes the nodes, or another fault is in the way. */
@@ -137,7 +144,6 @@ export class Audit {
     return async (nodes) => {
       const fault = drawn && ({ ...drawn, nodes } as Fault);
       if (!fault || nodes.length === 0 || injector.isBlocked(fault)) return [];
-      if (TAKES_AWAY[fault.kind]) this.renewKeys();
       return [await injector.inject(planned.nemesis.name, fault)];
     };
   }

@@ -29,6 +29,9 @@ const ONE_NODE_SHARE = 0.8;
 /** For `at=rare`: how many places are awaited at once. One that is passed within `quietUs` is not rare. */
 const RARE = { places: 64, quietUs: usFromMs(200) } as const;
 
+/** The share of those waits that are for places that have run. Much of a start runs again when a node installs a snapshot. */
+const RUN_BEFORE_SHARE = 0.5;
+
 /**
  * The operations that are added: to make a thread come, and to meet a fault that is no hold. Mostly one is under way at a
  * time, so that it is known which one is held.
@@ -108,7 +111,8 @@ export class Aim {
     random: Random,
     wanted: Omit<Wanted, 'functions'>,
   ): Promise<Entered | undefined> {
-    const functions = this.lotteries.rare.draw(all.names('known'), RARE.places, random);
+    const among = all.names(random.chance(RUN_BEFORE_SHARE) ? 'run' : 'known');
+    const functions = this.lotteries.rare.draw(among, RARE.places, random);
     const entered = await all.next({ ...wanted, functions, notBeforeUs: this.context.clock.nowUs() + RARE.quietUs });
     this.lotteries.rare.learn(functions, entered?.function);
     return entered;

@@ -135,6 +135,11 @@ const CORRECTIONS: readonly Correction[] = [
     // Its program is Python, whose hash does not cover the node's script.
     affects: ({ options }) => options.system === 'pysyncobj',
   },
+  {
+    revision: 8,
+    what: 'the operations that audits add, and which rare places a fault waits for',
+    affects: ({ options }) => options.audits === true || options.nemeses.some(({ options: own }) => own.at === 'rare'),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

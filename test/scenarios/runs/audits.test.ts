@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
-import type { System } from '../../../src/core/contracts/system.js';
+import type { Answer, Client, ClientContext, System } from '../../../src/core/contracts/system.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
-import type { RunEvent } from '../../../src/core/history/events.js';
+import type { Operation, RunEvent } from '../../../src/core/history/events.js';
+import { sleep } from '../../../src/core/ports/clock.js';
 import { nodesOf } from '../../../src/core/ports/faults.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
@@ -57,11 +58,97 @@ it('an audit asks every node', () => {
   expect(new Set(asked)).toEqual(new Set(['n1', 'n2', 'n3']));
 });
 
+it('a cut-off leader gets updates whose keys nobody writes again, and the next crash is followed by their reads', async () => {
+  const { events } = await played(run([[CUT], [KILL]], { rate: 20, workloadOptions: { keys: '2' } }));
+  const [cut, kill] = ['cut', 'kill'].map((kind) =>
+    events.find((each) => each.kind === 'fault' && each.fault.kind === kind),
+  );
+  const invoked = events.filter((event) => event.kind === 'invoke');
+  const tail = invoked.filter((each) => isUpdate(each) && each.node !== undefined);
+  expect(tail.map(({ timeUs }) => timeUs - (cut?.timeUs ?? 0) < 1000)).toEqual([true, true]);
+  const later = invoked.slice(invoked.indexOf(tail[1] as (typeof invoked)[0]) + 1);
+  for (const { key } of tail) {
+    const ofKey = later.filter((each) => each.key === key);
+    expect(ofKey.filter(isUpdate)).toEqual([]);
+    expect(ofKey.filter(({ isAdded, timeUs }) => isAdded && timeUs > (kill?.timeUs ?? 0))).not.toEqual([]);
+  }
+});
+
+/** The reference Raft behind nodes that forward each request, and may spoil it. */
+function forwarding(invoke: (inner: Client, operation: Operation, context: ClientContext<unknown>) => Promise<Answer>) {
+  const raft = CATALOGUE.systems.get('raft') as System;
+  const client: System['client'] = (context) => {
+    const inner = raft.client(context);
+    const forward = { invoke: ({ node: _, ...operation }: Operation) => inner.invoke(operation) };
+    return {
+      invoke: async (operation) => ({ ...(await invoke(forward, operation, context)), node: operation.node }),
+    };
+  };
+  return withoutTraceCheckers({ ...CATALOGUE, systems: new Map([['raft', { ...raft, client }]]) });
+}
+
+it.each([
+  [2, 'invalid'],
+  [1, 'valid'],
+])('under a delay, an update that a slow node sends %i times is %s', async (copies, verdict) => {
+  const catalogue = forwarding(async (inner, operation, { clock }) => {
+    const isSlow = operation.node !== undefined && operation.value !== undefined && Number(operation.value) % 2 === 1;
+    if (!isSlow) return inner.invoke(operation);
+    for (let copy = 1; copy < copies; copy++) {
+      await sleep(clock, 150_000);
+      await inner.invoke(operation);
+    }
+    await sleep(clock, 200_000);
+    return inner.invoke(operation);
+  });
+  const delay = { name: 'packet', options: { kind: 'delay', links: 'one-node', delay: '100ms', duration: '1500ms' } };
+  const options = run([[delay], [delay], [delay]], { audits: true, rate: 0.5, workloadOptions: { cas: '0' } });
+  const { record } = await played(options, undefined, catalogue);
+  expect(record.checks).toContainEqual(expect.objectContaining({ checker: 'linearizability', verdict }));
+});
+
+it('nodes that answer a read differently are asked again, because reads that overlap prove nothing', async () => {
+  const readsAt = async (odd: string) => {
+    const catalogue = forwarding(async (inner, operation) =>
+      operation.node === odd ? { type: 'ok', value: 'other' } : inner.invoke(operation),
+    );
+    const { events } = await played(run([[{ name: 'clock', options: {} }]], { audits: true }), undefined, catalogue);
+    return events.filter((event) => event.kind === 'invoke' && event.node === 'n1').length;
+  };
+  expect(await readsAt('n2')).toBeGreaterThan(await readsAt('nobody'));
+});
+
+it('an audit slows the disks of the nodes that return first, until they have crashed', async () => {
+  const slow = { name: 'disk', options: { kind: 'slow', delay: '30ms', after: 'episode' } };
+  const { events } = await played(run([[slow, POWER]]));
+  const injected = events.filter((event) => event.kind === 'fault').filter(({ phase }) => phase === 'inject');
+  const [slowed, ...more] = injected.filter(({ fault }) => fault.kind === 'disk-slow');
+  const [, witness] = injected.filter(({ fault }) => fault.kind === 'power').toSorted((a, b) => a.id - b.id);
+  expect(more).toEqual([]);
+  expect(slowed && nodesOf(slowed.fault)).toEqual(witness && nodesOf(witness.fault));
+  expect(slowed?.beganUs).toBeLessThan(witness?.beganUs ?? 0);
+});
+
+it('every third audit leaves the keys at the heal, and the others once the cluster has served an update', async () => {
+  const jump = { name: 'clock', options: { duration: '100ms' } };
+  const { events } = await played(run([[jump], [jump], [jump]], { audits: true }));
+  const heals = events.filter((event) => event.kind === 'fault' && event.phase === 'heal');
+  const servesFirst = heals.map((heal) => {
+    const later = events.slice(events.indexOf(heal));
+    const renewal = later.findIndex((event) => event.kind === 'invoke' && event.renewsKeys);
+    return later.slice(0, renewal).some((event) => event.kind === 'ok' && isUpdate(event));
+  });
+  expect(servesFirst).toEqual([true, true, false]);
+});
+
 it('the stored schedule of a run with audits gives the same history', async () => {
   const { schedule, ...options } = whole.recorder.scheduled(whole.record.options, { rule: 'any', checker: 'any' });
   const again = await played({ ...options, schedule: scheduleSchema.parse(JSON.parse(JSON.stringify(schedule))) });
   const history = (events: RunEvent[]) =>
-    events.map((event) => ({ ...event, ...(event.kind === 'invoke' && { isAdded: 0, renewsKeys: 0, node: 0 }) }));
+    events.map((event) => ({
+      ...event,
+      ...(event.kind === 'invoke' && { isAdded: 0, renewsKeys: 0, skipped: 0, node: 0 }),
+    }));
   expect(history(again.events)).toEqual(history(whole.events));
 });
 
