@@ -1,9 +1,10 @@
 import type { Workload } from '../../core/contracts/workload.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { longEnough } from '../calibration/calibrate.js';
 import { WRITTEN_FOR_MS } from '../calibration/pace.js';
-import { auditLike, drawAuditCrash } from './audits.js';
+import { type AuditCrash, auditLike, drawAuditCrash } from './audits.js';
 import type { Family } from './families.js';
 import type { Drawn } from './fresh-run.js';
 import { acceptedBy, asMs, between, msOf, within } from './option-space.js';
@@ -73,26 +74,72 @@ interface Source {
   readonly possible: PossibleRuns;
 }
 
+/** How the episodes of one run are chosen. */
+interface Program {
+  readonly episodes: number;
+  /** Whether the load may be steady, and whether it must outrun a short log. */
+  readonly mayBeDense: boolean;
+  readonly outrunsLog: boolean;
+  readonly grants: Within['grants'];
+  /** The families from which this episode is drawn, after the earlier ones. */
+  offered(earlier: readonly Drawn[]): readonly Family[];
+  crash(faults: Nemeses, random: Random): AuditCrash;
+  classicOf(episode: Drawn): string | undefined;
+}
+
+function script(classics: readonly Family[]): Program {
+  return {
+    episodes: classics.length,
+    mayBeDense: false,
+    outrunsLog: true,
+    grants: () => true,
+    offered: ({ length }) => classics.slice(length, length + 1),
+    crash: () => 'unsynced',
+    classicOf: ({ families }) => families[0],
+  };
+}
+
+async function chapters(first: Drawn, { families, possible }: Source, random: Random): Promise<Program> {
+  return {
+    episodes: DRAWN_EPISODES,
+    mayBeDense: true,
+    outrunsLog: first.hasTinyLimits === true,
+    grants: await grantsOf(first, possible),
+    offered(earlier) {
+      const place = earlier.length - (earlier.length % CHAPTER.episodes);
+      const opening = earlier[place];
+      return opening ? familiesAfter(opening, families, place === 0 ? random : ownOf(place, random)) : families;
+    },
+    crash: drawAuditCrash,
+    classicOf: () => undefined,
+  };
+}
+
+function ownOf(place: number, random: Random): Random {
+  return random.fork(`episode ${place + 1}`);
+}
+
 /** Turns a drawn run into one with many episodes. Its own faults become the first. */
-export async function inEpisodes(first: Drawn, { families, isScript, fresh, possible }: Source): Promise<Drawn> {
+export async function inEpisodes(first: Drawn, source: Source): Promise<Drawn> {
+  const { fresh, possible } = source;
   const { target } = possible;
   const run = { ...first.run, timeLimitMs: Math.round(target.scale.runMs.least) };
   const random = new Random(run.seed).fork('episodes');
+  const program = source.isScript ? script(source.families) : await chapters(first, source, random);
   const expectedMs = electionMsOf(target.timing ?? {}) * target.slowdownWith(run.systemOptions);
   const electionMs = within(SERVER_TEMPOS, expectedMs / WRITTEN_FOR_MS) * WRITTEN_FOR_MS;
   const fewKeys = withFewKeys(run, target.workloadOf(run), target.quarry.workload?.options);
   // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
-  const isDense = !fewKeys || (!isScript && random.fork('dense').chance(DENSE.share));
-  const cluster = { run: first.run, grants: isScript ? () => true : await grantsOf(first, possible) };
-  let among = families;
+  const isDense = !fewKeys || (program.mayBeDense && random.fork('dense').chance(DENSE.share));
+  const cluster = { run: first.run, grants: program.grants };
+  const audits = new Map<AuditCrash, Promise<Nemeses>>();
+  const earlier: Drawn[] = [];
   const episodes: Episode[] = [];
   const used = new Set<string>();
-  for (let place = 0; place < (isScript ? families.length : DRAWN_EPISODES); place++) {
-    const own = random.fork(`episode ${place + 1}`);
-    const beginsChapter = place % CHAPTER.episodes === 0;
-    const offered = isScript ? families.slice(place, place + 1) : beginsChapter ? families : among;
-    const drawn = place === 0 ? first : await fresh(own, { families: offered, within: cluster });
-    if (beginsChapter) among = familiesAfter(drawn, families, place === 0 ? random : own);
+  for (let place = 0; place < program.episodes; place++) {
+    const own = ownOf(place, random);
+    const drawn = place === 0 ? first : await fresh(own, { families: program.offered(earlier), within: cluster });
+    earlier.push(drawn);
     const { nemeses, timeLimitMs } = withRoomForFaults({ ...drawn.run, nodes: run.nodes });
     const isLong = isDense && place % DENSE.longEvery === 1;
     const lengthMs = Math.min(
@@ -105,18 +152,20 @@ export async function inEpisodes(first: Drawn, { families, isScript, fresh, poss
       pauseMs: LONGEST.pause * electionMs,
     };
     const faults = nemeses.map((nemesis) => fitted(nemesis, limits));
-    const audit = await auditLike(isScript ? 'unsynced' : drawAuditCrash(faults, own), run, possible);
-    episodes.push({ nemeses: [...faults, ...audit], classic: isScript ? drawn.families[0] : undefined });
-    for (const name of drawn.families) used.add(name);
+    const crash = program.crash(faults, own);
+    const audit = await getOrAdd(audits, crash, () => auditLike(crash, run, possible));
+    const classic = program.classicOf(drawn);
+    episodes.push({ nemeses: [...faults, ...audit], classic });
+    if (!classic) for (const name of drawn.families) used.add(name);
   }
-  const perElection = first.hasTinyLimits || isScript ? SPARSE.outrunningLog : SPARSE.perElection;
+  const perElection = program.outrunsLog ? SPARSE.outrunningLog : SPARSE.perElection;
   const load = !isDense && {
     rate: Math.round(10 * within(SPARSE.rates, (1000 * perElection) / electionMs)) / 10,
     concurrency: Math.round(between(random.fork('clients'), SPARSE.clients)),
     ...fewKeys,
   };
   const withoutFaults = longEnough({ ...run, ...load, nemeses: [] }, target.catalogue);
-  return { ...(await withEpisodes(withoutFaults, episodes, possible)), families: isScript ? [] : [...used] };
+  return { ...(await withEpisodes(withoutFaults, episodes, possible)), families: [...used] };
 }
 
 function familiesAfter(first: Drawn, families: readonly Family[], random: Random): readonly Family[] {
