@@ -141,6 +141,7 @@ export default defineSystem({
         : undefined,
   },
   limits: {
+    leastNodes: 1,
     varies: [...Object.keys({ ...FLAGS, ...VARIABLES }), 'defragment'],
     unfit({ heartbeat, election }, run) {
       for (const [option, value] of Object.entries({ heartbeat, election })) {

@@ -91,7 +91,7 @@ export interface Weakness {
 
 /** What Assay must not ask of the system. */
 export interface Limits<Options> extends Ignores<Options> {
-  /** Smallest number of nodes that form a cluster. Default: 1. */
+  /** Smallest number of nodes that form a cluster. Default: 1. Only if it is given does a hunt try a single node. */
   readonly leastNodes?: number;
   /** Largest number of nodes that the adapter can start. Default: any. */
   readonly mostNodes?: number;

@@ -10,6 +10,7 @@ import { isInterrupted, type RunSummary } from '../../../run-summary.js';
 import { ofFewRuns } from '../horizon.js';
 import { firstRun } from './first-run.js';
 import { adapt, type Hunt, type HuntedCluster, noteProgram } from './hunted-cluster.js';
+import { singleNode } from './single-node.js';
 import { tourOfWorkloads } from './workload-tour.js';
 
 const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
@@ -58,7 +59,10 @@ export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {
     classicsOf: (number, classics) =>
       classics.flatMap((each) => Array(each.ofServers[0] === number ? each.ofServers[1] : 0).fill(each)),
     async request({ number, seed, draw, plays }) {
-      if (number > 1) return { options: (await tourOfWorkloads(possible, number, seed)) ?? (await draw()) };
+      if (number > 1) {
+        const planned = (await tourOfWorkloads(possible, number, seed)) ?? (await singleNode(possible, number, seed));
+        return { options: planned ?? (await draw()) };
+      }
       const { run, classics } = await firstRun(possible, seed);
       await plays(classics);
       return { measures: true, options: run };

@@ -91,6 +91,19 @@ it('a server gets the classics in three runs, and an audit after every episode',
   expect(crashesOf(drawn).length / episodesIn(drawn)).toSatisfy((share) => share > 0.5 && share < 1);
 });
 
+it('a server crashes as a single node in run 5, if its adapter says that one node is a cluster', async () => {
+  const fifth = async (leastNodes: number | undefined, nodes?: number) => {
+    const etcd = { ...find('system', 'etcd', SERVERS.systems), leastNodes };
+    const servers = { ...SERVERS, systems: new Map([['etcd', etcd]]) };
+    return ((await hunted({ ...ETCD, nodes }, { catalogue: servers, runs: 5 })).requests[4] as RunRequest).options;
+  };
+  const single = await fifth(1);
+  expect(single.nodes).toBe(1);
+  expect(crashesOf(single).map(({ name }) => name)).toEqual(['power', 'kill', 'power', 'power']);
+  expect((await fifth(undefined)).nodes).toBeGreaterThan(1);
+  expect((await fifth(1, 3)).nodes).toBe(3);
+});
+
 it('the episodes that a run has left out count as not played', async () => {
   const twoEpisodes = ({ options }: RunRequest) => ({
     options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) },

@@ -1,0 +1,34 @@
+import type { RunOptions } from '../../../../results/store/run-record.js';
+import { longEnough } from '../../../calibration/calibrate.js';
+import { auditLike } from '../../../drawing/audits.js';
+import { type Episode, withEpisodes, withFewKeys } from '../../../drawing/draw-episodes.js';
+import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+
+/** The first run after the classics that the tour of workloads leaves free. */
+const NUMBER = 5;
+
+const SHORT = { nodes: 1, timeLimitMs: 3000, rate: 20, concurrency: 6 } as const;
+
+const CRASHES = ['unsynced', 'kill', 'power', 'unsynced'] as const;
+
+/**
+ * A run in which a single node crashes right after its acknowledgements. It is its own quorum, so it may commit by a
+ * shortcut that no larger cluster takes. Only an adapter that declares `leastNodes: 1` gets it: others may never serve alone.
+ *
+ * @returns undefined if the run with this number is another
+ */
+export async function singleNode(
+  possible: PossibleRuns,
+  number: number,
+  seed: number,
+): Promise<RunOptions | undefined> {
+  const { target } = possible;
+  if (number !== NUMBER || target.system.leastNodes !== 1 || !target.drawsSizes) return undefined;
+  const plain = target.plain(seed);
+  const fewKeys = withFewKeys(plain, target.workloadOf(plain), target.quarry.workload?.options);
+  const run = longEnough({ ...plain, ...SHORT, ...fewKeys, recoveryMs: target.scale.recoveryMs }, target.catalogue);
+  const episodes: Episode[] = [];
+  for (const crash of CRASHES) episodes.push({ nemeses: await auditLike(crash, run, possible) });
+  const { run: drawn } = await withEpisodes(run, episodes, possible);
+  return drawn.audits ? drawn : undefined;
+}
