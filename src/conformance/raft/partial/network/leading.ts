@@ -160,7 +160,10 @@ function showsEntries(sighting: Sighting, leader: LeaderLog, points: readonly Po
 }
 
 /** The highest index that a majority may have acknowledged to the leader. The leader counts towards the majority. */
-function onMajority({ quorum }: NetworkContext, { acknowledged }: LeaderLog): number {
+function onMajority({ quorum, nodes }: NetworkContext, { acknowledged, leader, term }: LeaderLog): number {
+  // It may have committed alone. Later leaders can know only of what was delivered.
+  if (nodes.get(leader)?.isUnsureIn(term))
+    return Math.max(...[...nodes.values()].map(({ offered }) => offered.get(term)?.end ?? 0));
   return [Number.POSITIVE_INFINITY, ...acknowledged.values()].sort((one, other) => other - one)[quorum - 1] ?? 0;
 }
 
@@ -195,7 +198,8 @@ function commits(sighting: Sighting, leader: LeaderLog, index: number): void {
     leader.commitIndex = index;
     context.findings.checked(PARTIAL_RULES.advanceCommitIndex);
     const isPlaceholder = leader.log.termAt(index, leader.term).to === 0;
-    if (index > counted(context, leader) && !isPlaceholder && index > committedBefore(context, leader.term)) {
+    const isJudged = !isPlaceholder && !node.isUnsureIn(leader.term);
+    if (index > counted(context, leader) && isJudged && index > committedBefore(context, leader.term)) {
       const holders = [...leader.acknowledged].filter(([, last]) => last >= index).map(([follower]) => follower);
       const isOld = onMajority(context, leader) >= index;
       const did = `committed index ${index} in term ${leader.term}`;

@@ -49,8 +49,11 @@ export class NetworkTrace {
     }
     if (event.name === 'Durable') syncs(context, node, event);
     if (event.name === 'State') recovers(context, node, event);
+    if (event.name === 'State' && event.term !== undefined) node.hearsOf(event.term);
     if (event.name === 'State' && event.voters) {
       const [voters = []] = event.voters;
+      node.tellsVoters(voters.length > 0);
+      if (voters.length === 0) return;
       context.quorum = Math.min(context.quorum, majority(voters.length));
       for (const each of context.nodes.values()) each.mayBeNoVoter ||= !voters.includes(each.id);
     }
@@ -60,6 +63,7 @@ export class NetworkTrace {
     // Ignore messages to the node itself or to unknown nodes. Ignore pre-votes too, because they promise nothing
     // (thesis §9.6).
     if (peer === node.id || !context.nodes.has(peer) || ('preVote' in message && message.preVote)) return;
+    if (message.term !== undefined) node.hearsOf(message.term);
     (event.name === 'Send' ? sent : delivered)({ context, node, peer, event }, message);
   }
 }

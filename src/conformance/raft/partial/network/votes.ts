@@ -59,7 +59,7 @@ function votesAsCandidate(sighting: Sighting, term: number, other: NodeId, evide
   const { context, node, event } = sighting;
   // Report nothing if the node may not be a voter. A server whose removal is not committed may campaign without its own
   // vote (thesis §4.2.2).
-  if (node.mayBeNoVoter) return;
+  if (node.mayBeNoVoter || node.isUnsureIn(term)) return;
   const step = {
     rule: PARTIAL_RULES.handleRequestVote,
     allowed: `no vote for another node in term ${term}, because a candidate votes for itself`,
@@ -150,7 +150,7 @@ export function wasElected(sighting: Sighting, term: number): void {
   const { context, node } = sighting;
   // Skip the check if no RequestVote was seen: the nodes may hold their elections with messages that the trace format
   // does not know.
-  if (!context.types.has('RequestVote')) return;
+  if (!context.types.has('RequestVote') || node.isUnsureIn(term)) return;
   const rule = PARTIAL_RULES.becomeLeader;
   const voters = [...(node.grants.get(term) ?? [])];
   const needed = context.quorum;

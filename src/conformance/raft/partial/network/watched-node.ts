@@ -75,6 +75,9 @@ export class WatchedNode {
   /** For each entry term: the index ranges at which the node may have received an entry of that term, in order. */
   private readonly got = new Map<number, readonly Range[]>();
   private readonly receipts = new Map<number, Receipt>();
+  private highestTerm = 0;
+  /** The last term in which the node may have acted while its voters were unknown. */
+  private unsureUpTo = -1;
 
   constructor(readonly partial: PartialNode) {
     this.id = partial.id;
@@ -92,6 +95,20 @@ export class WatchedNode {
     this.inherited = isDurable ? { promised: this.promised, holdings: this.holdings } : undefined;
     this.candidacies.clear();
     this.receipts.clear();
+  }
+
+  hearsOf(term: number): void {
+    this.highestTerm = Math.max(this.highestTerm, term);
+  }
+
+  tellsVoters(areKnown: boolean): void {
+    if (!areKnown) this.unsureUpTo = Number.POSITIVE_INFINITY;
+    else this.unsureUpTo = Math.min(this.unsureUpTo, this.highestTerm);
+  }
+
+  /** Whether any nodes may have been its voters in this term. */
+  isUnsureIn(term: number): boolean {
+    return term <= this.unsureUpTo;
   }
 
   forgetPromises(): void {

@@ -2,7 +2,7 @@ import type { PartialStep } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
 import { TUTORIAL } from '../../../../../src/systems/maelstrom/raft/mapping.js';
 import type { RaftContext } from '../../../../../src/systems/maelstrom/raft/observer.js';
-import { brokenRules, EMPTY, FIVE, Wire } from './wire.js';
+import { brokenRules, EMPTY, FIVE, THREE, Wire } from './wire.js';
 
 interface Pair {
   readonly what: string;
@@ -25,7 +25,36 @@ function restart(wire: Wire, node: string, recovered: object): void {
   wire.write(node, 'c1', { type: 'init_ok', step: { name: 'State', ...recovered } });
 }
 
+function tellVoters(wire: Wire, node: string, voters: readonly string[][]): void {
+  wire.write(node, 'c1', { type: 'state', step: { name: 'State', voters } });
+}
+
 const PAIRS: readonly Pair[] = [
+  {
+    what: 'a leader without votes, unless its voters are still unknown',
+    rule: 'BecomeLeader',
+    title: 'n0 led term 1 with at most 1 of 3 votes',
+    context: TELLING,
+    play(wire, bug) {
+      tellVoters(wire, 'n0', []);
+      if (bug) tellVoters(wire, 'n0', [THREE]);
+      wire.ask('n0', 'n1', 1);
+      wire.append('n0', 'n1', 1);
+    },
+  },
+  {
+    what: 'a commit without a copy, unless an earlier leader whose voters were unknown had sent the entry',
+    rule: 'AdvanceCommitIndex',
+    title: 'n1 committed index 3 in term 2',
+    context: TELLING,
+    play(wire, bug) {
+      tellVoters(wire, 'n0', []);
+      wire.agree(wire.ask('n0', 'n1', 1));
+      wire.answer(wire.append('n0', 'n1', 1, EMPTY, [1]));
+      wire.agree(wire.ask('n1', 'n2', 2, [2, 1]));
+      wire.append('n1', 'n2', 2, EMPTY, [1, 2], bug ? 3 : 2);
+    },
+  },
   ...(
     [
       ['term', { term: 0 }, 'n1 started in term 0'],
