@@ -11,7 +11,7 @@ import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
 import { worthListing } from './listed-anomalies.js';
 import { Digests } from './replicas/digests.js';
 import { type Doubt, type Losses, NodeFaults, RESTARTS } from './replicas/node-faults.js';
-import { EXCUSING, ShortLogs, USUALLY_DURABLE_US } from './replicas/short-logs.js';
+import { type Cluster, EXCUSING, ShortLogs, USUALLY_DURABLE_US } from './replicas/short-logs.js';
 import { type Drop, RestartingCounter } from './restarting-counter.js';
 import { SlowWrites } from './slow-writes.js';
 
@@ -104,10 +104,7 @@ interface LostTerm extends Doubt {
 }
 
 /** What the rules about logs and digests must know of a cluster. */
-export interface Replication {
-  readonly nodes: readonly NodeId[];
-  /** Any so many nodes can serve without the others. All nodes, if the system promises no fewer. */
-  readonly quorum: number;
+export interface Replication extends Cluster {
   readonly losses: Losses;
 }
 

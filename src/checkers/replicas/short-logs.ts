@@ -24,6 +24,14 @@ export const EXCUSING: readonly FaultKind[] = [
 /** How many reports of a node's progress, and how many returns with less, are remembered. */
 const KEPT = 64;
 
+export interface Cluster {
+  readonly nodes: readonly NodeId[];
+  /** Any so many nodes can serve without the others. All nodes, if the system promises no fewer. */
+  readonly quorum: number;
+  /** Whether `quorum` is only assumed, and holds only if every node has a vote. Default: false. */
+  readonly mayHaveNonVoters?: boolean;
+}
+
 /** The highest index that a node both had in its log and knew to be committed. */
 interface Progress {
   readonly index: number;
@@ -69,13 +77,15 @@ interface Setback {
 export class ShortLogs {
   private readonly logs = new Map<NodeId, Log>();
   private readonly setbacks: Setback[] = [];
+  /** The nodes that have led or campaigned, which only voters do. */
+  private readonly voters = new Set<NodeId>();
   /** Whether `lastIndex` has fallen below committed entries without a restart. It then counts something else. */
   isNoIndex = false;
   /** Whether a log has reached beyond its node's commit index. Until then, `lastIndex` may be the applied index. */
   private wasAhead = false;
 
   constructor(
-    private readonly cluster: { readonly nodes: readonly NodeId[]; readonly quorum: number },
+    private readonly cluster: Cluster,
     private readonly faults: NodeFaults,
     private readonly slowWrites: SlowWrites,
   ) {}
@@ -85,6 +95,8 @@ export class ShortLogs {
     const askedUs = log.answeredUs;
     log.answeredUs = timeUs;
     const { lastIndex, commitIndex = 0 } = status;
+    const voter = status.role === 'leader' || status.role === 'candidate' ? node : status.leader;
+    if (voter !== undefined && !this.voters.has(voter) && !this.faults.mayHaveChanged(timeUs)) this.voters.add(voter);
     if (!status.up || typeof lastIndex !== 'number') return;
     this.wasAhead ||= lastIndex > (status.commitIndex ?? lastIndex);
     // A server that is starting may not have read all of its log yet.
@@ -161,6 +173,10 @@ export class ShortLogs {
 
   private isProven({ lacking }: Setback): boolean {
     if (!lacking || !this.wasAhead) return false;
+    // If only the known voters among them have a vote, the other nodes may be a majority.
+    const { nodes, mayHaveNonVoters } = this.cluster;
+    const voters = lacking.filter(({ node }) => this.voters.has(node));
+    if (mayHaveNonVoters && voters.length < nodes.length - lacking.length) return false;
     const untilUs = Math.max(...lacking.map(({ timeUs }) => timeUs));
     const isExcused = this.cluster.nodes.some((node) => this.faults.had(EXCUSING, node, 0, untilUs));
     return !isExcused && !this.faults.mayHaveChanged(untilUs) && !this.faults.mayHaveLost(untilUs);

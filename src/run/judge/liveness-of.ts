@@ -37,6 +37,7 @@ export function livenessOf(
   const status = reportedStatus(system.words, system.reportedTerm, memberChanges, {
     nodes,
     quorum,
+    mayHaveNonVoters: system.steadiness === undefined,
     losses: lossesOf(run),
   });
   const ofStatus = system.lacksStatus ? unreportedStatus(system.name) : status;

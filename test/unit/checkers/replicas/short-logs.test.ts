@@ -38,6 +38,15 @@ describe('a node that returns with less', () => {
     expect(markAfter([RETURN, BEHIND], { nodes: ['n1', 'n2', 'n3', 'n4'], quorum: 3 })).toBe('warning');
   });
 
+  it('is a violation under an assumed majority only if enough of the nodes that lack the entry have a vote', () => {
+    const assumed = { mayHaveNonVoters: true };
+    expect(markAfter([RETURN, BEHIND], assumed)).toBe('warning');
+    expect(markAfter([status(0.5, 'n3', { role: 'candidate' }), RETURN, BEHIND], assumed)).toBe(
+      'committed-entries-lost',
+    );
+    expect(markAfter([RETURN, BEHIND, status(5, 'n1', { leader: 'n2' })], assumed)).toBe('committed-entries-lost');
+  });
+
   it('is not proven by a `lastIndex` that may be the applied index', () => {
     expect(markAfter([log(1, 'n2', 216, 216), killed(2, 'n2'), log(3, 'n2', 121, 121), BEHIND])).toBe('warning');
   });
