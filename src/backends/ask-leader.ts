@@ -1,4 +1,5 @@
 import type { System } from '../core/contracts/system.js';
+import { leads } from '../core/history/leads.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
@@ -45,6 +46,6 @@ async function leaderOf({ system, nodes, requests, address }: LeaderPorts): Prom
   const statuses = await Promise.all(
     nodes.map(async (node) => ({ node, ...(await system.status(requests, node, nodes, address)) })),
   );
-  const leaders = statuses.filter(({ up, role }) => up && role === 'leader');
+  const leaders = statuses.filter((status) => status.up && leads(status.node, status));
   return leaders.sort((left, right) => (right.term ?? 0) - (left.term ?? 0))[0]?.node;
 }

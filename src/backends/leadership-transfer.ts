@@ -1,4 +1,5 @@
 import type { System } from '../core/contracts/system.js';
+import { leads } from '../core/history/leads.js';
 import { invariant } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { usFromMs } from '../core/kernel/units.js';
@@ -38,9 +39,9 @@ export function transferLeadership(ports: LeaderPorts, target: NodeId): Promise<
 
 async function takesOver({ system, requests, nodes, address, clock }: LeaderPorts, target: NodeId): Promise<boolean> {
   for (const untilUs = clock.nowUs() + usFromMs(TAKE_OVER_MS.most); clock.nowUs() < untilUs; ) {
-    const { up, role } = await system.status(requests, target, nodes, address);
-    if (!up) return false;
-    if (role === 'leader') return true;
+    const status = await system.status(requests, target, nodes, address);
+    if (!status.up) return false;
+    if (leads(target, status)) return true;
     await sleep(clock, usFromMs(TAKE_OVER_MS.poll));
   }
   return false;

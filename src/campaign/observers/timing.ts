@@ -1,6 +1,6 @@
-import { leads } from '../../checkers/liveness/leaderships.js';
 import { UNCONDITIONAL } from '../../checkers/liveness/rest/unserved.js';
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
+import { leads } from '../../core/history/leads.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
@@ -52,7 +52,7 @@ export class TimingMeter {
     if (event.kind === 'phase' && event.phase === 'setup') this.startUs = timeUs;
     else if (event.kind === 'phase' && event.phase === 'load') this.loadUs = timeUs;
     else if (event.kind === 'status')
-      this.hasSuccessor ||= event.status.role === 'leader' && event.node !== this.cutOff;
+      this.hasSuccessor ||= leads(event.node, event.status) && event.node !== this.cutOff;
     else if (event.kind === 'invoke') this.invokedUs.set(event.process, timeUs);
     else if (event.kind === 'ok') this.succeeded(this.invokedUs.get(event.process) ?? timeUs, event);
     else if (event.kind === 'fail') {

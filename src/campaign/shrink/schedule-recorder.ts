@@ -1,6 +1,7 @@
 import type { OperationRef } from '../../core/contracts/checker.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import type { InvokeEvent, Operation, RunEvent, StatusEvent } from '../../core/history/events.js';
+import { leads } from '../../core/history/leads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
@@ -145,8 +146,9 @@ export class ScheduleRecorder {
     });
   }
 
-  private followLeader({ timeUs, node, status: { up, role, term = 0 } }: StatusEvent): void {
-    if (!up || role !== 'leader') return void this.leading.delete(node);
+  private followLeader({ timeUs, node, status }: StatusEvent): void {
+    const { up, term = 0 } = status;
+    if (!up || !leads(node, status)) return void this.leading.delete(node);
     this.leading.set(node, term);
     const isHighest = [...this.leading.values()].every((other) => other <= term);
     if (isHighest && this.leaders.at(-1)?.node !== node) this.leaders.push({ fromUs: timeUs, node });

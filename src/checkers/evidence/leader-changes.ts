@@ -1,4 +1,5 @@
 import type { Phase, StatusEvent } from '../../core/history/events.js';
+import { leads } from '../../core/history/leads.js';
 
 /**
  * Counts leader changes from the status that nodes report. A new term with a leader is a change even if the same node
@@ -18,15 +19,15 @@ export class LeaderChanges {
   observe({ node, status }: StatusEvent, phase: Phase | undefined): void {
     const wasLeading = this.leading.delete(node);
     if (!status.up) return;
-    const leads = status.role === 'leader';
-    if (leads) this.leading.add(node);
-    const leader = leads ? node : status.leader;
+    const isLeading = leads(node, status);
+    if (isLeading) this.leading.add(node);
+    const leader = isLeading ? node : status.leader;
     if (leader === undefined) return;
     const term = status.term ?? this.term;
     // Decide whether this is a new leader. With terms, only a higher term counts, which ignores a deposed leader that
     // still believes it leads. Without terms, only a node's own report counts, and only when it begins to lead, because
     // several nodes may claim to lead at the same time.
-    const isNew = status.term === undefined ? leads && !wasLeading && leader !== this.leader : term > this.term;
+    const isNew = status.term === undefined ? isLeading && !wasLeading && leader !== this.leader : term > this.term;
     if (!isNew) return;
     if (this.leader !== undefined && phase !== 'setup') this.changes++;
     this.leader = leader;

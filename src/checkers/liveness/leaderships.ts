@@ -1,4 +1,5 @@
-import type { NodeStatus, RunEvent, StatusEvent } from '../../core/history/events.js';
+import type { RunEvent, StatusEvent } from '../../core/history/events.js';
+import { leads } from '../../core/history/leads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { serviceOf } from './availability.js';
@@ -12,11 +13,6 @@ const MEASURED_US = { least: usFromMs(1000), most: usFromMs(10_000) } as const;
 
 /** If two successful updates are further apart than this, the time between them counts as an outage. */
 const LONGEST_PAUSE_US = usFromMs(1000);
-
-/** Whether a node reports that it is the leader. If its status has no role, that means naming itself as `leader`. */
-export function leads(node: NodeId, { role, leader }: NodeStatus): boolean {
-  return role === undefined ? leader === node : role === 'leader';
-}
 
 /**
  * Tracks the leader under load, from the nodes' status reports. It also measures the election time for systems that

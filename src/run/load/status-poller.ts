@@ -1,4 +1,5 @@
 import type { NodeStatus } from '../../core/history/events.js';
+import { leads } from '../../core/history/leads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
@@ -79,7 +80,7 @@ export class StatusPoller {
   /** All nodes that report that they lead, the highest term first. */
   leaders(): NodeId[] {
     return [...this.latest]
-      .filter(([, { up, role }]) => up && role === 'leader')
+      .filter(([node, status]) => status.up && leads(node, status))
       .sort(([, left], [, right]) => (right.term ?? 0) - (left.term ?? 0))
       .map(([node]) => node);
   }
@@ -119,7 +120,7 @@ export class StatusPoller {
 
   private keep(node: NodeId, status: NodeStatus): void {
     const before = this.latest.get(node);
-    const beginsToLead = status.role === 'leader' && before?.role !== 'leader';
+    const beginsToLead = leads(node, status) && !(before && leads(node, before));
     this.latest.set(node, status);
     if (status.lastIndex !== undefined) this.withLogs.add(node);
     this.hurried.set(node, (this.hurried.get(node) ?? 0) - (status.up ? 1 : WHILE_DOWN));

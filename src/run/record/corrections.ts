@@ -140,6 +140,12 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'the operations that audits add, and which rare places a fault waits for',
     affects: ({ options }) => options.audits === true || options.nemeses.some(({ options: own }) => own.at === 'rare'),
   },
+  {
+    revision: 8,
+    what: 'who leads if a status has `leader` but no `role`',
+    affects: ({ options }) =>
+      options.systemOptions.status === true || (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

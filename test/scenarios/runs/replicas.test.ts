@@ -110,3 +110,16 @@ it('a node that returns with less gets a warning, and the follow-up makes it los
   expect(statusCheck(followed)?.anomalies).toMatchObject([{ kind: 'committed-entries-lost' }]);
   expect(followed.checks).toContainEqual(expect.objectContaining({ checker: 'linearizability', verdict: 'invalid' }));
 });
+
+it('a status with `leader` but no `role` lets a fault find the leader', async () => {
+  const status: System['status'] = async (...given) => {
+    const { role: _, ...rest } = await raft.status(...given);
+    return rest;
+  };
+  const options = run({ nemeses: [{ name: 'kill', options: { target: 'leader', interval: '200ms', rounds: 1 } }] });
+  const killsOf = async (catalogue: Catalogue) =>
+    (await played(options, { afterLoadUs: 0 }, catalogue)).events.filter(({ kind }) => kind === 'fault');
+  const kills = await killsOf(raftWith({}));
+  expect(kills).not.toEqual([]);
+  expect(await killsOf(raftWith({ status }))).toEqual(kills);
+});

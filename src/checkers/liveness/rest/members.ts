@@ -1,7 +1,7 @@
 import type { NodeStatus, RunEvent } from '../../../core/history/events.js';
+import { leads } from '../../../core/history/leads.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
-import { leads } from '../leaderships.js';
 
 interface Signs {
   /**

@@ -1,11 +1,11 @@
 import type { NodeWords } from '../../../core/contracts/node-words.js';
 import type { NodeStatus } from '../../../core/history/events.js';
+import { leads } from '../../../core/history/leads.js';
 import type { RestEvent } from '../../../core/history/liveness-events.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Health } from '../health.js';
-import { leads } from '../leaderships.js';
 import type { Members } from './members.js';
 import type { Goal, Lack, Pending } from './pending.js';
 import type { Statuses } from './statuses.js';
