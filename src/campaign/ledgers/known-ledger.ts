@@ -2,6 +2,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { type KnownFailures, type KnownState, knownFailuresText } from '../../results/store/known-failures.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { CUT_OFF } from '../../run/cut-off.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
 import type { RunSummary } from '../run-summary.js';
 
@@ -34,6 +35,7 @@ export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFail
 export function countKnown({ known }: CampaignRecord, run: RunSummary): void {
   if (known === undefined) return;
   if (run.isKnown) known.runs++;
+  if (run.isKnown && run.checks.some(({ checker }) => checker === CUT_OFF)) known.cutOff = (known.cutOff ?? 0) + 1;
   for (const entry of known.failures.filter((_, at) => run.known?.includes(at))) {
     entry.runs++;
     // Keep a replay command only for runs without a schedule. Replaying a schedule needs a file, and none is stored.
@@ -53,5 +55,7 @@ export function sumOfKnown(parts: readonly CampaignRecord[]): KnownState | undef
       replay: all.find((each) => each.replay)?.replay,
     };
   });
-  return { ...first, failures, runs: others.reduce((sum, { runs }) => sum + runs, first.runs) };
+  const cutOff = parts.reduce((sum, { known }) => sum + (known?.cutOff ?? 0), 0);
+  const runs = others.reduce((sum, other) => sum + other.runs, first.runs);
+  return { ...first, failures, runs, ...(cutOff > 0 && { cutOff }) };
 }

@@ -1,4 +1,5 @@
 import { messageOf } from '../../core/kernel/errors.js';
+import { sumByName } from '../../core/kernel/sum-by-name.js';
 import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import type { RunFolder } from '../../results/store/results.js';
@@ -106,8 +107,8 @@ export class SearchLedger implements Ledger {
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;
     if (run.verdict !== 'unknown' && episodesIn(options) > 0)
       search.episodes = (search.episodes ?? 0) + episodesIn(options);
-    for (const [kind, { confirmed }] of Object.entries(counts.faults))
-      search.faultKinds = { ...search.faultKinds, [kind]: (search.faultKinds?.[kind] ?? 0) + confirmed };
+    const kinds = Object.entries(counts.faults).map(([kind, { confirmed }]) => ({ [kind]: confirmed }));
+    if (kinds.length > 0) search.faultKinds = sumByName([search.faultKinds, ...kinds]);
     search.operations += counts.ok + counts.fail + counts.info;
     search.faults += Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
   }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import type { Campaign } from '../../campaign/campaign-files.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
@@ -7,7 +8,7 @@ import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
 import type { System } from '../../core/contracts/system.js';
 import { traitsByName } from '../../core/contracts/traits.js';
-import { count, grouped } from '../../core/kernel/count.js';
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
@@ -21,7 +22,7 @@ import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
-import { decisiveVerdict, describeKnown, describeKnownRuns } from '../../results/verdict/known.js';
+import { decisiveVerdict, describeKnown, describeKnownRuns, offeredEntries } from '../../results/verdict/known.js';
 import { caveatsOf } from '../../results/verdict/marks.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
@@ -78,6 +79,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const untested = record.leftOut.filter((text) => verbose || namesWayToTest(text));
   const unsaid = record.leftOut.length - untested.length;
   const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
+  const found = [...failureLines(record, place), ...causeLines(record, place)];
   const lines = [
     `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     unknownLine(record),
@@ -93,8 +95,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     (verbose || isEvidenceNews(record)) && evidence?.summary,
     evidence?.wayOut,
     record.hunt && describeTimeSpent(record.search?.spentMs),
-    ...failureLines(record, place),
-    ...causeLines(record, place),
+    ...found,
     ...doubtLines(record, place),
     changes && `\n${changes}`,
     record.verdict !== 'valid' && '',
@@ -108,6 +109,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     existsSync(page) && `Report: ${shortPath(page)}`,
     existsSync(page) && unsaid > 0 && pc.dim(`  It lists ${count(unsaid, 'thing')} that this campaign could not test.`),
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
+    existsSync(offer) && unnamedLine(record, found),
     existsSync(offer) &&
       pc.dim(
         `To accept these as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`,
@@ -118,6 +120,17 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     verbose && `Repeat: ${record.command}`,
   ];
   for (const line of lines) if (typeof line === 'string') session.print(line);
+}
+
+/** Names the entries of the offered file that no line has named, so that nobody accepts a failure unseen. */
+function unnamedLine(record: CampaignRecord, lines: readonly Line[]): Line {
+  const text = stripVTControlCharacters(lines.join(' '));
+  const wordsOf = (sentence: string) => ` ${sentence.replace(/[^\w-]+/g, ' ').trim()} `;
+  const names = offeredEntries(record)
+    .slice(record.known?.failures.length ?? 0)
+    .filter((entry) => !wordsOf(text).includes(wordsOf(nameOf(entry))))
+    .map((entry) => `${nameOf(entry)} (${entry.checker})`);
+  return names.length > 0 && `The runs also had ${enumerated([...new Set(names)])}.`;
 }
 
 /**

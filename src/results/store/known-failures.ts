@@ -31,6 +31,8 @@ export const knownStateSchema = z.object({
   ),
   /** The number of invalid runs that had only known failures. */
   runs: z.number().int().nonnegative(),
+  /** How many of them were cut off. */
+  cutOff: z.number().int().nonnegative().optional(),
   /** The verdict of the campaign without those runs. It decides the exit code. */
   verdict: z.enum(['valid', 'invalid', 'unknown']),
 });

@@ -133,7 +133,10 @@ export function describeKnownRuns(campaign: CampaignRecord): string | undefined 
     known.runs < all
       ? `Without them, the verdict is ${known.verdict}.`
       : 'No other run is left that could show new failures.';
-  return `${grouped(known.runs)} of ${count(all, 'run')} had only known failures. ${rest}${plan ? ' The certificate is invalid.' : ''}`;
+  const unread = known.cutOff
+    ? `${grouped(known.cutOff)} of them ended early, so their final reads may have missed a loss. `
+    : '';
+  return `${grouped(known.runs)} of ${count(all, 'run')} had only known failures. ${unread}${rest}${plan ? ' The certificate is invalid.' : ''}`;
 }
 
 /** "panic at raft.NewRaft (crashes) in 3 runs", or that it did not occur. */

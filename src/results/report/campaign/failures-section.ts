@@ -3,7 +3,7 @@ import type { CampaignRecord, FoundFailure } from '../../store/campaign-record.j
 import { nameOf } from '../../verdict/failure.js';
 import { describeComeback } from '../../verdict/findings.js';
 import { byCause, type CountedFailure } from '../../verdict/sightings.js';
-import { describeAlsoFound, describeAvoided, describeSign } from '../../words/describe-also-found.js';
+import { describeAlsoFound, describeSign } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';
 import { commandWords } from '../page/command-words.js';
@@ -14,8 +14,7 @@ import { reportOf } from './report-link.js';
 export function failuresSection(record: CampaignRecord): Markup | undefined {
   const failures = byCause(record);
   if (failures.length === 0) return undefined;
-  const avoided = describeAvoided(record);
-  return html`<section id="failures"><h2>${count(failures.length, 'failure')}</h2>${failures.map((each) => failurePart(each, record))}${avoided && html`<p>${avoided}</p>`}</section>`;
+  return html`<section id="failures"><h2>${count(failures.length, 'failure')}</h2>${failures.map((each) => failurePart(each, record))}</section>`;
 }
 
 function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {

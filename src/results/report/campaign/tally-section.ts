@@ -2,6 +2,7 @@ import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignRecord, Count } from '../../store/campaign-record.js';
 import { leavesOpen } from '../../verdict/judge.js';
 import { describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
+import { describeAvoided } from '../../words/describe-also-found.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedCommand } from './folded-command.js';
 import { reportOf } from './report-link.js';
@@ -17,8 +18,9 @@ export function tallySection(campaign: CampaignRecord): Markup {
   const rows = unknownRows(tally).map(rowOf);
   const judged = judgedRuns(campaign).length;
   const isPartial = judged > 0 && judged < runsIn(tally);
+  const avoided = describeAvoided(campaign);
   return html`<section id="tally"><h2>How the runs ended</h2>
-<p class="lede">${describeTally(tally)}${isPartial ? ` The operations and faults at the top are those of ${count(judged, 'run')} with a verdict.` : ''}</p>
+<p class="lede">${describeTally(tally)}${isPartial ? ` The operations and faults at the top are those of ${count(judged, 'run')} with a verdict.` : ''}${avoided && ` ${avoided}`}</p>
 ${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Unknown runs, and the first of them</th><th scope="col">Effect on the verdict</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
 }
 

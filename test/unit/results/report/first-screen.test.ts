@@ -3,13 +3,18 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
+import { countKnown } from '../../../../src/campaign/ledgers/known-ledger.js';
 import { summaryOfRun } from '../../../../src/campaign/run-summary.js';
 import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../../src/cli/session.js';
+import { grouped } from '../../../../src/core/kernel/count.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
+import { KNOWN_FILE } from '../../../../src/results/store/known-failures.js';
+import { offeredEntries } from '../../../../src/results/verdict/known.js';
+import { CUT_OFF } from '../../../../src/run/cut-off.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import { sampleCampaign } from './sample-campaign.js';
+import { sampleCampaign, sampleHunt } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
 
 const root = mkdtempSync(join(tmpdir(), 'assay-screen-'));
@@ -138,4 +143,51 @@ describe('the page of a valid campaign', () => {
     expect(page).toContain('<code class="pick">');
     expect(page.replace(/<details>.*?<\/details>/gs, '')).not.toMatch(/<code/);
   });
+});
+
+describe('the page and the terminal', () => {
+  const textOf = (record: CampaignRecord) =>
+    renderCampaignHtml(record)
+      .replace(/<[^>]+>/g, ' ')
+      .replace(/\s+/g, ' ');
+
+  it('count the runs of a certification alike, with the varied and the unknown ones', () => {
+    const short = { counts: run.counts, title: 'varied run', options: runOptions({ system: 'raft' }) };
+    const varied = (['valid', 'valid', 'unknown'] as const).map((verdict) => ({ ...short, verdict }));
+    const record = { ...VALID, varied };
+    const [headline, unknown, tested = ''] = screenOf(record);
+    const page = textOf(record);
+    expect([headline, unknown]).toEqual([expect.stringContaining('in 5 runs'), expect.stringMatching(/^1 of them/)]);
+    expect(page).toContain('No violation in 5 runs, of which 1 was inconclusive');
+    const [, operations] = /^Tested: ([\d,]+) operations/.exec(tested) ?? [];
+    expect(operations).toBe(grouped(4 * (run.counts.ok + run.counts.fail + run.counts.info)));
+    expect(page).toMatch(new RegExp(`operations ${operations} |${operations} operations`));
+  });
+
+  it('say what a hunt without a new failure left out, and how many known runs ended early', () => {
+    const hunt = {
+      ...sampleHunt(stored),
+      failures: [],
+      hunt: { avoided: { restart: 12 } },
+    } as unknown as CampaignRecord;
+    const record = { ...hunt, known: { file: 'known.json', failures: [], runs: 0, verdict: 'valid' as const } };
+    const ended = { ...run, isKnown: true, options: stored.options, failures: [] };
+    countKnown(record, { ...ended, checks: [] });
+    countKnown(record, { ...ended, checks: [{ checker: CUT_OFF, verdict: 'unknown', summary: '' }] });
+    for (const text of [textOf(record), screenOf(record).join(' ')]) {
+      expect(text).toContain('the hunt left restart out of 12 runs');
+      expect(text).toContain(
+        'had only known failures. 1 of them ended early, so their final reads may have missed a loss.',
+      );
+    }
+  });
+});
+
+it('the terminal names each failure that the offered file would accept', () => {
+  const folder = mkdtempSync(join(root, 'hunt-'));
+  writeFileSync(join(folder, KNOWN_FILE), '');
+  const seen = { headline: '', runs: 1, times: 1, triggers: [], beside: [], behind: ['VoteOnce'], atOnce: [] };
+  const record = { ...sampleHunt(stored), sightings: [{ ...seen, rule: 'lost-write', checker: 'linearizability' }] };
+  expect(offeredEntries(record).map(({ rule }) => rule)).toEqual(['VoteOnce', 'lost-write']);
+  expect(screenOf(record, false, folder)).toContain('The runs also had lost-write (linearizability).');
 });
