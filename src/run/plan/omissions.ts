@@ -1,5 +1,6 @@
 import type { Ignores } from '../../core/contracts/options.js';
 import { untestedWithoutStatus } from '../../core/contracts/system.js';
+import { isOfAudit, type PlannedNemesis } from './plan-nemesis.js';
 import type { RunPlan } from './plan-run.js';
 
 /** The facts of a run's record that say what it leaves out: `notTested` and `notUsed`. */
@@ -31,5 +32,16 @@ function unusedOptions(plan: RunPlan): string[] {
     ...nemeses.flatMap(({ nemesis, options: parsed, spec }) =>
       unused(`nemesis ${nemesis.name}`, nemesis, parsed, spec.options),
     ),
+    ...slowWithoutCrash(nemeses.filter(isOfAudit)).map(
+      ({ nemesis, episode }) =>
+        `nemesis ${nemesis.name} after episode ${episode} (it slows disks only before a crash: add kill or power with after=episode)`,
+    ),
   ];
+}
+
+function slowWithoutCrash(ofAudits: readonly PlannedNemesis[]): PlannedNemesis[] {
+  const crashed = ofAudits
+    .filter(({ kinds }) => kinds.some((kind) => kind !== 'disk-slow'))
+    .map(({ episode }) => episode);
+  return ofAudits.filter(({ kinds, episode }) => kinds.includes('disk-slow') && !crashed.includes(episode));
 }

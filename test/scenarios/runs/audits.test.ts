@@ -8,6 +8,7 @@ import { nodesOf } from '../../../src/core/ports/faults.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
+import { omissionsOf } from '../../../src/run/plan/omissions.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { CATALOGUE, played } from './played.js';
 
@@ -189,4 +190,10 @@ it.each([
   ],
 ])('an audit that cannot be played is refused (%#)', async (options, message) => {
   await expect(planRun(options, CATALOGUE)).rejects.toThrow(message);
+});
+
+it('a run says that a slow disk after an episode without a crash is not used', async () => {
+  const slow = { name: 'disk', options: { kind: 'slow', after: 'episode' } };
+  const { notUsed } = omissionsOf(await planRun(run([[slow, KILL], [slow]]), CATALOGUE));
+  expect(notUsed).toMatch(/^nemesis disk after episode 2 \(it slows disks only before a crash[^;]+$/);
 });
