@@ -452,6 +452,7 @@ export class RunPhases {
     await converge(convergence, {
       ...common,
       asksEachNode,
+      pollsAfterFailure: lastPhase.watchesStandstill,
       virtualTime: traits.virtualTime,
       operationTimeoutMs: options.operationTimeoutMs,
       isOver: () => cluster.clock.nowUs() >= lastPhase.deadlineUs,

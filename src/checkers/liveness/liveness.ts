@@ -21,6 +21,7 @@ import type { QuorumRule } from './quorum.js';
 import { LastPhase } from './rest/last-phase.js';
 import { Members } from './rest/members.js';
 import { SERVICE_CHECKS, withLastPhase, withoutLastPhase } from './rest/results.js';
+import { Standstill } from './rest/standstill.js';
 import { Unserved } from './rest/unserved.js';
 import { steadyService } from './steady-service.js';
 
@@ -78,6 +79,7 @@ export class Liveness {
   private readonly leaderships = new Leaderships(this.health);
   private readonly members = new Members();
   private readonly unserved: Unserved;
+  private readonly standstill: Standstill | undefined;
 
   constructor(private readonly options: LivenessOptions) {
     const { system, systemOptions, nodes, virtualTime, recoveryMs, timeLimitMs, operationTimeoutMs } = options;
@@ -85,6 +87,7 @@ export class Liveness {
     this.limits = progressLimitsOf(system, systemOptions, nodes.length);
     const { steadiness, catchUpMs, membershipChangeMs, electionMs = 0 } = this.limits;
     this.unserved = new Unserved(operationTimeoutMs);
+    this.standstill = options.hasGuests ? new Standstill(this.limits) : undefined;
 
     const excuses = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
       .filter(([, { treatment }]) => treatment === 'safety-only')
@@ -128,6 +131,7 @@ export class Liveness {
     this.leaderships.observe(event);
     this.members.observe(event);
     this.unserved.observe(event);
+    this.standstill?.observe(event);
     this.lateCatchUp?.observe(event);
   }
 
@@ -230,6 +234,7 @@ export class Liveness {
         health,
         unserved: this.unserved,
         members: this.members,
+        standstill: this.standstill,
         words: system.words ?? LEADER_WORDS,
         leader:
           !reportsLeader || !leaderships.hasSeenLeader

@@ -31,6 +31,8 @@ export interface ConvergeContext {
   readonly operationTimeoutMs: number;
   /** Whether the time for the whole search is up. */
   readonly isOver: () => boolean;
+  /** Whether the nodes are polled after a request that failed. */
+  readonly pollsAfterFailure: boolean;
   /** Whether a request that failed goes to the next node. */
   readonly asksEachNode: boolean;
   /** Creates a fresh workload, because the run's own has ended. */
@@ -120,6 +122,7 @@ class Asker {
     if (isTired) this.wishedMs = Math.min(2 * this.wishedMs, TIMEOUT_MS.last);
     if (isTired || asksEachNode) this.closeClient();
     this.place++;
+    if (this.context.pollsAfterFailure) await observed.poll();
     await observed.sleep(usFromMs(timeoutMs) / Math.max(TRIES_OF_A_CLIENT, 2 * nodes.length));
     return answer;
   }

@@ -12,6 +12,7 @@ import { added, caughtUp, caughtUpLate } from './node-goals.js';
 import type { Goal } from './pending.js';
 import { anyUpdate, everyKind, type Patience, repeated, writingTransaction } from './service-goals.js';
 import { Settled, type SettledOptions } from './settled.js';
+import type { Standstill } from './standstill.js';
 import { Statuses } from './statuses.js';
 import { UNCONDITIONAL, type Unserved } from './unserved.js';
 
@@ -50,6 +51,8 @@ export interface RunSoFar extends Pick<SettledOptions, 'leader' | 'electionUs' |
   readonly health: Health;
   readonly unserved: Unserved;
   readonly members: Members;
+  /** Only for guests, whose waiting is costly. */
+  readonly standstill?: Standstill | undefined;
   /**
    * Whether a liveness rule is already violated. The phase then only determines whether the cluster is stuck or merely
    * slow.
@@ -102,7 +105,14 @@ export class LastPhase {
     return fromUs + WHOLE.waits * waitUs + WHOLE.elections * electionUs;
   }
 
+  /** Whether the nodes are to be polled after each failure, because their statuses may prove a standstill. */
+  get watchesStandstill(): boolean {
+    const { wasSlow, excuse, standstill } = this.run;
+    return wasSlow && excuse === undefined && standstill?.applies === true;
+  }
+
   observe(event: RestEvent): void {
+    this.run.standstill?.observe(event);
     if (event.kind === 'statuses') this.statuses.update(event.changed);
     else if (event.kind === 'rested') this.end = event;
     else if (event.kind === 'asked') {
@@ -134,15 +144,17 @@ export class LastPhase {
   }
 
   private goalsIfSlow(): Goal[] {
-    const { unserved, catchUp } = this.run;
+    const { unserved, catchUp, standstill } = this.run;
     const { statuses, patience } = this;
+    const forService: Patience = (sinceUs, nowUs) =>
+      patience(sinceUs, nowUs) || (this.watchesStandstill && standstill?.isProven(sinceUs) === true);
     const rule = catchUp?.waited ? catchUp.rule : undefined;
     return [
       // Check the lagging nodes before any new update is sent. An update would hide a node that catches up only when
       // there is new traffic.
       ...(rule?.leftBehind().length ? [caughtUpLate(rule, statuses, patience)] : []),
-      ...unserved.operations().map((operation) => repeated(operation, patience)),
-      ...(unserved.hadUpdates ? [anyUpdate(patience)] : []),
+      ...unserved.operations().map((operation) => repeated(operation, forService)),
+      ...(unserved.hadUpdates ? [anyUpdate(forService)] : []),
       ...(rule ? [caughtUpLate(rule, statuses, patience)] : []),
       ...(rule?.notAdded() ?? []).map((node) => added(node, statuses, patience)),
     ];
