@@ -29,6 +29,8 @@ export interface ClusterOptions {
   readonly hasFreeLogs?: boolean;
   /** See the run's option `thrifty`. Default: true. */
   readonly isThrifty?: boolean | undefined;
+  /** See the run's option `tellsMembers`. Default: true. */
+  readonly tellsMembers?: boolean;
   /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. Default: false. */
   readonly seesFunctions?: boolean | undefined;
   /** The functions that faults will wait for, as users type them. They are seen in any library. */

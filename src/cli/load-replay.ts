@@ -8,6 +8,7 @@ import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { optionsToRepeat, relocated } from '../run/record/relocated.js';
+import { replayCommand } from '../run/record/replay-command.js';
 import { loadPlugins } from './load-plugins.js';
 import type { Session } from './session.js';
 
@@ -33,7 +34,8 @@ export async function loadReplay(name: string, store: ResultsStore, session: Ses
   const folder = store.open(name);
   const earlier = await folder.readRecord();
   const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
-  session.note(`Replaying ${earlier.id}: ${earlier.replay}`);
+  const command = earlier.options.schedule ? earlier.replay : replayCommand(optionsToRepeat(earlier));
+  session.note(`Replaying ${earlier.id}: ${command}`);
   noteArchitecture(earlier, session);
   return { kind: 'run', options: relocated(optionsToRepeat(earlier), earlier), catalogue, earlier, folder };
 }

@@ -307,6 +307,7 @@ class Run {
       systemOptions: plan.systemOptions,
       isLean: plan.options.lean,
       isThrifty: plan.options.thrifty === true,
+      tellsMembers: plan.options.tellsMembers === true,
       hasFreeLogs: plan.options.freeLogs === true,
       seesFunctions:
         environment.onFunctions !== undefined ||

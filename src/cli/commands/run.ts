@@ -1,10 +1,13 @@
 import { type Command, Option } from 'commander';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { ResultsStore } from '../../results/store/results.js';
 import { HEALS, type RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { ownDefaultsOf, RUN_DEFAULTS } from '../../run/plan/defaults.js';
+import { NEWER_DEFAULTS, switched } from '../../run/plan/newer-defaults.js';
+import { flagName } from '../../run/record/replay-command.js';
 import {
   checkBudgetFlag,
   type LoadFlags,
@@ -19,7 +22,7 @@ import {
 import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { givenSystemOptions } from '../flags/system-flags.js';
-import { choiceFlag, durationFlag } from '../flags/typed-flags.js';
+import { badValue, choiceFlag, durationFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { performRun } from '../perform-run.js';
 import type { Session } from '../session.js';
@@ -39,6 +42,7 @@ interface RunFlags extends LoadFlags {
   readonly nodeClients?: number;
   readonly checkBudget: number;
   readonly seed?: number;
+  readonly turnOff?: string;
   readonly results: string;
 }
 
@@ -75,6 +79,7 @@ export function addRun(program: Command, session: Session): void {
     .optionsGroup('Verdict and results:')
     .addOption(checkBudgetFlag())
     .addOption(seedFlag())
+    .option('--turn-off <names>', 'defaults that an older run lacked; `assay replay` prints them')
     .addOption(resultsFlag())
     .option('--json', "print the run's record as JSON")
     .addHelpOption(new Option('-h, --help', 'show this help'))
@@ -118,5 +123,12 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     ...(startTimeoutMs && { startTimeoutMs }),
     checkBudgetMs: flags.checkBudget,
     seed: flags.seed ?? randomSeed(),
+    ...switched(flags.turnOff?.split(',').map(defaultNamed) ?? [], false),
   };
+}
+
+function defaultNamed(text: string): (typeof NEWER_DEFAULTS)[number] {
+  const name = NEWER_DEFAULTS.find((each) => flagName(each) === text);
+  if (name) return name;
+  throw badValue('turn-off', text, didYouMean(text, NEWER_DEFAULTS.map(flagName)));
 }

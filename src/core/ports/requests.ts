@@ -88,4 +88,6 @@ export type AddressOf = (node: NodeId, port?: string) => Address;
 /** Sends requests to the nodes: over HTTP, or inside the simulator. */
 export interface Requests {
   request(node: NodeId, request: RequestOptions): Promise<Reply>;
+  /** True only if it is known that no node has been asked to leave the cluster so far. A `status` may then ask less. */
+  readonly hasFirstMembers?: boolean;
 }

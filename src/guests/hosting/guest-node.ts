@@ -91,6 +91,8 @@ export class GuestNode extends SimNode {
   readonly caveats = new Caveats();
   readonly crashes: GuestCrashes;
   override readonly servesWithinUs = START_US;
+  /** Whether it has ever been asked to leave its cluster. */
+  hasLeft = false;
   private isDiskNew = true;
   /** Undefined while the machine is off. */
   private lastBoot: Boot | undefined;
@@ -253,6 +255,7 @@ export class GuestNode extends SimNode {
 
   override leave(how: NonNullable<Situation['member']>): void {
     this.member = how;
+    this.hasLeft = true;
   }
 
   override rejoin(): boolean {

@@ -45,10 +45,15 @@ export abstract class Servers implements GuestRole {
       'clientPort' | 'ports' | 'keepsConnections' | 'checksummedFiles' | 'perNode'
     >,
   ) {
-    const { system, nodes, onNote, isThrifty = true } = context.options;
+    const { system, nodes, onNote, isThrifty = true, tellsMembers = true } = context.options;
     const keepsConnections = isThrifty && settings.keepsConnections === true;
     this.checksummedFiles = settings.checksummedFiles;
-    this.requests = simulatedHttp({ ...context, keepsConnections, portsOf: (id) => forNode(settings, id) });
+    this.requests = {
+      ...simulatedHttp({ ...context, keepsConnections, portsOf: (id) => forNode(settings, id) }),
+      get hasFirstMembers() {
+        return tellsMembers && ![...context.nodes.values()].some(({ hasLeft }) => hasLeft);
+      },
+    };
     for (const id of nodes) context.tcp.declare(id, forNode(settings, id));
     this.clients = new ClientsProcess(context, (id) => forNode(settings, id));
     this.afterStarts = new AfterStarts({ system, onNote, listens: (id) => this.accepts(id) });

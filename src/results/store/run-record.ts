@@ -169,6 +169,11 @@ export const runOptionsSchema = z.object({
    */
   freeLogs: z.boolean().optional(),
   /**
+   * Whether the adapter of simulated servers learns that no member has left, so that its `status` can ask less. Older runs
+   * and schedules have other events. Default: true, except with a schedule.
+   */
+  tellsMembers: z.boolean().optional(),
+  /**
    * Whether the nodes are asked for their status no more often than clients invoke operations. A run with episodes sets
    * it, and its schedules keep it.
    */

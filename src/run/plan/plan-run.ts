@@ -13,6 +13,7 @@ import { usersPluginsAmong } from '../catalogue/namesakes.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import { fileOf, isBuiltInFile } from '../catalogue/plugin-files.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
+import { withNewerDefaults } from './newer-defaults.js';
 import { isOfAudit, type LeftOut, leftOutOf, type PlannedNemesis, planNemesis } from './plan-nemesis.js';
 import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
@@ -78,20 +79,15 @@ export async function planRun(options: RunOptions, catalogue: Catalogue): Promis
   const file = path === undefined ? undefined : { path, isBuiltIn: isBuiltInFile(path) };
   const standIn = await backend.standIn?.(system, systemOptions, file);
   const { usersPlugins: _, firstNode: _first, ...asked } = options;
-  const isFresh = !options.schedule;
-  const { pacesFinalReads = !options.schedule?.shows, thrifty = isFresh, freeLogs = isFresh, ...given } = asked;
   const specs = nemeses.map(({ spec }) => spec);
   const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
   return {
     options: {
-      ...given,
+      ...withNewerDefaults(asked, areGuests(system, traits)),
       systemOptions: asWritten(system.options, options.systemOptions),
       workloadOptions: asWritten(workload.options, options.workloadOptions),
       nemeses: specs,
       ...names,
-      ...(pacesFinalReads && areGuests(system, traits) && { pacesFinalReads }),
-      ...(thrifty && areGuests(system, traits) && { thrifty }),
-      ...(freeLogs && areGuests(system, traits) && { freeLogs }),
       ...(nemeses.some(({ episode }) => episode) && { lean: true }),
       ...(nemeses.some(isOfAudit) && { audits: true }),
       ...(holdsThreads(options, nemeses) && { holdsThreads: true }),

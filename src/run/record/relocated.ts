@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { MEMBERSHIP } from '../../checkers/liveness/membership-changes.js';
 import { isFile } from '../../core/reading/files.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import { FRESH_DEFAULTS, switched } from '../plan/newer-defaults.js';
 import { quote } from './replay-command.js';
 
 /**
@@ -15,15 +16,21 @@ export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): 
   const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
   const hadGuests = facts.programHash !== undefined;
   return {
-    ...(hadGuests && { pacesFinalReads: false, thrifty: false, freeLogs: false }),
+    ...(hadGuests && switched(['pacesFinalReads', ...FRESH_DEFAULTS], false)),
     ...options,
     ...(mayHaveWaited && !wasJudged && { judgesChanges: false }),
   };
 }
 
 /** Adds the options that the run has chosen by default. A run with its schedule would not. */
-export function withDefaultsOf(options: RunOptions, { thrifty, freeLogs }: RunOptions): RunOptions {
-  return { ...options, ...(thrifty && { thrifty }), ...(freeLogs && { freeLogs }) };
+export function withDefaultsOf(options: RunOptions, planned: RunOptions): RunOptions {
+  return {
+    ...options,
+    ...switched(
+      FRESH_DEFAULTS.filter((name) => planned[name]),
+      true,
+    ),
+  };
 }
 
 /**

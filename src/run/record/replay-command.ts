@@ -1,9 +1,11 @@
 import { relative } from 'node:path';
 import type { System } from '../../core/contracts/system.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { NEWER_DEFAULTS } from '../plan/newer-defaults.js';
 
 /** The command that repeats the run, with every option, so that changed defaults make no difference. */
 export function replayCommand(options: RunOptions): string {
+  const off = NEWER_DEFAULTS.filter((name) => options[name] === false).map(flagName);
   return commandLine('run', options, [
     ['backend', options.backend],
     ['nodes', String(options.nodes)],
@@ -21,6 +23,7 @@ export function replayCommand(options: RunOptions): string {
     ['operation-timeout', `${options.operationTimeoutMs}ms`],
     ...(options.startTimeoutMs ? [['start-timeout', `${options.startTimeoutMs}ms`] satisfies Flag] : []),
     ['check-budget', `${options.checkBudgetMs}ms`],
+    ...(off.length > 0 ? [['turn-off', off.join()] satisfies Flag] : []),
     ['seed', String(options.seed)],
   ]);
 }

@@ -19,7 +19,10 @@ const statusSchema = z.object({
 const memberNames = new WeakMap<Requests, Map<string, NodeId>>();
 
 export async function readStatus(requests: Requests, node: NodeId, nodes: readonly NodeId[]): Promise<NodeStatus> {
-  const members = await askForMembers(requests, node);
+  const known = memberNames.get(requests) ?? new Map<string, NodeId>();
+  memberNames.set(requests, known);
+  // The list costs as much as the status, and can have no news before the first removal.
+  const members = requests.hasFirstMembers && known.size >= nodes.length ? [] : await askForMembers(requests, node);
   if (members === undefined) return { up: false };
   // Do not ask a removed member for its status. It keeps running for a second, and panics if asked in that time
   // (etcd-io/etcd 21966).
@@ -34,8 +37,6 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   const parsed = statusSchema.safeParse(reply.body);
   if (!parsed.success) return { up: false };
   const { header, leader, raftTerm, raftIndex, version } = parsed.data;
-  const known = memberNames.get(requests) ?? new Map<string, NodeId>();
-  memberNames.set(requests, known);
   // Learn this member's id from its own answer, because a user's adapter may give members names that differ from the
   // node ids.
   known.set(header.member_id, node);

@@ -26,3 +26,20 @@ it('a removed member is not asked for its status, which would make it panic', as
 it('a member that has another name than its node reports its role too', async () => {
   expect((await statusAmong(['e1', 'e2'])).status).toEqual({ up: true, role: 'leader', leader: 'n1' });
 });
+
+it('the members are listed once while none has left, and before each status after that', async () => {
+  const paths: string[] = [];
+  const members = ['1', '2'].map((ID) => ({ ID, name: `n${ID}` }));
+  const requests = {
+    hasFirstMembers: true,
+    async request(_: string, { path }: { path: string }) {
+      paths.push(path.split('/').at(-1) ?? '');
+      return { kind: 'answered', status: 200, body: { members, header: { member_id: '1' }, leader: '2' } } as const;
+    },
+  };
+  for (const hasFirstMembers of [true, true, false]) {
+    requests.hasFirstMembers = hasFirstMembers;
+    expect(await readStatus(requests, 'n1', ['n1', 'n2'])).toEqual({ up: true, role: 'follower', leader: 'n2' });
+  }
+  expect(paths).toEqual(['list', 'status', 'status', 'list', 'status']);
+});

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { certifyCommand } from '../../../../src/campaign/strategies/certify/certify-command.js';
 import { type RunOptions, runOptionsSchema } from '../../../../src/results/store/run-record.js';
+import { NEWER_DEFAULTS, switched } from '../../../../src/run/plan/newer-defaults.js';
 import { replayCommand, withOptions } from '../../../../src/run/record/replay-command.js';
 
 describe('replayCommand', () => {
@@ -41,8 +42,9 @@ describe('replayCommand', () => {
       startTimeoutMs: 1000,
       // A run derives it from its nemeses, but its record lacks those of the episodes that it left out.
       holdsThreads: true,
+      ...switched(NEWER_DEFAULTS, false),
     };
-    const derived = ['firstNode', 'usersPlugins', 'lean', 'judgesChanges', 'pacesFinalReads', 'thrifty', 'freeLogs'];
+    const derived = ['firstNode', 'usersPlugins', 'lean'];
     const others = Object.keys(runOptionsSchema.shape).filter((name) => !(name in options || name in optional));
     expect(others.sort()).toEqual([...derived, 'schedule'].sort());
     for (const [name, value] of Object.entries(optional))

@@ -1,0 +1,25 @@
+import type { RunOptions } from '../../results/store/run-record.js';
+
+/** Options that a fresh run of guests has by default. A stored run or a schedule that lacks one had other events. */
+export const FRESH_DEFAULTS = ['thrifty', 'freeLogs', 'tellsMembers'] as const;
+
+/** All options that the repeat of an older run may have to turn off. */
+export const NEWER_DEFAULTS = ['judgesChanges', 'pacesFinalReads', ...FRESH_DEFAULTS] as const;
+
+type Switches = Pick<RunOptions, (typeof NEWER_DEFAULTS)[number]>;
+
+export function switched(names: readonly (keyof Switches)[], isOn: boolean): Switches {
+  return Object.fromEntries(names.map((name) => [name, isOn]));
+}
+
+/** The options with these defaults. What is turned off stays so, except in a schedule, where that is the default. */
+export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunOptions {
+  const { schedule } = options;
+  const all = { ...options };
+  for (const name of ['pacesFinalReads', ...FRESH_DEFAULTS] as const) {
+    const isOn = options[name] ?? !(name === 'pacesFinalReads' ? schedule?.shows : schedule);
+    delete all[name];
+    if (hasGuests && (isOn || !schedule)) all[name] = isOn;
+  }
+  return all;
+}
