@@ -17,13 +17,15 @@ interface DebugFlags {
   readonly nth?: number;
   readonly files?: string;
   readonly exec?: string;
+  readonly gdb?: string;
+  readonly port?: number;
 }
 
 /** `assay debug <run>`: stops a replay at a moment, and looks inside the nodes. */
 export function addDebug(program: Command, session: Session): void {
   program
     .command('debug <run> [command...]')
-    .usage('<run> [options] [--exec <node> [command...]]')
+    .usage('<run> [options] [--gdb <node> [-- arguments of gdb] | --exec <node> [command...]]')
     .option(
       '--at <moment>',
       'where to stop: 1.25s, step:3, function:NAME, log:TEXT or violation:NAME (default: the first violation)',
@@ -31,20 +33,39 @@ export function addDebug(program: Command, session: Session): void {
     .option('--node <node>', 'the node that enters the function or logs the line, and whose stacks are printed')
     .addOption(integerFlag('nth', 'stop at this entry or line (default: the first)', { min: 1, max: 1e9 }))
     .option('--files <folder>', "write each node's files into this new folder, also from both sides of a power failure")
+    .option('--gdb <node>', 'start gdb on this node, or on one of its programs with NODE:NAME; its arguments follow --')
+    .addOption(integerFlag('port', 'with --gdb, wait for an editor at this port of 127.0.0.1', { min: 0, max: 65_535 }))
     .option('--exec <node>', 'run the rest of the command line on this node, or else a shell; it must come last')
     .addOption(resultsFlag())
     .action(async (run: string, command: string[], flags: DebugFlags) => {
-      if (flags.exec === undefined && command.length > 0) {
-        const wayOut = 'Put a text with spaces in quotes, and a command after --exec NODE.';
-        throw new AssayError('bad-argument', `debug takes one run, but "${command[0]}" follows it`, wayOut);
-      }
+      refuseConflicts(flags, command);
       const asked = parseMoment(flags);
       const looks = await looksOf(flags, command, session);
-      if (looks.length === 0) looks.push(nextSteps(session));
+      if (looks.length === 0 && flags.gdb === undefined) looks.push(nextSteps(session));
       const loaded = await loadReplay(run, new ResultsStore(flags.results), session);
+      if (flags.gdb !== undefined) {
+        const { GdbLook } = await import('../../run/debug/gdb.js');
+        const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;
+        looks.push(new GdbLook({ target: flags.gdb, port: flags.port, args: command, streamHash }, session));
+      }
       // With --exec, stdout belongs to the user's command.
       await performDebug(loaded, { asked, node: flags.node, looks, isQuiet: flags.exec !== undefined }, session);
     });
+}
+
+function refuseConflicts({ exec, gdb, port }: DebugFlags, [word]: readonly string[]): void {
+  const refuse = (message: string, wayOut: string): never => {
+    throw new AssayError('bad-argument', message, wayOut);
+  };
+  if (gdb !== undefined && exec !== undefined) refuse('--exec ends the replay that --gdb needs', 'Give one of them.');
+  if (port !== undefined && gdb === undefined) refuse('--port is where --gdb waits', 'Add --gdb NODE.');
+  if (word === undefined) return;
+  if (port !== undefined)
+    refuse(`with --port, Assay starts no gdb that could take "${word}"`, 'Leave out one of them.');
+  if (exec === undefined && gdb === undefined) {
+    const wayOut = 'Put a text with spaces in quotes, and a command after --exec NODE.';
+    refuse(`debug takes one run, but "${word}" follows it`, wayOut);
+  }
 }
 
 /** What the flags ask for, in the order in which it happens. */

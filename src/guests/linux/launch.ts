@@ -78,7 +78,7 @@ function pathFor(binary: string): string {
   return [...new Set([...folders, ...USUAL_PATH])].join(':');
 }
 
-function isShell(binary: string): boolean {
+export function isShell(binary: string): boolean {
   return /^(ba|da|z)?sh$/.test(basename(binary));
 }
 

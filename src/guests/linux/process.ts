@@ -50,6 +50,8 @@ export class NativeProcess implements Guest {
   readonly mirror: Mirror;
   /** The last report. If it is a question, the turn has not ended. */
   report: Report | undefined;
+  /** Called within a turn, wherever the orders for gdb make a thread pause. */
+  onPause: ((pause: Report<'paused'>) => void) | undefined;
   private readonly kernel: Kernel;
   private readonly sockets: Sockets;
   private readonly breakpoints: Breakpoints | undefined;
@@ -214,6 +216,8 @@ export class NativeProcess implements Guest {
       case 'dies':
         this.report = { ...report, cause: Uint8Array.from(report.cause) };
         return void this.onStop?.(this.report);
+      case 'paused':
+        return void this.onPause?.(report);
       case 'seen':
       case 'seenThread':
         throw new Error('the supervisor shows what nobody has asked for');

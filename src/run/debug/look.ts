@@ -6,7 +6,6 @@ import { GuestNode } from '../../guests/hosting/guest-node.js';
 import { NativeProcess } from '../../guests/linux/process.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import type { Listeners } from '../record/listeners.js';
-import type { Moment } from './moment.js';
 
 /**
  * What one flag of `assay debug` does with a replay. The whole cluster stands still during each call, which may block.
@@ -14,6 +13,8 @@ import type { Moment } from './moment.js';
  */
 export interface Look {
   readonly listeners?: Listeners;
+  /** Called once, before the first replay. */
+  open?(): Promise<void>;
   /** Called before the nodes boot, in each replay. It throws if the nodes cannot show what the flag asks for. */
   onStart?(replay: Replay): void;
   /** Called when a guest has a new process, before its first turn. */
@@ -24,8 +25,13 @@ export interface Look {
   atMoment?(stop: Stop, replay: Replay): void;
   /** Called after the moment, between two events, if the replay is to end there. It may change the cluster. */
   atLast?(runAlone: RunAlone, replay: Replay): void;
+  beforeEvent?(): void;
+  /** Called at the end of the run, while the nodes are still there. */
+  beforeEnd?(): void;
   /** Called after each replay. It has a record if it went on to the end of the run. */
   onEnd?(record: RunRecord | undefined): void;
+  /** Called once, after the last replay, also if that has failed. */
+  close?(): Promise<void>;
 }
 
 /** Lets the nodes go on without clients and new faults, until `isDone` or for `mostUs`. */
@@ -41,8 +47,8 @@ export interface Replay {
   goOn(): void;
   /** Ends the replay before the next event. A turn that has begun is finished first. */
   end(): void;
-  /** Like {@link end}, and then starts another replay with the same looks. Without a moment, it stops nowhere. */
-  again(moment?: Moment): void;
+  /** Like {@link end}, and then starts another replay to the same moment, with these looks. */
+  again(looks: readonly Look[]): void;
 }
 
 /** Where a replay has stopped. */

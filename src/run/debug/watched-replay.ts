@@ -28,7 +28,12 @@ export async function replayTo(
   environment: Environment,
 ): Promise<void> {
   let replay: WatchedReplay | undefined = new WatchedReplay(moment, looks);
-  while (replay) replay = await replay.play(options, environment);
+  try {
+    for (const look of looks) await look.open?.();
+    while (replay) replay = await replay.play(options, environment);
+  } finally {
+    for (const look of looks) await look.close?.();
+  }
 }
 
 class WatchedReplay implements Onlooker, Replay {
@@ -103,8 +108,8 @@ class WatchedReplay implements Onlooker, Replay {
     this.watch = undefined;
   }
 
-  again(moment?: Moment): void {
-    this.next = new WatchedReplay(moment, this.looks);
+  again(looks: readonly Look[]): void {
+    this.next = new WatchedReplay(this.moment, looks);
     this.end();
   }
 
@@ -118,6 +123,7 @@ class WatchedReplay implements Onlooker, Replay {
 
   beforeEvent(timeUs: Micros): void {
     this.watch?.beforeEvent(timeUs);
+    this.tell((look) => look.beforeEvent?.());
     if (this.state === 'playing') return;
     this.leave();
     this.ending.abort();
@@ -144,6 +150,7 @@ class WatchedReplay implements Onlooker, Replay {
       this.watch?.onEnd();
     });
     if (this.state === 'stopped') this.leave();
+    this.tell((look) => look.beforeEnd?.());
   }
 
   private stop(stop: Stop): void {

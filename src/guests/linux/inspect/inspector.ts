@@ -5,7 +5,7 @@ import { readPart } from '../../../core/reading/files.js';
 import { pathOnMachine } from '../launch.js';
 import { wordAt } from '../places/elf.js';
 import type { NativeProcess } from '../process.js';
-import type { Order, Report } from '../wire/messages.js';
+import type { ORDERS, Order, Report } from '../wire/messages.js';
 import { textOf } from '../wire/texts.js';
 
 /** Sets of registers, by the numbers of their notes in a core. On x64, `general` has `fs_base`. */
@@ -154,7 +154,8 @@ export class Inspector {
     return head !== undefined && head.length > 0 && head.equals(this.about(thread, `root${path}`, HEAD_BYTES));
   }
 
-  private see<Kind extends 'readThreads' | 'readRegisters' | 'readMemory' | 'readAbout'>(
+  /** Gives an order that ends with `seen`. Only gdb's orders write. */
+  see<Kind extends keyof typeof ORDERS & `${'read' | 'write'}${string}`>(
     kind: Kind,
     order: Order<Kind>,
     onThread?: (report: Report<'seenThread'>) => void,

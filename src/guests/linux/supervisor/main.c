@@ -114,6 +114,16 @@ static void carry_out(const Order *order) {
       return divert(&order->divert);
     case LEAVE:
       leave(0);
+    case TRAPS:
+      return set_traps(&order->traps);
+    case BREAKPOINT:
+      return add_breakpoint(&order->breakpoint);
+    case DRIVE:
+      return drive(&order->drive);
+    case WRITE_MEMORY:
+      return write_memory(&order->write_memory);
+    case WRITE_REGISTERS:
+      return write_registers(&order->write_registers);
     case ANSWER:
       fail("an answer without a question");
   }

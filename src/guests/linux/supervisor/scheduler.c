@@ -114,6 +114,7 @@ static void welcome(const Thread *child) {
 // Lets the thread execute until it stops at its next call. False if it cannot get there now.
 static bool run_to_call(Thread *thread) {
   allow_readings();
+  begin_slice(thread);
   while (thread->state == RUNNABLE) {
     plant_new_image(thread);
     int status = pass_site(thread, preempt_if_spinning(thread, resume(thread)));

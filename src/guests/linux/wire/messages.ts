@@ -111,6 +111,19 @@ export const ORDERS = {
   divert: { thread: 'number', address: 'number', text: 'text' },
   /** Ends all processes and the supervisor. */
   leave: {},
+
+  // For gdb: between turns, or before an answer. Only those that write change the run. Their `seen` is empty if they have failed.
+  /**
+   * Replaces all breakpoints and watchpoints. They are for each process that runs the `program`; without one, nothing
+   * pauses. A watchpoint has eight bytes each for its address, its length, and whether reads count.
+   */
+  traps: { program: 'text', watchpoints: 'bytes' },
+  /** Follows `traps`. It counts while this file is mapped at the address. */
+  breakpoint: { address: 'number', path: 'text' },
+  /** Also pauses after each instruction of the thread `stepped`, and before each slice from this number on. 0: none. */
+  drive: { stepped: 'number', slice: 'number', dropsSignal: 'flag' },
+  writeMemory: { thread: 'number', address: 'number', bytes: 'bytes' },
+  writeRegisters: { thread: 'number', set: 'number', bytes: 'bytes' },
 } as const satisfies Definitions;
 
 /** From the supervisor, without effect on the world. */
@@ -169,6 +182,20 @@ export const NOTICES = {
     leftUs: 'number',
   },
   seen: { bytes: 'bytes' },
+  /**
+   * A thread stands at an `address`, for a cause in gdb/driver.ts. `detail` is a signal or the code of an exit, and
+   * `touched` has a bit for each watchpoint. A slice is new if it has begun since the last `drive`.
+   */
+  paused: {
+    thread: 'number',
+    process: 'number',
+    address: 'number',
+    cause: 'text',
+    detail: 'number',
+    touched: 'number',
+    slice: 'number',
+    isNewSlice: 'flag',
+  },
 
   // An `address` is a sockaddr.
   socketOpen: { socket: 'number', family: 'number', type: 'number' },

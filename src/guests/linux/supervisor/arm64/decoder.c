@@ -27,8 +27,12 @@ static bool is_atomic(Instruction instruction) {
   return (instruction & 0x3f000000) == 0x08000000 || (instruction & 0x3f200c00) == 0x38200000;
 }
 
+bool is_call_instruction(const unsigned char *code) {
+  return is_call(instruction_at(code, 0));
+}
+
 size_t length_if_unsteppable(const unsigned char *code) {
-  return is_call(instruction_at(code, 0)) ? sizeof(Instruction) : 0;
+  return is_call_instruction(code) ? sizeof(Instruction) : 0;
 }
 
 bool is_repeated(const unsigned char *code) {

@@ -25,3 +25,6 @@ typedef struct {
 typedef uint32_t Trap;
 #define TRAP 0xd4200000
 #define CODE_OF_TRAP TRAP_BRKPT
+
+// Whether a watchpoint stops a thread before the access.
+#define WATCHPOINTS_COME_EARLY true

@@ -130,3 +130,27 @@ void forget_tracing(Registers *registers) {
 void forget_conditions(Registers *registers) {
   registers->general.pstate &= ~CONDITION_FLAGS;
 }
+
+// The control has a bit that enables it, the mode of the user, the kinds of access, and a bit for each byte.
+bool set_watchpoints(pid_t thread, const Watchpoint all[WATCHPOINTS]) {
+  Breakpoints set = {0};
+  for (int at = 0; at < WATCHPOINTS && all[at].at; at++) {
+    set.slots[at].at = all[at].at;
+    set.slots[at].control = 1 | 2 << 1 | (all[at].with_reads ? 3 : 2) << 3 | ((1 << all[at].length) - 1) << 5;
+  }
+  return put_set(thread, NT_ARM_HW_WATCH, &set, sizeof set) == 0;
+}
+
+// The processor tells an address of the access, which may be wider than the watchpoint. A breakpoint tells its own.
+int touched_watchpoints(pid_t thread, const Watchpoint all[WATCHPOINTS]) {
+  siginfo_t cause = {0};
+  Registers registers;
+  MUST(ptrace(PTRACE_GETSIGINFO, thread, 0, &cause));
+  get_registers(thread, &registers);
+  Address at = (Address)cause.si_addr;
+  if (cause.si_code != TRAP_HWBKPT || at == registers.general.pc) return 0;
+  return all[1].at && labs((long)(at - all[1].at)) < labs((long)(at - all[0].at)) ? 2 : 1;
+}
+
+void hide_step(pid_t thread, const unsigned char *code) {
+}

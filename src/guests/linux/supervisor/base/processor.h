@@ -45,6 +45,19 @@ void forget_tracing(Registers *registers);
 // Clears the flags that arithmetic sets.
 void forget_conditions(Registers *registers);
 
+// A debugger's watchpoint on 1, 2, 4 or 8 aligned bytes. It is unused if its address is 0.
+typedef struct {
+  Address at;
+  uint64_t length, with_reads;
+} Watchpoint;
+// x64 has four debug registers, and the loops need two.
+#define WATCHPOINTS 2
+bool set_watchpoints(pid_t thread, const Watchpoint all[WATCHPOINTS]);
+// After a SIGTRAP of a step or of the hardware: a bit for each watchpoint that has caused it.
+int touched_watchpoints(pid_t thread, const Watchpoint all[WATCHPOINTS]);
+// After a single step over this instruction: clears the trace that the step has left in memory.
+void hide_step(pid_t thread, const unsigned char *code);
+
 // decoder.c
 
 // What these functions may read.
@@ -52,6 +65,7 @@ typedef unsigned char Code[32];
 
 // The length of an instruction that would see a single step, or 0 for any other.
 size_t length_if_unsteppable(const unsigned char *code);
+bool is_call_instruction(const unsigned char *code);
 // Whether the instruction repeats itself, so that an interrupt can fall inside it.
 bool is_repeated(const unsigned char *code);
 // About how many simple instructions take as long as this one.

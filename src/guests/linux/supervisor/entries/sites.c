@@ -78,6 +78,7 @@ static void set_trap(pid_t thread, const Placement *placement, Site *site, bool 
   Address at = placement->bias + site->offset;
   if (at < placement->from || at >= placement->to || at % sizeof(Trap) != 0) return;
   Address word_at = at - at % sizeof(long);
+  lift_breakpoints();
   errno = 0;
   union {
     long word;

@@ -28,8 +28,6 @@ typedef struct {
 
 void look(Walk *walk);
 bool are_equal(const Registers *one, const Registers *other);
-// Whether the stop is a SIGTRAP with this si_code.
-bool is_trap(const Thread *thread, int status, int code);
 bool is_breakpoint(const Thread *thread, int status);
 bool is_where_parked(const Walk *walk);
 // These are false if the thread stops for another reason.

@@ -13,11 +13,6 @@ bool are_equal(const Registers *one, const Registers *other) {
   return memcmp(one, other, sizeof *one) == 0;
 }
 
-bool is_trap(const Thread *thread, int status, int code) {
-  siginfo_t cause = {0};
-  return status >> 8 == SIGTRAP && ptrace(PTRACE_GETSIGINFO, thread->id, 0, &cause) == 0 && cause.si_code == code;
-}
-
 bool is_breakpoint(const Thread *thread, int status) {
   return is_trap(thread, status, TRAP_HWBKPT);
 }
@@ -46,7 +41,7 @@ bool pass_breakpoint(Walk *walk, int slot) {
 }
 
 bool run_to_probe(Walk *walk) {
-  return pass_breakpoint(walk, PROBE) && has_arrived(walk, proceed(walk->thread, PTRACE_CONT, 0), false);
+  return pass_breakpoint(walk, PROBE) && has_arrived(walk, execute(walk->thread, PTRACE_CONT, 0), false);
 }
 
 // An instruction that would see the step runs to a breakpoint behind it instead.
@@ -57,7 +52,7 @@ static bool step_once(Walk *walk, const Code code) {
   if (length > 0 && !set_breakpoint(thread->id, PROBE, at + length)) return false;
   int status = NO_STOP;
   is_stepping = true;
-  do status = proceed(thread, length > 0 ? PTRACE_CONT : PTRACE_SINGLESTEP, 0);
+  do status = execute(thread, length > 0 ? PTRACE_CONT : PTRACE_SINGLESTEP, 0);
   while (event_of(status) == PTRACE_EVENT_STOP);
   is_stepping = false;
   if (length > 0) set_breakpoint(thread->id, PROBE, 0);

@@ -123,6 +123,7 @@ void note_signal(const Thread *thread, int signal) {
 }
 
 void note_exit(const Thread *thread, int code) {
+  announce_exit(code & 0xff);
   if (stops_at.ends)
     ASK(Dies, .thread = thread->id, .is_of_first = thread->process->id == ending.process, .code = code & 0xff);
 }

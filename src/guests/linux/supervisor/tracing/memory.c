@@ -49,6 +49,7 @@ long give_duration(const Thread *thread, Address to, Nanos duration, Nanos unit)
 void peek_code(const Thread *thread, Address at, Code code) {
   memset(code, 0, sizeof(Code));
   if (!peek(thread, at, code, sizeof(Code))) peek(thread, at, code, least(sizeof(Code), PAGE_BYTES - at % PAGE_BYTES));
+  if (is_debugged(thread)) hide_breakpoints(at, code);
 }
 
 int copy_descriptor(const Thread *thread, int number) {

@@ -98,7 +98,12 @@ int resume(Thread *thread) {
   thread->call.stage = FREE;
   int signal = thread->signal;
   thread->signal = 0;
-  return proceed(thread, PTRACE_CONT, signal);
+  return execute(thread, PTRACE_CONT, signal);
+}
+
+bool is_trap(const Thread *thread, int status, int code) {
+  siginfo_t cause = {0};
+  return status >> 8 == SIGTRAP && ptrace(PTRACE_GETSIGINFO, thread->id, 0, &cause) == 0 && cause.si_code == code;
 }
 
 bool emulate_trapped_instruction(Thread *thread) {

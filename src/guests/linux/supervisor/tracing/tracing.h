@@ -153,6 +153,9 @@ struct Thread {
   int processor;
   // Its process ended with it, and is forgotten with it.
   bool owns_process;
+  // For a debugger: the instruction at which it has paused, until that is done, and the watchpoints that it has.
+  Address passing;
+  uint32_t watchpoints_version;
 };
 
 // Special values that a handler may return instead of the call's result.
@@ -269,8 +272,10 @@ static inline int event_of(int status) {
 
 // Restarts the thread with a request of ptrace, and returns its next stop. NO_STOP if it has ended.
 int proceed(Thread *thread, int request, int signal);
-// Like proceed, but also delivers the call's result and the thread's signal.
+// Like execute, but also delivers the call's result and the thread's signal.
 int resume(Thread *thread);
+// Whether the stop is a SIGTRAP with this si_code.
+bool is_trap(const Thread *thread, int status, int code);
 void begin_call(Thread *thread);
 // Lets the kernel make the trapped call, or another in its place, and returns the result. Once for each trap.
 long make_call(Thread *thread);
@@ -335,6 +340,38 @@ uint64_t shown_auxiliary(uint64_t type, uint64_t value);
 
 // Makes the instructions that reveal the real world trap, in the code that is mapped in this range.
 void trap_revealing_instructions(const Thread *thread, Address from, Address to);
+
+// breakpoints.c
+
+// Forgets all breakpoints. New ones are for the processes that run this file. The empty path ends the debugging.
+void debug_program(const char *path);
+void add_breakpoint(const BreakpointOrder *order);
+// Call it before code is changed.
+void lift_breakpoints(void);
+// Call it after code was mapped.
+void forget_mappings(void);
+// Whether the thread's process runs the debugged program. The next four functions are then about that process.
+bool is_debugged(const Thread *thread);
+void plant_breakpoints(void);
+void lift_breakpoint_at(Address address);
+bool has_breakpoint_at(Address address);
+void hide_breakpoints(Address from, Code code);
+// Like poke, but also into code.
+bool overwrite(const Thread *thread, Address to, Bytes bytes);
+
+// debugger.c
+
+// Like proceed, for the program's own code, with PTRACE_CONT or PTRACE_SINGLESTEP. A debugger may pause the thread.
+int execute(Thread *thread, int request, int signal);
+// Call it before a thread runs to its next call. Slices have the same numbers in every replay.
+void begin_slice(Thread *thread);
+// The next slice ends its process with this code.
+void announce_exit(int code);
+// These carry out the orders in ../../wire/messages.ts.
+void set_traps(const TrapsOrder *order);
+void drive(const DriveOrder *order);
+void write_memory(const WriteMemoryOrder *order);
+void write_registers(const WriteRegistersOrder *order);
 
 // watchdog.c
 

@@ -31,6 +31,11 @@ typedef struct { int64_t thread; } HoldOrder;
 typedef struct { int64_t thread; int64_t signal; } RaiseOrder;
 typedef struct { int64_t thread; int64_t address; const char *text; } DivertOrder;
 typedef struct { } LeaveOrder;
+typedef struct { const char *program; Bytes watchpoints; } TrapsOrder;
+typedef struct { int64_t address; const char *path; } BreakpointOrder;
+typedef struct { int64_t stepped; int64_t slice; int64_t drops_signal; } DriveOrder;
+typedef struct { int64_t thread; int64_t address; Bytes bytes; } WriteMemoryOrder;
+typedef struct { int64_t thread; int64_t set; Bytes bytes; } WriteRegistersOrder;
 
 typedef enum {
   PUT_FILE,
@@ -61,6 +66,11 @@ typedef enum {
   RAISE,
   DIVERT,
   LEAVE,
+  TRAPS,
+  BREAKPOINT,
+  DRIVE,
+  WRITE_MEMORY,
+  WRITE_REGISTERS,
 } OrderKind;
 
 typedef struct {
@@ -95,10 +105,15 @@ typedef struct {
     RaiseOrder raise;
     DivertOrder divert;
     LeaveOrder leave;
+    TrapsOrder traps;
+    BreakpointOrder breakpoint;
+    DriveOrder drive;
+    WriteMemoryOrder write_memory;
+    WriteRegistersOrder write_registers;
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "t", "t", "nnnnnntt", "b", "n", "nnnbnnnnnnnn", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", ""}
+#define ORDER_LAYOUTS {"tnnbnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "t", "t", "nnnnnntt", "b", "n", "nnnbnnnnnnnn", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; } WaitsReport;
 typedef struct { int64_t code; } ExitedReport;
@@ -118,6 +133,7 @@ typedef struct { int64_t request; Bytes bytes; } InterfacesReport;
 typedef struct { int64_t thread; int64_t is_of_first; int64_t signal; Bytes cause; int64_t code; } DiesReport;
 typedef struct { int64_t id; int64_t process; int64_t is_of_first; int64_t is_beside; const char *state; const char *call; int64_t descriptor; int64_t left_us; } SeenThreadReport;
 typedef struct { Bytes bytes; } SeenReport;
+typedef struct { int64_t thread; int64_t process; int64_t address; const char *cause; int64_t detail; int64_t touched; int64_t slice; int64_t is_new_slice; } PausedReport;
 typedef struct { int64_t socket; int64_t family; int64_t type; } SocketOpenReport;
 typedef struct { int64_t socket; Bytes address; } SocketBindReport;
 typedef struct { int64_t socket; int64_t backlog; } SocketListenReport;
@@ -163,28 +179,29 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_Dies {15, "nnnbn", false}
 #define FORM_OF_SeenThread {16, "nnnnttnn", false}
 #define FORM_OF_Seen {17, "b", false}
-#define FORM_OF_SocketOpen {18, "nnn", false}
-#define FORM_OF_SocketBind {19, "nb", false}
-#define FORM_OF_SocketListen {20, "nn", false}
-#define FORM_OF_SocketAccept {21, "nn", false}
-#define FORM_OF_SocketName {22, "nn", false}
-#define FORM_OF_SocketSet {23, "nnnb", false}
-#define FORM_OF_SocketGet {24, "nnn", false}
-#define FORM_OF_SocketQueued {25, "nn", false}
-#define FORM_OF_SocketReceive {26, "nn", false}
-#define FORM_OF_SocketRead {27, "nn", false}
-#define FORM_OF_Output {28, "nnb", true}
-#define FORM_OF_SpawnEnded {29, "nn", true}
-#define FORM_OF_SocketConnect {30, "nb", true}
-#define FORM_OF_SocketSend {31, "nnbbb", true}
-#define FORM_OF_SocketShutdown {32, "nn", true}
-#define FORM_OF_SocketClose {33, "n", true}
-#define FORM_OF_FileCreate {34, "ntnb", true}
-#define FORM_OF_FileLink {35, "nnt", true}
-#define FORM_OF_FileRemove {36, "nt", true}
-#define FORM_OF_FileRename {37, "ntnt", true}
-#define FORM_OF_FileAttributes {38, "nnnnnn", true}
-#define FORM_OF_FileWrite {39, "nnb", true}
-#define FORM_OF_FileResize {40, "nn", true}
-#define FORM_OF_FileStored {41, "nnb", true}
-#define FORM_OF_FileSync {42, "nnnnn", true}
+#define FORM_OF_Paused {18, "nnntnnnn", false}
+#define FORM_OF_SocketOpen {19, "nnn", false}
+#define FORM_OF_SocketBind {20, "nb", false}
+#define FORM_OF_SocketListen {21, "nn", false}
+#define FORM_OF_SocketAccept {22, "nn", false}
+#define FORM_OF_SocketName {23, "nn", false}
+#define FORM_OF_SocketSet {24, "nnnb", false}
+#define FORM_OF_SocketGet {25, "nnn", false}
+#define FORM_OF_SocketQueued {26, "nn", false}
+#define FORM_OF_SocketReceive {27, "nn", false}
+#define FORM_OF_SocketRead {28, "nn", false}
+#define FORM_OF_Output {29, "nnb", true}
+#define FORM_OF_SpawnEnded {30, "nn", true}
+#define FORM_OF_SocketConnect {31, "nb", true}
+#define FORM_OF_SocketSend {32, "nnbbb", true}
+#define FORM_OF_SocketShutdown {33, "nn", true}
+#define FORM_OF_SocketClose {34, "n", true}
+#define FORM_OF_FileCreate {35, "ntnb", true}
+#define FORM_OF_FileLink {36, "nnt", true}
+#define FORM_OF_FileRemove {37, "nt", true}
+#define FORM_OF_FileRename {38, "ntnt", true}
+#define FORM_OF_FileAttributes {39, "nnnnnn", true}
+#define FORM_OF_FileWrite {40, "nnb", true}
+#define FORM_OF_FileResize {41, "nn", true}
+#define FORM_OF_FileStored {42, "nnb", true}
+#define FORM_OF_FileSync {43, "nnnnn", true}

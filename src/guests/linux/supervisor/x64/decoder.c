@@ -62,8 +62,12 @@ size_t instruction_length(const unsigned char *code) {
   return at - code > LONGEST_INSTRUCTION ? 0 : at - code;
 }
 
+bool is_call_instruction(const unsigned char *code) {
+  return code[0] == ESCAPE && code[1] == 0x05;
+}
+
 size_t length_if_unsteppable(const unsigned char *code) {
-  return code[0] == ESCAPE && code[1] == 0x05 /* syscall */ ? 2 : code[0] == 0x9c /* pushf */ ? 1 : 0;
+  return is_call_instruction(code) ? 2 : code[0] == PUSH_FLAGS ? 1 : 0;
 }
 
 bool is_repeated(const unsigned char *code) {
@@ -74,7 +78,7 @@ bool is_repeated(const unsigned char *code) {
 
 long cost_of(const unsigned char *code) {
   if (code[0] == 0xf3 && code[1] == 0x90) return 400; // pause
-  if (code[0] == ESCAPE && code[1] == 0x05) return 1000; // syscall
+  if (is_call_instruction(code)) return 1000;
   if (code[0] == ESCAPE && code[1] == 0xae) return 200; // a fence
   return code[0] == 0xf0 || code[FIRST_MAP[code[0]] == 'r'] == 0x87 ? 40 : 1; // lock, or xchg
 }

@@ -18,3 +18,6 @@ typedef struct user_regs_struct Registers;
 typedef unsigned char Trap;
 #define TRAP 0xcc
 #define CODE_OF_TRAP SI_KERNEL
+
+// Whether a watchpoint stops a thread before the access.
+#define WATCHPOINTS_COME_EARLY false

@@ -1,4 +1,4 @@
-#include "../base/processor.h"
+#include "decoder.h"
 
 #include <stddef.h>
 #include <sys/ptrace.h>
@@ -7,6 +7,9 @@
 #define CODE_SEGMENT_64 0x33
 #define RESUME_FLAG (1ULL << 16)
 #define CONDITION_FLAGS 0x8d5ULL
+#define STEP_FLAG (1L << 8)
+#define FIRST_WATCHPOINT 2
+#define DEBUG_STATUS 6
 #define DEBUG_CONTROL 7
 
 void get_registers(pid_t thread, Registers *registers) {
@@ -115,4 +118,30 @@ void forget_tracing(Registers *registers) {
 
 void forget_conditions(Registers *registers) {
   registers->eflags &= ~CONDITION_FLAGS;
+}
+
+// In the control, each register has a bit that enables it, two for the kind of access and two for the length.
+bool set_watchpoints(pid_t thread, const Watchpoint all[WATCHPOINTS]) {
+  static const long LENGTHS[] = {[1] = 0, [2] = 1, [4] = 3, [8] = 2};
+  long control = ptrace(PTRACE_PEEKUSER, thread, debug_register(DEBUG_CONTROL), 0) & 0x00ff000f;
+  if (ptrace(PTRACE_POKEUSER, thread, debug_register(DEBUG_CONTROL), control) < 0) return false;
+  for (int at = 0; at < WATCHPOINTS && all[at].at; at++) {
+    int slot = FIRST_WATCHPOINT + at;
+    if (ptrace(PTRACE_POKEUSER, thread, debug_register(slot), all[at].at) < 0) return false;
+    control |= 1L << 2 * slot | (LENGTHS[all[at].length] << 2 | (all[at].with_reads ? 3 : 1)) << (16 + 4 * slot);
+  }
+  return ptrace(PTRACE_POKEUSER, thread, debug_register(DEBUG_CONTROL), control) == 0;
+}
+
+int touched_watchpoints(pid_t thread, const Watchpoint all[WATCHPOINTS]) {
+  long status = ptrace(PTRACE_PEEKUSER, thread, debug_register(DEBUG_STATUS), 0);
+  return (int)(status >> FIRST_WATCHPOINT & (all[1].at ? 3 : 1));
+}
+
+void hide_step(pid_t thread, const unsigned char *code) {
+  Registers registers;
+  if (code[0] != PUSH_FLAGS) return;
+  get_registers(thread, &registers);
+  long flags = ptrace(PTRACE_PEEKDATA, thread, registers.rsp, 0);
+  MUST(ptrace(PTRACE_POKEDATA, thread, registers.rsp, flags & ~STEP_FLAG));
 }

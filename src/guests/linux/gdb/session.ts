@@ -1,0 +1,119 @@
+import { findInPath } from '../../../backends/process/command.js';
+import { AssayError, invariant } from '../../../core/kernel/errors.js';
+import { Inspector } from '../inspect/inspector.js';
+import type { NativeProcess } from '../process.js';
+import { Connection } from './connection.js';
+import { Driver, type Journey, type News } from './driver.js';
+import { GdbServer, type Surroundings } from './server.js';
+import { chooseTarget, type Target } from './target.js';
+
+export interface GdbOptions {
+  /** The name of the program's file, in a node that runs several. */
+  readonly program: string | undefined;
+  /** Where to wait for an editor. Without it, gdb is started with the terminal, and with `args`. */
+  readonly port: number | undefined;
+  readonly args: readonly string[];
+}
+
+/** Where a session begins. */
+export interface Beginning {
+  readonly native: NativeProcess;
+  readonly life: number;
+  readonly thread: number | undefined;
+}
+
+/** One gdb on one node, through as many replays as it takes. Its calls block while the program stands still. */
+export class GdbSession {
+  private readonly gdb: string | undefined;
+  private connection: Connection | undefined;
+  private active: { readonly driver: Driver; readonly journey: Journey<boolean> } | undefined;
+  private server: GdbServer | undefined;
+  private restoreSignals = (): void => {};
+
+  /** @throws AssayError `unsupported` if there is no gdb to start */
+  constructor(private readonly options: GdbOptions) {
+    if (options.port !== undefined) return;
+    this.gdb = findInPath('gdb');
+    const wayOut = 'Install it (Debian: apt install gdb), or add --port 2345 and connect from an editor.';
+    if (this.gdb === undefined) throw new AssayError('unsupported', 'there is no command `gdb`', wayOut);
+  }
+
+  /** @throws AssayError `bad-argument` if the port is taken */
+  async open(): Promise<void> {
+    this.connection = await Connection.open(this.options.port);
+  }
+
+  /** Whether gdb wants the running program to stop, or has gone. */
+  get isInterrupted(): boolean {
+    return this.active !== undefined && this.connection?.isInterrupted === true;
+  }
+
+  get changedAt(): string | undefined {
+    return this.server?.changedAt;
+  }
+
+  /** Returns whether the replay goes `on`, or starts `again`. */
+  begin({ native, life, thread }: Beginning, surroundings: Surroundings): 'on' | 'again' {
+    const { connection } = this;
+    const { node } = surroundings;
+    invariant(connection, () => 'the session is not open');
+    const target = chooseTarget(new Inspector(native), { node, name: this.options.program, thread });
+    const driver = new Driver(target.program);
+    driver.learn({ kind: 'process', native, life });
+    driver.learn({ kind: 'moment', thread });
+    this.invite(connection, target, surroundings);
+    this.server = new GdbServer(connection, driver, surroundings);
+    this.active = { driver, journey: this.server.serve() };
+    return this.tell({ kind: 'moment' });
+  }
+
+  tell(news: News): 'on' | 'again' {
+    const next = this.active?.journey.next(news);
+    if (!next?.done) return next?.value ?? 'on';
+    this.abandon();
+    if (next.value) return 'on';
+    throw new AssayError('bad-argument', 'gdb has ended before it reached the node', 'Check its arguments after `--`.');
+  }
+
+  /** Lets the node run without gdb. */
+  abandon(): void {
+    this.active?.driver.release();
+    this.active = undefined;
+  }
+
+  /** Waits until a gdb that was started has ended. */
+  async close(): Promise<void> {
+    await this.connection?.close();
+    this.restoreSignals();
+  }
+
+  private invite(connection: Connection, { onMachine, settings, others }: Target, { node, note }: Surroundings): void {
+    const { gdb } = this;
+    const commands = [...settings, 'set remotetimeout 60'];
+    const attach = `target remote ${connection.address}`;
+    for (const other of others) note(`${node} also runs ${other}: --gdb ${node}:${other}`);
+    this.restoreSignals = leaveSignals(gdb !== undefined);
+    if (gdb === undefined) {
+      const lines = [...commands, `file ${JSON.stringify(onMachine)}`, attach].map((line) => `  ${line}`);
+      note([`${node} waits at ${connection.address}. In gdb, or as your editor's commands:`, ...lines].join('\n'));
+    } else {
+      const first = commands.flatMap((command) => ['-iex', command]);
+      connection.start(gdb, ['-q', ...first, '-ex', attach, onMachine, ...this.options.args]);
+    }
+  }
+}
+
+/**
+ * A blocked thread runs no handler, so signals must end Assay by themselves. But Ctrl-C is for a gdb that has the
+ * terminal. Returns what undoes this.
+ */
+function leaveSignals(ignoresCtrlC: boolean): () => void {
+  const ignore = (): void => {};
+  const taken = (['SIGINT', 'SIGTERM', 'SIGHUP'] as const).map((name) => [name, process.listeners(name)] as const);
+  for (const [name] of taken) process.removeAllListeners(name);
+  if (ignoresCtrlC) process.on('SIGINT', ignore);
+  return () => {
+    process.off('SIGINT', ignore);
+    for (const [name, listeners] of taken) for (const listener of listeners) process.on(name, listener);
+  };
+}

@@ -1,0 +1,3 @@
+module followers
+
+go 1.19
