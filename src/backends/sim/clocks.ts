@@ -4,7 +4,7 @@ import type { TimedEvent } from '../network/event-queue.js';
 import type { World } from './world.js';
 
 /** Wall-clock time at which every simulated run begins: 2025-01-01 00:00 UTC. */
-const EPOCH_MS = Date.UTC(2025, 0, 1);
+export const EPOCH_MS = Date.UTC(2025, 0, 1);
 
 /** The harness's clock, which shows virtual time. */
 export class HarnessClock implements Clock {

@@ -17,6 +17,7 @@ import { HostDisk } from './files/host-disk.js';
 import { WriteFailure } from './files/write-failure.js';
 import { SimNode } from './node.js';
 import type { StormWatch } from './storm-watch.js';
+import type { OnArrival } from './wiretap.js';
 import type { World } from './world.js';
 
 /** Callbacks from a simulated machine to its cluster. */
@@ -47,7 +48,7 @@ export class HostedSimNode extends SimNode {
   private isStopped = false;
 
   constructor(
-    world: World,
+    private readonly world: World,
     id: NodeId,
     private readonly network: LinkNetwork,
     /** All nodes of the cluster, including this one after its construction. */
@@ -172,7 +173,9 @@ export class HostedSimNode extends SimNode {
         if (!this.isReceiving) this.events.storms.cause();
         else if (!this.events.storms.answer(this.id)) return;
         this.events.send?.(route.link.link, message);
-        route.link.transmit(new Message(route, message));
+        const { link } = route;
+        const onArrival = this.world.wiretap?.({ ...link.link, link }, { kind: 'message', content: message });
+        link.transmit(new Message(route, message, onArrival));
       },
       onReceive: (receive) => {
         this.receive = receive;
@@ -203,11 +206,13 @@ class Message extends Packet {
   constructor(
     private readonly route: Route,
     private readonly message: unknown,
+    private readonly onArrival: OnArrival | undefined,
   ) {
     super(route.link);
   }
 
   protected arrive(): void {
+    this.onArrival?.(this.route.to.alive);
     this.route.to.deliver(this);
   }
 

@@ -2,6 +2,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-queue.js';
 import type { Onlooker } from './onlooker.js';
+import type { Wiretap } from './wiretap.js';
 
 /**
  * How many microtask turns pass between an event that resumed the harness's code and the next event.
@@ -36,6 +37,7 @@ const SETTLED = Promise.resolve();
 export class World implements Scheduler {
   nowUs: Micros = 0;
   readonly queue = new EventQueue();
+  wiretap: Wiretap | undefined;
   /** Whether {@link runAlone} has taken over. The harness's timers then never fire. */
   isAlone = false;
   /** How many sleeps and requests the harness is waiting for. Only an event can resolve these promises. */

@@ -16,6 +16,7 @@ interface DebugFlags {
   readonly node?: string;
   readonly nth?: number;
   readonly files?: string;
+  readonly pcap?: string;
   readonly exec?: string;
   readonly gdb?: string;
   readonly port?: number;
@@ -32,6 +33,7 @@ export function addDebug(program: Command, session: Session): void {
     )
     .option('--node <node>', 'the node that enters the function or logs the line, and whose stacks are printed')
     .addOption(integerFlag('nth', 'stop at this entry or line (default: the first)', { min: 1, max: 1e9 }))
+    .option('--pcap <file>', 'write the traffic up to the moment, for Wireshark')
     .option('--files <folder>', "write each node's files into this new folder, also from both sides of a power failure")
     .option('--gdb <node>', 'start gdb on this node, or on one of its programs with NODE:NAME; its arguments follow --')
     .addOption(integerFlag('port', 'with --gdb, wait for an editor at this port of 127.0.0.1', { min: 0, max: 65_535 }))
@@ -72,6 +74,8 @@ function refuseConflicts({ exec, gdb, port }: DebugFlags, [word]: readonly strin
 async function looksOf(flags: DebugFlags, command: readonly string[], session: Session): Promise<Look[]> {
   const looks: Look[] = [];
   const print = (line: string): void => (flags.exec === undefined ? session.print(line) : session.note(line));
+  if (flags.pcap !== undefined)
+    looks.push((await import('../../run/debug/packets/packets-look.js')).packetsLook(flags.pcap, print));
   if (flags.files !== undefined)
     looks.push((await import('../../run/debug/files/files-look.js')).filesLook(flags.files, print));
   if (flags.exec !== undefined) {

@@ -16,6 +16,7 @@ export function nextSteps(session: Session): Look {
       const node = stop.nodes.find((id) => running.includes(id)) ?? running[0];
       const steps = [
         ['--files DIR', "write each node's files, and say what was unsynced or lost"],
+        ['--pcap FILE', 'write the traffic so far, for Wireshark'],
         ...(node ? [[`--gdb ${node}`, 'set breakpoints, step, and go back']] : []),
         ...(node ? [[`--exec ${node} COMMAND`, 'run your own tool there, or a shell']] : []),
         ['--at MOMENT', `stop elsewhere: 1.25s, step:3${node ? ', function:NAME, log:TEXT' : ''}`],

@@ -113,10 +113,10 @@ export interface Parcel {
   readonly latencyUs: number;
   arrive(): void;
   /**
-   * Delivers the message after the receiver has restarted, unless it has already arrived. Absent if the message would
-   * mean nothing to a restarted process.
+   * Delivers the message after the receiver has restarted, or returns false if it has already arrived. Absent if the
+   * message would mean nothing to a restarted process.
    */
-  arriveLate?: (() => void) | undefined;
+  arriveLate?: (() => unknown) | undefined;
 }
 
 /** One run's conversation with the nodes. */

@@ -1,4 +1,5 @@
 import type { NetworkLink } from '../../backends/network/network.js';
+import type { World } from '../../backends/sim/world.js';
 import type { Parcel } from '../../core/contracts/program.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
@@ -14,7 +15,10 @@ const LENGTH = 32;
 export class Backlogs {
   private readonly latest = new Map<NetworkLink, Parcel[]>();
 
-  constructor(private readonly random: Random) {}
+  constructor(
+    private readonly world: World,
+    private readonly random: Random,
+  ) {}
 
   add(link: NetworkLink, parcel: Parcel): void {
     const parcels = this.latest.get(link) ?? [];
@@ -25,6 +29,11 @@ export class Backlogs {
   /** Delivers the messages peer by peer, each peer's in order. Cut links deliver nothing. */
   deliverTo(node: NodeId): void {
     const open = [...this.latest].filter(([{ link, isSilent }]) => link.to === node && !isSilent);
-    for (const [, parcels] of this.random.shuffle(open)) for (const parcel of parcels.splice(0)) parcel.arriveLate?.();
+    for (const [{ link }, parcels] of this.random.shuffle(open)) {
+      for (const parcel of parcels.splice(0)) {
+        if (parcel.arriveLate && parcel.arriveLate() !== false)
+          this.world.wiretap?.(link, { kind: 'message', content: parcel.content })(true);
+      }
+    }
   }
 }

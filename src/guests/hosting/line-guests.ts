@@ -1,6 +1,7 @@
 import { LIMITS } from '../../backends/lines/limits.js';
 import { SavedFiles } from '../../backends/lines/saved-files.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../../backends/network/network.js';
+import type { OnArrival } from '../../backends/sim/wiretap.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { Exchange, Parcel, ProgramNode } from '../../core/contracts/program.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
@@ -50,7 +51,7 @@ export class LineGuests implements GuestRole {
   ) {
     const { world, clock, options } = context;
     this.checksummedFiles = node.checksummedFiles;
-    this.backlogs = new Backlogs(options.random.fork('backlogs'));
+    this.backlogs = new Backlogs(world, options.random.fork('backlogs'));
     this.saved = new SavedFiles(options, LIMITS.saved);
     this.exchange = node.protocol(options.systemOptions, readText).connect({
       nodes: options.nodes,
@@ -148,18 +149,23 @@ export class LineGuests implements GuestRole {
   }
 
   private carry({ from, to }: Link, parcel: Parcel): void {
-    const { world, network, options } = this.context;
+    const { world, network, nodes, options } = this.context;
     const link = network.link(from, to);
     invariant(link, () => `there is no link from ${from} to ${to}`);
     this.wasCarried = true;
     options.onSend?.(world.nowUs, link.link, parcel.content);
     this.backlogs.add(link, parcel);
+    let onArrival: OnArrival | undefined;
     const arrive = () => {
+      onArrival?.(nodes.get(to)?.alive === true);
       this.isDelivering = true;
       parcel.arrive();
       this.isDelivering = false;
     };
-    const transmit = () => link.transmit(new ParcelPacket(link, arrive));
+    const transmit = () => {
+      onArrival = world.wiretap?.({ from, to, link }, { kind: 'message', content: parcel.content });
+      link.transmit(new ParcelPacket(link, arrive));
+    };
     world.at(world.nowUs + parcel.latencyUs, { happen: transmit });
   }
 }

@@ -1,5 +1,6 @@
 import type { Losses } from '../../backends/sim/files/file-system.js';
 import type { SimNode } from '../../backends/sim/node.js';
+import type { Wiretap } from '../../backends/sim/wiretap.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
@@ -43,6 +44,8 @@ export interface Replay {
   readonly nodes: ReadonlyMap<NodeId, SimNode>;
   /** @throws AssayError `bad-argument` that names the flag, if the run has no such node */
   node(id: string, flag: string): SimNode;
+  /** Shows each packet of this replay to `wiretap`. */
+  tap(wiretap: Wiretap): void;
   /** Keeps the replay from ending at the moment. It goes on as recorded, to the end of the run or until {@link end}. */
   goOn(): void;
   /** Ends the replay before the next event. A turn that has begun is finished first. */

@@ -2,6 +2,7 @@ import type { SimDisk } from '../../backends/sim/disk.js';
 import type { Losses } from '../../backends/sim/files/file-system.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { Inside, Onlooker } from '../../backends/sim/onlooker.js';
+import type { Wiretap } from '../../backends/sim/wiretap.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { AssayError, type ErrorCode } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -97,6 +98,10 @@ class WatchedReplay implements Onlooker, Replay {
       `${flag} cannot be "${id}"`,
       `The nodes are ${enumerated([...this.nodes.keys()])}.`,
     );
+  }
+
+  tap(wiretap: Wiretap): void {
+    (this.inside as Inside).world.wiretap = wiretap;
   }
 
   goOn(): void {

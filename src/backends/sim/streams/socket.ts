@@ -5,6 +5,7 @@ import { type Errno, SystemError } from '../../../core/ports/system-error.js';
 import type { ProcessTime } from '../process-time.js';
 import type { World } from '../world.js';
 import type { Break } from './resets.js';
+import type { Payload, Segment } from './segment.js';
 
 /** Bytes that may be written and not yet read by the other side. */
 const WINDOW = 2 ** 20;
@@ -17,14 +18,6 @@ const PUT_OFF_US = 127_000_000;
 
 const END = new Uint8Array(0);
 
-/** What is sent reliably and in order: the connection request, data, a half-close, and keep-alive probes. */
-type Payload = 'open' | 'end' | 'probe' | Uint8Array;
-
-type Segment =
-  | { readonly kind: 'data'; readonly number: number; readonly payload: Payload }
-  | { readonly kind: 'ack'; readonly next: number }
-  | { readonly kind: 'reset' };
-
 /** The machine's services that a socket depends on. */
 export interface SocketPlace {
   readonly world: World;
@@ -33,10 +26,12 @@ export interface SocketPlace {
   /** How long segments may stay unacknowledged before the connection breaks. */
   readonly patienceUs: Micros;
   /**
-   * Sends a packet to the other end. It may be lost or duplicated. `bytes` are the data that it carries for the first
-   * time.
+   * Sends a segment to the other end. It may be lost or duplicated.
+   *
+   * @param received how many payloads this end has received
+   * @param bytes the data that it carries for the first time
    */
-  transmit(arrive: () => void, bytes?: Uint8Array): void;
+  transmit(segment: Segment, received: number, arrive: () => void, bytes?: Uint8Array): void;
   /** Says whether a fault breaks the connection at a write of this many bytes. */
   beforeWrite(bytes: number): Break | undefined;
   /**
@@ -260,7 +255,8 @@ export class Socket implements Stream {
   }
 
   private transmit(segment: Segment, bytes?: Uint8Array): void {
-    if (this.place.power() === 'on') this.place.transmit(() => this.peer.receive(segment), bytes);
+    if (this.place.power() === 'on')
+      this.place.transmit(segment, this.received, () => this.peer.receive(segment), bytes);
   }
 
   /** Probes while the window is full. Otherwise a writer would never learn that its peer has lost the connection. */
@@ -342,7 +338,8 @@ export class Socket implements Stream {
   }
 
   private refuse(): void {
-    this.place.transmit(() => this.peer.receive({ kind: 'reset' }));
+    const reset = { kind: 'reset' } as const;
+    this.place.transmit(reset, this.received, () => this.peer.receive(reset));
   }
 
   private fail(code: Errno): void {

@@ -5,6 +5,7 @@ import type { Link } from '../../../core/ports/faults.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../../network/network.js';
+import type { OnArrival } from '../wiretap.js';
 import type { World } from '../world.js';
 import { Resets, Traffic } from './resets.js';
 import { SharedLoopback } from './shared-loopback.js';
@@ -44,6 +45,18 @@ export interface Route {
   readonly far: Address;
 }
 
+/** What the two ends of a connection share. */
+interface Connection {
+  /** The one-way delay, if it crosses no link between nodes. */
+  readonly delayUs: Micros;
+  readonly traffic: Traffic;
+}
+
+/** The addresses of the nodes' machines and of the clients' machine, by name. */
+export function addressesOf(nodes: readonly NodeId[]): Map<string, string> {
+  return new Map([...nodes, CLIENTS].map((name, at) => [name, `10.0.0.${at + 1}`]));
+}
+
 /** The TCP stack of one machine. */
 export class Host {
   /** The callback that accepts a connection, by port. */
@@ -80,8 +93,8 @@ export class Tcp {
     private readonly onSend: (link: Link, bytes: Uint8Array) => void,
   ) {
     this.resets = new Resets(world);
-    for (const [at, name] of [...nodes, CLIENTS].entries()) {
-      const host = new Host(name, `10.0.0.${at + 1}`);
+    for (const [name, address] of addressesOf(nodes)) {
+      const host = new Host(name, address);
       this.hosts.set(name, host).set(host.address, host);
     }
   }
@@ -142,15 +155,21 @@ export class Tcp {
       if (!to.hasPower || to.mailbox?.(datagram, from) || !onRefusal) return;
       this.carry(this.network.link(to.name, from.name), delayUs, onRefusal);
     };
-    this.carry(this.network.link(from.name, to.name), delayUs, arrive, datagram.bytes);
+    const link = this.network.link(from.name, to.name);
+    const { bytes } = datagram;
+    const onArrival = this.world.wiretap?.(
+      { from: from.name, to: to.name, link },
+      { kind: 'datagram', ports: { from: datagram.from.port, to: datagram.to.port }, bytes },
+    );
+    this.carry(link, delayUs, tapped(arrive, to, onArrival), bytes);
   }
 
   private join(from: Host, { to, near, far }: Route, owner: Socket['owner'], delayUs: Micros): Socket {
-    const traffic = new Traffic(this.world.nowUs);
-    const socket = this.socket(from, to, near, far, delayUs, traffic);
+    const connection = { delayUs, traffic: new Traffic(this.world.nowUs) };
+    const socket = this.socket(from, { to, near, far }, connection, true);
     socket.owner = owner;
     socket.connect(
-      this.socket(to, from, far, near, delayUs, traffic),
+      this.socket(to, { to: from, near: far, far: near }, connection, false),
       (accepted) => to.listeners.get(far.port)?.(accepted, from) ?? 'refused',
     );
     return socket;
@@ -163,20 +182,35 @@ export class Tcp {
     else this.world.at(this.world.nowUs + delayUs, { happen: arrive });
   }
 
-  private socket(host: Host, other: Host, local: Address, remote: Address, delayUs: Micros, traffic: Traffic): Socket {
+  private socket(host: Host, { to: other, near, far }: Route, connection: Connection, isOpener: boolean): Socket {
+    const { delayUs, traffic } = connection;
     const { world } = this;
     const { outages } = host;
     const link = this.network.link(host.name, other.name);
     return new Socket({
       world,
-      local,
-      remote,
+      local: near,
+      remote: far,
       patienceUs: this.random.pick(PATIENCES_US),
-      transmit: (arrive, bytes) => this.carry(link, delayUs, arrive, bytes),
+      transmit: (segment, received, arrive, bytes) => {
+        const onArrival = world.wiretap?.(
+          { from: host.name, to: other.name, link },
+          { kind: 'segment', ports: { from: near.port, to: far.port }, connection, isOpener, segment, received },
+        );
+        this.carry(link, delayUs, tapped(arrive, other, onArrival), bytes);
+      },
       beforeWrite: (bytes) => link && this.resets.beforeWrite(traffic, link.link, bytes),
       power: () => (host.hasPower ? (host.outages === outages ? 'on' : 'forgot') : 'off'),
     });
   }
+}
+
+function tapped(arrive: () => void, receiver: Host, onArrival: OnArrival | undefined): () => void {
+  if (!onArrival) return arrive;
+  return () => {
+    onArrival(receiver.hasPower);
+    arrive();
+  };
 }
 
 class TcpPacket extends Packet {

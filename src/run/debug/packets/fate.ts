@@ -1,0 +1,53 @@
+import type { Way } from '../../../backends/sim/wiretap.js';
+import { formatDuration, type Micros } from '../../../core/kernel/units.js';
+
+/** What becomes of a packet after it was sent. */
+export class Fate {
+  /** After this time, no copy arrives. */
+  private latestUs: Micros;
+  private readonly wasCutOff: boolean;
+  private readonly tookUs: Micros[] = [];
+  private foundReceiverDown = false;
+
+  constructor(
+    private readonly way: Way,
+    private readonly sentUs: Micros,
+  ) {
+    const { link } = way;
+    this.wasCutOff = link !== undefined && link.faults.cuts > 0;
+    this.latestUs = sentUs + (link?.maxDisturbedDelayUs ?? Number.POSITIVE_INFINITY);
+  }
+
+  arrive(nowUs: Micros, isReceiverUp: boolean): void {
+    if (isReceiverUp) this.tookUs.push(nowUs - this.sentUs);
+    else this.foundReceiverDown = true;
+    if (!this.way.link) this.latestUs = nowUs;
+  }
+
+  isSettled(nowUs: Micros): boolean {
+    return nowUs > this.latestUs;
+  }
+
+  /** Undefined for a packet that has arrived once, and in the usual time. */
+  comment(nowUs: Micros): string | undefined {
+    const { from, to, link } = this.way;
+    const [firstUs, ...againUs] = this.tookUs;
+    if (firstUs === undefined) {
+      if (this.wasCutOff) return `lost: ${from} is cut off from ${to}`;
+      if (this.foundReceiverDown) return `lost: ${to} is down`;
+      return this.isSettled(nowUs) ? 'lost on its way' : 'not arrived when the capture ends';
+    }
+    const isLate = link !== undefined && firstUs > link.maxDelayUs;
+    const kinds = [...(isLate ? ['delayed'] : []), ...(againUs.length > 0 ? ['duplicated'] : [])];
+    if (kinds.length === 0) return undefined;
+    return `${kinds.join(' and ')}: arrives after ${this.tookUs.map(formatDuration).join(' and ')}`;
+  }
+}
+
+/** The comment on a frame that stands for these packets. */
+export function commentOn(fates: readonly Fate[], nowUs: Micros): string | undefined {
+  const comments = fates.map((fate) => fate.comment(nowUs));
+  const lost = comments.filter((comment) => comment?.startsWith('lost'));
+  if (lost.length > 0 && lost.length < fates.length) return `partly lost: ${lost.length} of its ${fates.length} writes`;
+  return comments.find((comment) => comment !== undefined);
+}

@@ -1,0 +1,57 @@
+import { count, enumerated } from '../../../core/kernel/count.js';
+import { AssayError, messageOf } from '../../../core/kernel/errors.js';
+import { showTime } from '../../../core/kernel/units.js';
+import { describeFault } from '../../../results/words/describe-fault.js';
+import type { Look } from '../look.js';
+import { Capture } from './capture.js';
+
+const NOUNS = [
+  ['segment', 'TCP segment'],
+  ['datagram', 'UDP datagram'],
+  ['message', 'message'],
+] as const;
+
+/** `--pcap FILE`: captures the traffic from the start of the run up to the moment. */
+export function packetsLook(path: string, print: (line: string) => void): Look {
+  let capture: Capture | undefined;
+  const close = (): void => writing(path, () => capture?.close());
+  return {
+    listeners: {
+      onEvent(event) {
+        if (event.kind !== 'fault') return;
+        // The event comes when the fault has been probed, which may be much later.
+        const { nemesis, fault, phase, timeUs, beganUs = timeUs } = event;
+        const did = phase === 'inject' ? 'began' : 'ended';
+        capture?.mark(`${nemesis} ${did} at ${showTime(beganUs)}: ${describeFault(fault)}`);
+      },
+    },
+    onStart(replay) {
+      capture = writing(path, () => new Capture(path, [...replay.nodes.keys()], replay));
+      replay.tap(capture.wiretap);
+    },
+    atMoment() {
+      close();
+      for (const line of describeCapture(path, capture as Capture)) print(line);
+    },
+    close: async () => close(),
+  };
+}
+
+function describeCapture(path: string, { counts }: Capture): string[] {
+  const kinds = NOUNS.flatMap(([kind, noun]) => (counts[kind] > 0 ? [count(counts[kind], noun)] : []));
+  const ofMessages =
+    "These nodes exchange messages and open no connections. Each message is there as JSON; the clients' operations are in the run's history.";
+  return [
+    `Wrote ${kinds.length > 0 ? enumerated(kinds) : 'no packets'} to ${path}. Open it with: wireshark -N n ${path}`,
+    ...(counts.message > 0 ? [ofMessages] : []),
+  ];
+}
+
+function writing<Result>(path: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    const wayOut = 'Name a file in a folder that exists, on a disk with room.';
+    throw new AssayError('bad-file', `--pcap cannot write ${path}: ${messageOf(error)}`, wayOut);
+  }
+}
