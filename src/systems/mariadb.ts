@@ -110,6 +110,7 @@ export default defineSystem({
     },
   },
   observation: {
+    // No digest: `wsrep_last_committed` is part of no snapshot, and a lock that holds it still would desync the node.
     leaderless: true,
   },
 });

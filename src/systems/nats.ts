@@ -170,6 +170,7 @@ export default defineSystem({
     },
   },
   observation: {
+    // No digest: a replica reports its last sequence number, but only counts of its messages, and no hash of them.
     logSteps: readLogSteps,
   },
 });

@@ -1,5 +1,6 @@
 import { defineSystem, flag, LEADER_WORDS, type NodeId, wholeNumber, z } from 'assay/plugin';
 import { connect, redisClient, roleOf, untilInSync } from './redis/client.js';
+import { readStateDigest } from './redis/state-digest.js';
 import { WATCHDOG } from './redis/watchdog.js';
 import { changedSettings } from './shared/changed-settings.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
@@ -126,6 +127,7 @@ export default defineSystem({
     },
   },
   observation: {
+    stateDigest: (_, node, _index, address) => readStateDigest(address(node)),
     words: { ...LEADER_WORDS, leader: 'master', follower: 'replica', term: 'epoch', change: 'failover' },
   },
 });

@@ -36,6 +36,11 @@ describe.skipIf(await lacksDocker())('a real server', { timeout: 900_000 }, () =
     expect(counts.okDuringFaults).toBeGreaterThan(0);
   });
 
+  inTurn(it.skipIf(noSupervisor))('the replicas of redis have the digest of their master', async () => {
+    const { checks } = await runInSimulator(['redis', '--nemesis', 'none', '--time-limit', '1s', '--rate', '20']);
+    expect(checks.find(({ checker }) => checker === 'reported-status')?.summary).toMatch(/compared, .* and were equal/);
+  });
+
   inTurn(it.skipIf(noSupervisor))(
     'pysyncobj removes its leader, which returns empty and catches up from a snapshot',
     async () => {

@@ -146,6 +146,11 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ options }) =>
       options.systemOptions.status === true || (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
   },
+  {
+    revision: 8,
+    what: 'the digests that an audit asks Redis for',
+    affects: ({ options }) => options.audits === true && options.system === 'redis',
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
