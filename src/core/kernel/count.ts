@@ -1,5 +1,7 @@
 /** "12,310": a number with its thousands separated, independent of the machine's locale. */
 export function grouped(number: number): string {
+  // The first use of a locale takes 20 ms.
+  if (Number.isSafeInteger(number) && number >= 0) return String(number).replace(/\B(?=(\d{3})+$)/g, ',');
   return number.toLocaleString('en');
 }
 
