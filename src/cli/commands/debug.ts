@@ -15,6 +15,9 @@ interface DebugFlags {
   readonly at?: string;
   readonly node?: string;
   readonly nth?: number;
+  readonly stacks?: boolean;
+  readonly allStacks?: boolean;
+  readonly core?: string | true;
   readonly files?: string;
   readonly pcap?: string;
   readonly exec?: string;
@@ -31,9 +34,12 @@ export function addDebug(program: Command, session: Session): void {
       '--at <moment>',
       'where to stop: 1.25s, step:3, function:NAME, log:TEXT or violation:NAME (default: the first violation)',
     )
-    .option('--node <node>', 'the node that enters the function or logs the line, and whose stacks are printed')
+    .option('--node <node>', 'the node that enters the function or logs the line, and whose stacks or core you get')
     .addOption(integerFlag('nth', 'stop at this entry or line (default: the first)', { min: 1, max: 1e9 }))
     .option('--pcap <file>', 'write the traffic up to the moment, for Wireshark')
+    .option('--stacks', "print where the program's threads and goroutines stand (the default)")
+    .option('--all-stacks', 'print every stack with every frame, also those of the runtime')
+    .option('--core [folder]', "write a core of each node's program, for gdb or Delve (default folder: .)")
     .option('--files <folder>', "write each node's files into this new folder, also from both sides of a power failure")
     .option('--gdb <node>', 'start gdb on this node, or on one of its programs with NODE:NAME; its arguments follow --')
     .addOption(integerFlag('port', 'with --gdb, wait for an editor at this port of 127.0.0.1', { min: 0, max: 65_535 }))
@@ -43,7 +49,8 @@ export function addDebug(program: Command, session: Session): void {
       refuseConflicts(flags, command);
       const asked = parseMoment(flags);
       const looks = await looksOf(flags, command, session);
-      if (looks.length === 0 && flags.gdb === undefined) looks.push(nextSteps(session));
+      if (looks.length === 0 && flags.gdb === undefined)
+        looks.push(await stacksOf(flags, (line) => session.print(line)), nextSteps(session));
       const loaded = await loadReplay(run, new ResultsStore(flags.results), session);
       if (flags.gdb !== undefined) {
         const { GdbLook } = await import('../../run/debug/gdb.js');
@@ -78,6 +85,11 @@ async function looksOf(flags: DebugFlags, command: readonly string[], session: S
     looks.push((await import('../../run/debug/packets/packets-look.js')).packetsLook(flags.pcap, print));
   if (flags.files !== undefined)
     looks.push((await import('../../run/debug/files/files-look.js')).filesLook(flags.files, print));
+  if (flags.core !== undefined) {
+    const { coreLook } = await import('../../run/debug/core-look.js');
+    looks.push(coreLook(flags.core === true ? '.' : flags.core, flags.node, print));
+  }
+  if (flags.stacks || flags.allStacks) looks.push(await stacksOf(flags, print));
   if (flags.exec !== undefined) {
     const [{ execLook }, { execTerminal }] = await Promise.all([
       import('../../run/debug/exec.js'),
@@ -86,4 +98,11 @@ async function looksOf(flags: DebugFlags, command: readonly string[], session: S
     looks.push(execLook(flags.exec, command, execTerminal(command, session)));
   }
   return looks;
+}
+
+async function stacksOf(flags: DebugFlags, print: (line: string) => void): Promise<Look> {
+  const { stacksLook } = await import('../../run/debug/stacks-look.js');
+  const { node, stacks = false, allStacks: all = false } = flags;
+  const mayDump = flags.gdb === undefined && flags.exec === undefined;
+  return stacksLook({ node, all, isAsked: stacks || all, mayDump }, print);
 }

@@ -18,6 +18,7 @@ export function nextSteps(session: Session): Look {
         ['--files DIR', "write each node's files, and say what was unsynced or lost"],
         ['--pcap FILE', 'write the traffic so far, for Wireshark'],
         ...(node ? [[`--gdb ${node}`, 'set breakpoints, step, and go back']] : []),
+        ...(node ? [['--core', 'write cores for gdb or Delve']] : []),
         ...(node ? [[`--exec ${node} COMMAND`, 'run your own tool there, or a shell']] : []),
         ['--at MOMENT', `stop elsewhere: 1.25s, step:3${node ? ', function:NAME, log:TEXT' : ''}`],
       ];

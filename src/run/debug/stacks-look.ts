@@ -24,7 +24,6 @@ export function stacksLook(options: StacksOptions, print: (line: string) => void
       const found = [...inspectors]
         .sort(([left], [right]) => isAbout(right) - isAbout(left))
         .map(([node, inspector]) => ({ node, ...reader.read(inspector) }));
-      if (reader.hasDumped) replay.end();
       const stacks = found.flatMap(({ node, stacks }) => stacks.map((stack) => ({ ...stack, node })));
       const allNotes = new Set([...notes, ...found.flatMap((each) => each.notes)]);
       for (const line of ['', ...describeStacks(stacks, options.all), ...allNotes]) print(line);

@@ -15,8 +15,6 @@ export interface Choice {
 
 /** Reads the stacks of nodes, in the way that suits each process. */
 export class StackReader {
-  /** Whether a node has ended for a dump. */
-  hasDumped = false;
   private readonly goFiles = new Map<string | undefined, GoFile | undefined>();
 
   constructor(private readonly choice: Choice) {}
@@ -27,11 +25,7 @@ export class StackReader {
     const dumps = programs.map((program) => (this.choice.mayDump ? dumpOf(program) : undefined));
     const found = programs.map((program, at) => (dumps[at] ? crashOf(program) : this.undumped(program)));
     found.push(...dumps.flatMap((dump, at) => (dump ? orThreads(programs[at] as Program, dump()) : [])));
-    if (dumps.some(Boolean)) {
-      const { wire } = inspector.native.supervisor;
-      wire.send('leave');
-      this.hasDumped = true;
-    }
+    if (dumps.some(Boolean)) inspector.native.supervisor.wire.send('leave');
     return { stacks: found.flatMap(({ stacks }) => stacks), notes: found.flatMap(({ notes }) => notes) };
   }
 
@@ -44,7 +38,7 @@ export class StackReader {
     const { stacks, notes } = nativeStacks(program, threads);
     if (language === undefined) return { stacks, notes };
     const why = dumpOf(program)
-      ? 'Its own dump ends the replay, so it needs --stacks alone.'
+      ? 'Its own dump would end the replay, so it needs --stacks without --gdb and --exec.'
       : 'It cannot print those of the program here.';
     return { stacks, notes: [...notes, `These are the frames of the runtime of ${language}. ${why}`] };
   }

@@ -14,6 +14,14 @@ const URGENCIES: readonly Stack['urgency'][] = ['current', 'busy', 'idle'];
 /** A thread that waits in one of these waits for another thread's work, and so may be part of a deadlock. */
 const BLOCKS = /pthread_(mutex|rwlock)_\w*lock|Mutex\)\.R?Lock$|::lock_contended|Lock\.lock$|^runtime\.chansend/;
 
+/** What Go's source has where it calls these. */
+const STATEMENTS = new Map([
+  ['runtime.selectgo', 'select'],
+  ['runtime.chanrecv1', 'chan receive'],
+  ['runtime.chanrecv2', 'chan receive'],
+  ['runtime.chansend1', 'chan send'],
+]);
+
 /** @param all whether each stack gets all its frames, with whole names and paths */
 export function describeStacks(given: readonly NodeStack[], all: boolean): string[] {
   const stacks = given.map(withBlocks).sort((left, right) => rankOf(left) - rankOf(right));
@@ -118,7 +126,7 @@ function rowOf({ name, file = '', line }: Frame, all: boolean): string[] {
 
 /** Without the folders of a package of Go, the package of a class of Java, and the arguments of a template. */
 function shortName(name: string): string {
-  const short = name
+  const short = (STATEMENTS.get(name) ?? name)
     .replace(/^[\w.%/-]*\/(?=[\w%-]+\.)/, (folders) =>
       /\/v\d+\./.test(name) ? (/[^/]+\/$/.exec(folders)?.[0] ?? '') : '',
     )
