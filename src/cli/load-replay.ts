@@ -1,20 +1,26 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { Command } from 'commander';
 import { isFile } from '../core/reading/files.js';
 import { type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../results/store/schedule-file.js';
-import type { Catalogue } from '../run/catalogue/catalogue.js';
+import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { optionsToRepeat, relocated } from '../run/record/relocated.js';
-import { replayCommand } from '../run/record/replay-command.js';
+import { replayCommand, systemFlags } from '../run/record/replay-command.js';
+import { givenSystemOptions } from './flags/system-flags.js';
 import { loadPlugins } from './load-plugins.js';
 import type { Session } from './session.js';
 
 /** What it takes to play a stored run or a schedule file again. */
-export type LoadedReplay = { readonly catalogue: Catalogue } & (
-  | { readonly kind: 'schedule'; readonly options: ScheduledRun }
+export type LoadedReplay = {
+  readonly catalogue: Catalogue;
+  /** The flags that have replaced options of the system, such as `--bin ./fixed`. */
+  readonly flags: readonly string[];
+} & (
+  | { readonly kind: 'schedule'; readonly options: ScheduledRun; readonly folder: RunFolder | undefined }
   | { readonly kind: 'run'; readonly options: RunOptions; readonly earlier: RunRecord; readonly folder: RunFolder }
 );
 
@@ -22,22 +28,36 @@ export type LoadedReplay = { readonly catalogue: Catalogue } & (
  * Loads what `assay replay` and `assay debug` play.
  *
  * @param name a run's id, its folder, `latest`, or a schedule file
+ * @param command has the system's options that replace the stored ones
  */
-export async function loadReplay(name: string, store: ResultsStore, session: Session): Promise<LoadedReplay> {
+export async function loadReplay(
+  name: string,
+  store: ResultsStore,
+  session: Session,
+  command: Command,
+): Promise<LoadedReplay> {
+  const changed = <Options extends RunOptions>(options: Options, catalogue: Catalogue) => {
+    const given = givenSystemOptions(command, find('system', options.system, catalogue.systems));
+    const systemOptions = { ...options.systemOptions, ...given };
+    return { options: { ...options, systemOptions }, flags: systemFlags(given), catalogue };
+  };
   if (isScheduleFile(name)) {
     const beside = await recordBeside(name);
     const options = relocated(await readScheduleFile(name), beside);
     noteArchitecture(beside, session);
     const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
-    return { kind: 'schedule', options, catalogue };
+    const folder = 'id' in beside ? new RunFolder(dirname(name)) : undefined;
+    return { kind: 'schedule', ...changed(options, catalogue), folder };
   }
   const folder = store.open(name);
   const earlier = await folder.readRecord();
   const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
-  const command = earlier.options.schedule ? earlier.replay : replayCommand(optionsToRepeat(earlier));
-  session.note(`Replaying ${earlier.id}: ${command}`);
+  const loaded = changed(relocated(optionsToRepeat(earlier), earlier), catalogue);
+  const repeating = earlier.options.schedule ? earlier.replay : replayCommand(optionsToRepeat(earlier));
+  const how = loaded.flags.length > 0 ? ` with ${loaded.flags.join(' ')}` : `: ${repeating}`;
+  session.note(`Replaying ${earlier.id}${how}`);
   noteArchitecture(earlier, session);
-  return { kind: 'run', options: relocated(optionsToRepeat(earlier), earlier), catalogue, earlier, folder };
+  return { kind: 'run', ...loaded, earlier, folder };
 }
 
 /** The record of the run whose folder holds the schedule. It is optional: the schedule also works without it. */

@@ -28,8 +28,9 @@ export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session
   requireReplayable(loaded);
   const stored = loaded.kind === 'run' ? loaded : undefined;
   const history = stored && (await StoredHistory.read(stored.folder));
-  const isChanged = stored !== undefined && (await hasOtherProgram(stored.earlier, options, catalogue));
-  if (isChanged) session.note(pc.yellow('The program has changed since this run, so its events may differ.'));
+  const isOther = stored !== undefined && (await hasOtherProgram(stored.earlier, options, catalogue));
+  if (isOther) session.note(pc.yellow('The program has changed since this run, so its events may differ.'));
+  const isChanged = isOther || loaded.flags.length > 0;
   const same = isChanged || !stored?.earlier.finished ? undefined : stored.earlier;
 
   const outcome = async () => {

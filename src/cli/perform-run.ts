@@ -10,7 +10,7 @@ import { suggestSimulator } from './output/suggest-simulator.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
-/** Executes a run with live progress, prints its verdict and sets the exit code: for `assay run` and `assay replay`. */
+/** Executes a run with live progress, prints its verdict and sets the exit code: for `assay run`. */
 export async function performRun(
   options: RunOptions,
   catalogue: Catalogue,

@@ -13,6 +13,9 @@ import { Session } from './session.js';
 /** Commands that take the options of the chosen system as flags. */
 const TAKES_SYSTEM_FLAGS: ReadonlySet<string> = new Set(['run', 'certify', 'hunt', 'explore', 'doctor']);
 
+/** Commands that repeat a stored run, and take the options of its system as flags. */
+const REPEATS_RUN: ReadonlySet<string> = new Set(['replay', 'debug', 'prove-fix']);
+
 const EXAMPLES = `Examples:
   assay run raft --reads follower      find a stale read in the reference Raft
   assay hunt maelstrom --bin ./node.py --backend sim
@@ -83,6 +86,10 @@ async function withSystemFlags(
 ): Promise<readonly string[]> {
   const [name = '', ...rest] = words;
   const command = program.commands.find((each) => each.name() === name);
+  if (command && REPEATS_RUN.has(name)) {
+    const { addFlagsOfStoredSystem } = await import('./flags/system-flags.js');
+    await addFlagsOfStoredSystem(command, rest, session.folder);
+  }
   if (command === undefined || !TAKES_SYSTEM_FLAGS.has(name)) return words;
   // Without a system, `doctor` must work whatever this machine lacks.
   if (name === 'doctor' && rest.every((word) => word.startsWith('-'))) return words;

@@ -29,6 +29,7 @@ import { CutOff } from './cut-off.js';
 import type { RunEnvironment } from './environment.js';
 import { awaitedFunctions } from './faults/aim.js';
 import { Cues, DISK_CUES } from './faults/cues.js';
+import { ScheduleWatch } from './faults/schedule-watch.js';
 import { Circumstances } from './judge/circumstances.js';
 import { DeadCluster } from './judge/dead-cluster.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
@@ -47,7 +48,7 @@ import { joinListeners, type Listeners } from './record/listeners.js';
 import { ProgressReporter } from './record/progress.js';
 import { recordedError, unsaved } from './record/recorded-error.js';
 import { Recorder } from './record/recorder.js';
-import { createFolder, placeOf } from './record/run-folder.js';
+import { createFolder, placeOf, writeSchedule } from './record/run-folder.js';
 import { ServerVersions } from './record/server-version.js';
 import { harnessFacts } from './record/versions.js';
 import { LivenessLog } from './rest/liveness-log.js';
@@ -85,6 +86,7 @@ class Run {
   private readonly ownSteps: OwnSteps | undefined;
   private readonly storyteller: Storyteller | undefined;
   private readonly guestStory: GuestStory | undefined;
+  private readonly scheduleWatch: ScheduleWatch | undefined;
   private readonly livelock: LivelockWatch | undefined;
   private readonly writer: RunWriter | undefined;
   private readonly cues = new Cues();
@@ -147,6 +149,11 @@ class Run {
     this.folder = environment.store && createFolder(environment.store, options, startedAt);
     this.writer = this.folder && new RunWriter(this.folder);
     const { schedule } = options;
+    const isWatched = (schedule?.shows && this.folder) || schedule?.faults.some(({ after }) => after);
+    this.scheduleWatch =
+      schedule && isWatched && plan.traits.replayable
+        ? new ScheduleWatch(schedule, areGuests(system, plan.traits))
+        : undefined;
     this.storyteller =
       schedule?.shows &&
       new Storyteller(
@@ -169,6 +176,7 @@ class Run {
       onEvent: (event) => {
         this.storyteller?.observe(event);
         this.guestStory?.onEvent(event);
+        this.scheduleWatch?.listeners.onEvent?.(event);
         this.livelock?.observe(event);
         if (event.kind !== 'trace') this.lateCrashes.observe(event);
         if (event.kind === 'fault') this.likelyCause.observe(event);
@@ -356,6 +364,7 @@ class Run {
       workload,
       recorder,
       cues: this.cues,
+      scheduleWatch: this.scheduleWatch,
       liveness: this.livenessLog.liveness,
       recordLater: this.livenessLog.record,
       random,
@@ -406,6 +415,7 @@ class Run {
     const { onSend, onLogLine, onDiskStep, onDiskLoss, onCall } = joinListeners(
       this.environment,
       this.guestStory,
+      this.scheduleWatch?.listeners,
       this.livelock,
       { onDiskLoss: this.circumstances.onDiskLoss },
       ofCues,
@@ -502,6 +512,7 @@ class Run {
   }
 
   private async writeFiles(record: RunRecord): Promise<void> {
+    if (this.folder && this.scheduleWatch) writeSchedule(this.folder, record.options);
     await this.writer?.complete(record, {
       livenessEvents: this.livenessLog.events,
       dropsTrace: this.plan.traits.replayable && dropsTrace(this.environment, record),
@@ -526,7 +537,8 @@ class Run {
 
   private record(finished: boolean, checks: CheckResult[]): RunRecord {
     const { system, systemOptions } = this.plan;
-    const options = this.playedOptions();
+    const schedule = this.scheduleWatch?.annotated(checks);
+    const options = { ...this.playedOptions(), ...(schedule && { schedule }) };
     const words = wordsOf(system, systemOptions);
     const verdict = verdictOf(checks, this.error);
     const { id, replay } = placeOf(options, this.startedAt, this.folder);

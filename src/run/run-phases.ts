@@ -26,6 +26,7 @@ import { refusingDamage } from './faults/file-damage.js';
 import { MajorityFirst } from './faults/majority-first.js';
 import { NemesisRounds } from './faults/nemesis-rounds.js';
 import { listedOperations, playFaults } from './faults/play-schedule.js';
+import type { ScheduleWatch } from './faults/schedule-watch.js';
 import { SyncWatch } from './faults/sync-watch.js';
 import { createWorkload } from './judge/run-checkers.js';
 import { asDrawn } from './load/aimed.js';
@@ -73,6 +74,7 @@ interface PhasesContext {
   readonly workload: WorkloadRun;
   readonly recorder: Recorder;
   readonly cues: Cues;
+  readonly scheduleWatch: ScheduleWatch | undefined;
   readonly liveness: Liveness;
   /** Records an event of the last phase, and passes it to `liveness`. */
   readonly recordLater: (event: LivenessEvent) => void;
@@ -322,6 +324,7 @@ export class RunPhases {
       void this.syncs.watch(cluster.syncDisk.bind(cluster));
     }
     await (plan.system.lacksStatus ? this.waitForAnswer() : this.waitForLeader());
+    if (schedule?.delayUs) await sleep(clock, schedule.delayUs);
     const recovery = new RecoveryWatch();
     const load = this.startLoad(recovery);
 
@@ -340,6 +343,7 @@ export class RunPhases {
             leader: () => this.leader(),
             functions: cluster.functions,
             endUs: loadEndUs,
+            watch: this.context.scheduleWatch,
           }),
         ]
       : this.play(throughout, loadEndUs, this.faultLoad && this.playEpisodes(recovery));

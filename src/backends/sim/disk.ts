@@ -1,5 +1,6 @@
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
+import type { AimedLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import type { FailingCall } from './files/failing-call.js';
@@ -85,9 +86,9 @@ export class SimDisk {
   }
 
   /** Applies a power loss to the file system. Call it after the process has died. */
-  losePower(damage: readonly PowerDamage[], random = this.random): Losses {
+  losePower(damage: readonly PowerDamage[], random = this.random, aimed?: readonly AimedLoss[]): Losses {
     this.dropQueue();
-    const losePower = () => this.system.losePower(damage, random, this.nowUs);
+    const losePower = () => this.system.losePower(damage, random, this.nowUs, aimed);
     return this.world.onlooker?.onPowerFailure(this, losePower) ?? losePower();
   }
 }

@@ -3,6 +3,7 @@ import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
+import type { AimedLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { TraitorPlan } from '../../core/ports/traitors.js';
 import { NodeClock } from './clocks.js';
@@ -108,9 +109,9 @@ export abstract class SimNode {
   /**
    * Like `kill`, but unsynced writes are lost, even if the process was already dead. Returns the number of lost bytes.
    */
-  losePower(damage: readonly PowerDamage[] = []): number {
+  losePower(damage: readonly PowerDamage[] = [], aimed?: readonly AimedLoss[]): number {
     this.kill();
-    return this.disk.losePower(damage).bytes;
+    return this.disk.losePower(damage, undefined, aimed).bytes;
   }
 
   /**

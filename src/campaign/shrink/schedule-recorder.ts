@@ -1,7 +1,6 @@
 import type { OperationRef } from '../../core/contracts/checker.js';
 import { traitsByName } from '../../core/contracts/traits.js';
-import type { InvokeEvent, Operation, RunEvent, StatusEvent } from '../../core/history/events.js';
-import { leads } from '../../core/history/leads.js';
+import type { InvokeEvent, Operation, RunEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
@@ -9,6 +8,7 @@ import type { Schedule, ScheduledFault, ScheduledOperation } from '../../results
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { REVISION } from '../../run/record/corrections.js';
+import { Leaders } from '../../run/record/course.js';
 
 /** What a run knows of the parts that its violation involves. Times count from the start of the load. */
 export interface Involved {
@@ -42,10 +42,7 @@ export class ScheduleRecorder {
    */
   private readonly dueUs: Micros[] = [];
   private readonly invocations: InvokeEvent[] = [];
-  /** Each node that began to lead, oldest first. */
-  private readonly leaders: { readonly fromUs: Micros; readonly node: NodeId }[] = [];
-  /** The nodes that currently report themselves as leader, each with its term. */
-  private readonly leading = new Map<NodeId, number>();
+  private readonly leaders = new Leaders();
 
   /** By fault: how long it has waited for a function. */
   private readonly waitsUs = new Map<number, Micros>();
@@ -57,7 +54,7 @@ export class ScheduleRecorder {
     this.lastUs = Math.max(this.lastUs, event.timeUs);
     if (event.kind === 'invoke') this.dueUs.push(Math.max(0, (event.dueUs ?? event.timeUs) - this.startUs));
     if (event.kind === 'invoke') this.invocations.push(event);
-    if (event.kind === 'status') this.followLeader(event);
+    if (event.kind === 'status') this.leaders.observe(event);
     if (event.kind !== 'fault') return;
     const { id, nemesis, fault, at, timeUs, beganUs = timeUs } = event;
     const atUs = Math.max(0, beganUs - this.startUs);
@@ -89,7 +86,7 @@ export class ScheduleRecorder {
       onOtherKeys: invocations.flatMap((each, place) =>
         isOnOtherKey(each, keys) ? (entries[place]?.number ?? []) : [],
       ),
-      leaders: this.leaders.map(({ fromUs, node }) => ({ fromUs: fromUs - startUs, node })),
+      leaders: this.leaders.all.map(({ fromUs, node }) => ({ fromUs: fromUs - startUs, node })),
     };
   }
 
@@ -103,8 +100,8 @@ export class ScheduleRecorder {
     const endUs = this.hasHealed ? null : this.lastUs - this.startUs;
     const namesLeaders = !traitsByName(options.backend).replayable;
     const leaderAt = (atUs: Micros) => {
-      const latest = this.leaders.findLast(({ fromUs }) => fromUs <= this.startUs + atUs);
-      return namesLeaders && latest && { leader: latest.node };
+      const latest = this.leaders.at(this.startUs + atUs);
+      return namesLeaders && latest !== undefined && { leader: latest };
     };
     const faults = [...this.faults]
       .sort(([left], [right]) => left - right)
@@ -123,6 +120,11 @@ export class ScheduleRecorder {
     );
     const operations = all.filter(({ atUs }) => atUs < loadUs);
     const schedule: Schedule = { shows, faults, operations, ...(renewals.length > 0 && { renewals }) };
+    // What the faults followed and met holds only for the whole schedule.
+    const given = options.schedule && {
+      ...options.schedule,
+      faults: options.schedule.faults.map(({ after: _, met: __, ...each }) => each),
+    };
     const changesMembers = faults.some(({ fault }) => fault.kind === 'remove-member');
     return {
       ...options,
@@ -131,7 +133,7 @@ export class ScheduleRecorder {
       ...(options.nemeses.some(({ name, options: own }) => name === 'stall' && own.at) && { holdsThreads: true }),
       nemeses: [],
       ...(!options.schedule?.shows && changesMembers && { judgesChanges: options.judgesChanges ?? true }),
-      schedule: { ...schedule, ...options.schedule, shows, ...(programHash && { programHash }), revision: REVISION },
+      schedule: { ...schedule, ...given, shows, ...(programHash && { programHash }), revision: REVISION },
     };
   }
 
@@ -144,13 +146,5 @@ export class ScheduleRecorder {
       const { kind: _, timeUs: _t, process: _p, dueUs: _d, isAdded: _a, ...operation } = event;
       return { atUs, operation };
     });
-  }
-
-  private followLeader({ timeUs, node, status }: StatusEvent): void {
-    const { up, term = 0 } = status;
-    if (!up || !leads(node, status)) return void this.leading.delete(node);
-    this.leading.set(node, term);
-    const isHighest = [...this.leading.values()].every((other) => other <= term);
-    if (isHighest && this.leaders.at(-1)?.node !== node) this.leaders.push({ fromUs: timeUs, node });
   }
 }

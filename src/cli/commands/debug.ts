@@ -45,13 +45,13 @@ export function addDebug(program: Command, session: Session): void {
     .addOption(integerFlag('port', 'with --gdb, wait for an editor at this port of 127.0.0.1', { min: 0, max: 65_535 }))
     .option('--exec <node>', 'run the rest of the command line on this node, or else a shell; it must come last')
     .addOption(resultsFlag())
-    .action(async (run: string, command: string[], flags: DebugFlags) => {
+    .action(async (run: string, command: string[], flags: DebugFlags, own: Command) => {
       refuseConflicts(flags, command);
       const asked = parseMoment(flags);
       const looks = await looksOf(flags, command, session);
       if (looks.length === 0 && flags.gdb === undefined)
         looks.push(await stacksOf(flags, (line) => session.print(line)), nextSteps(session));
-      const loaded = await loadReplay(run, new ResultsStore(flags.results), session);
+      const loaded = await loadReplay(run, new ResultsStore(flags.results), session, own);
       if (flags.gdb !== undefined) {
         const { GdbLook } = await import('../../run/debug/gdb.js');
         const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;

@@ -8,9 +8,11 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { cannotResume, openCampaign } from '../../results/store/open-campaign.js';
 import { ResultsStore, type RunFolder } from '../../results/store/results.js';
+import { find } from '../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../run/catalogue/namesakes.js';
 import { addCampaignFlags, type CampaignFlags, refuseOtherFlags, requireSameShards } from '../flags/campaign-flags.js';
 import { randomSeed } from '../flags/load-flags.js';
+import { givenSystemOptions } from '../flags/system-flags.js';
 import { badValue, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { performCampaign } from '../perform-campaign.js';
@@ -43,6 +45,7 @@ The failed run or campaign is given by its id, the beginning of an id, or its fo
 
 Examples:
   npx assay prove-fix 20261221T123553     after the fix: as many runs as needed
+  npx assay prove-fix latest --bin fixed  the same with another program
   npx assay prove-fix latest --runs 50    before the fix: how often does the failure occur?`,
     )
     .action(async (name: string | undefined, flags: ProveFixFlags) => {
@@ -51,10 +54,12 @@ Examples:
       // both are in the same results folder.
       if (flags.resume !== undefined) refuseOtherFlags(command, undefined);
       const earlier = flags.resume === undefined ? undefined : await openCampaign(store, flags.resume, 'prove-fix');
-      const plan = earlier ? await earlierPlan(earlier, name) : await newPlan(store, name, flags);
-      const { id, failed, population } = plan.failure;
+      const stored = earlier ? await earlierPlan(earlier, name) : await newPlan(store, name, flags);
+      const { id, failed, population } = stored.failure;
       const used = [...failed, ...population].flatMap(({ usersPlugins = [] }) => usersPlugins);
       const catalogue = await loadPlugins(session, (all) => catalogueFor(id, used, all));
+      const systemOptions = givenSystemOptions(command, find('system', failed[0]?.system ?? '', catalogue.systems));
+      const plan = Object.keys(systemOptions).length > 0 ? { ...stored, systemOptions } : stored;
       session.note(explain(plan));
       const documentOf = (campaign: unknown) => ({ rate: plan.rate, needed: plan.needed, campaign });
       await performCampaign({ session, command, catalogue, earlier: earlier?.record, documentOf }, (environment) =>

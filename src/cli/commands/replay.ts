@@ -7,20 +7,31 @@ import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import type { Schedule } from '../../results/store/schedule.js';
 import { type Failure, firstFailureOf } from '../../results/verdict/failure.js';
 import { type Catalogue, find, traitsOf } from '../../run/catalogue/catalogue.js';
 import { changeOfArchitecture } from '../../run/record/architecture.js';
 import { correctedSince } from '../../run/record/corrections.js';
+import { Course } from '../../run/record/course.js';
 import { performTrial } from '../../run/trial.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
-import { loadReplay } from '../load-replay.js';
+import { type LoadedReplay, loadReplay } from '../load-replay.js';
 import { withProgress } from '../output/with-progress.js';
 import { performReplays } from '../perform-replays.js';
-import { performRun, showRun } from '../perform-run.js';
+import { showRun } from '../perform-run.js';
 import type { Session } from '../session.js';
 
 const TIMES_ELSEWHERE = 5;
+
+/** The replay and the nearby tries of a schedule whose program no longer fails. */
+const TIMES_NEARBY = 6;
+
+interface ReplayFlags {
+  readonly results: string;
+  readonly times?: number;
+  readonly backend?: string;
+}
 
 /** `assay replay <run>`: repeats a run. In the simulator, the events are the same to the byte. */
 export function addReplay(program: Command, session: Session): void {
@@ -29,7 +40,7 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'times',
-        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend)`,
+        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend), or the most of a schedule that no longer fails (default: ${TIMES_NEARBY})`,
         { min: 1, max: 10_000 },
       ),
     )
@@ -39,76 +50,107 @@ export function addReplay(program: Command, session: Session): void {
     )
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
-    .action(async (run: string, flags: { results: string; times?: number; backend?: string }) => {
+    .action(async (run: string, flags: ReplayFlags, command: Command) => {
       const store = new ResultsStore(flags.results);
-      /**
-       * Replays the run several times if it runs in real time or moves to another backend. Returns false, having done
-       * nothing, if a single replay will do.
-       */
-      const replayedOften = async (options: RunOptions, failure: Failure | undefined, catalogue: Catalogue) => {
-        if (flags.backend !== undefined && flags.backend !== options.backend) {
-          const { backend, times = TIMES_ELSEWHERE } = flags;
-          const simulated = { options, failure: failureToMove(options, failure, backend, catalogue) };
-          const { scheduled, changes } = await withProgress(session, (signal) =>
-            scheduleFor(backend, simulated, { catalogue, signal }),
-          );
-          for (const change of changes) session.note(change);
-          await performReplays(scheduled, { failure: simulated.failure, times }, { catalogue, store, session });
-          return true;
-        }
-        const traits = traitsOf(options.backend, catalogue);
-        const { times = mostlyWaits(traits) ? MOST_AT_ONCE : 1 } = flags;
-        if (times === 1) return false;
-        if (failure && !traits.replayable) {
-          await performReplays(options, { failure, times }, { catalogue, store, session });
-          return true;
-        }
-        if (flags.times)
-          session.noteUnused('--times', failure ? 'the seed gives the same run each time' : 'the run had no violation');
-        return false;
-      };
-      const loaded = await loadReplay(run, store, session);
-      if (loaded.kind === 'schedule') {
-        const { options, catalogue } = loaded;
-        if (await replayedOften(options, options.schedule?.shows, catalogue)) return;
-        const played = await performRun(options, catalogue, store, session);
-        noteMissingViolation(played, session);
-        const change = changeOfProgram(options.schedule.programHash, played);
-        if (change) session.print(pc.yellow(`Since this schedule was made, ${change}.`));
-        const corrected = options.schedule.shows && corrections(options.schedule.revision, played);
-        if (corrected)
-          session.print(pc.yellow(`Since this schedule was made, ${corrected}, so its events may differ.`));
-        return;
-      }
-      const { options, catalogue, earlier } = loaded;
-      if (await replayedOften(options, earlier.options.schedule?.shows ?? firstFailureOf(earlier), catalogue)) return;
-      const limits = { repeats: await cutToRepeat(earlier, options, catalogue, session) };
-      const again = await showRun(options, { catalogue, store, limits }, session);
-      session.printJson(again);
-      noteMissingViolation(again, session);
-      if (earlier.cutOff && !again.cutOff) {
-        session.print(pc.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
-        const corrected = corrections(earlier.revision, again);
-        if (corrected) session.print(pc.yellow(`Since then, ${corrected}, so its events may differ.`));
-        return;
-      }
-      if (earlier.streamHash === undefined && again.streamHash !== undefined) {
-        session.print(pc.yellow(whyNotCompared(earlier)));
-        const other = changeOfProgram(earlier.facts.programHash, again);
-        if (other) session.print(pc.yellow(`Since then, ${other}.`));
-        return;
-      }
-      if (earlier.streamHash === undefined || again.streamHash === undefined) {
-        session.print(pc.dim('The options and the seed are the same, but in real time no run repeats exactly.'));
-        return;
-      }
-      const change = changeOfProgram(earlier.facts.programHash, again);
-      session.print(
-        earlier.streamHash === again.streamHash
-          ? pc.dim(`The events are the same as in ${earlier.id}, to the byte${change ? `, although ${change}` : ''}.`)
-          : pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again)}.`),
-      );
+      const loaded = await loadReplay(run, store, session, command);
+      const failure =
+        loaded.options.schedule?.shows ?? (loaded.kind === 'run' ? firstFailureOf(loaded.earlier) : undefined);
+      if (!(await replayedOften(loaded, failure, flags, store, session)))
+        await replayOnce(loaded, failure, flags, store, session);
     });
+}
+
+/**
+ * Replays the run several times if it runs in real time or moves to another backend. Returns false, having done nothing,
+ * if a single replay will do.
+ */
+async function replayedOften(
+  { options, catalogue }: LoadedReplay,
+  failure: Failure | undefined,
+  flags: ReplayFlags,
+  store: ResultsStore,
+  session: Session,
+): Promise<boolean> {
+  if (flags.backend !== undefined && flags.backend !== options.backend) {
+    const { backend, times = TIMES_ELSEWHERE } = flags;
+    const simulated = { options, failure: failureToMove(options, failure, backend, catalogue) };
+    const { scheduled, changes } = await withProgress(session, (signal) =>
+      scheduleFor(backend, simulated, { catalogue, signal }),
+    );
+    for (const change of changes) session.note(change);
+    await performReplays(scheduled, { failure: simulated.failure, times }, { catalogue, store, session });
+    return true;
+  }
+  const traits = traitsOf(options.backend, catalogue);
+  const { times = mostlyWaits(traits) ? MOST_AT_ONCE : 1 } = flags;
+  if (times === 1) return false;
+  if (failure && !traits.replayable) {
+    await performReplays(options, { failure, times }, { catalogue, store, session });
+    return true;
+  }
+  if (flags.times && !options.schedule?.shows)
+    session.noteUnused('--times', failure ? 'the seed gives the same run each time' : 'the run had no violation');
+  return false;
+}
+
+async function replayOnce(
+  loaded: LoadedReplay,
+  failure: Failure | undefined,
+  flags: ReplayFlags,
+  store: ResultsStore,
+  session: Session,
+): Promise<void> {
+  const { options, catalogue } = loaded;
+  const { replayable } = traitsOf(options.backend, catalogue);
+  const repeats = loaded.kind === 'run' ? await cutToRepeat(loaded.earlier, options, catalogue, session) : undefined;
+  const course = new Course();
+  const listeners = failure && replayable && { onEvent: course.onEvent, onDiskLoss: course.onDiskLoss };
+  const again = await showRun(options, { catalogue, store, limits: { repeats }, ...listeners }, session);
+  if (loaded.kind === 'run') compareEvents(loaded.earlier, again, loaded.flags, session);
+  else noteChanges(loaded.options.schedule, again, session);
+
+  let shown = again;
+  const isLost = failure && !again.error && !again.story && (options.schedule || again.verdict !== 'invalid');
+  if (isLost && replayable) {
+    // Someone who edits a schedule of one of Assay's own protocols asks about that very run.
+    const mayBeChanged = loaded.flags.length > 0 || again.facts.programHash !== undefined;
+    const { times = mayBeChanged ? TIMES_NEARBY : 1 } = flags;
+    const tries = again.verdict === 'invalid' ? 0 : times - 1;
+    const { examineLostFailure } = await import('../lost-failure.js');
+    shown = (await examineLostFailure({ loaded, failure, again, course, tries }, store, session)) ?? again;
+  } else if (isLost && options.schedule) {
+    session.print(
+      `This schedule did not lead to ${failure.rule}. Other timing still may: search again to confirm a fix.`,
+    );
+  }
+  session.printJson(shown);
+}
+
+function noteChanges({ programHash, shows, revision }: Schedule, played: RunRecord, session: Session): void {
+  const change = changeOfProgram(programHash, played);
+  if (change) session.print(pc.yellow(`Since this schedule was made, ${change}.`));
+  const corrected = shows && corrections(revision, played);
+  if (corrected) session.print(pc.yellow(`Since this schedule was made, ${corrected}, so its events may differ.`));
+}
+
+/** @param flags those that have replaced options of the system */
+function compareEvents(earlier: RunRecord, again: RunRecord, flags: readonly string[], session: Session): void {
+  const change = changeOfProgram(earlier.facts.programHash, again);
+  if (earlier.cutOff && !again.cutOff) {
+    session.print(pc.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
+    const corrected = corrections(earlier.revision, again);
+    if (corrected) session.print(pc.yellow(`Since then, ${corrected}, so its events may differ.`));
+  } else if (earlier.streamHash === undefined && again.streamHash !== undefined) {
+    session.print(pc.yellow(whyNotCompared(earlier)));
+    if (change) session.print(pc.yellow(`Since then, ${change}.`));
+  } else if (earlier.streamHash === undefined || again.streamHash === undefined) {
+    const same = flags.length > 0 ? 'The seed is the same' : 'The options and the seed are the same';
+    session.print(pc.dim(`${same}, but in real time no run repeats exactly.`));
+  } else if (earlier.streamHash === again.streamHash) {
+    session.print(
+      pc.dim(`The events are the same as in ${earlier.id}, to the byte${change ? `, although ${change}` : ''}.`),
+    );
+  } else session.print(pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again, flags)}.`));
 }
 
 /** @throws AssayError `bad-argument` unless a simulated failure is to be played in real time */
@@ -152,12 +194,6 @@ async function cutToRepeat(
   return verdict === 'invalid' ? cutOff : undefined;
 }
 
-function noteMissingViolation({ options, story, error }: RunRecord, session: Session): void {
-  const rule = options.schedule?.shows?.rule;
-  if (rule === undefined || story !== undefined || error) return;
-  session.print(`This schedule did not lead to ${rule}. Other timing still may: search again to confirm a fix.`);
-}
-
 /** Explains why the events are not compared, for a replayable run that has no hash of them. */
 function whyNotCompared({ id, finished, error }: RunRecord): string {
   if (!finished || error) return `${id} did not finish, so the events are not compared.`;
@@ -178,11 +214,11 @@ function corrections(revision: number | undefined, run: RunRecord): string | und
 }
 
 /** Why the same seed gave other events. */
-function whatChanged(earlier: RunRecord, again: RunRecord): string {
+function whatChanged(earlier: RunRecord, again: RunRecord, flags: readonly string[]): string {
   const known = [
     // Only Linux programs depend on the processor.
     earlier.facts.processor && changeOfArchitecture(earlier.facts),
-    changeOfProgram(earlier.facts.programHash, again),
+    changeOfProgram(earlier.facts.programHash, again) ?? (flags.length > 0 && `this run has ${flags.join(' ')}`),
     corrections(earlier.revision, again),
   ].filter(Boolean);
   if (known.length > 0) return known.join(', and ');

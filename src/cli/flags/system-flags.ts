@@ -2,6 +2,7 @@ import { type Command, Help, Option } from 'commander';
 import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { loadCatalogue } from '../../run/catalogue/catalogue.js';
 import { flagName, OWN_FLAG_PREFIX } from '../../run/record/replay-command.js';
 import { describeOptions, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
 import { showOwnDefaults } from './own-defaults.js';
@@ -107,6 +108,32 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
     all.map(({ name }) => name),
   );
   return words.map((word) => word.replace(/^--[^=]+/, (flag) => parsedAs.get(flag) ?? flag));
+}
+
+/**
+ * For a command that repeats a stored run, whose system is not known yet: adds the options of every system that the
+ * words may mean. The command's own flags win.
+ */
+export async function addFlagsOfStoredSystem(
+  command: Command,
+  words: readonly string[],
+  folder: string,
+): Promise<void> {
+  command.addHelpText(
+    'after',
+    `\nThe system's options, such as --bin or --source, replace those of the run: \`assay run SYSTEM --help\` lists them.`,
+  );
+  const given = words.flatMap((word) => /^--[^=]+/.exec(word) ?? []);
+  const others = given.filter((flag) => !command.options.some(({ long }) => long === flag));
+  if (others.length === 0) return;
+  const described = new Map<string, Map<string, OptionDescription>>();
+  for (const system of (await loadCatalogue(folder)).systems.values()) {
+    for (const option of describeOptions(system.options)) {
+      if (!others.includes(flagOf(option.name))) continue;
+      described.set(option.name, (described.get(option.name) ?? new Map()).set(system.name, option));
+    }
+  }
+  for (const [name, descriptions] of described) command.addOption(new SystemFlag(name, descriptions, false));
 }
 
 interface DescribedSystem {

@@ -1,10 +1,13 @@
+import { kindOfStep } from '../history/signs.js';
+
 /**
  * How long a file system takes to persist directory changes without a sync, by committing its journal. `ext4` is its
  * option `commit`; `others` is the interval of XFS and btrfs.
  */
 export const COMMIT_US = { ext4: 5_000_000, others: 30_000_000 } as const;
 
-export type NameStep = 'create' | 'remove' | 'rename';
+export const NAME_STEPS = ['create', 'remove', 'rename'] as const;
+export type NameStep = (typeof NAME_STEPS)[number];
 
 /** Something that a simulated disk lost in a power failure. */
 export type DiskLoss =
@@ -29,4 +32,26 @@ export interface LostBytes {
   readonly hasReplaced: boolean;
   /** Whether they were lost in a way that POSIX allows, and that Linux's usual file systems need not. */
   readonly isOnlyPosix: boolean;
+}
+
+/** A loss that a power failure is to repeat. It names no offset, because a changed program may write elsewhere. */
+export type AimedLoss =
+  | { readonly path: string; readonly step: NameStep }
+  | { readonly path: string; readonly bytes: number; readonly hasGap?: true };
+
+/** By node. A node without an entry loses what the seed decides. */
+export type AimedLosses = ReadonlyMap<string, readonly AimedLoss[]>;
+
+export function aimAt(loss: DiskLoss): AimedLoss {
+  const { path } = loss;
+  return loss.kind === 'name'
+    ? { path, step: loss.step }
+    : { path, bytes: loss.bytes, ...(loss.hasGap && { hasGap: true }) };
+}
+
+/** The loss of the same step, or else of bytes, in the same file. Failing that, the file's name may have other numbers. */
+export function lossOfFile(losses: readonly AimedLoss[], like: AimedLoss): AimedLoss | undefined {
+  const kindOf = (loss: AimedLoss) => kindOfStep('step' in loss ? loss.step : '', loss.path);
+  const alike = losses.filter((each) => kindOf(each) === kindOf(like));
+  return alike.find(({ path }) => path === like.path) ?? alike[0];
 }

@@ -1,4 +1,5 @@
 import type { NodeId } from '../kernel/ids.js';
+import type { AimedLosses } from './disk-loss.js';
 import type { ChangeStage } from './membership.js';
 import type { ProbeResult } from './probe.js';
 import type { TraitorPlan } from './traitors.js';
@@ -216,7 +217,8 @@ export type Ability =
 
 /** Injects faults into a running cluster. */
 export interface Faults {
-  inject(fault: Fault): Promise<InjectedFault>;
+  /** @param losses for a power failure. Only the simulated disks of guests heed them. */
+  inject(fault: Fault, losses?: AimedLosses): Promise<InjectedFault>;
 }
 
 /** The links between two groups, both directions. */

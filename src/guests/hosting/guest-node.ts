@@ -16,6 +16,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
+import type { AimedLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import { Boot } from '../boot.js';
 import type { Guest, GuestProgram, Limit, Spawned } from '../guest.js';
@@ -233,13 +234,13 @@ export class GuestNode extends SimNode {
     return (lastWords && this.role.limitIn?.(lastWords)) ?? this.program?.limitIn?.(cause, this.caveats.ofProcess);
   }
 
-  override losePower(damage: readonly PowerDamage[] = []): number {
+  override losePower(damage: readonly PowerDamage[] = [], aimed?: readonly AimedLoss[]): number {
     this.host.hasPower = false;
     this.host.outages++;
     this.kill();
     this.lastBoot = undefined;
     if (damage.includes('backlog')) this.role.keepBacklog?.(this.id);
-    const { bytes, each } = this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`));
+    const { bytes, each } = this.disk.losePower(damage, this.random.fork(`power ${this.host.outages}`), aimed);
     this.cluster.options.onDiskLoss?.(this.disk.nowUs, this.id, each);
     return bytes;
   }

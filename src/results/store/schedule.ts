@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Value } from '../../core/history/events.js';
+import { NAME_STEPS } from '../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, DISK_ERRORS, type Fault, POWER_DAMAGES, RESET_MOMENTS } from '../../core/ports/faults.js';
 import { CHANGE_STAGES } from '../../core/ports/membership.js';
 import { BEHAVIOURS } from '../../core/ports/traitors.js';
@@ -50,6 +51,24 @@ const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('reorder'), links, probability, byMs: milliseconds }),
 ]);
 
+/** The `nth` such event since `sinceUs`, which came at `atUs`. */
+const landmarkSchema = z.strictObject({ event: z.string(), sinceUs: timeUs, nth: nth.optional(), atUs: timeUs });
+
+const lossSchema = z.union([
+  z.strictObject({ node: z.string(), path: z.string(), bytes: nth, hasGap: z.literal(true).exactOptional() }),
+  z.strictObject({ node: z.string(), path: z.string(), step: z.enum(NAME_STEPS) }),
+]);
+
+/** The operations are those of the violation, named by their `atUs`. If it has none, they are all updates. */
+const metSchema = z.strictObject({
+  leader: z.string().optional(),
+  /** Operations that had succeeded. */
+  done: z.array(timeUs).optional(),
+  underWay: z.array(timeUs).optional(),
+  /** Only for the last fault: operations that succeeded afterwards, but for the one with the wrong result. */
+  later: z.array(timeUs).optional(),
+});
+
 const scheduledFaultSchema = z
   .strictObject({
     fromUs: timeUs,
@@ -70,6 +89,12 @@ const scheduledFaultSchema = z
      * this fault and all later ones.
      */
     leader: z.string().optional(),
+    /** The event just before the fault. If a changed program comes to it sooner or later, the fault begins so too. */
+    after: landmarkSchema.optional(),
+    /** What a power failure loses, as nearly as the disk allows. Other files lose nothing. Absent: the seed decides. */
+    lost: z.array(lossSchema).optional(),
+    /** What the fault met on the way to the violation. It changes no event. */
+    met: metSchema.optional(),
   })
   .refine(({ fromUs, untilUs }) => untilUs === null || untilUs >= fromUs, {
     path: ['untilUs'],
@@ -122,6 +147,8 @@ export const scheduleSchema = z.strictObject({
   renewals: z.array(z.number().int().min(0)).optional(),
   /** Changing this number gives the cluster different timeouts and delays, but the same operations. */
   timing: z.number().int().nonnegative().optional(),
+  /** The load begins this much later, and so meets the cluster's timers a little differently. */
+  delayUs: timeUs.optional(),
   /** The hash of the guest's program with which the schedule showed its violation. */
   programHash: z.string().optional(),
   /** Which of Assay's corrections the simulator had then. Absent in schedules of the first revision. */
@@ -131,4 +158,6 @@ export const scheduleSchema = z.strictObject({
 export type Schedule = z.infer<typeof scheduleSchema>;
 export type ScheduledFault = Schedule['faults'][number];
 export type ScheduledOperation = z.infer<typeof scheduledOperationSchema>;
+export type Landmark = z.infer<typeof landmarkSchema>;
+export type Met = z.infer<typeof metSchema>;
 export type Failure = z.infer<typeof failureSchema>;

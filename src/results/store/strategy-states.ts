@@ -156,6 +156,8 @@ export const proofStateSchema = z.object({
   measures: z.boolean(),
   /** Titles of the runs that repeat a failed run with its own seed. */
   again: z.array(z.string()),
+  /** The options that replace those of the failed runs, such as the fixed program. */
+  systemOptions: z.record(z.string(), z.string()).optional(),
 });
 
 export type ChosenWorkload = z.infer<typeof chosenWorkloadSchema>;

@@ -3,6 +3,7 @@ import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
+import type { AimedLosses } from '../../core/ports/disk-loss.js';
 import {
   type Fault,
   type FaultKind,
@@ -126,8 +127,8 @@ export class FaultInjector {
   }
 
   /** Injects a fault that stays in force to the end of the run. */
-  async injectLasting(nemesis: string, fault: Fault, entered?: Entered): Promise<void> {
-    this.lasting.add((await this.inject(nemesis, fault, entered)).id);
+  async injectLasting(nemesis: string, fault: Fault, entered?: Entered, losses?: AimedLosses): Promise<void> {
+    this.lasting.add((await this.inject(nemesis, fault, entered, losses)).id);
     for (const node of takenBy(fault)) this.gone.add(node);
   }
 
@@ -145,7 +146,7 @@ export class FaultInjector {
   }
 
   /** @param entered a thread at which the fault begins. A stall keeps it there, and any other fault lets it go on. */
-  async inject(nemesis: string, fault: Fault, entered?: Entered): Promise<ActiveFault> {
+  async inject(nemesis: string, fault: Fault, entered?: Entered, losses?: AimedLosses): Promise<ActiveFault> {
     const { faults, clock, record } = this.context;
     if (entered && stallsThread(fault)) return this.keepHeld(nemesis, entered);
     const id = ++this.lastId;
@@ -154,7 +155,7 @@ export class FaultInjector {
     if (fault.kind === 'pause') this.context.pauses?.beforePause(fault.nodes);
     const beganUs = clock.nowUs();
     this.context.members?.begin(id, fault, beganUs);
-    const injection = faults.inject(fault);
+    const injection = faults.inject(fault, losses);
     entered?.release();
     const injected = await this.probing(fault, injection);
     const active = { id, nemesis, fault, injected };

@@ -3,13 +3,15 @@ import type { Operation } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { stallsThread } from '../../core/ports/faults.js';
+import type { AimedLosses } from '../../core/ports/disk-loss.js';
+import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { Functions } from '../../core/ports/functions.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { aimedAt } from '../load/aimed.js';
 import { named } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
 import { Roles } from './roles.js';
+import type { ScheduleWatch } from './schedule-watch.js';
 
 /** How often a fault checks whether an earlier fault has released its nodes. */
 const RETRY_US = 1000;
@@ -22,17 +24,21 @@ interface ScheduleContext {
   /** After this time, no fault waits for a function any longer. */
   readonly endUs: Micros;
   readonly leader: () => NodeId | undefined;
+  /** Without it, faults begin at their times. */
+  readonly watch?: ScheduleWatch | undefined;
 }
 
 /** Injects and heals the faults at their times, relative to now. */
 export async function playFaults(faults: readonly ScheduledFault[], context: ScheduleContext): Promise<void> {
-  const { clock, injector, signal, functions, endUs } = context;
+  const { clock, injector, signal, functions, endUs, watch } = context;
   const startUs = clock.nowUs();
   const roles = new Roles();
   const leftUntil = (timeUs: Micros) => Math.max(0, startUs + timeUs - clock.nowUs());
   await Promise.all(
-    faults.map(async ({ fromUs, untilUs, nemesis, fault: scheduled, leader, at }) => {
-      await sleep(clock, leftUntil(fromUs));
+    faults.map(async (entry) => {
+      const { fromUs, untilUs, nemesis, fault: scheduled, leader, at, after } = entry;
+      const follows = watch && after && after.atUs < fromUs;
+      await (follows ? watch.landmarks.sleep(clock, fromUs, after) : sleep(clock, leftUntil(fromUs)));
       const entered =
         at &&
         (await functions?.next({ ...at, functions: named(at.function, functions, 'the schedule'), untilUs: endUs }));
@@ -44,12 +50,20 @@ export async function playFaults(faults: readonly ScheduledFault[], context: Sch
       const isHold = entered !== undefined && stallsThread(fault);
       while (!isHold && injector.isBlocked(fault) && !signal.aborted) await sleep(clock, RETRY_US);
       if (signal.aborted) return;
-      if (untilUs === null) return await injector.injectLasting(nemesis, fault, entered);
-      const active = await injector.inject(nemesis, fault, entered);
+      watch?.strike(entry, fault, clock.nowUs());
+      const losses = lossesOf(entry, fault);
+      if (untilUs === null) return await injector.injectLasting(nemesis, fault, entered, losses);
+      const active = await injector.inject(nemesis, fault, entered, losses);
       await injector.hold(leftUntil(untilUs + lateUs));
       if (!signal.aborted) await injector.heal(active);
     }),
   );
+}
+
+/** @param cast the fault with the nodes that it hits in this run */
+function lossesOf({ fault, lost }: ScheduledFault, cast: Fault): AimedLosses | undefined {
+  const lostBy = (place: number) => lost?.filter(({ node }) => node === nodesOf(fault)[place]) ?? [];
+  return lost && new Map(nodesOf(cast).map((node, place) => [node, lostBy(place)]));
 }
 
 /**

@@ -41,11 +41,16 @@ export function commandLine(
   { system, systemOptions }: Pick<RunOptions, 'system' | 'systemOptions'>,
   flags: readonly Flag[],
 ): string {
-  const ofSystem = Object.entries(systemOptions).map(([name, value]): Flag => [flagName(name), String(value)]);
-  const given = [...flags, ...ofSystem].map(([name, value]) =>
-    value === undefined ? `--${name}` : `--${name} ${quote(value)}`,
-  );
-  return `npx assay ${command} ${system} ${given.join(' ')}`;
+  return `npx assay ${command} ${system} ${[...flags.map(written), ...systemFlags(systemOptions)].join(' ')}`;
+}
+
+/** The options as a command line has them: `--bin ./server`. */
+export function systemFlags(options: RunOptions['systemOptions']): string[] {
+  return Object.entries(options).map(([name, value]) => written([flagName(name), String(value)]));
+}
+
+function written([name, value]: Flag): string {
+  return value === undefined ? `--${name}` : `--${name} ${quote(value)}`;
 }
 
 /** A plugin with its options as the command line takes them: `partition:shape=bridge,interval=5s`. */

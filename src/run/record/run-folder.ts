@@ -11,9 +11,13 @@ function runName(options: RunOptions, startedAt: Date): string {
 /** Creates the folder of a run, with its schedule if it has one. */
 export function createFolder(store: ResultsStore, options: RunOptions, startedAt: Date): RunFolder {
   const folder = store.create(runName(options, startedAt));
+  writeSchedule(folder, options);
+  return folder;
+}
+
+export function writeSchedule(folder: RunFolder, options: RunOptions): void {
   const { schedule } = options;
   if (schedule) folder.write(SCHEDULE_FILE, scheduleText({ ...options, schedule }));
-  return folder;
 }
 
 /** The fields of a run's record that depend on its folder. */

@@ -3,6 +3,7 @@ import { AssayError, invariant, unreachable } from '../../../core/kernel/errors.
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
+import type { AimedLosses } from '../../../core/ports/disk-loss.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
 import { type ActiveFault, injected } from '../../active-fault.js';
 import type { LeaderPorts } from '../../ask-leader.js';
@@ -45,12 +46,12 @@ export class SimFaults implements Faults {
     this.machines = new Machines(world, clock, nodes, requests);
   }
 
-  async inject(fault: Fault): Promise<InjectedFault> {
+  async inject(fault: Fault, losses?: AimedLosses): Promise<InjectedFault> {
     const ability = this.abilities[fault.kind];
     if (!ability.able) throw new AssayError('unsupported', `sim cannot do ${fault.kind}: ${ability.reason}`);
     // Do not add an `await` here: it would move the harness's next step behind other events, and so change the runs of
     // known seeds.
-    const active = await this.begin(fault);
+    const active = await this.begin(fault, losses);
     return injected(active, await active.confirm());
   }
 
@@ -58,13 +59,13 @@ export class SimFaults implements Faults {
     return letLeave(this.machines, node);
   }
 
-  private begin(fault: Fault): ActiveFault | Promise<ActiveFault> {
+  private begin(fault: Fault, losses: AimedLosses | undefined): ActiveFault | Promise<ActiveFault> {
     const { machines, clock } = this;
     switch (fault.kind) {
       case 'kill':
         return killNodes(machines, fault.nodes);
       case 'power':
-        return losePower(machines, fault.nodes, fault.damage);
+        return losePower(machines, fault.nodes, fault.damage, losses);
       case 'disk-full':
         return fillDisks(machines, fault.nodes);
       case 'disk-slow':

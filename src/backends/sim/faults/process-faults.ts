@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { sleep } from '../../../core/ports/clock.js';
+import type { AimedLosses } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
@@ -22,8 +23,13 @@ export function killNodes(machines: Machines, ids: readonly NodeId[]): ActiveFau
   });
 }
 
-export function losePower(machines: Machines, ids: readonly NodeId[], damage?: readonly PowerDamage[]): ActiveFault {
-  return takeDown(machines, ids, (node) => `, ${node.losePower(damage)} unsynced bytes lost`);
+export function losePower(
+  machines: Machines,
+  ids: readonly NodeId[],
+  damage?: readonly PowerDamage[],
+  losses?: AimedLosses,
+): ActiveFault {
+  return takeDown(machines, ids, (node) => `, ${node.losePower(damage, losses?.get(node.id))} unsynced bytes lost`);
 }
 
 /** @param kill ends the process, and returns what to add to the probe's detail */

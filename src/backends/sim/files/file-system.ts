@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
-import type { DiskLoss } from '../../../core/ports/disk-loss.js';
+import { type AimedLoss, type DiskLoss, lossOfFile } from '../../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
@@ -101,18 +101,30 @@ export class FileSystem {
     return this.files().some(([, file]) => !file.isSynced);
   }
 
-  /** Simulates a power failure. Call it after the process has died. */
-  losePower(damage: readonly PowerDamage[], random: Random, nowUs: Micros): Losses {
+  /**
+   * Simulates a power failure. Call it after the process has died.
+   *
+   * @param aimed what to lose, as far as the damage allows that. The losses that a seed gave, give the same again with it.
+   */
+  losePower(damage: readonly PowerDamage[], random: Random, nowUs: Micros, aimed?: readonly AimedLoss[]): Losses {
     const { names } = this;
     const before = this.files();
     const someAfter = (least: number) =>
       damage.includes(ALL_UNSYNCED) ? least : random.pick([least, random.int(least, names.length)]);
     const least = damage.includes('names') ? 0 : damage.includes('recent-names') ? names.committed(nowUs) : undefined;
-    const each = names.keep(least === undefined ? names.length : someAfter(least), nowUs);
+    const drawn = least === undefined ? names.length : someAfter(least);
+    const each = names.keep(aimed && least !== undefined ? names.countBefore(aimed, least) : drawn, nowUs);
     const kept = new Map(this.files().map(([path, file]) => [file, path]));
     let bytes = before.reduce((sum, [, file]) => sum + (kept.has(file) ? 0 : file.current.size), 0);
+    const unsynced = new Set([...kept].flatMap(([file, path]) => (file.isSynced ? [] : path)));
+    const aimOf = (path: string) => {
+      // A loss moves to a file with other numbers only if its own has nothing to lose.
+      const free = aimed?.filter((loss) => loss.path === path || !unsynced.has(loss.path)) ?? [];
+      const loss = lossOfFile(free, { path, bytes: 0 });
+      return loss && 'bytes' in loss ? loss : { bytes: 0 };
+    };
     for (const [file, path] of kept) {
-      const lost = file.losePower(damage, random);
+      const lost = file.losePower(damage, random, aimed && aimOf(path));
       bytes += lost.bytes;
       if (lost.bytes > 0) each.push({ kind: 'bytes', path, ...lost });
     }

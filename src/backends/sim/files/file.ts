@@ -17,7 +17,7 @@ import {
   sizeAfter,
   withOffsets,
 } from './file-change.js';
-import { keepSurvivors } from './surviving-writes.js';
+import { type AimedBytes, keepSurvivors, nearestSurvivors } from './surviving-writes.js';
 
 /** Damage to a stored file. */
 export interface FlippedBit {
@@ -31,7 +31,7 @@ export interface FlippedBit {
 export class File {
   readonly kind = 'file';
   current = new Bytes();
-  readonly durable = new Bytes();
+  durable = new Bytes();
   /** Its type and permissions, if a Linux program has made it. A symbolic link is a file that holds its target. */
   mode: number | undefined;
   /** Present once a Linux program has changed it. */
@@ -167,9 +167,13 @@ export class File {
   }
 
   /** Simulates a power failure, which loses some of the unsynced changes. */
-  losePower(damage: readonly PowerDamage[], random: Random): LostBytes {
-    const { durable, unsynced, replacedAt } = this;
-    const lost = keepSurvivors({ durable, unsynced, replacedAt }, damage, random);
+  losePower(damage: readonly PowerDamage[], random: Random, aimed?: AimedBytes): LostBytes {
+    const file = { durable: this.durable, unsynced: this.unsynced, replacedAt: this.replacedAt };
+    const { durable, lost } =
+      aimed && !this.isSynced
+        ? nearestSurvivors(file, damage, random, aimed)
+        : { durable: file.durable, lost: keepSurvivors(file, damage, random) };
+    this.durable = durable;
     this.unsynced = [];
     this.staleBlocks.clear();
     this.current = durable.copy();

@@ -1,5 +1,5 @@
 import type { Micros } from '../../../core/kernel/units.js';
-import { COMMIT_US, type DiskLoss, type NameStep } from '../../../core/ports/disk-loss.js';
+import { type AimedLoss, COMMIT_US, type DiskLoss, lossOfFile, type NameStep } from '../../../core/ports/disk-loss.js';
 import type { Attributes } from './attributes.js';
 import type { File } from './file.js';
 
@@ -101,6 +101,16 @@ export class UnsyncedNames {
     }
     for (const change of this.changes) if (due.has(change)) apply(change.namings, 'durable');
     this.changes = this.changes.filter((change) => !due.has(change));
+  }
+
+  /** How many changes to keep, and at least `least`, so that the latest ones that are like the aimed ones are lost. */
+  countBefore(aimed: readonly AimedLoss[], least: number): number {
+    let count = this.changes.length;
+    for (const loss of aimed.toReversed()) {
+      const place = this.changes.slice(0, count).findLastIndex(({ call }) => call && lossOfFile([call], loss));
+      if (place >= least) count = place;
+    }
+    return count;
   }
 
   /** Makes the first `count` changes durable, and rolls back the rest. */

@@ -38,6 +38,47 @@ export function keepSurvivors(file: UnsyncedFile, damage: readonly PowerDamage[]
   return outcome.lost;
 }
 
+/** How much a file is to lose. */
+export interface AimedBytes {
+  readonly bytes: number;
+  readonly hasGap?: true;
+}
+
+/** How many outcomes are drawn in search of the aimed one. */
+const DRAWS = 64;
+
+/**
+ * Draws outcomes until one is as aimed, or else takes the nearest. So a disk does nothing that it could not do by chance.
+ * The first draw is that of {@link keepSurvivors}. The file stays as it is.
+ */
+export function nearestSurvivors(
+  file: UnsyncedFile,
+  damage: readonly PowerDamage[],
+  random: Random,
+  aimed: AimedBytes,
+): { durable: Bytes; lost: LostBytes } {
+  const draw = (kinds: readonly PowerDamage[], from: Random) => {
+    const durable = file.durable.copy();
+    return { durable, lost: keepSurvivors({ ...file, durable }, kinds, from) };
+  };
+  const distanceOf = ({ lost }: { lost: LostBytes }): number =>
+    lost.bytes === 0 && aimed.bytes > 0
+      ? Number.POSITIVE_INFINITY
+      : Math.abs(lost.bytes - aimed.bytes) + (lost.hasGap === (aimed.hasGap ?? false) ? 0 : 0.5);
+  let nearest = draw(damage, random);
+  if (aimed.bytes === 0 && nearest.lost.bytes > 0) {
+    const durable = file.durable.copy();
+    for (const change of file.unsynced) apply(durable, change);
+    return { durable, lost: new Outcome(file).lost };
+  }
+  const draws = aimed.bytes === 0 || damage.includes(ALL_UNSYNCED) ? 0 : DRAWS;
+  for (let number = 0; number < draws && distanceOf(nearest) > 0; number++) {
+    const next = draw(number === 0 ? [ALL_UNSYNCED] : damage, random.fork(`draw ${number}`));
+    if (distanceOf(next) < distanceOf(nearest)) nearest = next;
+  }
+  return nearest;
+}
+
 interface Failure {
   readonly reorders: boolean;
   readonly tears: boolean;

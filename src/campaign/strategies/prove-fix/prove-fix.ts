@@ -8,7 +8,7 @@ import type { ProofState } from '../../../results/store/strategy-states.js';
 import { mayRepeat } from '../../../results/verdict/doubt.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { withOptions } from '../../../run/record/replay-command.js';
+import { systemFlags, withOptions } from '../../../run/record/replay-command.js';
 import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import type { CampaignEnvironment } from '../../environment.js';
@@ -19,7 +19,7 @@ import { cleanRunsNeeded } from './clean-runs.js';
 import { hasRunsLeft, MOST_REPLACED, REPEAT } from './conclude-proof.js';
 import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
 
-export interface ProofPlan extends Pick<ProofState, 'rate' | 'needed' | 'runs' | 'measures'> {
+export interface ProofPlan extends Pick<ProofState, 'rate' | 'needed' | 'runs' | 'measures' | 'systemOptions'> {
   readonly failure: SeenFailure;
   readonly seed: number;
 }
@@ -60,7 +60,7 @@ export async function proveFix(plan: ProofPlan, environment: CampaignEnvironment
   const { catalogue, store, shard } = environment;
   requireJobs(environment);
   const [first] = failure.failed as [SeenRun];
-  const { judgesService: _, ...options } = first;
+  const { judgesService: _, ...options } = changed(first, plan);
   const planned = await planRun(options, catalogue);
   const [system, words] = [planned.system.name, wordsOf(planned.system, planned.systemOptions)];
   const again = failure.failed.map((run) => requestOf(run, AGAIN).title);
@@ -130,7 +130,11 @@ class RepeatStrategy implements Strategy {
       // Wait for the results of these runs, which decide whether more are needed.
       yield 'wait';
     }
-    yield* turnsOf(failure.failed.filter((_, index) => isOfShard(index, shard)).map((run) => requestOf(run, AGAIN)));
+    yield* turnsOf(
+      failure.failed
+        .filter((_, index) => isOfShard(index, shard))
+        .map((run) => requestOf(changed(run, this.plan), AGAIN)),
+    );
     let numbers = Array.from({ length: runs }, (_, number) => number).filter((number) => isOfShard(number, shard));
     for (let spare = measures ? 0 : (MOST_REPLACED - 1) * numbers.length; numbers.length > 0; spare -= numbers.length) {
       yield* turnsOf(numbers.map((number) => this.drawn(number)));
@@ -144,7 +148,7 @@ class RepeatStrategy implements Strategy {
 
   private drawn(number: number): RunRequest {
     const seen = this.population[number % this.population.length] as SeenRun;
-    return requestOf({ ...seen, seed: hash32(`prove-fix #${number}`, this.plan.seed) });
+    return requestOf({ ...changed(seen, this.plan), seed: hash32(`prove-fix #${number}`, this.plan.seed) });
   }
 
   private isReplaced(number: number): boolean {
@@ -157,6 +161,10 @@ class RepeatStrategy implements Strategy {
   }
 }
 
+function changed(run: SeenRun, { systemOptions }: ProofPlan): SeenRun {
+  return { ...run, systemOptions: { ...run.systemOptions, ...systemOptions } };
+}
+
 function requestOf({ judgesService, ...options }: SeenRun, prefix = ''): RunRequest {
   const workload = withOptions(options.workload, options.workloadOptions);
   const nemeses = options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(' + ') || 'none';
@@ -165,12 +173,13 @@ function requestOf({ judgesService, ...options }: SeenRun, prefix = ''): RunRequ
 }
 
 /** The command that makes the same runs again. */
-function commandOf({ failure, rate, runs, measures, seed }: ProofPlan): string {
+function commandOf({ failure, rate, runs, measures, seed, systemOptions = {} }: ProofPlan): string {
   const isDefaultRate = !('assumed' in rate) || (failure.seen === undefined && rate.assumed === ASSUMED_RATE);
   const flags = [
     ...(isDefaultRate ? [] : [`--failure-rate ${rate.assumed}`]),
     ...(measures ? [`--runs ${runs}`] : []),
     `--seed ${seed}`,
+    ...systemFlags(systemOptions),
   ];
   return `npx assay prove-fix ${failure.id} ${flags.join(' ')}`;
 }

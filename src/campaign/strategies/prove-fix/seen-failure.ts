@@ -62,7 +62,7 @@ async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFail
     throw new AssayError(
       'bad-argument',
       `${run.id} follows a schedule that works only with its own seed, so clean runs with other seeds would prove nothing`,
-      'Name the run from which it was shrunk, or repeat the search that found it.',
+      'Name the run from which it was shrunk, or repeat the search that found it. `assay replay` tries this one with slightly other timing.',
     );
   }
   const options = [
@@ -104,10 +104,10 @@ async function failureOfCampaign(store: ResultsStore, name: string): Promise<See
   const isDrawn = ({ backend, title, verdict }: CampaignRun) =>
     backends.has(backend) && verdict !== 'unknown' && !isAgain(title);
   const drawn = record.runs.filter(isDrawn);
-  const optionsOf = async ({ runId, judgesService }: CampaignRun): Promise<SeenRun> => ({
-    ...storedOptions(await new RunFolder(join(dirname(folder.path), runId)).readRecord()),
-    judgesService,
-  });
+  const optionsOf = async ({ runId, judgesService }: CampaignRun): Promise<SeenRun> => {
+    const run = await new RunFolder(join(dirname(folder.path), runId)).readRecord();
+    return { ...storedOptions({ ...run, options: optionsToRepeat(run) }), judgesService };
+  };
   const failed = await Promise.all(causes.map(({ shortest }) => optionsOf(shortest)));
   const varied = (record.varied ?? []).filter(
     ({ verdict, options }) => verdict === 'valid' && backends.has(options.backend),

@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { FileSystem } from '../../../../src/backends/sim/files/file-system.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { type AimedLoss, aimAt } from '../../../../src/core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../../src/core/ports/faults.js';
 import { LossWords } from '../../../../src/results/words/describe-disk-loss.js';
 
@@ -43,6 +44,40 @@ it('the damage `unsynced` loses all that can be lost, with every seed', () => {
     system.losePower(['unsynced', 'recent-names'], new Random(seed), 0);
     expect(system.files().map(([path, { current }]) => [path, current.size])).toEqual([['/wal', 1]]);
   }
+});
+
+describe('a power failure that is aimed', () => {
+  const DAMAGES: PowerDamage[][] = [[], ['sectors', 'reorder', 'names'], ['appends', 'recent-names'], ['unsynced']];
+
+  function after(damage: PowerDamage[], seed: number, paths: string[], aimed?: AimedLoss[]) {
+    const system = new FileSystem();
+    for (const path of paths) {
+      const file = system.putFile(path, new Uint8Array(1024), 0);
+      for (const at of [1, 2, 3])
+        file.change({ number: system.nextNumber(), offset: 512 * at, bytes: new Uint8Array(512).fill(at) });
+    }
+    create(system);
+    const lost = system.losePower(damage, new Random(seed), 0, aimed).each.map(aimAt);
+    return { lost, files: system.files().map(([path, { current }]) => [path, [...current.read(0, 2048)].join('')]) };
+  }
+
+  it('at what its seed lost leaves the same files', () => {
+    for (const damage of DAMAGES) {
+      for (let seed = 0; seed < 20; seed++) {
+        const drawn = after(damage, seed, ['/wal-1', '/wal-2']);
+        expect(after(damage, seed, ['/wal-1', '/wal-2'], drawn.lost)).toEqual(drawn);
+      }
+    }
+  });
+
+  it('loses as much beside a new file, and of a file with another number', () => {
+    for (let seed = 0; seed < 20; seed++) {
+      const { lost } = after(['names'], seed, ['/wal-1']);
+      expect(after(['names'], seed + 1, ['/debug.log', '/wal-2'], lost).lost).toEqual(
+        lost.map((loss) => ({ ...loss, path: loss.path.replace('1', '2') })),
+      );
+    }
+  });
 });
 
 it('lost bytes are told by their file and their place', () => {

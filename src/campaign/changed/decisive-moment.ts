@@ -1,0 +1,156 @@
+import { existsSync } from 'node:fs';
+import { posix } from 'node:path';
+import type { FaultEvent } from '../../core/history/events.js';
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
+import { aimAt, lossOfFile } from '../../core/ports/disk-loss.js';
+import { type Fault, nodesOf } from '../../core/ports/faults.js';
+import { shortName } from '../../core/ports/functions.js';
+import { recordedFile } from '../../core/reading/recorded-file.js';
+import { readEvents } from '../../results/store/event-reader.js';
+import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
+import type { Met, ScheduledFault } from '../../results/store/schedule.js';
+import { type Failure, findingOf } from '../../results/verdict/failure.js';
+import { describeFault } from '../../results/words/describe-fault.js';
+import { Course, type Invocation, isDone, isUnderWay } from '../../run/record/course.js';
+
+/** A fault that came before a violation. */
+export type Step = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'lost'> & { readonly met: Met };
+
+/** How a run without the violation compares with the one that had it. */
+export interface Comparison {
+  /** Whether each fault met what it had met, and the operations went as before until the wrong one. */
+  readonly isReached: boolean;
+  /** What the last fault met, or else the first difference. A clause without a full stop. */
+  readonly how: string;
+  /** Sentences about what the power failures lost. */
+  readonly losses: readonly string[];
+}
+
+/** The wait for a function begins at the same time in both runs, unless they differ much. */
+const SAME_WAIT_US = 50_000;
+
+const MOST_FILES = 3;
+
+/** The steps to a violation, as its schedule has stored them. */
+export function stepsOf(faults: readonly ScheduledFault[]): Step[] {
+  return faults.flatMap(({ met, ...step }) => (met ? [{ ...step, met }] : []));
+}
+
+/** The steps to a violation, from the history of its run. That does not tell what files lost. */
+export async function stepsIn(folder: RunFolder, failure: Failure): Promise<Step[]> {
+  const file = recordedFile(folder.file(HISTORY_FILE));
+  const finding = findingOf((await folder.readRecord()).checks, failure);
+  if (!finding || !existsSync(file)) return [];
+  const course = new Course();
+  for await (const event of readEvents(file)) course.onEvent(event);
+  const mets = course.metAt(course.injections.map(beganUsOf), finding.anomaly);
+  return course.injections.flatMap((event, place) => {
+    const [{ fault, at }, met] = [event, mets[place]];
+    return met ? [{ fromUs: dueUsOf(event, course), fault, ...(at && { at }), met }] : [];
+  });
+}
+
+/** Undefined if there is no step to compare. */
+export function compareCourse(steps: readonly Step[], course: Course): Comparison | undefined {
+  const unmatched = new Set(course.injections);
+  const losses: string[] = [];
+  let last: { step: Step; event: FaultEvent } | undefined;
+  for (const step of steps.toSorted((left, right) => left.fromUs - right.fromUs)) {
+    const event = matchOf(step, [...unmatched], course);
+    const difference = event ? differenceOf(step, event, course) : missed(step);
+    if (!event || difference) return { isReached: false, how: difference ?? '', losses: [] };
+    unmatched.delete(event);
+    losses.push(...otherLosses(step, event, course));
+    last = { step, event };
+  }
+  if (!last) return undefined;
+  const hasLost = steps.some(({ lost = [] }) => lost.length > 0);
+  return {
+    isReached: true,
+    how: describeMet(last.step.met, last.event, course),
+    losses:
+      losses.length > 0
+        ? [...losses.slice(0, MOST_FILES), 'So the program now syncs sooner, or it had written something else by then.']
+        : hasLost
+          ? ['The power failures lost as much as before.']
+          : [],
+  };
+}
+
+function matchOf({ fromUs, fault, at }: Step, events: readonly FaultEvent[], course: Course): FaultEvent | undefined {
+  const distanceUs = (event: FaultEvent) => Math.abs(dueUsOf(event, course) - fromUs);
+  const alike = events.filter(
+    (event) => event.fault.kind === fault.kind && (at ? event.at && distanceUs(event) <= SAME_WAIT_US : !event.at),
+  );
+  const onSameNodes = alike.filter((event) => nodesOf(event.fault).join() === nodesOf(fault).join());
+  return (onSameNodes.length > 0 ? onSameNodes : alike).sort((left, right) => distanceUs(left) - distanceUs(right))[0];
+}
+
+function missed({ fault, at }: Step): string {
+  return at ? `${at.node} did not enter \`${shortName(at.function)}\`` : `the fault "${nameOf(fault)}" did not happen`;
+}
+
+function differenceOf({ met }: Step, event: FaultEvent, course: Course): string | undefined {
+  const timeUs = beganUsOf(event);
+  const leader = course.leaders.at(timeUs);
+  const when = `at ${describeEvent(event)}`;
+  if (met.leader !== undefined && leader !== met.leader)
+    return `${when}, ${leader ?? 'no node'} led, not ${met.leader}`;
+  const lacking = (list: readonly Micros[] = [], holds: (operation: Invocation) => boolean) =>
+    list.find((atUs) => !course.operations.some((each) => each.atUs === atUs && holds(each)));
+  const undone = lacking(met.done, (each) => isDone(each, timeUs));
+  if (undone !== undefined) return `${when}, ${describeOperation(undone, course)} had not succeeded`;
+  const idle = lacking(met.underWay, (each) => isUnderWay(each, timeUs));
+  if (idle !== undefined) return `${when}, ${describeOperation(idle, course)} was not under way`;
+  const failed = lacking(met.later, ({ isOk }) => isOk);
+  return failed === undefined ? undefined : `${describeOperation(failed, course)} did not succeed`;
+}
+
+function otherLosses({ fault, lost = [] }: Step, event: FaultEvent, course: Course): string[] {
+  const timeUs = beganUsOf(event);
+  return lost.flatMap(({ node, ...before }) => {
+    const hit = nodesOf(event.fault)[nodesOf(fault).indexOf(node)] ?? node;
+    const now = lossOfFile(course.lostAt(timeUs, hit).map(aimAt), before);
+    const [start, file] = [`At ${showTime(timeUs)}, ${hit}`, posix.basename(before.path)];
+    if (!('bytes' in before))
+      return now ? [] : `${start} did not lose the ${before.step} of ${file}, as it had before.`;
+    const bytes = now && 'bytes' in now ? now.bytes : 0;
+    const amount = bytes === 0 ? 'nothing' : count(bytes, 'byte');
+    return bytes >= before.bytes
+      ? []
+      : `${start} lost ${amount} of ${file}, and before ${grouped(before.bytes)} bytes.`;
+  });
+}
+
+function describeMet({ leader, done = [], underWay = [] }: Met, event: FaultEvent, course: Course): string {
+  const states = [
+    ...(leader === undefined ? [] : [`${leader} led`]),
+    ...done.slice(-1).map((atUs) => `${describeOperation(atUs, course)} had succeeded`),
+    ...underWay.slice(-1).map((atUs) => `${describeOperation(atUs, course)} was under way`),
+  ];
+  return states.length > 0 ? `at ${describeEvent(event)}, ${enumerated(states)}` : `${describeEvent(event)} came`;
+}
+
+function describeEvent(event: FaultEvent): string {
+  const where = event.at ? ` in \`${shortName(event.at.function)}\`` : '';
+  return `the fault at ${showTime(beganUsOf(event))} (${nameOf(event.fault)}${where})`;
+}
+
+function nameOf(fault: Fault): string {
+  return `${fault.kind} ${fault.kind === 'power' ? fault.nodes.join(' ') : describeFault(fault)}`;
+}
+
+function describeOperation(atUs: Micros, { operations, startUs }: Course): string {
+  const { f = 'operation', key } = operations.find((each) => each.atUs === atUs)?.invoked ?? {};
+  return `the ${f}${key === undefined ? '' : ` of ${key}`} from ${showTime(startUs + atUs)}`;
+}
+
+function beganUsOf({ timeUs, beganUs = timeUs }: FaultEvent): Micros {
+  return beganUs;
+}
+
+/** Its `fromUs` in a schedule. */
+function dueUsOf(event: FaultEvent, { startUs }: Course): Micros {
+  return (event.at?.sinceUs ?? beganUsOf(event)) - startUs;
+}

@@ -1,0 +1,93 @@
+import pc from 'picocolors';
+import { compareCourse, type Step, stepsIn, stepsOf } from '../campaign/changed/decisive-moment.js';
+import { nearby } from '../campaign/changed/nearby.js';
+import { count } from '../core/kernel/count.js';
+import { deleteResult } from '../results/store/clean-results.js';
+import type { ResultsStore } from '../results/store/results.js';
+import type { RunRecord } from '../results/store/run-record.js';
+import type { ScheduledRun } from '../results/store/schedule-file.js';
+import { type Failure, findingOf, firstFailureOf, nameOf } from '../results/verdict/failure.js';
+import type { Course } from '../run/record/course.js';
+import { quote } from '../run/record/replay-command.js';
+import { performTrial } from '../run/trial.js';
+import { exitCodeOfRun } from './exit-codes.js';
+import type { LoadedReplay } from './load-replay.js';
+import { printRun } from './output/print-run.js';
+import { withProgress } from './output/with-progress.js';
+import type { Session } from './session.js';
+
+/** A replay in the simulator that did not show the failure that it was to show. */
+export interface LostFailure {
+  readonly loaded: LoadedReplay;
+  readonly failure: Failure;
+  readonly again: RunRecord;
+  readonly course: Course;
+  /** How many nearby runs to try. */
+  readonly tries: number;
+}
+
+/**
+ * Says whether the replay came as far as the failure, and tries nearby runs.
+ *
+ * @returns the nearby run that shows a violation. It then decides the exit code.
+ */
+export async function examineLostFailure(
+  lost: LostFailure,
+  store: ResultsStore,
+  session: Session,
+): Promise<RunRecord | undefined> {
+  const { loaded, failure, again, course, tries } = lost;
+  const { options } = loaded;
+  const comparison = compareCourse(await stepsTo(lost), course);
+  session.print(`This ${options.schedule ? 'schedule' : 'replay'} did not lead to ${failure.rule}.`);
+  if (!comparison) session.print('Assay cannot tell whether it reached the decisive moment.');
+  else if (!comparison.isReached) session.print(pc.yellow(`It took another course: ${comparison.how}.`));
+  else session.print([`It reached the decisive moment: ${comparison.how}, as before.`, ...comparison.losses].join(' '));
+
+  const { schedule } = options;
+  const found = schedule && tries > 0 ? await tryNearby({ ...options, schedule }, lost, store, session) : undefined;
+  if (found || again.verdict === 'invalid') return found;
+  const hasSeed = loaded.kind === 'run' && !schedule;
+  const next = hasSeed ? ['npx assay prove-fix', quote(loaded.folder.path), ...loaded.flags].join(' ') : 'search again';
+  const isCleared = again.checks.some(({ checker, verdict }) => checker === failure.checker && verdict === 'valid');
+  const worth =
+    comparison?.isReached && isCleared ? 'That speaks for a fix. To confirm it' : 'That is no proof of a fix. For one';
+  session.print(`${worth}${hasSeed ? ':' : ','} ${next}${hasSeed ? '' : '.'}`);
+  return undefined;
+}
+
+async function stepsTo({ loaded: { options, folder }, failure }: LostFailure): Promise<Step[]> {
+  const stored = stepsOf(options.schedule?.faults ?? []);
+  return stored.length > 0 || !folder ? stored : await stepsIn(folder, failure);
+}
+
+async function tryNearby(
+  run: ScheduledRun,
+  { loaded: { catalogue }, failure, tries }: LostFailure,
+  store: ResultsStore,
+  session: Session,
+): Promise<RunRecord | undefined> {
+  const tally = { valid: 0, others: 0 };
+  const found = await withProgress(session, async (signal, view) => {
+    for (let number = 1; number <= tries && !signal.aborted; number++) {
+      view.show(`nearby try ${number} of ${tries}`);
+      const record = await performTrial(nearby(run, number), { catalogue, store, signal });
+      if (record.verdict === 'invalid') return { record, number };
+      tally[record.verdict === 'valid' ? 'valid' : 'others']++;
+      deleteResult(store, record.id);
+    }
+    return undefined;
+  });
+  if (!found) {
+    const unjudged = tally.others > 0 ? `, of which ${tally.others} ended without a verdict` : '';
+    session.print(`No violation in ${count(tally.valid + tally.others, 'run')} with slightly other timing${unjudged}.`);
+    return undefined;
+  }
+  const { record, number } = found;
+  const other = findingOf(record.checks, failure) ? undefined : firstFailureOf(record);
+  const what = other ? `there is another violation, ${nameOf(other)}` : 'the failure is still there';
+  session.print(pc.red(`\nWith slightly other timing (try ${number} of ${tries}), ${what}:`));
+  printRun(record, store.open(record.id), session);
+  session.exitCode = exitCodeOfRun(record);
+  return record;
+}

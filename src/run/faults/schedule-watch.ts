@@ -1,0 +1,78 @@
+import type { CheckResult } from '../../core/contracts/checker.js';
+import { kindOfStep } from '../../core/history/signs.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { aimAt } from '../../core/ports/disk-loss.js';
+import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import type { Landmark, Schedule, ScheduledFault } from '../../results/store/schedule.js';
+import { findingOf } from '../../results/verdict/failure.js';
+import { Course } from '../record/course.js';
+import type { Listeners } from '../record/listeners.js';
+import { Landmarks } from './landmarks.js';
+
+interface Strike {
+  readonly timeUs: Micros;
+  /** With the nodes that it hit in this run. */
+  readonly fault: Fault;
+  readonly after: Landmark | undefined;
+}
+
+/** Follows a simulated run of a schedule, to aim its faults and to store what they followed, met and lost. */
+export class ScheduleWatch {
+  readonly landmarks = new Landmarks();
+  readonly listeners: Listeners;
+  private readonly course = new Course();
+  private readonly strikes = new Map<ScheduledFault, Strike>();
+
+  /** @param hasGuests only their calls take time, and only their disks tell what they lose */
+  constructor(
+    private readonly schedule: Schedule,
+    private readonly hasGuests: boolean,
+  ) {
+    const { course } = this;
+    let isUnderLoad = false;
+    const pass = (timeUs: Micros, event: string) => isUnderLoad && this.landmarks.pass(event, timeUs - course.startUs);
+    this.listeners = {
+      onEvent: (event) => {
+        course.onEvent(event);
+        if (event.kind === 'phase') isUnderLoad = hasGuests && event.phase === 'load';
+        if (event.kind === 'ok') pass(event.timeUs, `ok: ${event.f} ${event.key ?? ''}`.trim());
+      },
+      ...(hasGuests && {
+        onSend: (timeUs, { from, to }) => pass(timeUs, `${from}: send to ${to}`),
+        onDiskStep: (timeUs, node, step, path) => pass(timeUs, `${node}: ${kindOfStep(step, path)}`),
+        onDiskLoss: course.onDiskLoss,
+      }),
+    };
+  }
+
+  /** Call as a fault begins. */
+  strike(scheduled: ScheduledFault, fault: Fault, timeUs: Micros): void {
+    const atUs = timeUs - this.course.startUs;
+    // A stall draws its point from its time, so it must not move.
+    const isTimed = atUs === scheduled.fromUs && !scheduled.at && !stallsThread(fault);
+    this.strikes.set(scheduled, { timeUs, fault, after: isTimed ? this.landmarks.before(atUs) : undefined });
+  }
+
+  /**
+   * The schedule with what its faults did in this run, which gives the same events. Undefined unless the run shows its
+   * violation, or if it has followed the notes of an earlier run.
+   */
+  annotated(checks: CheckResult[]): Schedule | undefined {
+    const { schedule, strikes, course } = this;
+    const finding = schedule.shows && findingOf(checks, schedule.shows);
+    if (!finding || schedule.faults.some(({ met, after }) => met ?? after)) return undefined;
+    const timesUs = schedule.faults.map((each) => strikes.get(each)?.timeUs ?? Number.POSITIVE_INFINITY);
+    const mets = course.metAt(timesUs, finding.anomaly);
+    const faults = schedule.faults.map((scheduled, place): ScheduledFault => {
+      const [strike, met] = [strikes.get(scheduled), mets[place]];
+      if (!strike) return scheduled;
+      const { timeUs, fault, after } = strike;
+      const lost = nodesOf(scheduled.fault).flatMap((node, at) =>
+        course.lostAt(timeUs, nodesOf(fault)[at] ?? node).map((loss) => ({ node, ...aimAt(loss) })),
+      );
+      const hasLoss = this.hasGuests && fault.kind === 'power';
+      return { ...scheduled, ...(after && { after }), ...(hasLoss && { lost }), ...(met && { met }) };
+    });
+    return { ...schedule, faults };
+  }
+}

@@ -1,0 +1,113 @@
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { runRecordSchema } from '../../src/results/store/run-record.js';
+import { readScheduleFile, type ScheduledRun, scheduleText } from '../../src/results/store/schedule-file.js';
+import { buildFolder, compileC, lacksSupervisor } from '../support/native.js';
+import { quickAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
+
+const ADAPTER = `import { defineSystem, httpClient, outcomes, wholeNumber, z } from 'assay/plugin';
+export default defineSystem({
+  name: 'journal',
+  description: 'Registers in one file.',
+  options: z.object({ bin: z.string(), sync: z.string().default('late'), delay: wholeNumber(0, { min: 0 }) }),
+  offers: ['read', 'write'],
+  defaultNodes: 1,
+  node: {
+    kind: 'guest',
+    program: ({ bin }) => bin,
+    command: ({ options }) => ({ command: ['journal', options.sync, String(options.delay)] }),
+    clientPort: 8080,
+  },
+  client: (context) =>
+    httpClient(context, {
+      request: ({ f, key, value }) => ({ method: 'GET', path: f === 'read' ? '/' + key : '/' + key + '/' + value }),
+      outcome: (status, body, { f }) =>
+        status !== 200 ? outcomes.unknown('refused') : f === 'read' ? outcomes.ok(JSON.parse(body)) : outcomes.ok(),
+    }),
+  status: async (requests, node) => ({
+    up: (await requests.request(node, { method: 'GET', path: '/status', timeoutMs: 1000 })).kind === 'answered',
+  }),
+  observation: { leaderless: true },
+});`;
+
+const FLAGS = [
+  '--workload register:keys=50 --time-limit 1s --recovery 2s --rate 20 --seed 1',
+  '--nemesis power:target=all,cue=ack,damage=unsynced,interval=100ms,duration=50ms,rounds=1',
+];
+
+describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that answers before its sync', () => {
+  const folder = buildFolder();
+  let found: string;
+  let shrunk: string;
+  let stored: ScheduledRun;
+
+  const assay = (...args: string[]) => quickAssay(folder, args);
+  const latest = () => runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
+
+  beforeAll(async () => {
+    copyFileSync(await compileC('journal.c', folder), join(folder, 'fixed'));
+    mkdirSync(join(folder, 'systems'));
+    writeFileSync(join(folder, 'systems/journal.mjs'), ADAPTER);
+    const { stdout, stderr } = await assay('run', 'journal', '--bin', './journal', ...FLAGS.join(' ').split(' '));
+    expect(latest().verdict, stdout + stderr).toBe('invalid');
+    found = latest().id;
+    shrunk = JSON.parse((await assay('shrink', found, '--budget', '1ms', '--json')).stdout).smallest.id;
+    stored = await readScheduleFile(join(folder, 'results', shrunk, 'schedule.json'));
+    const faults = stored.schedule.faults.map(({ after: _, ...timed }) => timed);
+    writeFileSync(join(folder, 'timed.json'), scheduleText({ ...stored, schedule: { ...stored.schedule, faults } }));
+  });
+
+  it('stores what its power failure followed, met and lost, and keeps its events with that', async () => {
+    expect(stored.schedule.faults).toMatchObject([
+      {
+        after: { event: expect.stringMatching(/^ok: write k/) },
+        met: { done: [expect.any(Number)] },
+        lost: [{ node: 'n1', path: '/assay/data/journal', bytes: 32 }],
+      },
+    ]);
+    expect((await assay('replay', shrunk)).stdout).toContain('The events are the same');
+  });
+
+  it('comes back in a slower server, because the fault waits for the acknowledgement', async () => {
+    const slower = ['--delay', '3000', '--times', '1'];
+    expect((await assay('replay', shrunk, ...slower)).exitCode).toBe(1);
+    expect(latest().options.systemOptions.delay).toBe('3000');
+    expect((await assay('replay', 'timed.json', ...slower)).stdout).toMatch(
+      /another course: at the fault at .* \(power n1\), the write of k.* had not succeeded.\nThat is no proof of a fix/,
+    );
+  });
+
+  it('says that the fixed server came to the same moment, and lost nothing', async () => {
+    const { stdout } = await assay('replay', shrunk, '--bin', './fixed', '--sync', 'first', '--times', '3');
+    expect(stdout).toMatch(/reached the decisive moment: .* had succeeded.* n1 lost nothing of journal/);
+    expect(stdout).toContain('No violation in 2 runs with slightly other timing.\nThat speaks for a fix.');
+    expect(latest().options.systemOptions).toMatchObject({ bin: './fixed', sync: 'first' });
+  });
+
+  inTurn(it)('is found again nearby if the plain replay misses it', async () => {
+    // With quicker connections, the answer still leaves before the fault.
+    const { stdout, exitCode } = await assay('replay', 'timed.json', '--delay', '1000', '--times', '30');
+    expect(stdout).toMatch(/It took another course.*With slightly other timing .* the failure is still there/s);
+    expect(exitCode).toBe(1);
+    expect((await assay('replay', 'latest', '--times', '1')).exitCode).toBe(1);
+  });
+
+  inTurn(it)('is compared by its history if it has no schedule, and prove-fix takes the same options', async () => {
+    const { stdout } = await assay('replay', found, '--sync', 'first');
+    expect(stdout).toContain('It reached the decisive moment');
+    expect(stdout).toMatch(/npx assay prove-fix \S+ --sync first/);
+    const proof = await assay('prove-fix', found, '--sync', 'first', '--runs', '1', '--jobs', '1', '--json');
+    const { command, runs } = JSON.parse(proof.stdout).campaign;
+    expect(command).toMatch(/ --sync first$/);
+    expect(runs).toHaveLength(2);
+    expect(runs).not.toContainEqual(expect.objectContaining({ verdict: 'invalid' }));
+  });
+
+  it.each(['replay', 'debug', 'prove-fix'])('%s refuses an option that the system lacks', async (command) => {
+    const { stderr, exitCode } = await assay(command, found, '--source', '.');
+    expect(stderr).toContain('system journal has no option --source');
+    expect(exitCode).toBe(254);
+  });
+});
