@@ -82,7 +82,7 @@ function forwarding(invoke: (inner: Client, operation: Operation, context: Clien
     const inner = raft.client(context);
     const forward = { invoke: ({ node: _, ...operation }: Operation) => inner.invoke(operation) };
     return {
-      invoke: async (operation) => ({ ...(await invoke(forward, operation, context)), node: operation.node }),
+      invoke: async (operation) => ({ ...(await invoke(forward, operation, context)), node: operation.node ?? 'n1' }),
     };
   };
   return withoutTraceCheckers({ ...CATALOGUE, systems: new Map([['raft', { ...raft, client }]]) });

@@ -92,10 +92,12 @@ it('a server gets the classics in three runs, and an audit after every episode',
 });
 
 it('a server crashes as a single node in run 5, if its adapter says that one node is a cluster', async () => {
+  const { nodes: _, ...anySize } = ETCD;
   const fifth = async (leastNodes: number | undefined, nodes?: number) => {
-    const etcd = { ...find('system', 'etcd', SERVERS.systems), leastNodes };
+    const { leastNodes: _, ...silent } = find('system', 'etcd', SERVERS.systems);
+    const etcd = leastNodes ? { ...silent, leastNodes } : silent;
     const servers = { ...SERVERS, systems: new Map([['etcd', etcd]]) };
-    return ((await hunted({ ...ETCD, nodes }, { catalogue: servers, runs: 5 })).requests[4] as RunRequest).options;
+    return ((await hunted({ ...anySize, ...(nodes && { nodes }) }, { catalogue: servers, runs: 5 })).requests[4] as RunRequest).options;
   };
   const single = await fifth(1);
   expect(single.nodes).toBe(1);
