@@ -1,3 +1,4 @@
+import { mayBePanic } from '../../backends/crashes/find-panics.js';
 import { plainText } from '../../backends/crashes/log-line.js';
 import { SHUTDOWN_US } from '../../backends/crashes/rule.js';
 import type { Inside } from '../../backends/sim/onlooker.js';
@@ -92,16 +93,18 @@ export class MomentWatch {
     const { world } = this.inside;
     const { exitCode, hasSurvived } = crash;
     const isSignalled = exitCode === undefined ? !hasSurvived : exitCode > SIGNALLED;
-    const reason = isSignalled ? undefined : crash.reason?.slice(0, REASON_LENGTH);
+    // The reason may join several lines. The report of a panic then has the first of them.
+    const told = isSignalled || !crash.reason ? [] : [crash.reason, ...crash.log.slice(0, 1).filter(mayBePanic)];
+    const causes = told.map((text) => text.slice(0, REASON_LENGTH));
     const stop = (does: string, thread: number): void => {
       if (world.nowUs <= afterUs || world.nowUs < crash.timeUs - SHUTDOWN_US) return;
       this.stop({ timeUs: world.nowUs, why: `as ${node.id} ${does}, ${why}`, nodes: [node.id], thread });
     };
     const onLine = (line: string, thread: number): void => {
-      if (reason && plainText({ text: line }).includes(reason)) stop('logs why it fails', thread);
+      if (causes.some((cause) => plainText({ text: line }).includes(cause))) stop('logs why it fails', thread);
     };
     watchOutput(native, node, {
-      ...(reason && { onLine }),
+      ...(causes.length > 0 && { onLine }),
       onDeath({ isOfFirst, signal, thread }) {
         if (hasSurvived || !(isOfFirst || (signal > 0 && exitCode === SIGNALLED + signal))) return;
         stop(signal > 0 ? `gets ${signalName(signal)}` : 'exits', thread);

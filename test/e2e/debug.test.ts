@@ -1,0 +1,134 @@
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { RunRecord } from '../../src/results/store/run-record.js';
+import { NATIVE_GUESTS } from '../support/linux-guests.js';
+import { compileC, lacksSupervisor, lacksTool } from '../support/native.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay, sharedAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
+
+const STALE = 'raft --nodes 3 --time-limit 1s --seed 1 --nemesis none --reads follower';
+const staleRun = sharedAssay(['run', ...STALE.split(' ')]);
+
+/** The arguments of the command that an output prints after `Debug:`. */
+function printedIn(stdout: string): string[] {
+  return /Debug: npx assay (.*)/.exec(stdout)?.[1]?.split(' ') ?? [];
+}
+
+function latestIn(folder: string): { readonly file: string; readonly record: RunRecord } {
+  const file = join(folder, 'results/latest/run.json');
+  return { file, record: JSON.parse(readFileSync(file, 'utf8')) };
+}
+
+describe('assay debug', () => {
+  it('stops at the violation, with the command that a failed run prints', async () => {
+    const { folder, stdout } = await staleRun();
+    const debugged = await quickAssay(folder, printedIn(stdout));
+    const [, time, title] = /^Stopped at (.*?), at the violation: (.*)\.$/m.exec(debugged.stdout) ?? [];
+    expect(title).toBe(latestIn(folder).record.checks.flatMap(({ anomalies }) => anomalies)[0]?.title);
+    expect(title).toContain(`at ${time},`);
+    expect(debugged).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('--files DIR') });
+    expect(debugged.stderr).not.toContain('differs');
+  });
+
+  it('warns if the replay differs from the stored run', async () => {
+    const { folder } = await staleRun();
+    const { file, record } = latestIn(folder);
+    writeFileSync(file, JSON.stringify({ ...record, options: { ...record.options, seed: 2 } }));
+    expect((await quickAssay(folder, ['debug', 'latest'])).stderr).toMatch(/From [\d.]+ s on, this replay differs/);
+  });
+
+  it('refuses a run in real time, and points to the simulator', async () => {
+    const { folder } = await staleRun();
+    const { file, record } = latestIn(folder);
+    writeFileSync(file, JSON.stringify({ ...record, options: { ...record.options, backend: 'docker' } }));
+    expect(await quickAssay(folder, ['debug', 'latest'])).toMatchObject({
+      exitCode: 254,
+      stderr: expect.stringMatching(/this run was in docker.*\n.*assay hunt raft --backend sim/),
+    });
+  });
+
+  it.each([
+    ['--at 3', 'Give a time (1.25s), a step'],
+    ['--at step:1', 'needs a story, and this run has none'],
+    ['--at violation:lost-update', 'It has stale-read'],
+    ['--at 1s --nth 2', '--nth counts'],
+    ['--node n4', 'The nodes are n1, n2 and n3.'],
+    ['--files results', '--files would overwrite'],
+    ['--exec n1 ls -l', '--exec needs a Linux program'],
+    ['--at log:became leader', '"leader" follows it'],
+  ])('refuses %s', async (flags, message) => {
+    const { exitCode, stderr } = await quickAssay((await staleRun()).folder, ['debug', 'latest', ...flags.split(' ')]);
+    expect(stderr).toContain(message);
+    expect(exitCode).toBe(254);
+  });
+
+  inTurn(it)("stops at each step of a hunt's story, also from its schedule", async () => {
+    const folder = temporaryFolder();
+    const hunt = await quickAssay(folder, 'hunt raft --reads follower --seed 1 --jobs 1 --fail-fast'.split(' '));
+    const [, id = ''] = printedIn(hunt.stdout);
+    const { story = [] }: RunRecord = JSON.parse(readFileSync(join(folder, 'results', id, 'run.json'), 'utf8'));
+    expect(story.length).toBeGreaterThan(1);
+    for (const [at, step] of story.entries()) {
+      const run = at === 0 ? join('results', id, 'schedule.json') : id;
+      const { stdout, stderr } = await quickAssay(folder, ['debug', run, '--at', `step:${at + 1}`]);
+      expect(stdout).toContain(`Stopped at ${step.split(':')[0]}, `);
+      expect(stderr).not.toContain('differs');
+    }
+  });
+});
+
+describe.skipIf((await lacksSupervisor()) || lacksTool('cc'))('assay debug of a Linux program', () => {
+  async function keeperRun(end: string) {
+    const results = temporaryFolder();
+    const bin = await compileC('keeper.c', results);
+    const assay = (...args: string[]) =>
+      quickAssay(join(PACKAGE_ROOT, NATIVE_GUESTS), args, { ASSAY_RESULTS: results });
+    await assay(
+      'run',
+      'keeper',
+      '--bin',
+      bin,
+      '--end',
+      end,
+      ...'--time-limit 1s --rate 10 --nemesis none --seed 1'.split(' '),
+    );
+    return { assay, bin, results };
+  }
+
+  it('gives a command its own flags, stdout and the exit code, at the end of a valid run', async () => {
+    const { assay, results } = await keeperRun('never');
+    const files = join(results, 'files');
+    const ended = await assay(
+      'debug',
+      'latest',
+      '--files',
+      files,
+      '--exec',
+      'n1',
+      'sh',
+      '-c',
+      'echo "$0"; exit 9',
+      '--help',
+    );
+    expect(ended).toMatchObject({
+      exitCode: 9,
+      stdout: '--help',
+      stderr: expect.stringContaining('which has no violation'),
+    });
+    expect(existsSync(join(files, 'n1/assay/data/journal'))).toBe(true);
+  });
+
+  inTurn(it)('looks for the crash again if the program has changed', async () => {
+    const { assay, bin } = await keeperRun('segv');
+    const unchanged = await assay('debug', 'latest');
+    expect(unchanged.stdout).toContain('as n1 gets SIGSEGV');
+    expect(unchanged.stderr).not.toMatch(/changed|differs|whole run/);
+    appendFileSync(bin, '\0');
+    expect(await assay('debug', 'latest')).toMatchObject({
+      stdout: expect.stringContaining('as n1 gets SIGSEGV'),
+      stderr: expect.stringMatching(/The program has changed.*Playing the whole run first/s),
+    });
+  });
+});
