@@ -104,9 +104,10 @@ async function withSystemFlags(
 
 /** Puts `--` after `debug … --exec NODE`, because the flags that follow are those of the user's command. */
 function withCommandApart(args: readonly string[]): readonly string[] {
-  const at = args[0] === 'debug' ? args.findIndex((word) => /^--exec(=|$)/.test(word)) : -1;
+  const at = args.findIndex((word) => /^--(exec(=|$)|$)/.test(word));
+  if (args[0] !== 'debug' || at < 0 || args[at] === '--') return args;
   const end = at + (args[at] === '--exec' ? 2 : 1);
-  return at < 0 || end >= args.length || args[end] === '--' ? args : args.toSpliced(end, 0, '--');
+  return end >= args.length || args[end] === '--' ? args : args.toSpliced(end, 0, '--');
 }
 
 /** Turns `assay help run` into `assay run --help`, and `assay` alone into `assay --help`. */

@@ -191,6 +191,8 @@ export class Sight implements Functions {
   }
 
   private waitsAt(node: NodeId): Wait[] {
+    // Without the harness, nobody would release a held thread.
+    if (this.world.isAlone) return [];
     return [...this.waits].filter(({ isTaken, wanted }) => !isTaken && (wanted.node ?? node) === node);
   }
 

@@ -25,7 +25,10 @@ const lacksLinux = (await lacksSupervisor()) || lacksTool('cc');
 const bin = lacksLinux ? '' : await compileC('keeper.c', buildFolder());
 
 const POWER = { name: 'power', options: { target: 'all', interval: '450ms', duration: '100ms', damage: 'unsynced' } };
-const POWER_AT_FOURTH = { name: 'power', options: { ...POWER.options, at: 'note', entry: 4, interval: '1ms', rounds: 1 } };
+const POWER_AT_FOURTH = {
+  name: 'power',
+  options: { ...POWER.options, at: 'note', entry: 4, interval: '1ms', rounds: 1 },
+};
 
 function keeper(end: string, more: Partial<RunOptions> = {}): RunOptions {
   return runOptions({ system: 'keeper', systemOptions: { bin, end }, nodes: 1, timeLimitMs: 1000, rate: 10, ...more });
