@@ -210,6 +210,7 @@ class StatusChecker implements StatusJudge {
     if (event.kind === 'status' && !this.traitors.has(event.node)) this.observeStatus(event);
     if (event.kind === 'digest') this.digests.observe(event.node, digestsIn(event.applied), event.timeUs);
     this.counter.observeOperation(event);
+    this.digests.observeOperation(event);
   }
 
   observeAtRest({ node, applied, timeUs }: DigestEvent): void {

@@ -1,5 +1,5 @@
 import type { Anomaly } from '../../core/contracts/checker.js';
-import type { FaultEvent } from '../../core/history/events.js';
+import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import type { StateDigest } from '../../core/history/state-digests.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -7,6 +7,7 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { Doubt, NodeFaults } from './node-faults.js';
+import { RecentUpdates } from './recent-updates.js';
 
 /** How many indexes are remembered, and how many of those with different digests at each end of the run. */
 const KEPT = { indexes: 4096, disputed: 64 } as const;
@@ -58,6 +59,7 @@ export class Digests {
   private readonly upgrades = new Map<NodeId, Map<number, string>>();
   private readonly totals = { given: 0, compared: 0, indexes: 0 };
   private readonly comparedNodes = new Set<NodeId>();
+  private readonly updates = new RecentUpdates();
   private hasNewDispute = false;
 
   constructor(
@@ -72,6 +74,11 @@ export class Digests {
       if (phase === 'inject') own.set(id, JSON.stringify(fault.options));
       else own.delete(id);
     }
+  }
+
+  /** Most systems give no digests, and so keep no updates. */
+  observeOperation(event: RunEvent): void {
+    if (this.applies) this.updates.observe(event);
   }
 
   observeVersion(node: NodeId, version: string | undefined): void {
@@ -215,7 +222,10 @@ export class Digests {
       const [left, right] = pair.map((wanted) => readings.find((each) => isOf(each, wanted))?.digest);
       return left !== undefined && left === right;
     };
-    const agreed = Math.max(0, ...[...this.points.values()].filter(isAlike).filter(hasAgreed).map(indexOf));
+    const [lastAgreed] = [...this.points.values()]
+      .filter((each) => isAlike(each) && hasAgreed(each))
+      .sort((left, right) => right.index - left.index);
+    const agreed = lastAgreed?.index ?? 0;
     const [first = proven] = this.differences(this.disputed.filter((each) => isAlike(each) && each.index > agreed))
       .filter((each) => pair.every((wanted) => each.pair.some((reading) => isOf(reading, wanted))))
       .sort((left, right) => left.point.index - right.point.index);
@@ -230,7 +240,8 @@ export class Digests {
       kind: 'replicas-differ',
       title: titleOf(first),
       story: [
-        ...(agreed > 0 ? [`The digests were still equal at index ${agreed}.`] : []),
+        describeBounds(agreed, first.point.index),
+        ...(lastAgreed ? this.updates.tell(reachedUs(lastAgreed), reachedUs(first.point)) : []),
         ...(first === proven ? [] : told(first.point)),
         ...told(point),
         `${enumerated(nodes)} gave the same ${nodes.length > 1 ? 'answers' : 'answer each time'} when asked again.`,
@@ -244,8 +255,17 @@ export class Digests {
   }
 }
 
-function indexOf({ index }: Point): number {
-  return index;
+/** When a node first reported the index. */
+function reachedUs({ readings }: Point): Micros {
+  return Math.min(...readings.map(({ firstUs }) => firstUs));
+}
+
+/** @param agreed the last index at which the digests were equal, or 0 */
+function describeBounds(agreed: number, differing: number): string {
+  if (agreed === 0)
+    return `The states first differ at index ${differing} or before: no earlier digests were seen to be equal.`;
+  const where = differing === agreed + 1 ? `index ${differing}` : `one of the indexes ${agreed + 1} to ${differing}`;
+  return `The states first differ at ${where}: the digests were still equal at index ${agreed}.`;
 }
 
 function titleOf({ point: { index, named }, pair: [earlier, later] }: Difference): string {

@@ -22,7 +22,32 @@ describe('the digests of the replicas', () => {
     expect(anomalies).toMatchObject([
       { kind: 'replicas-differ', title: 'n1 and n2 had different digests at index 7', nodes: ['n1', 'n2'] },
     ]);
-    expect(anomalies[0]?.story[0]).toBe('The digests were still equal at index 4.');
+    expect(anomalies[0]?.story[0]).toBe(
+      'The states first differ at one of the indexes 5 to 7: the digests were still equal at index 4.',
+    );
+  });
+
+  it('name the very index if they were equal just before it, and the updates of that time', () => {
+    const operation = (process: number, seconds: number, kind: 'ok' | 'fail' | 'info', f = 'write'): RunEvent[] => [
+      { kind: 'invoke', timeUs: seconds * 1e6, process, f, key: 'k', value: process },
+      { kind, timeUs: seconds * 1e6 + 1000, process, f },
+    ];
+    const equal = [once(0.5, 'n1', 8, 'x'), once(0.6, 'n2', 8, 'x')];
+    const between = [operation(2, 0.6, 'ok'), operation(3, 0.7, 'fail'), operation(4, 0.8, 'info')];
+    const others = [
+      once(0.1, 'n1', 1, 'w'),
+      operation(1, 0.2, 'ok'),
+      operation(5, 0.9, 'ok', 'read'),
+      operation(6, 2, 'ok'),
+    ];
+    const { anomalies } = judged([equal, ...between, ...others, ...DIFFERENT]).conclude();
+    expect(anomalies[0]?.story.slice(0, 2)).toEqual([
+      'The states first differ at index 9: the digests were still equal at index 8.',
+      'From 0.500 s to 1.000 s, when these indexes were first reported, clients had 1 update acknowledged: write k 2. The outcome of 1 more is unknown.',
+    ]);
+    expect(judged(DIFFERENT).conclude().anomalies[0]?.story[0]).toMatch(
+      /^The states first differ at index 9 or before/,
+    );
   });
 
   it('are compared across a restart of one node', () => {
