@@ -35,6 +35,25 @@ const TOPICS: readonly Topic[] = [
 /** A topic is a gap if less than this share of its functions ran. Some always handle errors that no fault causes. */
 const ENOUGH = 0.5;
 const MOST_GAPS = 3;
+const LEAST_IN_FILE = 5;
+
+/** A package of which less ran is mostly for another use of the program, such as a client or a tool. */
+const IN_USE = 0.15;
+
+const OF_CONSENSUS = /\b(lib)?(raft|paxos|consensus|replica\w*|elect(ions?)?|quorum|member(ship)?)\b/;
+const OF_STORAGE = /\b(wal|journal|snap(shots?)?|stor(e|age)|backend|checkpoints?|recover\w*|segments?)\b/;
+
+const OF_PRINTING = /^(to )?(string|fmt|format|describe|debug|info|warn(ing)?|error|fatal|panic|print)f?$/;
+
+/** A source file with functions that never ran. */
+export interface FileGap {
+  /** With its folder: "raft/log.go". */
+  readonly title: string;
+  readonly own: readonly CoveredFunction[];
+  /** Without those that only print. */
+  readonly never: readonly CoveredFunction[];
+  readonly weight: number;
+}
 
 interface Gap extends Omit<Topic, 'pattern'> {
   readonly ran: number;
@@ -46,15 +65,18 @@ export function describeGaps(coverage: FunctionCoverage | undefined): string | u
   if (coverage === undefined) return undefined;
   const { functions, limits, lacks } = coverage;
   if (functions.length === 0) return limits.join(' ');
-  const words = functions.map(({ name }) => wordsOf(withoutParameters(name)));
+  const used = [...byPackage(functions).values()].filter(isInUse).flat();
+  const words = used.map(({ name }) => wordsOf(withoutParameters(name)));
   const topics = TOPICS.map((topic) =>
     gapOf(
       topic,
-      functions.filter((_, at) => topic.pattern.test(words[at] as string)),
+      used.filter((_, at) => topic.pattern.test(words[at] as string)),
     ),
   );
-  const packages = [...byPackage(functions)].map(([title, own]) => gapOf({ title }, own));
-  const gaps = [...largest(topics), ...(packages.length > 1 ? largest(packages) : [])].slice(0, MOST_GAPS);
+  const files = gapsInFiles(functions).flatMap(({ title, own, never }) =>
+    never.length >= LEAST_IN_FILE ? gapOf({ title }, own) : [],
+  );
+  const gaps = [...largest(topics).slice(0, MOST_GAPS - 1), ...files].slice(0, MOST_GAPS);
   const told = gaps.map(({ title, ran, of }) => `${title} (${grouped(ran)} of ${grouped(of)})`);
   return [
     `${grouped(functions.filter(hasRun).length)} of ${count(functions.length, 'function')} ran.`,
@@ -74,6 +96,47 @@ export function isOfTopic(name: string): boolean {
 
 export function byPackage(functions: readonly CoveredFunction[]): Map<string, CoveredFunction[]> {
   return groupBy(functions, (each) => each.package);
+}
+
+/** Whether enough of a package ran that the rest of it could run too. */
+export function isInUse(own: readonly CoveredFunction[]): boolean {
+  return shareRun(own) >= IN_USE;
+}
+
+/**
+ * The files whose unreached functions matter, the weightiest first. A function weighs more the more of its file and its
+ * package ran, because then a run has come close to it. It weighs more again in a file that faults reach, or that is
+ * named after consensus or storage. Empty for a program of one file.
+ */
+export function gapsInFiles(functions: readonly CoveredFunction[]): FileGap[] {
+  const gaps = [...byPackage(functions)].flatMap(([name, all]) =>
+    [...groupBy(all, ({ file }) => file)].map(([file, own]): FileGap => {
+      const title =
+        file
+          ?.split('/')
+          .filter((part) => !/^v\d+(@|$)/.test(part))
+          .slice(-2)
+          .join('/') ?? name;
+      const words = wordsOf(title);
+      const signs = [OF_CONSENSUS.test(words) || OF_STORAGE.test(words), own.some(({ reach }) => reach === 'faults')];
+      const never = own.filter((each) => each.reach === 'never' && !OF_PRINTING.test(wordsOf(ownName(each))));
+      // A file of which nothing ran may still be a feature that the rest of its package would use.
+      const nearness = isInUse(all) ? shareRun(all) * (0.1 + shareRun(own)) : 0;
+      return { title, own, never, weight: never.length * nearness * 2 ** signs.filter(Boolean).length };
+    }),
+  );
+  return gaps.length > 1
+    ? gaps.filter(({ weight }) => weight > 0).sort((left, right) => right.weight - left.weight)
+    : [];
+}
+
+/** Without its package and its type. */
+export function ownName({ name }: CoveredFunction): string {
+  return withoutParameters(name).split(/\.|::/).at(-1) as string;
+}
+
+function shareRun(own: readonly CoveredFunction[]): number {
+  return own.filter(hasRun).length / own.length;
 }
 
 function gapOf(topic: Omit<Topic, 'pattern'>, own: readonly CoveredFunction[]): Gap {

@@ -3,7 +3,7 @@ import { grouped } from '../../../core/kernel/count.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { type CoveredFunction, type FunctionCoverage, hasRun, type Reach } from '../../store/function-coverage.js';
-import { byPackage, describeGaps } from '../../words/describe-gaps.js';
+import { byPackage, describeGaps, type FileGap, gapsInFiles, isInUse, ownName } from '../../words/describe-gaps.js';
 import { html, type Markup } from '../page/markup.js';
 
 const TITLES: readonly (readonly [Reach, string])[] = [
@@ -13,18 +13,36 @@ const TITLES: readonly (readonly [Reach, string])[] = [
   ['calm', 'Ran'],
 ];
 
+const MOST = { files: 8, functions: 12 } as const;
+
 const CURVE = { width: 600, height: 120, steps: 200 } as const;
 
 /** Which functions of the nodes' program ran, by package. */
 export function functionsSection({ functions: coverage }: CampaignRecord): Markup | undefined {
   if (coverage === undefined) return undefined;
-  const packages = [...byPackage(coverage.functions)].sort(([left], [right]) => left.localeCompare(right, 'en'));
-  const table = html`${curve(coverage)}
-<p class="lede">Open a package to see its functions. Those “only under faults” ran in no run before its first fault. Those “perhaps inlined” were never entered, but may have run inside another function.</p>
+  const gaps = gapsInFiles(coverage.functions);
+  const weightOf = (name: string): number =>
+    gaps.reduce((sum, { own, weight }) => sum + (own[0]?.package === name ? weight : 0), 0);
+  const packages = [...byPackage(coverage.functions)]
+    .map(([name, own]) => ({ name, own, rank: isInUse(own) ? weightOf(name) : -1 }))
+    .sort((left, right) => right.rank - left.rank || left.name.localeCompare(right.name, 'en'));
+  const table = html`${gapsTable(gaps.slice(0, MOST.files))}${curve(coverage)}
+<p class="lede">The packages with the largest such gaps come first, and those that hardly ran come last. Open one to see its functions. Those “only under faults” ran in no run before its first fault. Those “perhaps inlined” were never entered, but may have run inside another function.</p>
 <table class="stack"><thead><tr><th scope="col">Package</th>${TITLES.map(([, title]) => html`<th scope="col" class="number">${title}</th>`)}</tr></thead>
-<tbody>${packages.map(([name, own]) => packageRow(name, own))}</tbody></table>`;
+<tbody>${packages.map(({ name, own }) => packageRow(name, own))}</tbody></table>`;
   return html`<section id="functions"><h2>Which functions ran</h2><p>${describeGaps(coverage)}</p>
 ${packages.length === 0 ? undefined : table}</section>`;
+}
+
+function gapsTable(gaps: readonly FileGap[]): Markup | undefined {
+  if (gaps.length === 0) return undefined;
+  const rows = gaps.map(({ title, own, never }) => {
+    const names = never.slice(0, MOST.functions).map((each) => html`<code>${ownName(each)}</code> `);
+    const more = never.length > names.length ? `and ${grouped(never.length - names.length)} more` : '';
+    return html`<tr><th scope="row">${title}</th><td class="number nowrap" data-label="ran">${grouped(own.filter(hasRun).length)} of ${grouped(own.length)}</td><td>${names}${more}</td></tr>`;
+  });
+  return html`<p class="lede">These gaps matter most: the code around them ran, above all in consensus, in storage or under faults.</p>
+<table class="stack" style="margin-bottom:18px"><thead><tr><th scope="col">File</th><th scope="col" class="number">Ran</th><th scope="col">Never ran</th></tr></thead><tbody>${rows}</tbody></table>`;
 }
 
 function packageRow(name: string, functions: readonly CoveredFunction[]): Markup {
