@@ -1,4 +1,3 @@
-import type { KeyObject } from 'node:crypto';
 import { renderCampaignHtml } from '../results/report/campaign-html.js';
 import { campaignJunit } from '../results/report/junit.js';
 import { renderLcov } from '../results/report/lcov.js';
@@ -12,7 +11,9 @@ import { offeredEntries, verdictWithout } from '../results/verdict/known.js';
 import { tallyOfLists } from '../results/verdict/tally.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
 import { earlierCampaign } from './earlier-campaign.js';
+import type { CampaignEnvironment } from './environment.js';
 import type { Rules } from './strategy.js';
+import { explainFailures } from './unusual/explain.js';
 
 export interface Campaign {
   readonly record: CampaignRecord;
@@ -96,13 +97,14 @@ export function writeCampaign(
   return record;
 }
 
-/** Writes the campaign for the last time. A certification also gets its certificate. */
+/** Compares the failures with the valid runs, and writes the campaign for the last time. A certification also gets its certificate. */
 export async function finishCampaign(
   folder: RunFolder,
   draft: CampaignRecord,
   rules: Rules,
-  { store, signKey }: { readonly store: ResultsStore; readonly signKey?: KeyObject | undefined },
+  { store, signKey, signal }: Pick<CampaignEnvironment, 'store' | 'signKey'> & { readonly signal?: AbortSignal },
 ): Promise<Campaign> {
+  await explainFailures(draft, store, signal);
   const record = writeCampaign(folder, draft, rules, store);
   const offered = record.proof ? [] : offeredEntries(record);
   if (offered.length > 0) folder.write(KNOWN_FILE, knownFailuresText(offered));

@@ -25,6 +25,7 @@ import { isInterrupted, leastMsOf, type RunSummary, type Violation } from './run
 import { addTime, Stopwatch } from './stopwatch.js';
 import type { Strategy, Turn } from './strategy.js';
 import { type TimeBudget, withBudget } from './time-budget.js';
+import { addSigns } from './unusual/tally.js';
 import { WrongInput } from './wrong-input.js';
 
 /** @throws AssayError `bad-argument` unless `jobs` is a positive integer */
@@ -364,6 +365,7 @@ class Loop {
           countKnown(record, run);
           this.wrongInput.count(run);
           ledger.count(run);
+          if (run.signs && !record.proof) record.signs = addSigns(record.signs, run.signs);
           const { code, message = '', wayOut } = run.record?.error ?? {};
           if (code === 'no-space') this.errors.push(new AssayError(code, message, wayOut));
         }

@@ -31,6 +31,7 @@ import { EXACT } from './strategies/explore/explore.js';
 import { HUNT_RULES } from './strategies/hunt/hunt-rules.js';
 import { REPEAT } from './strategies/prove-fix/conclude-proof.js';
 import type { Rules } from './strategy.js';
+import { addSigns } from './unusual/tally.js';
 
 interface ShardOnDisk {
   /** The results folder that holds the shard's campaign and its runs. */
@@ -96,6 +97,7 @@ export async function mergeShards(
     ...rules.merge?.(parts, missing.length === 0),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
     functions: joinCoverage(parts.map(({ functions }) => functions)),
+    signs: parts.reduce<CampaignRecord['signs']>((sum, { signs }) => (signs ? addSigns(sum, signs) : sum), undefined),
     shard: undefined,
     wallMs: endMs - startMs,
     leftOut: [...new Set(parts.flatMap(({ leftOut }) => leftOut))],
@@ -155,8 +157,8 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     const known = failures.find((each) => sameFailure(each, seen));
     if (known && known.after !== seen.after) delete known.after;
     if (known?.awaitsShrinking && seen.story && !seen.awaitsShrinking) {
-      const { smallest, story, headline, unstored } = seen;
-      Object.assign(known, { smallest, story, headline, unstored, awaitsShrinking: undefined });
+      const { smallest, story, headline, unstored, keptOptions } = seen;
+      Object.assign(known, { smallest, story, headline, unstored, keptOptions, awaitsShrinking: undefined });
     }
     if (known) addPlaces(known, seen.places);
     if (known) known.runs += seen.runs;

@@ -22,6 +22,7 @@ import { limitsInFull } from './repeats.js';
 import type { RunRequest } from './run-request.js';
 import { type RunSummary, summaryOfRun, type Violation } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
+import { SignsObserver } from './unusual/observer.js';
 
 const OBSERVERS = {
   situations: situationsObserver,
@@ -65,11 +66,13 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
     limits = full;
     run = await stopwatch.during('repeats', () => performOnce(request, { ...given, limits }, stopwatch));
   }
+  if (run.isStored) run.signs.save(run.record, given.store);
   return { ...summaryOf(run, request, given), spentMs: stopwatch.read() };
 }
 
 interface Performed extends TriedRun {
   readonly observed: Partial<RunSummary>;
+  readonly signs: SignsObserver;
 }
 
 function inFull({ record, isStored }: Performed, limits: RunLimits): RunLimits | undefined {
@@ -92,13 +95,19 @@ async function performOnce(
   const needsOnlyVerdict = judgesService && keeps !== 'always' && observes !== undefined;
   const repeating: Repeating = (work) => stopwatch.during('repeats', work);
   const functions = new FunctionsObserver();
-  const { onFunctions } = functions;
+  const signs = new SignsObserver();
+  const onFunctions: RunEnvironment['onFunctions'] = (view, firstFaultUs) => {
+    functions.onFunctions?.(view, firstFaultUs);
+    signs.onFunctions(view);
+  };
   const observedIn = (record: RunRecord) =>
     functions.addTo(conclude(record), record, catalogue.systems.get(options.system));
   const once = {
     ...given,
     ...listeners,
     onFunctions,
+    onLog: signs.onLog,
+    onEpisodeEnd: signs.onEpisodeEnd,
     catalogue,
     needsOnlyVerdict,
     dropReplayableTrace: true,
@@ -113,16 +122,16 @@ async function performOnce(
       return isKept;
     };
     const tried = await (request.isOnce ? tryRunOnce : tryRun)(options, { ...environment, keeps: tellsAndKeeps });
-    return { ...tried, observed: observedIn(tried.record) };
+    return { ...tried, observed: observedIn(tried.record), signs };
   }
   const record = await (replayable ? executeRun : performTrial)(options, environment);
   const isStored = keeps !== 'failed' || readingOf(record, request, signal.aborted).isKept;
   if (!isStored) deleteResult(store, record.id);
-  return { record, isStored, observed: observedIn(record) };
+  return { record, isStored, observed: observedIn(record), signs };
 }
 
 function summaryOf(
-  { record, isStored, observed }: Performed,
+  { record, isStored, observed, signs }: Performed,
   request: RunRequest,
   { signal, leftMs }: RequestEnvironment,
 ): RunSummary {
@@ -151,6 +160,7 @@ function summaryOf(
       !isExcused && { sightings: sightingsIn(reading, apart.after) }),
     ...apart,
     ...observed,
+    ...(!isExcused && observes !== 'moments' && { signs: signs.conclude(record, failures[0]) }),
     neverTaken: neverTakenIn(record.checks),
   };
   if (isStored) return { ...summary, runId, record };

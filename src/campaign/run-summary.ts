@@ -9,6 +9,7 @@ import { episodesIn, hasSequences, type RunOptions, type RunRecord } from '../re
 import type { ScheduledRun } from '../results/store/schedule-file.js';
 import type { Sighting, TriggerCounts } from '../results/store/sightings.js';
 import type { TimeSpent } from '../results/store/time-spent.js';
+import type { SignTallies } from '../results/store/unusual.js';
 import { doubtOf } from '../results/verdict/doubt.js';
 import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
 import { causeNameOf, leadOf } from '../results/verdict/findings.js';
@@ -39,6 +40,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly situations?: readonly string[];
   readonly neverTaken?: readonly string[] | undefined;
   readonly functions?: FunctionCoverage;
+  readonly signs?: Partial<SignTallies>;
   readonly warned?: Warned;
   readonly moments?: readonly Moment[];
   readonly calibration?: Calibration;

@@ -10,7 +10,7 @@ import type { Entered, Functions, Observed, SeenFunction, Wanted } from '../core
 const LEAD_US = 20_000;
 
 /** A function in a node's program. */
-export interface CodeFunction extends Omit<SeenFunction, 'firstUs' | 'mayHaveRun'> {
+export interface CodeFunction extends Omit<SeenFunction, 'firstUs' | 'firstNode' | 'mayHaveRun'> {
   /** Whether it may be inlined in places that the file does not tell. */
   readonly mayHide: boolean;
   /** Whether it has sites only because a fault names it. It is neither counted nor drawn. */
@@ -47,6 +47,7 @@ export class Sight implements Functions {
   private readonly extras = new Map<string, CodeFunction>();
   private readonly files = new Set<readonly CodeFunction[]>();
   private readonly firstUs = new Map<string, Micros>();
+  private readonly firstNodes = new Map<string, NodeId | undefined>();
   /** The functions that are inlined into one that ran. */
   private readonly hosted = new Set<string>();
   private readonly waits = new Set<Wait>();
@@ -64,6 +65,7 @@ export class Sight implements Functions {
     return [...this.known.values()].map(({ mayHide, ...each }) => ({
       ...each,
       firstUs: this.firstUs.get(each.name),
+      firstNode: this.firstNodes.get(each.name),
       mayHaveRun: mayHide || this.hosted.has(each.name),
     }));
   }
@@ -121,8 +123,12 @@ export class Sight implements Functions {
     return this.firstUs.has(name);
   }
 
-  note(ran: readonly string[], hosted: readonly string[]): void {
-    for (const name of ran) if (!this.firstUs.has(name)) this.firstUs.set(name, this.world.nowUs);
+  note(ran: readonly string[], hosted: readonly string[], node?: NodeId): void {
+    for (const name of ran) {
+      if (this.firstUs.has(name)) continue;
+      this.firstUs.set(name, this.world.nowUs);
+      this.firstNodes.set(name, node);
+    }
     for (const name of hosted) this.hosted.add(name);
   }
 

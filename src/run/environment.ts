@@ -29,6 +29,7 @@ export interface RunEnvironment {
   readonly isAmongServers?: boolean | undefined;
   readonly onSend?: ClusterOptions['onSend'];
   readonly onLogLine?: ClusterOptions['onLogLine'];
+  readonly onLog?: ClusterOptions['onLog'];
   readonly onDiskStep?: ClusterOptions['onDiskStep'];
   readonly onDiskLoss?: ClusterOptions['onDiskLoss'];
   readonly onCall?: ClusterOptions['onCall'];
@@ -39,6 +40,8 @@ export interface RunEnvironment {
   readonly awaitedFunctions?: readonly string[] | undefined;
   /** Receives, at the end of a run of guests, which of their functions ran. Setting it changes no event. */
   readonly onFunctions?: ((functions: Functions, firstFaultUs: Micros | undefined) => void) | undefined;
+  /** Called when the cluster has recovered from an episode and its audit, with the faults so far. */
+  readonly onEpisodeEnd?: (timeUs: Micros, faults: RunRecord['counts']['faults']) => void;
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
   readonly hashed?: boolean;
   /**

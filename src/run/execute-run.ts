@@ -341,7 +341,10 @@ class Run {
       onStderr: environment.onStderr,
       onSave: environment.onSave,
       onlooker: environment.onlooker,
-      onLog: (node, log) => this.logs.set(node, log),
+      onLog: (node, log) => {
+        this.logs.set(node, log);
+        environment.onLog?.(node, log);
+      },
       ...(plan.system.dataFiles && {
         onDataFiles: (node: NodeId, files: readonly DataFile[]) => this.files.set(node, files),
       }),
@@ -379,6 +382,7 @@ class Run {
       isStuck: () => this.endsAtStandstill(),
       endStuck: () => this.cutOff.end('standstill'),
       episodeLimits: environment.limits?.episodes,
+      onEpisodeEnd: () => environment.onEpisodeEnd?.(cluster.clock.nowUs(), Object.fromEntries(this.runCounts.faults)),
       onWorkloadError: (error) => this.keepError(error),
     });
     this.phases = phases;

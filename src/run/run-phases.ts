@@ -87,6 +87,7 @@ interface PhasesContext {
   readonly isStuck: () => boolean;
   readonly endStuck: () => void;
   readonly episodeLimits: EpisodeLimits | undefined;
+  readonly onEpisodeEnd?: () => void;
   /** Receives errors of the workload's `learn`, which is called during the load, where no caller could catch them. */
   readonly onWorkloadError: (error: AssayError) => void;
 }
@@ -431,7 +432,10 @@ export class RunPhases {
       isInOrder: (sinceUs) => !hasLeader || this.poller.hasLeaderSince(sinceUs),
       addOperation: () => this.faultLoad?.add(1),
       audit: this.audit,
-      mayGoOn: (played) => !signal.aborted && !this.injector.hasLostNode && !isStuck() && isWithinLimits(played),
+      mayGoOn: (played) => {
+        this.context.onEpisodeEnd?.();
+        return !signal.aborted && !this.injector.hasLostNode && !isStuck() && isWithinLimits(played);
+      },
     });
     return this.episodes.run();
   }

@@ -40,7 +40,7 @@ function situationsIn(functions: readonly CoveredFunction[]): string[] {
 }
 
 function covered(
-  { isListed: _, mayHaveRun, firstUs, ...declared }: SeenFunction,
+  { isListed: _, firstNode: __, mayHaveRun, firstUs, ...declared }: SeenFunction,
   firstFaultUs: Micros,
 ): CoveredFunction {
   if (firstUs === undefined) return { ...declared, reach: mayHaveRun ? 'unsure' : 'never' };

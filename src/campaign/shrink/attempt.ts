@@ -11,6 +11,7 @@ import { provenAtUs } from '../../results/verdict/findings.js';
 import { STUCK } from '../../results/verdict/slow-service.js';
 import { optionsToRepeat, relocated, withDefaultsOf } from '../../run/record/relocated.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
+import { SignsObserver } from '../unusual/observer.js';
 import { type Involved, ScheduleRecorder } from './schedule-recorder.js';
 
 /** A run that showed a failure. */
@@ -48,17 +49,20 @@ export async function attempt<Options extends RunOptions>(
 ): Promise<FailingRun<Options> | undefined> {
   const recorder = new ScheduleRecorder();
   const needsOnlyVerdict = environment.store === undefined && failure.rule !== STUCK;
-  const record = await performTrial(options, { ...environment, needsOnlyVerdict, onEvent: recorder.observe }).catch(
-    (error) => {
-      if (error instanceof AssayError && error.code !== 'no-space') return undefined;
-      throw error;
-    },
-  );
+  const signs = environment.store && new SignsObserver();
+  const listeners = { onEvent: recorder.observe, onFunctions: signs?.onFunctions };
+  const record = await performTrial(options, { ...environment, needsOnlyVerdict, ...listeners }).catch((error) => {
+    if (error instanceof AssayError && error.code !== 'no-space') return undefined;
+    throw error;
+  });
   if (record === undefined) return undefined;
   const { store, signal } = environment;
   // Half of a run that can be replayed is worth nothing.
   if (store && record.error && signal.aborted && record.virtualTime) deleteResult(store, record.id);
-  else if (store) environment.onStored?.(record);
+  else if (store) {
+    signs?.save(record, store);
+    environment.onStored?.(record);
+  }
   const run = failingRun(options, record, failure, recorder);
   // A run with an error does not count, with one exception: it found a violation before a guest began to loop forever
   // (`spun`). That violation is as reproducible as any other in a simulated run.

@@ -35,7 +35,9 @@ export interface ShrinkSettings
  * The stored runs that show a failure best. `headline` describes `smallest`, and is absent if that is the original run.
  */
 export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
-  Pick<FoundFailure, 'story' | 'cameBack' | 'divergence' | 'unstored' | 'awaitsShrinking'> & { headline?: string };
+  Pick<FoundFailure, 'story' | 'cameBack' | 'divergence' | 'unstored' | 'awaitsShrinking' | 'keptOptions'> & {
+    headline?: string;
+  };
 
 /** The maximum number of runs to spend on one story. */
 const STORY_RUNS = 1000;
@@ -66,6 +68,7 @@ export async function shrinkFailure(
   const hasTime = () => triesLeftMs() > 0 && (virtualTime || performance.now() < untilMs);
   const trials: RunRecord[] = [];
   const repeated = { failed: 0, runs: 0 };
+  const resisted = new Set<string>();
   const unfinished: { isUnfinished?: true } = {};
   const environment: ShrinkEnvironment = {
     ...settings,
@@ -75,6 +78,9 @@ export async function shrinkFailure(
     ...(virtualTime && { limits: { ...limits, leftMs: triesLeftMs } }),
     onStep({ wallMs }) {
       lastRunMs = wallMs;
+    },
+    onResisted(simpler, from) {
+      for (const name of Object.keys(from.systemOptions)) if (!(name in simpler.systemOptions)) resisted.add(name);
     },
     onStored: (record) => trials.push(record),
     onRepeated({ failed, runs }) {
@@ -108,6 +114,7 @@ export async function shrinkFailure(
   }
   const events = tellsStory ? await storyOf(told, settings) : undefined;
   const { options, id: runId, replay } = smallest.record;
+  const keptOptions = [...resisted].filter((name) => name in told.options.systemOptions);
   const whole = told !== smallest && !hasLess(told, smallest) && { isWhole: true };
   return {
     smallest: { options, runId, replay, ...(!smallest.isFirst && { isLater: true }) },
@@ -115,6 +122,7 @@ export async function shrinkFailure(
     ...(smallest !== given && smallest.isFirst && { headline: leadOf(smallest.record).join(' ') }),
     ...(repeated.runs > 0 && !replayable && { cameBack: repeated }),
     ...(divergence && { divergence }),
+    ...(keptOptions.length > 0 && { keptOptions }),
     ...(unstored && isCutShort && unstoredFile && { unstored: keepUnstored(unstored, unstoredFile) }),
     ...(events && { story: { runId: told.record.id, replay: told.record.replay, events, ...unfinished, ...whole } }),
   };

@@ -56,6 +56,8 @@ export interface ShrinkEnvironment extends SideBySideEnvironment, Pick<Limits, '
   readonly onRepeated?: (tries: { failed: number; runs: number }) => void;
   /** Called if the stage ends while it still has simplifications to try. */
   readonly onUnfinished?: () => void;
+  /** Called with a simpler run that had all its tries and did not fail, and the run that it was made from. */
+  readonly onResisted?: (simpler: RunOptions, from: RunOptions) => void;
   /** Called after each successful simplification, with the number of runs since the previous one. */
   readonly onStep?: (step: { name: string; runs: number; options: RunOptions; wallMs: number }) => void;
 }
@@ -148,6 +150,7 @@ export async function shrink<Options extends RunOptions>(
         // If there are fewer candidates than free slots, each gets more tries.
         const tries = Math.max(stage.tries.simpler, Math.floor(width / next.length));
         const failing = await firstFailing(next, tries, idle > 0, candidates.slice(place + span));
+        if (!failing && mayContinue()) for (const each of next) environment.onResisted?.(each, best.options);
         if (failing && sizeOf(failing, replayable) < sizeOf(best, replayable)) {
           best = success(way.name, failing);
           candidates = way.candidates(best, limits);

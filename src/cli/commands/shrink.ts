@@ -15,6 +15,7 @@ import type { ShrinkEnvironment } from '../../campaign/shrink/shrinker.js';
 import { attemptAll, MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
 import { hasLess } from '../../campaign/shrink/size.js';
 import { TimeBudget } from '../../campaign/time-budget.js';
+import { explainShrunk } from '../../campaign/unusual/explain.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -162,8 +163,9 @@ export function addShrink(program: Command, session: Session): void {
         if (trial !== smallest && sameFailure(found.failure, firstFailureOf(trial) ?? found.failure))
           deleteResult(store, trial.id);
       }
-      if (smallest)
-        printRun(smallest, store.names().includes(smallest.id) ? store.open(smallest.id) : undefined, session);
+      const shrunk = smallest && store.names().includes(smallest.id) ? store.open(smallest.id) : undefined;
+      if (shrunk) await explainShrunk(shrunk, folder, found.failure, store);
+      if (smallest) printRun(smallest, shrunk, session);
       else
         session.print(
           `${divergence ?? `The faults of ${folder.id} did not lead to ${rule} again, so nothing was shrunk.`} Its verdict stands.`,

@@ -13,6 +13,7 @@ import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
 import { renderAbridgedStory, renderHeadline, renderStory } from '../../results/report/terminal.js';
+import { renderUnusual } from '../../results/report/unusual-text.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
 import { KNOWN_FILE } from '../../results/store/known-failures.js';
@@ -220,6 +221,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
     return [
       `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after ${failure.after}` : ''}`,
       story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : renderHeadline(headline),
+      failure.unusual && renderUnusual(failure.unusual),
       ...describeAlsoFound(counted, record).map((sentence) => `  ${sentence}`),
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
       divergence && `  ${divergence}`,
@@ -258,6 +260,7 @@ function causeLines({ runs }: CampaignRecord, place: Place): Line[] {
       .flatMap(({ name, verdict, runs: alike, shortest }) => [
         `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${alike[0]?.title}`,
         `  ${shortest.headline}`,
+        shortest.unusual && renderUnusual(shortest.unusual),
         reportLine(place.results, shortest.runId),
         replayLine(shortest, place),
         verdict === 'invalid' &&

@@ -2,8 +2,10 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { renderVerdict } from '../../results/report/terminal.js';
+import { renderUnusual } from '../../results/report/unusual-text.js';
 import { REPORT_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
+import { readUnusual } from '../../results/store/unusual.js';
 import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
@@ -12,6 +14,8 @@ import { runWord } from './run-word.js';
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
 export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
   session.print(renderVerdict(record, { columns: Math.min(100, process.stdout.columns ?? 100) }));
+  const unusual = folder && readUnusual(folder);
+  if (unusual) session.print(`\n${renderUnusual(unusual)}\n`);
   if (record.facts.notUsed !== undefined) session.print(`Not used: ${record.facts.notUsed}`);
   // A crash names the refusals that may have caused it. For other violations, the list is a false trail.
   if (record.facts.refused !== undefined && record.verdict === 'unknown') {

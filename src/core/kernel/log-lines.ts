@@ -40,7 +40,7 @@ const NAMES = {
 const GLOG = /^([IWEF])\d{4,8} [\d:.]+ +\d+ (\S+:\d+)\] (.*)$/;
 /** The parts that may precede a message: a time, a level, or something in brackets, such as the name of a thread. */
 const HEAD =
-  /(?:(?<time>\[?(?:[a-z]*\d{4}[-/]\d\d[-/]\d\d[T _]|\d+:[A-Z] \d\d \w{3} \d{4} )?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?\]?)|\[(?<bracketed>[A-Za-z]{3,8}) *\]|(?<word>[A-Z]{3,8})\b:?|\[[^\]]*\]|[-|])\s+/gy;
+  /(?:(?<time>\[?(?:[a-z]*\d{4}[-/]\d\d[-/]\d\d[T _]|\d+:[A-Z] \d\d \w{3} \d{4} )?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?\]?)|\[(?<bracketed>[A-Za-z]{3,8}) *\]|(?<word>[A-Z]{3,8})\b:?|\[[^\]]*\]|\[\S*\]|[-|])\s+/gy;
 const PAIR = /([\w.@-]+)=(?:"((?:[^"\\]|\\.)*)"|([^\s"]*))/g;
 const LAST_PAIRS = /(?:(?:^| )[\w.@-]+=(?:"(?:[^"\\]|\\.)*"|[^\s"]*))+$/;
 

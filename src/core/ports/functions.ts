@@ -14,6 +14,7 @@ export interface SeenFunction {
   readonly isListed: boolean;
   /** When it first ran on any node. */
   readonly firstUs: Micros | undefined;
+  readonly firstNode?: NodeId | undefined;
   /** Whether it may have run unseen, as inlined code. */
   readonly mayHaveRun: boolean;
 }
@@ -56,7 +57,7 @@ export interface Functions {
   readonly limits: ReadonlySet<string>;
   /** The functions in the files that the nodes have loaded so far. */
   all(): SeenFunction[];
-  /** `extra`: those of libraries that do not count, which a fault of this run names. */
+  /** `run`: in the order of their first entries. `extra`: those of libraries that do not count, which a fault of this run names. */
   names(which: 'known' | 'run' | 'extra'): string[];
   /** Holds the first thread that makes the wanted entry. Undefined if none has by `untilUs`. */
   next(wanted: Wanted): Promise<Entered | undefined>;

@@ -53,7 +53,7 @@ export class Breakpoints {
     const { sight, wire } = this;
     const { places, watched } = this.files[file] as Breakpoints['files'][number];
     const { begins, within, hosts } = places.sites[site] as Site;
-    sight.run.note([...begins, ...within], hosts);
+    sight.run.note([...begins, ...within], hosts, sight.node);
     if (!isQuestion) return {};
     const isHeld = sight.enter(begins, thread, () => wire.send('release', { thread }));
     const isAwaited = begins.some((name) => sight.run.awaits(sight.node, name));

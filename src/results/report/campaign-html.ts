@@ -18,6 +18,7 @@ import { testedSection } from './campaign/tested-section.js';
 import { html, type Markup } from './page/markup.js';
 import { reachTables } from './page/reach-tables.js';
 import { renderPage } from './page/shell.js';
+import { unusualPart } from './page/unusual-section.js';
 import { verdictBadge } from './page/verdict-badge.js';
 
 /**
@@ -57,7 +58,8 @@ function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
   );
   return html`<section id="causes"><h2>Causes</h2>
 ${changes === undefined ? undefined : html`<p>${changes}</p>`}
-${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Cause, and the simplest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
+${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Cause, and the simplest run that shows it</th><th scope="col" class="number">Runs</th></tr></thead><tbody>${rows}</tbody></table>`}
+${causes.map(({ name, shortest }) => unusualPart(shortest.unusual, name))}</section>`;
 }
 
 function headlineOf(run: CampaignRun): string {

@@ -14,6 +14,7 @@ import { renderPage } from './page/shell.js';
 import { storySection } from './page/story-section.js';
 import { timelineSection } from './page/timeline-section.js';
 import { traitorsSection } from './page/traitors-section.js';
+import { unusualSection } from './page/unusual-section.js';
 import { VERDICT_WORDS } from './page/verdict-badge.js';
 import { verdictBanner } from './page/verdict-banner.js';
 import { viewsSection } from './page/views-section.js';
@@ -25,6 +26,7 @@ import type { RunView } from './run-view/run-view.js';
 const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   crashSection,
   storySection,
+  unusualSection,
   anomalySection,
   timelineSection,
   traitorsSection,

@@ -14,6 +14,7 @@ import {
   proofStateSchema,
   searchSchema,
 } from './strategy-states.js';
+import { signTalliesSchema, unusualSchema } from './unusual.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** The files of a campaign's folder. */
@@ -75,6 +76,10 @@ export const foundFailureSchema = failureSchema.extend({
   unstored: z.string().optional(),
   /** Present if no time has been found yet to shrink it. `--resume` then does that. */
   awaitsShrinking: z.boolean().optional(),
+  /** The system's options that shrinking has tried in vain to reset. */
+  keptOptions: z.array(z.string()).optional(),
+  /** What sets the run of `story`, or else `smallest`, apart from the valid runs. Added when the campaign ends. */
+  unusual: unusualSchema.optional(),
   /** The smallest run with this failure that was found. */
   smallest: z
     .object({
@@ -130,6 +135,8 @@ export const campaignRunSchema = z.object({
   after: z.string().optional(),
   /** The run's other failures, in the order of time. Each may be a consequence of the one that `after` names. */
   later: z.array(z.object({ failure: failureSchema, headline: z.string(), after: z.string().optional() })).optional(),
+  /** Only for the simplest run with its failure. */
+  unusual: unusualSchema.optional(),
   doubt: doubtSchema.optional(),
   reproduced: runRecordSchema.shape.reproduced,
   checks: z.array(
@@ -289,6 +296,8 @@ export const campaignRecordSchema = z.object({
   neverTaken: z.array(z.string()).optional(),
   /** Only for Linux programs in the simulator. */
   functions: functionCoverageSchema.optional(),
+  /** Which lines, functions and options the runs had. Absent in records of older versions. */
+  signs: signTalliesSchema.optional(),
   /** Absent until the campaign is finished. */
   evidence: evidenceSchema.optional(),
   /**

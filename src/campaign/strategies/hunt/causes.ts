@@ -31,11 +31,14 @@ export function traitsOfRun({ workload, nemeses, systemOptions }: RunOptions): s
     name,
     ...TELLING.flatMap((option) => (option in options ? `${name}:${option}=${options[option]}` : [])),
   ]);
-  const settings = Object.entries(systemOptions).flatMap(([name, value]) => {
-    if (/^[\d.]+ms$/.test(String(value))) return [];
-    return [`--${name}=${value}`, ...(Number(value) <= TINY ? [`--${name} is tiny`] : [])];
-  });
+  const settings = Object.entries(systemOptions).flatMap(([name, value]) => traitsOfOption(name, value));
   return [...new Set([workload, ...faults, ...settings])];
+}
+
+/** The option's value, and then whether it is tiny. A duration has no traits. */
+export function traitsOfOption(name: string, value: unknown): string[] {
+  if (/^[\d.]+ms$/.test(String(value))) return [];
+  return [`--${name}=${value}`, ...(Number(value) <= TINY ? [`--${name} is tiny`] : [])];
 }
 
 /**

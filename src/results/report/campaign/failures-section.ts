@@ -8,6 +8,7 @@ import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';
 import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
+import { unusualPart } from '../page/unusual-section.js';
 import { reportOf } from './report-link.js';
 
 /** What a hunt or an exploration found: each failure once, with its story and the run that shows it. */
@@ -27,6 +28,7 @@ function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
   return html`<h3>${nameOf(failure)}<span class="kind">${failure.checker}</span></h3>
 <p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeAlsoFound(counted, record), ...describeReproduced(failure, headline), ...(failure.divergence ? [failure.divergence] : []), ...(failure.cameBack ? [describeComeback(failure.cameBack)] : [])].join(' ')}</p>
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
+${unusualPart(failure.unusual)}
 ${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run ${story?.isWhole ? 'that found it' : 'it was shrunk from'}</a>`}.</p>`}
 ${shown && html`<code class="pick">${commandWords(shown.replay)}</code>`}${signs.map((sign) => signPart(sign, failure))}`;
 }

@@ -31,7 +31,7 @@ ${debug ? html`<p class="muted">To stop a replay at a step and look inside the n
 }
 
 /** `assay debug` for the run's folder. Undefined unless a replay takes the same course. */
-function debugCommand({ options, reproduced, replay }: RunRecord): string | undefined {
+export function debugCommand({ options, reproduced, replay }: RunRecord): string | undefined {
   const [, folder, quote] = /^npx assay replay (.+)[/\\]schedule\.json('?)$/.exec(replay) ?? [];
   return traitsByName(options.backend).replayable && reproduced !== false && folder
     ? `npx assay debug ${folder}${quote}`

@@ -8,6 +8,7 @@ import { runNodes } from '../../../core/kernel/ids.js';
 import { recordedFile } from '../../../core/reading/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { processesOf } from '../../store/run-record.js';
+import { readUnusual } from '../../store/unusual.js';
 import { idleTreasons } from '../fault-effect.js';
 import { readTraffic } from '../messages/read-traffic.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
@@ -83,8 +84,10 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
   const logs = await readNodeLogs(folder, nodes, foci.length > 0 ? foci.map(({ momentUs }) => momentUs) : [endUs]);
   const isTraced = run.counts.traceEvents > 0;
   const traceMissing = isTraced && !existsSync(traceFile);
+  const unusual = readUnusual(new RunFolder(folder));
   return {
     run,
+    ...(unusual && { unusual }),
     endUs,
     phases: history.phaseSpans(endUs),
     faults,

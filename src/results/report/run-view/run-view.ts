@@ -3,6 +3,7 @@ import type { Phase } from '../../../core/history/events.js';
 import type { TraitorPeriod } from '../../../core/history/traitors.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunRecord } from '../../store/run-record.js';
+import type { Unusual } from '../../store/unusual.js';
 import type { NodeState } from '../../words/describe-node.js';
 import type { Traffic } from '../messages/messages.js';
 import type { PhasesView } from '../phases/view.js';
@@ -13,6 +14,8 @@ import type { PhasesView } from '../phases/view.js';
  */
 export interface RunView {
   readonly run: RunRecord;
+  /** Present if a campaign has compared the run with its valid runs. */
+  readonly unusual?: Unusual;
   /** End of the time axis. */
   readonly endUs: number;
   readonly phases: readonly PhaseSpan[];

@@ -1,0 +1,76 @@
+import { readFileSync } from 'node:fs';
+import { type NodeId, runNodes } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
+import type { Micros } from '../../core/kernel/units.js';
+import { isFile } from '../../core/reading/files.js';
+import { recordedFile } from '../../core/reading/recorded-file.js';
+import { timedLines } from '../../results/report/run-view/node-logs.js';
+import type { LogLine } from '../../results/report/run-view/run-view.js';
+import { readEvents } from '../../results/store/event-reader.js';
+import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { FUNCTIONS_FILE, type FunctionEntry, functionEntriesSchema } from '../../results/store/unusual.js';
+import { signOfLine } from './signs.js';
+import { MOST } from './tally.js';
+
+/** How one node logged one kind of line. */
+export interface Logged {
+  readonly sign: string;
+  readonly first: LogLine;
+  times: number;
+  /** How many of these came before the first fault, and the first that came later. */
+  calmTimes: number;
+  firstLater?: LogLine;
+}
+
+export interface FaultSpan {
+  readonly kind: string;
+  readonly fromUs: Micros;
+  toUs: Micros;
+}
+
+/** What a run did up to its violation. */
+export interface Course {
+  readonly lines: readonly Logged[];
+  readonly entries: readonly FunctionEntry[];
+  /** In the order in which they began. */
+  readonly faults: readonly FaultSpan[];
+}
+
+/** @throws if the run's history or a log is unreadable */
+export async function readCourse(folder: RunFolder, { options }: RunRecord, untilUs: Micros): Promise<Course> {
+  const stored = orUndefined(() =>
+    functionEntriesSchema.parse(JSON.parse(readFileSync(folder.file(FUNCTIONS_FILE), 'utf8'))),
+  );
+  const nodes = runNodes(options).filter((node) => isFile(folder.file(`nodes/${node}.times`)));
+  if (!stored && nodes.length === 0) return { lines: [], entries: [], faults: [] };
+  const faults = (await readFaults(folder)).filter(({ fromUs }) => fromUs <= untilUs);
+  const lines: Logged[] = [];
+  for (const node of nodes) lines.push(...(await readLog(folder, node, faults[0]?.fromUs ?? 0, untilUs)));
+  return { lines, entries: (stored ?? []).filter(({ timeUs }) => timeUs <= untilUs), faults };
+}
+
+async function readFaults(folder: RunFolder): Promise<FaultSpan[]> {
+  const spans = new Map<number, FaultSpan>();
+  for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) {
+    if (event.kind !== 'fault') continue;
+    const { id, fault, timeUs, beganUs: fromUs = timeUs } = event;
+    const span = getOrAdd(spans, id, () => ({ kind: fault.kind, fromUs, toUs: Number.POSITIVE_INFINITY }));
+    if (event.phase === 'heal') span.toUs = timeUs;
+  }
+  return [...spans.values()].sort((left, right) => left.fromUs - right.fromUs);
+}
+
+async function readLog(folder: RunFolder, node: NodeId, calmUs: Micros, untilUs: Micros): Promise<Logged[]> {
+  const kinds = new Map<string, Logged>();
+  for await (const line of timedLines(folder.path, node)) {
+    const sign = line.timeUs <= untilUs ? signOfLine(line.text) : undefined;
+    if (sign === undefined || (kinds.size >= MOST.kindsOfLine && !kinds.has(sign))) continue;
+    const logged = getOrAdd(kinds, sign, (): Logged => ({ sign, first: line, times: 0, calmTimes: 0 }));
+    logged.times++;
+    if (line.timeUs < calmUs) logged.calmTimes++;
+    else logged.firstLater ??= line;
+  }
+  return [...kinds.values()];
+}

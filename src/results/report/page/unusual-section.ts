@@ -1,0 +1,68 @@
+import { count, grouped } from '../../../core/kernel/count.js';
+import { showTime } from '../../../core/kernel/units.js';
+import type { Unusual, UnusualSign } from '../../store/unusual.js';
+import {
+  describeBasis,
+  describeDoubt,
+  describeOptions,
+  describeRarity,
+  doubtfulOf,
+  functionName,
+  leadsOf,
+} from '../../words/describe-unusual.js';
+import type { RunView } from '../run-view/run-view.js';
+import { html, type Markup } from './markup.js';
+import { debugCommand } from './story-section.js';
+
+/** Undefined unless a campaign has compared the run with its valid runs. */
+export function unusualSection({ unusual, run }: RunView): Markup | undefined {
+  return (
+    unusual && html`<section id="unusual"><h2>What is unusual</h2>${comparison(unusual, debugCommand(run))}</section>`
+  );
+}
+
+/** The same below a failure in the page of a campaign. */
+export function unusualPart(unusual: Unusual | undefined, name?: string): Markup | undefined {
+  return unusual && html`<h4>What is unusual${name && ` in ${name}`}</h4>${comparison(unusual)}`;
+}
+
+/** @param debug the command that replays the run, for a page that can copy it */
+function comparison(unusual: Unusual, debug?: string): Markup {
+  const [basis, leads, doubtful] = [describeBasis(unusual), leadsOf(unusual), doubtfulOf(unusual)];
+  const more =
+    unusual.more > 0 ? html`<p class="checkfacts">${grouped(unusual.more)} more are left out.</p>` : undefined;
+  return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, debug)}
+${describeOptions(unusual).map((sentence) => html`<p>${sentence}</p>`)}
+${doubtful.length > 0 ? html`<details class="more"><summary>${count(doubtful.length, 'sign that says', 'signs that say')} little</summary>${table(doubtful, unusual, debug)}${more}</details>` : more}`;
+}
+
+function table(signs: readonly UnusualSign[], unusual: Unusual, debug: string | undefined): Markup | undefined {
+  if (signs.length === 0) return undefined;
+  const rows = signs.map((sign) => {
+    const doubt = describeDoubt(sign);
+    const command = debug && `${debug} ${momentOf(sign)}`;
+    return html`<tr><td class="nowrap">${showTime(sign.timeUs)}</td><td>${sign.node}</td>
+<th scope="row" style="font-weight:400">${sign.kind === 'line' ? line(sign) : entry(sign)}</th>
+<td>${describeRarity(sign, unusual)}${doubt && html`<div class="checkfacts">${doubt}</div>`}${command && html`<div><button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button></div>`}</td></tr>`;
+  });
+  return html`<table class="stack" style="margin-bottom:14px"><thead><tr><th scope="col">First</th><th scope="col">Node</th><th scope="col">Line or function, before the violation</th><th scope="col" style="width:24%">Seen</th></tr></thead><tbody>${rows}</tbody></table>`;
+}
+
+/** The flags with which `assay debug` stops at the sign. */
+function momentOf({ kind, text, node }: UnusualSign): string {
+  const at = `${kind === 'line' ? 'log' : 'function'}:${text}`;
+  return `--at '${at.replaceAll("'", "'\\''")}'${node ? ` --node ${node}` : ''}`;
+}
+
+function line({ text, times = 1, source, node, number }: UnusualSign): Markup {
+  return html`logs <code>${text}</code>${times > 1 ? html` <b>${grouped(times)} times</b>` : undefined}
+<div class="checkfacts">${source && `${source} · `}nodes/${node}.log:${number}</div>`;
+}
+
+function entry({ text, source, followers }: UnusualSign): Markup {
+  const named = (name: string, at: string | undefined) => html`<code>${functionName(name)}</code>${at && ` (${at})`}`;
+  const { first = [], all = 0 } = followers ?? {};
+  const list = first.map((each, place) => html`${place > 0 ? ', ' : ''}${named(each.name, each.source)}`);
+  const more = all > first.length ? ` and ${grouped(all - first.length)} more` : '';
+  return html`enters ${named(text, source)}${all > 0 ? html`<div class="checkfacts">then ${list}${more}</div>` : undefined}`;
+}

@@ -1,0 +1,79 @@
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { withoutParameters } from '../../core/ports/function-names.js';
+import { shortName } from '../../core/ports/functions.js';
+import type { Unusual, UnusualOption, UnusualSign } from '../store/unusual.js';
+
+/** With fewer valid runs, much is new only by chance. */
+const FEW_RUNS = 5;
+
+/** The signs without a doubt: the `most` telling ones, earliest first. */
+export function leadsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY): UnusualSign[] {
+  return earliestFirst(signs.filter(({ doubt }) => !doubt).slice(0, most));
+}
+
+export function doubtfulOf({ signs = [] }: Unusual): UnusualSign[] {
+  return earliestFirst(signs.filter(({ doubt }) => doubt));
+}
+
+function earliestFirst(signs: UnusualSign[]): UnusualSign[] {
+  return signs.sort((left, right) => left.timeUs - right.timeUs);
+}
+
+/** What the logs and functions were compared with, and how far that can be trusted. Undefined if the run has neither. */
+export function describeBasis(unusual: Unusual): string | undefined {
+  const { basis, byChance, signs, lacksLines } = unusual;
+  if (!signs) return undefined;
+  const samples = basis.runs + basis.beginnings;
+  if (samples === 0) return 'There is no valid run or episode to compare it with. More runs may bring some.';
+  const parts = [
+    ...(basis.runs > 0 ? [count(basis.runs, 'valid run')] : []),
+    ...(basis.beginnings > 0
+      ? [`${count(basis.episodes, 'valid episode')} of ${count(basis.beginnings, 'failing run')}`]
+      : []),
+  ];
+  const compared = `Compared with ${enumerated(parts)}`;
+  const limit = lacksLines ? ' The logs have too many kinds of line to tell which are new.' : '';
+  if (leadsOf(unusual).length === 0) return `${compared}, no line or function stands out.${limit}`;
+  if (samples < FEW_RUNS) return `${compared}. That is few, so any of these may be chance.${limit}`;
+  const chance = byChance >= 0.5 ? ` Chance alone gives a run about ${Math.round(byChance)} such.` : '';
+  return `${compared}.${chance}${limit}`;
+}
+
+export function functionName(name: string): string {
+  return shortName(withoutParameters(name));
+}
+
+/** Which runs have the sign: "in 3 of 3 failing runs, and no valid one". */
+export function describeRarity({ valid, failing, mostIfValid }: UnusualSign, { basis }: Unusual): string {
+  if (mostIfValid !== undefined)
+    return `in ${count(valid, 'valid run')}, at most ${mostIfValid > 1 ? count(mostIfValid, 'time') : 'once'}`;
+  const ofValid = valid === 0 ? 'no valid run' : count(valid, 'valid run');
+  return basis.failing > 1
+    ? `in ${grouped(failing)} of ${grouped(basis.failing)} failing runs, ${ofValid}`
+    : `in ${ofValid}`;
+}
+
+export function describeDoubt({ doubt, fault }: UnusualSign): string | undefined {
+  if (doubt === 'calm') return 'It came before any fault.';
+  if (doubt === 'fault') return `It may come with any ${fault}: valid runs had too few to tell.`;
+  return doubt && 'Other runs failed without it.';
+}
+
+/** The drawn options that the failure seems to need, and why. */
+export function describeOptions({ options, basis }: Unusual): string[] {
+  const flag = (option: UnusualOption): string => `\`${option.flag} ${option.value}\``;
+  const others = options.filter(({ valid }) => valid === undefined);
+  return [
+    ...options.flatMap((option) => {
+      if (option.valid === undefined) return [];
+      const alike = Number.isFinite(Number(option.value)) ? ' or another small value' : '';
+      const kept = option.isKept ? ' Shrinking could not reset it.' : '';
+      return `All ${grouped(basis.failing)} failing runs drew ${flag(option)}${alike}, and ${grouped(option.valid)} of ${count(basis.runs, 'valid run')}.${kept}`;
+    }),
+    ...(others.length > 0
+      ? [
+          `Shrinking could not reset ${enumerated(others.map(flag))}. The failure needs ${others.length > 1 ? 'them, or the timing that they give' : 'it, or the timing that it gives'}.`,
+        ]
+      : []),
+  ];
+}
