@@ -65,7 +65,7 @@ export const TASKS: Readonly<Record<string, Task>> = {
     let processorS = 0;
     for (const bug of KNOWN_BUGS) {
       const line = `hunt raft --mutant ${bug} --fail-fast --jobs 1 --seed 1`;
-      processorS += (await command(root, folder, line, 1)).processorS;
+      processorS += (await command(root, folder, line, [1])).processorS;
     }
     return { processorS };
   },
@@ -80,6 +80,8 @@ export const SERVER_TASKS: Readonly<Record<string, Task>> = {
       folder,
       'run etcd --backend sim --nodes 3 --nemesis partition,kill --rate 30 --seed 51 --time-limit 10s',
       3,
+      // Few operations succeed during its faults, so its verdict may be unknown.
+      [0, 2],
     ),
   // Without a Docker engine, etcd has no other release to upgrade to.
   'faults-etcd': faults('etcd', '--without', 'upgrade'),
@@ -112,17 +114,24 @@ function story(system: string): Task {
   };
 }
 
-/** @throws Error if the exit code is not `expected`, because the time of a failed command is meaningless */
-async function command(root: string, folder: string, line: string, expected = 0): Promise<Cost> {
+/** @throws Error if the exit code is not among the `expected`, because the time of a failed command is meaningless */
+async function command(root: string, folder: string, line: string, expected = [0]): Promise<Cost> {
   const { exitCode, output, processorS } = await measureProgram(line.split(' '), folder, root);
-  if (exitCode !== expected) throw new Error(`assay ${line} exits with ${exitCode} in ${root}: ${output}`);
+  if (!expected.some((code) => code === exitCode))
+    throw new Error(`assay ${line} exits with ${exitCode} in ${root}: ${output}`);
   const [, events] = /"streamHash": ?"(\w+)"/.exec(output) ?? [];
   return { processorS, ...(events && { events }) };
 }
 
 /** Runs a command several times and returns the median. */
-async function repeated(root: string, folder: string, line: string, rounds = START_ROUNDS): Promise<Cost> {
+async function repeated(
+  root: string,
+  folder: string,
+  line: string,
+  rounds = START_ROUNDS,
+  expected = [0],
+): Promise<Cost> {
   const times: number[] = [];
-  while (times.length < rounds) times.push((await command(root, folder, line)).processorS);
+  while (times.length < rounds) times.push((await command(root, folder, line, expected)).processorS);
   return { processorS: times.sort((left, right) => left - right)[rounds >> 1] as number };
 }
