@@ -74,12 +74,15 @@ const RESERVED: ReadonlySet<string> = new Set([
 export function addSystemFlags(command: Command, systems: Iterable<System>, words: readonly string[]): string[] {
   const own = [...command.options, ...(command.parent?.options ?? [])];
   const isOwn = (flag: string) => own.some(({ long }) => long === flag);
-  const all = [...systems].map((system) => ({ system, name: system.name, options: describeOptions(system.options) }));
-  const chosen = chosenSystem(all, own, words);
+  const all = [...systems];
+  const describe = (system: System) => ({ system, name: system.name, options: describeOptions(system.options) });
+  const chosen = chosenSystem(all.filter(({ name }) => words.includes(name)).map(describe), own, words);
   if (chosen) showOwnDefaults(own, chosen.system);
   const isTaken = (flag: string) => isOwn(flag) || chosen?.options.some(({ name }) => flagOf(name) === flag);
   const described = new Map<string, Map<string, OptionDescription>>();
-  for (const system of all) {
+  // The flags of other systems only improve the error for an unknown flag, and describing them takes 40 ms.
+  const isClear = chosen && words.every((word) => !word.startsWith('-') || isTaken(word.replace(/=.*/s, '')));
+  for (const system of isClear ? [chosen] : all.map((each) => (each === chosen?.system ? chosen : describe(each)))) {
     for (const option of system.options) {
       // Skip another system's option if its name is taken. It must not change how a flag of the command or of the
       // chosen system is parsed.
