@@ -81,6 +81,11 @@ export class Aim {
     return entered;
   }
 
+  /** Tells whether the rest of the node went on while the thread was held. */
+  learnHold({ function: place }: Entered, wentOn: boolean): void {
+    for (const lottery of [this.lotteries.busy, this.lotteries.seldom]) lottery.learnHold(place, wentOn);
+  }
+
   private async anyEntry(all: Functions, random: Random, untilUs: Micros): Promise<Entered | undefined> {
     const { clock, nodes, load, signal } = this.context;
     const { seldom } = this;

@@ -13,7 +13,8 @@ import { MessageOrders, orderOption } from './message-orders.js';
  * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
  * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
  * - `between`: a guest has synced one change, and begun the next before it has sent a message.
- * - `hold`: a node has synced a file while a held thread kept it from answering. It may have stored half of that thread's work.
+ * - `hold`: a node may have stored half of a held thread's work. It has synced while that thread kept it from answering, or
+ *   has written a snapshot at the release.
  * - `join`: a removed node runs again, and has sent one of its first messages. It may be no member yet.
  * - `rare`: a node has sent two kinds of messages in an order that the run has hardly seen, or in the one that a nemesis names.
  */
@@ -138,8 +139,11 @@ export class Cues {
     return this.counted.get(node) ?? { rewrites: 0, syncs: 0 };
   }
 
-  storedDuringHold(node: NodeId): void {
+  /** Returns whether a nemesis has waited for this. */
+  storedDuringHold(node: NodeId): boolean {
+    const isAwaited = [...this.waiters].some(({ cue }) => cue === 'hold');
     this.give('hold', node);
+    return isAwaited;
   }
 
   private giveByRarity(cue: Cue, node: NodeId, kind: string, counts: Map<string, number>): void {

@@ -182,6 +182,7 @@ export class NemesisRounds {
       const race =
         entered && isHold ? this.context.rivals?.race(entered, holdUs, isOfEpisode ? undefined : untilUs) : undefined;
       await this.playRound(planned, episode, holdUs, undefined, race?.entered ?? entered);
+      if (race) aim.learnHold(race.entered, race.wentOn());
       const goesOn = !race || (await race.end());
       if (isOfEpisode && (played === rounds || !goesOn)) break;
       const pauseMs = Math.max(MIN_PAUSE_MS, intervalMs * (0.5 + pace.float()));

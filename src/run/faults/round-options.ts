@@ -18,7 +18,7 @@ export const ROUND_OPTIONS = {
     .enum(['none', ...CUES])
     .default('none')
     .describe(
-      'begin each round right after a node has acknowledged an update, sent a new type of message, used its disk, gone on from one synced write to the next, synced while one of its threads was held, begun to rejoin the cluster, or sent messages in a rare order',
+      'begin each round right after a node has acknowledged an update, sent a new type of message, used its disk, gone on from one synced write to the next, stored something around the hold of a thread, begun to rejoin the cluster, or sent messages in a rare order',
     ),
   order: z
     .string()

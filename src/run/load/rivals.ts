@@ -26,20 +26,21 @@ interface RivalsContext {
 export interface Race {
   /** Takes the place of the given entry, so that the race learns of the release. */
   readonly entered: Entered;
+  /** Whether the node answered or synced during the hold. */
+  wentOn(): boolean;
   /** Call after the release. Resolves with whether the next hold should follow, instead of an audit. */
   end(): Promise<boolean>;
 }
 
 const SHARES = {
-  /** Reads come first. An update would often make them wait for the held thread. */
-  readsFirst: 0.7,
   /** A second update follows one that succeeded. */
   secondUpdate: 0.25,
   /** The keys are renewed although no update got through. The other times they stay, so that some have a past. */
   renewal: 0.5,
-  /** Of the hold: how long an operation may take before the next one begins. */
-  patience: 0.4,
 } as const;
+
+/** The share of the hold that an operation may take before the next one begins. */
+const PATIENCE = { read: 0.2, update: 0.4 } as const;
 
 const MOST_KEYS = 2;
 const GAP_US = 500;
@@ -47,6 +48,9 @@ const POLL_US = usFromMs(10);
 
 /** The longest wait for what a release sets off, and how long a node that has written a snapshot leaves its files alone. */
 const AFTER = { longestUs: usFromMs(250), quietUs: usFromMs(30) } as const;
+
+/** The pauses before the reads at a node that has crashed. It may need an election to answer. */
+const RETURN_PAUSES_MS = [100, 200, 400, 800, 1600];
 
 /** If no node has answered during this many holds, the program has only one thread that serves. */
 const MOST_MUTE_HOLDS = 16;
@@ -57,9 +61,12 @@ const MOST_MUTE_HOLDS = 16;
  * - The held operation is among the outstanding ones. A thread in the background may work on the latest update.
  * - During the hold, the held node gets updates and reads of that key.
  * - At the release the load moves on to fresh keys, and the old ones are read.
+ * - If the node has stored something meanwhile, a nemesis may crash it, and they are read again.
  */
 export class Rivals {
   private latest: Operation | undefined;
+  /** By place: how often a node has synced while it was stuck there. */
+  private readonly halfStored = new Map<string, number>();
   private holds = 0;
   private hasAnswered = false;
 
@@ -75,33 +82,56 @@ export class Rivals {
    * @param endUs when the load ends, if that is fixed. A schedule lists no later operation.
    */
   race(entered: Entered, holdUs: Micros, endUs = Number.POSITIVE_INFINITY): Race {
-    const hold: Hold = { node: entered.node, holdUs, endUs, updates: [], isHeld: true, isRaced: false, isStuck: false };
+    const hold: Hold = {
+      node: entered.node,
+      holdUs,
+      endUs,
+      updates: [],
+      isHeld: true,
+      isRaced: false,
+      isStuck: false,
+      wentOn: false,
+    };
     const { cues } = this.context;
     const { rewrites, syncs } = cues.stepsOf(hold.node);
-    let after = Promise.resolve(false);
+    let needsAudit = Promise.resolve(false);
     this.holds++;
     void this.during(hold);
     const release = (): void => {
       hold.isHeld = false;
-      after = this.after(hold, rewrites);
+      const hasSynced = cues.stepsOf(hold.node).syncs > syncs;
+      hold.wentOn ||= hasSynced;
+      const crashes = hold.isStuck && hasSynced && this.isWorthCrash(entered) && cues.storedDuringHold(hold.node);
+      needsAudit = crashes ? this.afterCrash(hold).then(() => false) : this.after(hold, rewrites);
       entered.release();
-      if (hold.isStuck && cues.stepsOf(hold.node).syncs > syncs) cues.storedDuringHold(hold.node);
     };
     return {
       entered: { ...entered, release },
-      end: async () => !(await after) && (this.hasAnswered || this.holds < MOST_MUTE_HOLDS),
+      wentOn: () => hold.wentOn,
+      end: async () => !(await needsAudit) && (this.hasAnswered || this.holds < MOST_MUTE_HOLDS),
     };
+  }
+
+  /** A crash costs as much as several holds, so each further one at a place is less likely. */
+  private isWorthCrash({ function: place }: Entered): boolean {
+    const times = (this.halfStored.get(place) ?? 0) + 1;
+    this.halfStored.set(place, times);
+    return this.context.random.chance(1 / times ** 2);
   }
 
   private async during(hold: Hold): Promise<void> {
     const { random, load } = this.context;
-    const suspects = [...load().outstandingOperations, ...(this.latest ? [this.latest] : [])];
+    // The newest come first: the oldest may have got lost in an earlier fault.
+    const outstanding = load().outstandingOperations.toReversed();
+    const suspects = [...outstanding, ...(this.latest ? [this.latest] : [])];
     // The held operation is the one that does not end.
     const suspect = () => suspects.find((each) => load().outstandingOperations.includes(each)) ?? suspects.at(-1);
-    hold.updates.push(...suspects.filter((each) => !onlyReads(each)).slice(0, MOST_KEYS));
+    // A node that lags may be held in an update that another has acknowledged.
+    const pending = outstanding.filter((each) => !onlyReads(each));
+    hold.updates.push(...pending.toSpliced(1, 0, ...suspects.slice(outstanding.length)).slice(0, MOST_KEYS));
     const other = this.otherThan(hold.node);
-    const reads = random.chance(SHARES.readsFirst) ? this.readsOf(hold.updates) : [];
-    // What one node has shown, the held one must show too.
+    const reads = this.readsOf(hold.updates);
+    // What one node has shown, the held one must show too. An update would often make these wait for the held thread.
     for (const node of new Set([other, hold.node]))
       await Promise.all(reads.map((read) => this.send(hold, { ...read, node })));
     const first = await this.send(hold, this.updateOf(suspect(), hold.node, hold));
@@ -115,7 +145,7 @@ export class Rivals {
    * Call just before the release.
    *
    * @param before the node's rewrites when the hold began
-   * @returns whether the node went on to write a snapshot. Only a crash before its next one shows what that lacks.
+   * @returns whether the node still needs a crash: it went on to write a snapshot, and the next one would hide what that lacks
    */
   private async after(hold: Hold, before: number): Promise<boolean> {
     const { clock, random, workload, load, cues } = this.context;
@@ -141,7 +171,24 @@ export class Rivals {
       seen = rewrites();
       await wait(AFTER.quietUs);
     }
-    return isSnapshot;
+    if (!isSnapshot || !cues.storedDuringHold(node)) return isSnapshot;
+    await this.afterCrash(hold);
+    return false;
+  }
+
+  /** Reads the keys of the hold at its node, once that has returned. */
+  private async afterCrash({ node, updates, endUs }: Hold): Promise<void> {
+    const { clock, workload, load } = this.context;
+    load().renewKeys(() => workload.renewKeys?.());
+    this.latest = undefined;
+    let reads = this.readsOf(updates);
+    for (const pauseUs of RETURN_PAUSES_MS.map(usFromMs)) {
+      if (reads.length === 0 || clock.nowUs() + pauseUs >= endUs) break;
+      await sleep(clock, pauseUs);
+      const untilUs = Math.min(endUs, clock.nowUs() + AFTER.longestUs);
+      const answers = await Promise.all(reads.map((read) => this.ask({ ...read, node }, untilUs)));
+      reads = reads.filter((_, place) => answers[place]?.type !== 'ok');
+    }
   }
 
   /** The workload's next update of a key that `suspect` has. */
@@ -157,9 +204,11 @@ export class Rivals {
     const onAnswer = ({ type, node = hold.node }: Answer): void => {
       if (!hold.isHeld) return;
       hold.isRaced ||= type === 'ok' && 'takes' in request;
-      this.hasAnswered ||= type !== 'info' && node === hold.node;
+      hold.wentOn ||= type !== 'info' && node === hold.node;
+      this.hasAnswered ||= hold.wentOn;
     };
-    const untilUs = Math.min(hold.endUs, this.context.clock.nowUs() + Math.round(SHARES.patience * hold.holdUs));
+    const patienceUs = Math.round(('takes' in request ? PATIENCE.update : PATIENCE.read) * hold.holdUs);
+    const untilUs = Math.min(hold.endUs, this.context.clock.nowUs() + patienceUs);
     const answer = await this.ask(request, untilUs, () => hold.isHeld, onAnswer);
     hold.isStuck ||= !answer && request.node === hold.node;
     return answer;
@@ -212,4 +261,5 @@ interface Hold {
   isRaced: boolean;
   /** Whether the held node has left a request unanswered. */
   isStuck: boolean;
+  wentOn: boolean;
 }

@@ -137,8 +137,9 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 8,
-    what: 'the operations that audits add, and which rare places a fault waits for',
-    affects: ({ options }) => options.audits === true || options.nemeses.some(({ options: own }) => own.at === 'rare'),
+    what: 'the operations that audits and holds add, and which rare places a fault waits for',
+    affects: ({ options }) =>
+      options.audits === true || options.nemeses.some(({ options: own }) => own.at !== undefined),
   },
   {
     revision: 8,

@@ -2,13 +2,13 @@ import { CUT_OFF } from './mixing.js';
 import { type DirectedSchedule, kill, partition, stall, times } from './notation.js';
 
 /** A short hold at one place after the other. It lets a few operations pass through the whole cluster. */
-const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs: [10, 10], isUnscaled: true });
+export const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs: [10, 10], isUnscaled: true });
 
-/** A thread in the background stores what the held one has half done, and the node crashes before it can store the rest. */
-const HALF_STORED: DirectedSchedule = [
-  { ...SWEEP, lastsMs: [120, 250] },
-  kill({ target: 'one', cue: 'hold', rounds: '30' }, { lastsMs: [1, 30], pausesMs: [1, 2] }),
-];
+/** The node may have stored half of the held thread's work, and crashes before it can store the rest. */
+const AT_RELEASE = kill({ target: 'one', cue: 'hold', rounds: '30' }, { lastsMs: [1, 10], pausesMs: [1, 2] });
+
+/** The holds outlast the interval in which programs commonly flush in the background. */
+export const SWEEP_AND_CRASH: DirectedSchedule = [{ ...SWEEP, lastsMs: [120, 250] }, AT_RELEASE];
 
 const SELDOM = { at: 'rare' } as const;
 
@@ -17,10 +17,10 @@ const LONG_HOLD = stall(SELDOM, { lastsMs: [20, 1700], pausesMs: [1, 2] });
 
 /** Holds with few other faults, so that the audit comes right after the last one. */
 export const RACES: readonly DirectedSchedule[] = [
-  ...times(4, [SWEEP]),
-  ...times(3, HALF_STORED),
+  ...times(2, [SWEEP]),
+  ...times(4, SWEEP_AND_CRASH),
   // The program takes snapshots often.
-  ...times(2, [{ ...SWEEP, outrunsLog: true }]),
+  ...times(2, [{ ...SWEEP, outrunsLog: true }, AT_RELEASE]),
   // Timers and work in the background overtake the held thread.
   [stall({ at: 'any', rounds: '8' }, { lastsMs: [300, 1200], pausesMs: [10, 10] })],
   // A node is held while it sends or installs a snapshot, and falls behind again.

@@ -25,3 +25,11 @@ it('places that ran only at the start take few of the waits, however long the sw
   const held = sweep(['main.main', 'main.restore#lock2', 'main.put'], 2000, (place) => place === 'main.put');
   expect(held.filter((place) => place === undefined).length).toBeLessThan(2000 / 8);
 });
+
+it('a package whose holds freeze the node gives way to one whose holds let it go on', () => {
+  const [lottery, random] = [new PlaceLottery(), new Random(1)];
+  const places = PLAIN.flatMap((name) => [name, name.replace('main.', 'example.com/core.(*Loop).')]);
+  for (const place of places.slice(0, 8)) lottery.learnHold(place, place.startsWith('main'));
+  const drawn = Array.from({ length: 200 }, () => lottery.draw(places, 1, random)).flat();
+  expect(drawn.filter((place) => place.startsWith('main')).length).toBeGreaterThan(170);
+});

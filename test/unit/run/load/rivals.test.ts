@@ -53,3 +53,18 @@ it.each([
   };
   expect(await world.run(play, new AbortController().signal)).toEqual(cued);
 });
+
+it('a hold reads the newest update under way and the latest acknowledged one, not those that got lost earlier', async () => {
+  const world = new World(undefined, true);
+  const [clock, read] = [new HarnessClock(world), new Set<unknown>()];
+  const write = (key: string): Operation => ({ f: 'write', key, value: 1 });
+  const ask = async (request: Operation) => void (request.f === 'read' && read.add(request.key));
+  const load = () => ({ outstandingOperations: ['lost', 'too', 'new'].map(write), ask }) as unknown as ClientLoad;
+  const workload = { readsOf: ({ key = '' }: Operation) => [{ f: 'read', key }] };
+  const context = { clock, cues: new Cues(), load, nodes: ['n1'], random: new Random(1), workload, maySkip: true };
+  const rivals = new Rivals(context);
+  rivals.onOutcome(write('acknowledged'), { type: 'ok' });
+  rivals.race({ node: 'n1' } as Entered, 100_000);
+  await world.run(() => sleep(clock, 100_000), new AbortController().signal);
+  expect(read).toEqual(new Set(['new', 'acknowledged']));
+});

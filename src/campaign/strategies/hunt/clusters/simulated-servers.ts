@@ -56,8 +56,7 @@ export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster> {
   };
   return {
     horizon: ofFewRuns(hunt.shards),
-    classicsOf: (number, classics) =>
-      classics.flatMap((each) => Array(each.ofServers[0] === number ? each.ofServers[1] : 0).fill(each)),
+    classicsOf: (number, classics) => classics.flatMap((each) => Array(each.ofServers[number] ?? 0).fill(each)),
     async request({ number, seed, draw, plays }) {
       if (number > 1) {
         const planned = (await tourOfWorkloads(possible, number, seed)) ?? (await singleNode(possible, number, seed));

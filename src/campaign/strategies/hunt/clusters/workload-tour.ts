@@ -7,7 +7,7 @@ import { electionMsOf } from '../../../drawing/scales.js';
 
 /** Every second run, after those of the classics, until each workload has had one. */
 const EVERY = 2;
-const FIRST = 4;
+const FIRST = 6;
 
 const SHORT = { timeLimitMs: 4000, concurrency: 10 } as const;
 

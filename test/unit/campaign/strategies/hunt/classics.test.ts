@@ -81,12 +81,13 @@ it('merged shards have played the classics of each', async () => {
   expect(describeHunted(record)).toEqual((await hunted({}, { runs: 12 })).lines);
 });
 
-it('a server gets the classics in three runs, and an audit after every episode', async () => {
-  const { requests, lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 4 });
+it('a server gets the classics in four runs, and an audit after every episode', async () => {
+  const { requests, lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 5 });
   expect(lines).toEqual([expect.stringMatching(/^Tested: \d+ episodes, /), 'All classic faults were played.']);
-  expect(requests.map(({ playsAllEpisodes }) => playsAllEpisodes)).toEqual([true, true, true, undefined]);
-  expect(requests.map(({ options }) => options.audits)).toEqual([true, true, true, true]);
-  const { options: drawn } = requests[3] as RunRequest;
+  expect(requests.map(({ playsAllEpisodes }) => playsAllEpisodes)).toEqual([true, true, true, true, undefined]);
+  expect(requests.map(({ options }) => options.audits)).toEqual([true, true, true, true, true]);
+  expect(requests[3]?.options.systemOptions).toEqual({});
+  const { options: drawn } = requests[4] as RunRequest;
   expect(new Set(crashesOf(drawn).map(({ name }) => name))).toEqual(new Set(['kill', 'power']));
   expect(crashesOf(drawn).length / episodesIn(drawn)).toSatisfy((share) => share > 0.5 && share < 1);
 });
@@ -97,7 +98,9 @@ it('a server crashes as a single node in run 5, if its adapter says that one nod
     const { leastNodes: _, ...silent } = find('system', 'etcd', SERVERS.systems);
     const etcd = leastNodes ? { ...silent, leastNodes } : silent;
     const servers = { ...SERVERS, systems: new Map([['etcd', etcd]]) };
-    return ((await hunted({ ...anySize, ...(nodes && { nodes }) }, { catalogue: servers, runs: 5 })).requests[4] as RunRequest).options;
+    return (
+      (await hunted({ ...anySize, ...(nodes && { nodes }) }, { catalogue: servers, runs: 5 })).requests[4] as RunRequest
+    ).options;
   };
   const single = await fifth(1);
   expect(single.nodes).toBe(1);
