@@ -13,7 +13,7 @@ import { huntUntilFound, type LimitedHunt, withVerdict } from './hunts/hunt-unti
 
 // Goal: 34 of 36 are found. The correct server is valid.
 
-const USAGE = 'usage: npm run bench -- classics [--bugs NAME,… | --correct] [--seeds 101,…] [--seconds 60] [--keep]';
+const USAGE = 'usage: npm run bench -- classics [--bugs NAME,… | --correct] [--seeds 201,…] [--seconds 60] [--keep]';
 
 interface Choice {
   /** Undefined stands for the correct server. */
@@ -28,7 +28,7 @@ interface Choice {
  *
  * - `--bugs NAME,…`: only these
  * - `--correct`: the server without a bug instead, with one seed and for 600 s. Exits with 1 unless it is valid.
- * - `--seeds 1,2,3`: other seeds than 101 to 103, which nobody may tune on
+ * - `--seeds 1,2,3`: other seeds than 201 to 203, which nobody may tune on
  * - `--seconds 60`: the most processor time of a hunt
  * - `--keep`: keeps the programs and the results
  */
@@ -85,7 +85,7 @@ function chosenBy(args: readonly string[]): Choice | undefined {
   try {
     const options = { bugs: text, seeds: text, seconds: text, correct: flag, keep: flag };
     const { bugs, correct, keep = false, ...given } = parseArgs({ args: [...args], options }).values;
-    const { seeds = correct ? '101' : '101,102,103', seconds = correct ? '600' : '60' } = given;
+    const { seeds = correct ? '201' : '201,202,203', seconds = correct ? '600' : '60' } = given;
     if (correct && bugs !== undefined) throw new Error('--correct has no --bugs');
     if (!/^\d+(,\d+)*$/.test(seeds)) throw new Error(`--seeds ${seeds} is no list of whole numbers`);
     if (!/^[1-9]\d*$/.test(seconds)) throw new Error(`--seconds ${seconds} is no whole number above 0`);
