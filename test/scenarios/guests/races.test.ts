@@ -29,13 +29,15 @@ function runOf(bin: string, race: string, stall: Record<string, string>, more: P
   return runOptions({ ...common, systemOptions: { bin, race }, ...more, nemeses });
 }
 
-/** For each hold: the update that was outstanding at its start, and the operations during it and after it. */
+/** For each hold: the update that was outstanding throughout, and the operations during it and after it. */
 function holdsIn(events: readonly RunEvent[]) {
   const invoked = (some: readonly RunEvent[]) => some.filter((each): each is InvokeEvent => each.kind === 'invoke');
   return events.flatMap((event, from) => {
     if (event.kind !== 'fault' || event.phase !== 'inject') return [];
     const to = events.findIndex((each, at) => at > from && each.kind === 'fault');
-    const held = invoked(events.slice(0, from)).findLast(({ f }) => f !== 'read');
+    const hasEnded = (invoke: InvokeEvent) =>
+      events.slice(events.indexOf(invoke) + 1, to).some((each) => 'process' in each && each.process === invoke.process);
+    const held = invoked(events.slice(0, from)).findLast((each) => each.f !== 'read' && !hasEnded(each));
     return [{ held, during: invoked(events.slice(from, to)), after: invoked(events.slice(to)) }];
   });
 }
