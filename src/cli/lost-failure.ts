@@ -51,7 +51,9 @@ export async function examineLostFailure(
   const next = hasSeed ? ['npx assay prove-fix', quote(loaded.folder.path), ...loaded.flags].join(' ') : 'search again';
   const isCleared = again.checks.some(({ checker, verdict }) => checker === failure.checker && verdict === 'valid');
   const worth =
-    comparison?.isReached && isCleared ? 'That speaks for a fix. To confirm it' : 'That is no proof of a fix. For one';
+    comparison?.isReached && !comparison.isCutElsewhere && isCleared
+      ? 'That speaks for a fix. To confirm it'
+      : 'That is no proof of a fix. For one';
   session.print(`${worth}${hasSeed ? ':' : ','} ${next}${hasSeed ? '' : '.'}`);
   return undefined;
 }

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { FaultEvent } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import { aimAt, lossOfFile } from '../../core/ports/disk-loss.js';
+import { type AimedBytes, aimAt, lossOfFile } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
 import { shortName } from '../../core/ports/functions.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
@@ -25,6 +25,8 @@ export interface Comparison {
   readonly how: string;
   /** Sentences about what the power failures lost. */
   readonly losses: readonly string[];
+  /** Whether a file lost something, but not what it had lost. A recovery may fail only at one cut. */
+  readonly isCutElsewhere: boolean;
 }
 
 /** The wait for a function begins at the same time in both runs, unless they differ much. */
@@ -54,28 +56,23 @@ export async function stepsIn(folder: RunFolder, failure: Failure): Promise<Step
 /** Undefined if there is no step to compare. */
 export function compareCourse(steps: readonly Step[], course: Course): Comparison | undefined {
   const unmatched = new Set(course.injections);
-  const losses: string[] = [];
+  const losses: OtherLoss[] = [];
   let last: { step: Step; event: FaultEvent } | undefined;
   for (const step of steps.toSorted((left, right) => left.fromUs - right.fromUs)) {
     const event = matchOf(step, [...unmatched], course);
     const difference = event ? differenceOf(step, event, course) : missed(step);
-    if (!event || difference) return { isReached: false, how: difference ?? '', losses: [] };
+    if (!event || difference) return { isReached: false, how: difference ?? '', losses: [], isCutElsewhere: false };
     unmatched.delete(event);
     losses.push(...otherLosses(step, event, course));
     last = { step, event };
   }
   if (!last) return undefined;
-  const hasLost = steps.some(({ lost = [] }) => lost.length > 0);
-  return {
-    isReached: true,
-    how: describeMet(last.step.met, last.event, course),
-    losses:
-      losses.length > 0
-        ? [...losses.slice(0, MOST_FILES), 'So the program now syncs sooner, or it had written something else by then.']
-        : hasLost
-          ? ['The power failures lost as much as before.']
-          : [],
-  };
+  const isCutElsewhere = losses.some(({ isSpared }) => !isSpared);
+  const sentences = losses.slice(0, MOST_FILES).map(({ sentence }) => sentence);
+  if (losses.length > 0 && !isCutElsewhere) sentences.push('So the program now syncs sooner, or writes later.');
+  if (losses.length === 0 && steps.some(({ lost = [] }) => lost.length > 0))
+    sentences.push('The power failures cut the files as before.');
+  return { isReached: true, how: describeMet(last.step.met, last.event, course), losses: sentences, isCutElsewhere };
 }
 
 function matchOf({ fromUs, fault, at }: Step, events: readonly FaultEvent[], course: Course): FaultEvent | undefined {
@@ -107,20 +104,33 @@ function differenceOf({ met }: Step, event: FaultEvent, course: Course): string 
   return failed === undefined ? undefined : `${describeOperation(failed, course)} did not succeed`;
 }
 
-function otherLosses({ fault, lost = [] }: Step, event: FaultEvent, course: Course): string[] {
+interface OtherLoss {
+  readonly sentence: string;
+  /** Whether nothing was lost. */
+  readonly isSpared: boolean;
+}
+
+function otherLosses({ fault, lost = [] }: Step, event: FaultEvent, course: Course): OtherLoss[] {
   const timeUs = beganUsOf(event);
   return lost.flatMap(({ node, ...before }) => {
     const hit = nodesOf(event.fault)[nodesOf(fault).indexOf(node)] ?? node;
     const now = lossOfFile(course.lostAt(timeUs, hit).map(aimAt), before);
     const [start, file] = [`At ${showTime(timeUs)}, ${hit}`, posix.basename(before.path)];
     if (!('bytes' in before))
-      return now ? [] : `${start} did not lose the ${before.step} of ${file}, as it had before.`;
+      return now ? [] : { sentence: `${start} kept the ${before.step} of ${file}, which it had lost.`, isSpared: true };
     const bytes = now && 'bytes' in now ? now.bytes : 0;
-    const amount = bytes === 0 ? 'nothing' : count(bytes, 'byte');
-    return bytes >= before.bytes
-      ? []
-      : `${start} lost ${amount} of ${file}, and before ${grouped(before.bytes)} bytes.`;
+    if (now && 'bytes' in now && (before.from === undefined ? bytes === before.bytes : now.from === before.from))
+      return [];
+    const amount = now && 'bytes' in now ? describeBytes(now) : 'nothing';
+    return {
+      sentence: `${start} lost ${amount} of ${file}, and before ${describeBytes(before)}.`,
+      isSpared: bytes === 0,
+    };
   });
+}
+
+function describeBytes({ bytes, from }: AimedBytes): string {
+  return `${count(bytes, 'byte')}${from === undefined ? '' : ` from offset ${grouped(from)}`}`;
 }
 
 function describeMet({ leader, done = [], underWay = [] }: Met, event: FaultEvent, course: Course): string {

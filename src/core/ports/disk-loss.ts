@@ -34,10 +34,15 @@ export interface LostBytes {
   readonly isOnlyPosix: boolean;
 }
 
-/** A loss that a power failure is to repeat. It names no offset, because a changed program may write elsewhere. */
-export type AimedLoss =
-  | { readonly path: string; readonly step: NameStep }
-  | { readonly path: string; readonly bytes: number; readonly hasGap?: true };
+/** How much a file is to lose, and from which offset on. */
+export interface AimedBytes {
+  readonly bytes: number;
+  readonly from?: number;
+  readonly hasGap?: true;
+}
+
+/** A loss that a power failure is to repeat. */
+export type AimedLoss = { readonly path: string } & ({ readonly step: NameStep } | AimedBytes);
 
 /** By node. A node without an entry loses what the seed decides. */
 export type AimedLosses = ReadonlyMap<string, readonly AimedLoss[]>;
@@ -46,7 +51,7 @@ export function aimAt(loss: DiskLoss): AimedLoss {
   const { path } = loss;
   return loss.kind === 'name'
     ? { path, step: loss.step }
-    : { path, bytes: loss.bytes, ...(loss.hasGap && { hasGap: true }) };
+    : { path, bytes: loss.bytes, from: loss.from, ...(loss.hasGap && { hasGap: true }) };
 }
 
 /** The loss of the same step, or else of bytes, in the same file. Failing that, the file's name may have other numbers. */

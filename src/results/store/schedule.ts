@@ -55,7 +55,13 @@ const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
 const landmarkSchema = z.strictObject({ event: z.string(), sinceUs: timeUs, nth: nth.optional(), atUs: timeUs });
 
 const lossSchema = z.union([
-  z.strictObject({ node: z.string(), path: z.string(), bytes: nth, hasGap: z.literal(true).exactOptional() }),
+  z.strictObject({
+    node: z.string(),
+    path: z.string(),
+    bytes: nth,
+    from: z.number().int().min(0).exactOptional(),
+    hasGap: z.literal(true).exactOptional(),
+  }),
   z.strictObject({ node: z.string(), path: z.string(), step: z.enum(NAME_STEPS) }),
 ]);
 

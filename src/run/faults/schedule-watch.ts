@@ -70,7 +70,7 @@ export class ScheduleWatch {
       const lost = nodesOf(scheduled.fault).flatMap((node, at) =>
         course.lostAt(timeUs, nodesOf(fault)[at] ?? node).map((loss) => ({ node, ...aimAt(loss) })),
       );
-      const hasLoss = this.hasGuests && fault.kind === 'power';
+      const hasLoss = this.hasGuests && fault.kind === 'power' && !scheduled.lost;
       return { ...scheduled, ...(after && { after }), ...(hasLoss && { lost }), ...(met && { met }) };
     });
     return { ...schedule, faults };

@@ -1,7 +1,7 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
-import type { LostBytes } from '../../../core/ports/disk-loss.js';
+import type { AimedBytes, LostBytes } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { SyncScope } from '../../../core/ports/files.js';
 import type { Attributes } from './attributes.js';
@@ -17,7 +17,7 @@ import {
   sizeAfter,
   withOffsets,
 } from './file-change.js';
-import { type AimedBytes, keepSurvivors, nearestSurvivors } from './surviving-writes.js';
+import { keepSurvivors, nearestSurvivors } from './surviving-writes.js';
 
 /** Damage to a stored file. */
 export interface FlippedBit {

@@ -3,7 +3,7 @@
  * Created Equal" (OSDI 2014), in the columns ext4-ordered and xfs.
  */
 import type { Random } from '../../../core/kernel/random.js';
-import type { LostBytes } from '../../../core/ports/disk-loss.js';
+import type { AimedBytes, LostBytes } from '../../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
 import type { Bytes } from './bytes.js';
 import {
@@ -26,63 +26,84 @@ export interface UnsyncedFile {
   readonly replacedAt: number;
 }
 
-/** Applies the changes that survive to the file's durable content, and returns what was lost. */
-export function keepSurvivors(file: UnsyncedFile, damage: readonly PowerDamage[], random: Random): LostBytes {
+/**
+ * Applies the changes that survive to the file's durable content, and returns what was lost.
+ *
+ * @param kept how many changes the disk had got to. Default: it is drawn.
+ */
+export function keepSurvivors(
+  file: UnsyncedFile,
+  damage: readonly PowerDamage[],
+  random: Random,
+  kept?: number,
+): LostBytes {
   const outcome = new Outcome(file);
   if (damage.includes(ALL_UNSYNCED)) {
     for (const change of withOffsets(file.unsynced, file.durable)) outcome.split(change, 0);
     return outcome.lost;
   }
   const keep = damage.includes('appends') ? keepAsPosix : keepAsLinux;
-  keep(file, { reorders: damage.includes('reorder'), tears: damage.includes('sectors'), random }, outcome);
+  const [reorders, tears] = [damage.includes('reorder'), damage.includes('sectors')];
+  keep(file, { reorders, tears, random, kept: kept ?? random.int(0, file.unsynced.length) }, outcome);
   return outcome.lost;
 }
 
-/** How much a file is to lose. */
-export interface AimedBytes {
-  readonly bytes: number;
-  readonly hasGap?: true;
+interface Survivors {
+  readonly durable: Bytes;
+  readonly lost: LostBytes;
 }
 
-/** How many outcomes are drawn in search of the aimed one. */
-const DRAWS = 64;
+/** How many outcomes are drawn in search of a cut. */
+const DRAWS = 32;
 
 /**
- * Draws outcomes until one is as aimed, or else takes the nearest. So a disk does nothing that it could not do by chance.
- * The first draw is that of {@link keepSurvivors}. The file stays as it is.
+ * Draws outcomes until one is as aimed, so a disk does nothing that it could not do by chance. The first draw is that of
+ * {@link keepSurvivors}. Next best is a cut at the same offset, which leaves the same file, and then a loss of about as
+ * many bytes. The file stays as it is.
  */
 export function nearestSurvivors(
   file: UnsyncedFile,
   damage: readonly PowerDamage[],
   random: Random,
-  aimed: AimedBytes,
-): { durable: Bytes; lost: LostBytes } {
-  const draw = (kinds: readonly PowerDamage[], from: Random) => {
+  { bytes, from, hasGap }: AimedBytes,
+): Survivors {
+  const draw = (source: Random, kept?: number): Survivors => {
     const durable = file.durable.copy();
-    return { durable, lost: keepSurvivors({ ...file, durable }, kinds, from) };
+    return { durable, lost: keepSurvivors({ ...file, durable }, damage, source, kept) };
   };
-  const distanceOf = ({ lost }: { lost: LostBytes }): number =>
-    lost.bytes === 0 && aimed.bytes > 0
-      ? Number.POSITIVE_INFINITY
-      : Math.abs(lost.bytes - aimed.bytes) + (lost.hasGap === (aimed.hasGap ?? false) ? 0 : 0.5);
-  let nearest = draw(damage, random);
-  if (aimed.bytes === 0 && nearest.lost.bytes > 0) {
+  const first = draw(random);
+  if (bytes === 0 && first.lost.bytes > 0) {
     const durable = file.durable.copy();
     for (const change of file.unsynced) apply(durable, change);
     return { durable, lost: new Outcome(file).lost };
   }
-  const draws = aimed.bytes === 0 || damage.includes(ALL_UNSYNCED) ? 0 : DRAWS;
-  for (let number = 0; number < draws && distanceOf(nearest) > 0; number++) {
-    const next = draw(number === 0 ? [ALL_UNSYNCED] : damage, random.fork(`draw ${number}`));
-    if (distanceOf(next) < distanceOf(nearest)) nearest = next;
-  }
-  return nearest;
+  if (bytes === 0 || damage.includes(ALL_UNSYNCED)) return first;
+
+  /** @param excessOf by how much an outcome loses too much. That falls as more changes are kept. */
+  const search = (excessOf: (lost: LostBytes) => number) => {
+    const distanceOf = ({ lost }: Survivors): number =>
+      lost.bytes === 0 ? Number.POSITIVE_INFINITY : Math.abs(excessOf(lost)) + (lost.hasGap === !!hasGap ? 0 : 0.5);
+    let [nearest, least, most] = [first, 0, file.unsynced.length];
+    // Halve the range, and then try the tears at the place found.
+    for (let number = 0; number < DRAWS && distanceOf(nearest) > 0; number++) {
+      const kept = least < most ? Math.floor((least + most) / 2) : Math.max(0, least - (number % 2));
+      const next = draw(random.fork(`draw ${number}`), kept);
+      if (distanceOf(next) < distanceOf(nearest)) nearest = next;
+      if (least === most) continue;
+      if (excessOf(next.lost) > 0) least = kept + 1;
+      else most = kept;
+    }
+    return nearest;
+  };
+  const cut = from === undefined ? undefined : search((lost) => from - lost.from);
+  return cut && cut.lost.from === from ? cut : search((lost) => lost.bytes - bytes);
 }
 
 interface Failure {
   readonly reorders: boolean;
   readonly tears: boolean;
   readonly random: Random;
+  readonly kept: number;
 }
 
 /**
@@ -91,10 +112,9 @@ interface Failure {
  * Overwrites bypass the journal, and survive sector by sector.
  */
 function keepAsLinux({ durable, unsynced }: UnsyncedFile, failure: Failure, outcome: Outcome): void {
-  const { random } = failure;
+  const { random, kept } = failure;
   const changes = withOffsets(unsynced, durable);
-  const kept = random.int(0, changes.length);
-  const keptIn = sectorVersions(changes, kept, durable, failure);
+  const keptIn = sectorVersions(changes, durable, failure);
   let size = changes.length > 0 ? durable.size : 0;
   // Once a change of size is lost, the blocks from this offset on are not the ones that later writes went to.
   let sharedUpTo = Number.POSITIVE_INFINITY;
@@ -120,9 +140,8 @@ function keepAsLinux({ durable, unsynced }: UnsyncedFile, failure: Failure, outc
  */
 function sectorVersions(
   changes: readonly FileChange[],
-  kept: number,
   durable: Bytes,
-  { reorders, tears, random }: Failure,
+  { reorders, tears, random, kept }: Failure,
 ): (offset: number) => number {
   if (changes.length === 0 || !(reorders || tears)) return () => kept;
   const unitOf = (offset: number) => Math.floor(offset / (tears ? SECTOR : BLOCK));
@@ -150,8 +169,7 @@ function sectorVersions(
  * random subset instead. With `tears`, a lost write still extends the file, and a random subset of its sectors survives.
  */
 function keepAsPosix({ durable, unsynced }: UnsyncedFile, failure: Failure, outcome: Outcome): void {
-  const { reorders, tears, random } = failure;
-  const kept = random.int(0, unsynced.length);
+  const { reorders, tears, random, kept } = failure;
   const safe = reorders ? 0 : kept;
   for (const change of unsynced.slice(0, safe)) apply(durable, change);
   const { lost } = outcome;

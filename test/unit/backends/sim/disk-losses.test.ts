@@ -70,6 +70,20 @@ describe('a power failure that is aimed', () => {
     }
   });
 
+  it('finds its cut among hundreds of writes', () => {
+    // The offset counts first. No cut is possible at an odd one.
+    for (const [aim, bytes] of [
+      [{ bytes: 4 }, 4],
+      [{ bytes: 388, from: 7 }, 388],
+      [{ bytes: 20, from: 4 }, 1196],
+    ] as const) {
+      const system = new FileSystem();
+      const file = system.putFile('/wal', new Uint8Array(), 0);
+      for (let writes = 0; writes < 300; writes++) file.append(system.nextNumber(), new Uint8Array(4));
+      expect(system.losePower([], new Random(1), 0, [{ path: '/wal', ...aim }]).bytes).toBe(bytes);
+    }
+  });
+
   it('loses as much beside a new file, and of a file with another number', () => {
     for (let seed = 0; seed < 20; seed++) {
       const { lost } = after(['names'], seed, ['/wal-1']);
