@@ -4,6 +4,14 @@ import { isPromise } from '../../core/kernel/thrown.js';
 import { Owner } from '../stray-errors.js';
 import type { World } from './world.js';
 
+/** The protocols behind the proxies of {@link createWatchedProtocol}. */
+const originals = new WeakMap<object, Protocol<unknown>>();
+
+/** A process's protocol as its own code has made it. */
+export function originalOf(protocol: Protocol<unknown>): Protocol<unknown> {
+  return originals.get(protocol) ?? protocol;
+}
+
 /** The protocol of a new process. If it cannot be created, the process crashes when it starts. */
 export function createProtocol(create: () => Protocol<unknown>): Protocol<unknown> {
   const failing = (start: () => never): Protocol<unknown> => ({ start, step: start, status: start });
@@ -41,5 +49,7 @@ export function createWatchedProtocol(
     if (typeof value !== 'function') return value;
     return (...args: unknown[]) => owner.run(() => Reflect.apply(value, protocol, args));
   };
-  return new Proxy({}, { get: member }) as Protocol<unknown>;
+  const watched = new Proxy({}, { get: member }) as Protocol<unknown>;
+  originals.set(watched, protocol);
+  return watched;
 }

@@ -31,6 +31,9 @@ const STALLED_MS = 10_000;
 /** The total real time that one simulation waits for its nodes' real timers and file I/O. */
 const PATIENCE_MS = 500;
 
+/** The most that one turn of Node's event loop counts for these limits. A longer one may have stood at a breakpoint. */
+const LONGEST_TURN_MS = 20;
+
 const SETTLED = Promise.resolve();
 
 /** Virtual time: the queue of events, and the harness's code that waits for them. */
@@ -172,7 +175,7 @@ export class World implements Scheduler {
     while (this.patienceMs > 0 && [...this.outsideWork].some((isBusy) => isBusy())) {
       const start = performance.now();
       await macrotask();
-      this.patienceMs -= performance.now() - start;
+      this.patienceMs -= waitedMs(start);
     }
     this.outsideWork.clear();
   }
@@ -187,10 +190,11 @@ export class World implements Scheduler {
    * virtual time stands still.
    */
   private async waitForMain(isEnded: () => boolean): Promise<void> {
-    const start = performance.now();
-    while (!isEnded() && this.awaited === 0) {
+    for (let stalledMs = 0; !isEnded() && this.awaited === 0; ) {
+      const start = performance.now();
       await macrotask();
-      if (performance.now() - start > STALLED_MS) {
+      stalledMs += waitedMs(start);
+      if (stalledMs > STALLED_MS) {
         throw new AssayError(
           'harness',
           `the simulation is stuck at ${this.nowUs} µs: the harness is waiting for something that no pending event can cause`,
@@ -199,6 +203,10 @@ export class World implements Scheduler {
       }
     }
   }
+}
+
+function waitedMs(sinceMs: number): number {
+  return Math.min(LONGEST_TURN_MS, performance.now() - sinceMs);
 }
 
 function macrotask(): Promise<void> {

@@ -22,8 +22,12 @@ interface DebugFlags {
   readonly pcap?: string;
   readonly exec?: string;
   readonly gdb?: string;
+  readonly inspect?: boolean;
   readonly port?: number;
 }
+
+/** How long `--inspect` waits for a client if there is no terminal, at which somebody could end it. */
+const UNATTENDED_MS = 60_000;
 
 /** `assay debug <run>`: stops a replay at a moment, and looks inside the nodes. */
 export function addDebug(program: Command, session: Session): void {
@@ -42,19 +46,31 @@ export function addDebug(program: Command, session: Session): void {
     .option('--core [folder]', "write a core of each node's program, for gdb or Delve (default folder: .)")
     .option('--files <folder>', "write each node's files into this new folder, also from both sides of a power failure")
     .option('--gdb <node>', 'start gdb on this node, or on one of its programs with NODE:NAME; its arguments follow --')
-    .addOption(integerFlag('port', 'with --gdb, wait for an editor at this port of 127.0.0.1', { min: 0, max: 65_535 }))
+    .option('--inspect', "wait for Chrome or an editor to attach to Node's inspector, for nodes in TypeScript")
+    .addOption(
+      integerFlag('port', 'with --gdb or --inspect, wait for an editor at this port of 127.0.0.1', {
+        min: 0,
+        max: 65_535,
+      }),
+    )
     .option('--exec <node>', 'run the rest of the command line on this node, or else a shell; it must come last')
     .addOption(resultsFlag())
     .action(async (run: string, command: string[], flags: DebugFlags, own: Command) => {
       refuseConflicts(flags, command);
       const asked = parseMoment(flags);
       const looks = await looksOf(flags, command, session);
-      if (looks.length === 0 && flags.gdb === undefined)
+      if (looks.length === 0 && flags.gdb === undefined && !flags.inspect)
         looks.push(await stacksOf(flags, (line) => session.print(line)), nextSteps(session));
       const loaded = await loadReplay(run, new ResultsStore(flags.results), session, own);
+      const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;
+      if (flags.inspect) {
+        const { InspectorLook } = await import('../../run/debug/inspector/inspector-look.js');
+        const patienceMs = process.stdin.isTTY ? Number.POSITIVE_INFINITY : UNATTENDED_MS;
+        const { node, port } = flags;
+        looks.push(new InspectorLook({ node, port, patienceMs, streamHash }, (line) => session.print(line)));
+      }
       if (flags.gdb !== undefined) {
         const { GdbLook } = await import('../../run/debug/gdb.js');
-        const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;
         looks.push(new GdbLook({ target: flags.gdb, port: flags.port, args: command, streamHash }, session));
       }
       // With --exec, stdout belongs to the user's command.
@@ -62,14 +78,17 @@ export function addDebug(program: Command, session: Session): void {
     });
 }
 
-function refuseConflicts({ exec, gdb, port }: DebugFlags, [word]: readonly string[]): void {
+function refuseConflicts({ exec, gdb, inspect, port }: DebugFlags, [word]: readonly string[]): void {
   const refuse = (message: string, wayOut: string): never => {
     throw new AssayError('bad-argument', message, wayOut);
   };
   if (gdb !== undefined && exec !== undefined) refuse('--exec ends the replay that --gdb needs', 'Give one of them.');
-  if (port !== undefined && gdb === undefined) refuse('--port is where --gdb waits', 'Add --gdb NODE.');
+  if (inspect && (gdb ?? exec) !== undefined)
+    refuse('--inspect is for nodes in TypeScript, and --gdb and --exec are for Linux programs', 'Give one of them.');
+  if (port !== undefined && gdb === undefined && !inspect)
+    refuse('--port is where --gdb or --inspect waits', 'Add --gdb NODE or --inspect.');
   if (word === undefined) return;
-  if (port !== undefined)
+  if (port !== undefined && !inspect)
     refuse(`with --port, Assay starts no gdb that could take "${word}"`, 'Leave out one of them.');
   if (exec === undefined && gdb === undefined) {
     const wayOut = 'Put a text with spaces in quotes, and a command after --exec NODE.';

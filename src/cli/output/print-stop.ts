@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { showTime } from '../../core/kernel/units.js';
-import { type Look, linuxProcessOf, type Stop } from '../../run/debug/look.js';
+import { isJavaScript, type Look, linuxProcessOf, type Stop } from '../../run/debug/look.js';
 import type { Session } from '../session.js';
 
 /** Says where a replay has stopped, and why. */
@@ -17,6 +17,7 @@ export function nextSteps(session: Session): Look {
       const steps = [
         ['--files DIR', "write each node's files, and say what was unsynced or lost"],
         ['--pcap FILE', 'write the traffic so far, for Wireshark'],
+        ...([...nodes.values()].some(isJavaScript) ? [['--inspect', 'set breakpoints in Chrome or an editor']] : []),
         ...(node ? [[`--gdb ${node}`, 'set breakpoints, step, and go back']] : []),
         ...(node ? [['--core', 'write cores for gdb or Delve']] : []),
         ...(node ? [[`--exec ${node} COMMAND`, 'run your own tool there, or a shell']] : []),

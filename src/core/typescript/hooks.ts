@@ -67,7 +67,13 @@ function loadTypeScript(url: string): LoadFnOutput | undefined {
   const [file = ''] = url.split(/[?#]/);
   if (!/^file:.*\.m?ts$/.test(file) || file.includes('/node_modules/')) return undefined;
   const path = fileURLToPath(file);
-  return { format: 'module', source: compileTypeScript(readFileSync(path, 'utf8'), path).code, shortCircuit: true };
+  const { code, map } = compileTypeScript(readFileSync(path, 'utf8'), path);
+  return { format: 'module', source: map === undefined ? code : code + sourceMapComment(map), shortCircuit: true };
+}
+
+/** The last line of a script, from which a debugger learns its source map. */
+export function sourceMapComment(map: string): string {
+  return `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
 
 /**

@@ -28,7 +28,7 @@ export async function loadScript(file: string, limits: Partial<Limits> = {}): Pr
     hash: code.hash,
     sources,
     way: `JavaScript, ${length} ${length === 1 ? 'file' : 'files'}`,
-    start: (machine) => new ScriptProcess(machine, code, { ...LIMITS, ...limits }),
+    start: (machine) => new ScriptProcess(machine, code, { ...LIMITS, ...limits }, sources),
   };
 }
 

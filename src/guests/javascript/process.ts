@@ -9,14 +9,18 @@ import { ScriptWorker } from './worker/script-worker.js';
 
 /** A guest in JavaScript, as the simulator's thread sees it. Its code runs on a worker, and blocks in each call. */
 export class ScriptProcess implements Guest {
+  /** Gives the process its worker, in its first turn. */
+  takeWorker: (code: Code, limits: Limits) => ScriptWorker = ScriptWorker.take;
   private readonly calls: Calls;
   private worker: ScriptWorker | undefined;
   private waits: Extract<Request, { kind: 'wait' }> | undefined;
 
+  /** @param sources the paths of the program's own files, the main module first */
   constructor(
     private readonly machine: Machine,
     private readonly code: Code,
     private readonly limits: Limits,
+    readonly sources: readonly string[],
   ) {
     this.calls = new Calls(machine);
   }
@@ -49,7 +53,7 @@ export class ScriptProcess implements Guest {
 
   private start(): Answer {
     const { name, args, env, folder, random } = this.machine;
-    this.worker = ScriptWorker.take(this.code, this.limits);
+    this.worker = this.takeWorker(this.code, this.limits);
     const value: Start = { name, args, env, folder, seed: random.uint32(), limits: this.limits };
     return { value };
   }

@@ -29,6 +29,8 @@ let started = 0;
 export class Thread {
   readonly channel = new Channel();
   isDead = false;
+  /** Whether a debugger may pause the worker. Only its CPU time is limited then. */
+  isInspected = false;
   private readonly id = started++;
   private leftMs = 0;
   /** This process's resident memory when the current turn first outlasted {@link SLICE_MS}. */
@@ -102,7 +104,7 @@ export class Thread {
       usedMs = cpuMsOf(channel.systemId);
       // Charge a minimum for every slice, so that the turn also ends for a guest that sleeps in WebAssembly's
       // `memory.atomic.wait` and uses no CPU.
-      this.leftMs -= Math.max(SLICE_MS / 50, Math.min(SLICE_MS, usedMs - (beforeMs ?? usedMs)));
+      this.leftMs -= Math.max(this.isInspected ? 0 : SLICE_MS / 50, Math.min(SLICE_MS, usedMs - (beforeMs ?? usedMs)));
       if (this.leftMs <= 0) return 'spun';
       // Watch the resident memory too, because the heap limit does not cover buffers.
       const rss = process.memoryUsage.rss();
@@ -114,7 +116,7 @@ export class Thread {
   }
 
   private awaitWorker(): unknown {
-    if (this.channel.waitWhile(SIDE.worker, SILENCE_MS)) return this.takeMessages()[0];
+    if (this.channel.waitWhile(SIDE.worker, this.isInspected ? undefined : SILENCE_MS)) return this.takeMessages()[0];
     this.terminate();
     throw new AssayError('harness', `A worker for a guest did not answer within ${SILENCE_MS / 1000} s.`);
   }

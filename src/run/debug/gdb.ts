@@ -6,6 +6,7 @@ import type { News } from '../../guests/linux/gdb/driver.js';
 import { type GdbOptions, GdbSession } from '../../guests/linux/gdb/session.js';
 import { type NativeProcess, signalName } from '../../guests/linux/process.js';
 import type { RunRecord } from '../../results/store/run-record.js';
+import { describeComparison } from './comparison.js';
 import { type Look, linuxProcessOf, type Replay, type Stop } from './look.js';
 
 export interface GdbFlags extends Omit<GdbOptions, 'program'> {
@@ -106,15 +107,10 @@ export class GdbLook implements Look {
     if (this.record && this.hasBegun) this.output.print(this.compared(this.record));
   }
 
-  private compared({ streamHash, error, verdict }: RunRecord): string {
+  private compared(record: RunRecord): string {
     const { changedAt } = this.session;
-    if (error) return `The replay ended with an error: ${error.message}`;
-    const outcome = `Its verdict is ${verdict}.`;
-    if (this.streamHash === undefined) return `No stored run has events to compare with this replay. ${outcome}`;
-    if (streamHash === this.streamHash)
-      return 'The replay had the hash of the run: its events are the same, to the byte.';
     const why = changedAt ? `you changed ${this.id} at ${changedAt}` : '`assay replay` tells whether gdb is the cause';
-    return `The replay did not have the hash of the run: ${why}. ${outcome}`;
+    return describeComparison(record, this.streamHash, why);
   }
 
   private noticeDeath(): void {

@@ -1,9 +1,11 @@
 import type { Losses } from '../../backends/sim/files/file-system.js';
+import { HostedSimNode } from '../../backends/sim/hosted-node.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { Wiretap } from '../../backends/sim/wiretap.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
+import { ScriptProcess } from '../../guests/javascript/process.js';
 import { NativeProcess } from '../../guests/linux/process.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import type { Listeners } from '../record/listeners.js';
@@ -68,4 +70,9 @@ export interface Stop {
 /** The node's running process, if that is a Linux program. */
 export function linuxProcessOf(node: SimNode): NativeProcess | undefined {
   return node instanceof GuestNode && node.guest instanceof NativeProcess ? node.guest : undefined;
+}
+
+/** Whether Node's inspector can look into the node's running process. */
+export function isJavaScript(node: SimNode): boolean {
+  return node instanceof HostedSimNode || (node instanceof GuestNode && node.guest instanceof ScriptProcess);
 }

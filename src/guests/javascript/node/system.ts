@@ -4,9 +4,10 @@ import { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Halt } from '../../guest.js';
 import { outgrew } from '../../limits.js';
-import { type Channel, MOST_BYTES, SIDE } from '../../threads/channel.js';
+import { type Channel, MOST_BYTES } from '../../threads/channel.js';
 import type { Calls, Event } from '../calls.js';
 import type { Answer, Start, Wish } from '../worker/messages.js';
+import { nextAnswer, standsStill } from '../worker/next-answer.js';
 import { framesOf } from './stacks.js';
 
 /** For the limit on calls per turn, this many clock readings count as one call. */
@@ -75,6 +76,7 @@ export class System {
    * next request.
    */
   nowUs(): Micros {
+    if (standsStill()) return this.shownUs;
     this.readings++;
     this.count(1 / READINGS_PER_CALL);
     return ++this.shownUs;
@@ -109,7 +111,7 @@ export class System {
 
   /** Ends the process at once, even if the guest's code catches what this throws. */
   end(halt: Halt): never {
-    if (this.isOver) throw OVER;
+    if (this.isOver || standsStill()) throw OVER;
     this.channel.add({ kind: 'end', halt, readings: this.readings });
     this.exchange();
     throw OVER;
@@ -135,6 +137,7 @@ export class System {
   }
 
   private add(wish: Wish): void {
+    if (standsStill()) throw new Error('The node can make no calls at this stop, only at a breakpoint.');
     this.count(1);
     this.calls += this.channel.add({ ...wish, readings: this.readings }) / 1024;
     this.readings = 0;
@@ -148,9 +151,7 @@ export class System {
 
   private exchange(): unknown {
     if (this.isOver) throw OVER;
-    this.channel.handTo(SIDE.simulator);
-    this.channel.waitWhile(SIDE.simulator);
-    return this.accept(this.channel.takeAll()[0] as Answer);
+    return this.accept(nextAnswer(this.channel));
   }
 
   private accept({ value, errno, nowUs = 0, wallAheadUs, isOver }: Answer): unknown {

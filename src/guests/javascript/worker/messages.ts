@@ -4,6 +4,7 @@ import type { Errno } from '../../../core/ports/system-error.js';
 import type { Halt, Machine } from '../../guest.js';
 import type { Limits } from '../../limits.js';
 import type { Calls } from '../calls.js';
+import type { InspectorOrder } from '../inspector-orders.js';
 
 /** What a worker is started with. */
 export interface Setup {
@@ -36,4 +37,6 @@ export interface Answer {
   readonly wallAheadUs?: Micros;
   /** The process is dead. */
   readonly isOver?: boolean;
+  /** In place of an answer. The worker replies, and waits on. */
+  readonly ofInspector?: InspectorOrder;
 }

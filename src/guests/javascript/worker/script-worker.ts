@@ -13,7 +13,7 @@ const CLEAN_UP_MS = 500;
  */
 const HEADROOM = 16;
 
-const idle: ScriptWorker[] = [];
+const sharedIdle: ScriptWorker[] = [];
 
 /** A worker for JavaScript. It runs one process after another, of any program. */
 export class ScriptWorker {
@@ -21,18 +21,25 @@ export class ScriptWorker {
   private readonly port: MessagePort;
   private hash: string | undefined;
 
-  /** Takes an idle worker, preferably one that already has this code, or starts a new one. */
-  static take(code: Code, { memoryMiB }: Limits): ScriptWorker {
+  /**
+   * Takes an idle worker, preferably one that already has this code, or starts a new one.
+   *
+   * @param idle where the worker comes from, and returns to
+   */
+  static take(code: Code, { memoryMiB }: Limits, idle = sharedIdle): ScriptWorker {
     const fitting = idle.filter((worker) => worker.memoryMiB === memoryMiB);
     const known = fitting.findLast(({ hash }) => hash === code.hash) ?? fitting.at(-1);
     if (known) idle.splice(idle.indexOf(known), 1);
-    const worker = known ?? new ScriptWorker(memoryMiB);
+    const worker = known ?? new ScriptWorker(memoryMiB, idle);
     if (worker.hash !== code.hash) worker.port.postMessage(code);
     worker.hash = code.hash;
     return worker;
   }
 
-  private constructor(private readonly memoryMiB: number) {
+  private constructor(
+    private readonly memoryMiB: number,
+    private readonly idle: ScriptWorker[],
+  ) {
     const { port1, port2 } = new MessageChannel();
     this.port = port1;
     const launch = {
@@ -49,10 +56,12 @@ export class ScriptWorker {
   release(): void {
     const { thread } = this;
     thread.beginTurn(CLEAN_UP_MS);
-    if (!thread.isDead && thread.tryExchange({ isOver: true } satisfies Answer) === true) idle.push(this);
-    else {
-      this.port.close();
-      thread.terminate();
-    }
+    if (!thread.isDead && thread.tryExchange({ isOver: true } satisfies Answer) === true) this.idle.push(this);
+    else this.terminate();
+  }
+
+  terminate(): void {
+    this.port.close();
+    this.thread.terminate();
   }
 }

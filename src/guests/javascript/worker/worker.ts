@@ -3,12 +3,13 @@
 import process from 'node:process';
 import { setImmediate } from 'node:timers';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
-import { joinChannel, SIDE } from '../../threads/channel.js';
+import { joinChannel } from '../../threads/channel.js';
 import type { Code } from '../code.js';
 import { Compiled } from '../node/compiled.js';
 import { Realm } from '../node/realm.js';
 import { Runtime } from '../node/runtime.js';
-import type { Answer, Setup } from './messages.js';
+import type { Setup } from './messages.js';
+import { nextAnswer } from './next-answer.js';
 
 const { port } = workerData as Setup;
 const channel = joinChannel();
@@ -32,10 +33,9 @@ setImmediate(next);
 function next(): void {
   runtime = undefined;
   channel.add(realm.restore());
-  channel.handTo(SIDE.simulator);
-  channel.waitWhile(SIDE.simulator);
+  const first = nextAnswer(channel);
   const code = receiveMessageOnPort(port)?.message as Code | undefined;
   if (code) compiled = new Compiled(code);
-  runtime = new Runtime(channel, channel.takeAll()[0] as Answer, compiled);
+  runtime = new Runtime(channel, first, compiled);
   runtime.run(next);
 }
