@@ -1,7 +1,8 @@
-import { basename, dirname, join } from 'node:path';
+import { basename } from 'node:path';
 import { enumerated } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { Inspector } from '../inspect/inspector.js';
+import { searchPathOf } from '../inspect/search-path.js';
 import { isShell } from '../launch.js';
 
 /** One of the programs that a node runs, and what gdb needs to find its files. */
@@ -49,12 +50,7 @@ export function chooseTarget(inspector: Inspector, { node, name, thread }: Choic
     const message = `gdb cannot read ${program}, which lies on the own disk of ${node}`;
     throw new AssayError('unsupported', message, 'Start the program where it lies on this machine, without a copy.');
   }
-  const mounted = code.flatMap((each) =>
-    each.onMachine && each.onMachine !== join(sysroot, each.path) && each.path !== program
-      ? dirname(each.onMachine)
-      : [],
-  );
-  const searched = mounted.length > 0 ? [`set solib-search-path ${[...new Set(mounted)].join(':')}`] : [];
+  const searched = searchPathOf(inspector, code, program);
   const others = names.filter((each) => each !== basename(program));
   return { program, onMachine, settings: [`set sysroot ${sysroot}`, ...searched], others };
 }

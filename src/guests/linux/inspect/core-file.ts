@@ -1,10 +1,10 @@
 // Writes an ELF core, as Linux does. See fs/binfmt_elf.c there.
 import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
-import { join } from 'node:path';
 import { wordAt } from '../places/elf.js';
 import { bytesOfText } from '../wire/texts.js';
 import { type Mapping, REGISTERS, type Thread } from './inspector.js';
 import type { Program } from './programs.js';
+import { isBelowSysroot } from './search-path.js';
 
 const NOTE = { process: 3, auxiliary: 6, signal: 0x53494749, files: 0x46494c45 } as const;
 const SEGMENT = { bytes: 56, loaded: 1, notes: 4 } as const;
@@ -49,11 +49,6 @@ export function writeCore(program: Program, path: string): void {
   } finally {
     closeSync(file);
   }
-}
-
-/** Whether gdb finds the mapping's file under the path that the program sees. */
-export function isBelowSysroot({ inspector }: Program, { path, onMachine }: Mapping): boolean {
-  return onMachine !== undefined && join(onMachine) === join(inspector.sysroot, path);
 }
 
 function partsOf(program: Program, mapping: Mapping, pageBytes: number): Part[] {
@@ -161,7 +156,7 @@ function summaryOf({ inspector, id }: Program): Buffer {
 }
 
 function filesOf(program: Program, pageBytes: number): Buffer {
-  const files = program.mappings.filter((mapping) => isBelowSysroot(program, mapping));
+  const files = program.mappings.filter((mapping) => isBelowSysroot(program.inspector, mapping));
   return Buffer.concat([
     words([files.length, pageBytes, ...files.flatMap(({ from, to, offset }) => [from, to, offset / pageBytes])]),
     ...files.map(({ path }) => bytesOfText(`${path}\0`)),

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { pathOnMachine } from '../launch.js';
 import { Elf } from '../places/elf.js';
 import { debugFileOf } from '../places/symbols.js';
-import { isBelowSysroot, writeCore } from './core-file.js';
+import { writeCore } from './core-file.js';
 import type { Program } from './programs.js';
+import { searchPathOf } from './search-path.js';
 
 /** No file on a node's disk is larger. */
 const MOST_FILE_BYTES = 2 ** 28;
@@ -23,11 +23,9 @@ export function dumpCore(program: Program, path: string): Core {
   writeCore(program, path);
   const file = executable?.onMachine ?? `${path}.exe`;
   if (!executable?.onMachine) writeFileSync(file, inspector.about(id, `root${executable?.path}`, MOST_FILE_BYTES));
-  const mounted = mappings.filter((each) => each.path !== executable?.path && !isBelowSysroot(program, each));
-  const folders = new Set(mounted.flatMap(({ onMachine }) => (onMachine === undefined ? [] : dirname(onMachine))));
   const settings = [
     ...(inspector.sysroot === '/' ? [] : [`set sysroot ${inspector.sysroot}`]),
-    ...(folders.size === 0 ? [] : [`set solib-search-path ${[...folders].join(':')}`]),
+    ...searchPathOf(inspector, mappings, executable?.path),
   ];
   const gdb = [...settings.flatMap((setting) => ['-iex', setting]), file, path];
   const elf = Elf.open(file);

@@ -1,6 +1,7 @@
 // Tells the stacks of a cluster in few lines. Equal stacks are told once, also those of different nodes.
 import { count } from '../../../../core/kernel/count.js';
 import { groupBy } from '../../../../core/kernel/maps.js';
+import { shortName } from './names.js';
 import type { Frame, Stack } from './stack.js';
 
 export interface NodeStack extends Stack {
@@ -8,25 +9,19 @@ export interface NodeStack extends Stack {
 }
 
 /** Beyond `lines`, an idle stack gets only one line. */
-const MOST = { lines: 60, frames: 24, nameColumns: 60, nameLength: 100 } as const;
+const MOST = { lines: 60, frames: 24, columns: 60 } as const;
 const URGENCIES: readonly Stack['urgency'][] = ['current', 'busy', 'idle'];
 
 /** A thread that waits in one of these waits for another thread's work, and so may be part of a deadlock. */
 const BLOCKS = /pthread_(mutex|rwlock)_\w*lock|Mutex\)\.R?Lock$|::lock_contended|Lock\.lock$|^runtime\.chansend/;
 
-/** What Go's source has where it calls these. */
-const STATEMENTS = new Map([
-  ['runtime.selectgo', 'select'],
-  ['runtime.chanrecv1', 'chan receive'],
-  ['runtime.chanrecv2', 'chan receive'],
-  ['runtime.chansend1', 'chan send'],
-]);
-
 /** @param all whether each stack gets all its frames, with whole names and paths */
 export function describeStacks(given: readonly NodeStack[], all: boolean): string[] {
   const stacks = given.map(withBlocks).sort((left, right) => rankOf(left) - rankOf(right));
   if (all) return inFull(stacks, true);
-  const shown = stacks.filter((stack) => stack.urgency === 'current' || stack.frames.some(isOwn));
+  const shown = stacks.filter(
+    ({ urgency, frames }) => urgency === 'current' || frames.some(urgency === 'busy' ? isOutsideRuntime : isOwn),
+  );
   // Without any frame of the program, those of its runtime and libraries are all there is.
   const told = shown.some(({ frames }) => frames.some(isOwn)) ? shown : stacks;
   const left = stacks.length - told.length;
@@ -51,6 +46,10 @@ function isOwn({ owner }: Frame): boolean {
   return owner === 'program';
 }
 
+function isOutsideRuntime({ owner }: Frame): boolean {
+  return owner !== 'runtime';
+}
+
 function inFull(stacks: readonly NodeStack[], all: boolean): string[] {
   const told = stacks.map((stack) => ({ stack, lines: columns(rowsOf(stack.frames, all), '    ') }));
   const groups = groupBy(told, ({ stack, lines }) => [stack.kind, stack.does, ...lines].join('\n'));
@@ -67,7 +66,7 @@ function inFull(stacks: readonly NodeStack[], all: boolean): string[] {
 /** `n1: thread 301 "ticker" waits in read`, or `n1×3 n2×3: each thread "worker" waits in futex`. */
 function headingOf(group: readonly NodeStack[], all: boolean): string {
   const [{ kind, id, does, limit }] = group as [NodeStack];
-  const names = [...new Set(group.flatMap(({ name }) => (name ? `"${name}"` : [])))];
+  const names = [...new Set(group.flatMap(({ name }) => (name ? `"${name}"` : [])))].sort();
   const named = all || names.length <= 3 ? names.join(', ') : `${names.slice(0, 3).join(', ')}, …`;
   const who = group.length === 1 ? [kind, id, named] : ['each', kind, named];
   const ids = all && group.length > 1 ? ` (${[...groupBy(group, ({ node }) => node)].map(idsIn).join('; ')})` : '';
@@ -102,18 +101,17 @@ function inBrief(stacks: readonly NodeStack[]): string[] {
       const who = nodes.size > 1 && isEven(group) ? `each${each === 1 ? '' : ` ×${each}`}` : nodesOf(group);
       return [who, ...place.split('\n')];
     });
-  return rows.length === 0 ? [] : ['Where the others wait:', ...columns(rows, '  '), ''];
+  return rows.length === 0 ? [] : ['Waiting:', ...columns(rows, '  '), ''];
 }
 
 /** Of the runtime's frames it keeps only the one that the program has called. */
 function rowsOf(frames: readonly Frame[], all: boolean): string[][] {
   if (all) return frames.map((frame) => rowOf(frame, true));
-  const isKept = ({ owner }: Frame): boolean => owner !== 'runtime';
-  const kept = frames.some(isKept) ? frames.slice(0, frames.findLastIndex(isKept) + 1) : frames;
-  const rows = kept.flatMap((frame, at) => {
-    if (isKept(frame) || (kept === frames && !frames.some(isKept))) return [rowOf(frame, false)];
-    return kept[at + 1]?.owner === 'runtime' ? [] : [[shortName(frame.name)]];
+  const kept = frames.slice(0, frames.findLastIndex(isOutsideRuntime) + 1).flatMap((frame, at) => {
+    if (isOutsideRuntime(frame)) return [rowOf(frame, false)];
+    return frames[at + 1]?.owner === 'runtime' ? [] : [[shortName(frame.name)]];
   });
+  const rows = kept.length > 0 ? kept : frames.map((frame) => rowOf(frame, false));
   return rows.length > MOST.frames + 1
     ? [...rows.slice(0, MOST.frames), [`… and ${rows.length - MOST.frames} more`]]
     : rows;
@@ -124,25 +122,12 @@ function rowOf({ name, file = '', line }: Frame, all: boolean): string[] {
   return [all ? name : shortName(name), line === undefined ? path : `${path}:${line}`];
 }
 
-/** Without the folders of a package of Go, the package of a class of Java, and the arguments of a template. */
-function shortName(name: string): string {
-  const short = (STATEMENTS.get(name) ?? name)
-    .replace(/^[\w.%/-]*\/(?=[\w%-]+\.)/, (folders) =>
-      /\/v\d+\./.test(name) ? (/[^/]+\/$/.exec(folders)?.[0] ?? '') : '',
-    )
-    .replace(/^([a-z]\w*\.){2,}(?=[A-Z][\w$]*\.[\w$<>]+$)/, '')
-    .replace(/(?<=\w)(?<!operator)<.*>/, '<…>');
-  return short.length > MOST.nameLength ? `${short.slice(0, MOST.nameLength - 1)}…` : short;
-}
-
+/** A cell that is too wide moves only its own row. */
 function columns(rows: readonly (readonly string[])[], indent: string): string[] {
-  const widthOf = (at: number): number =>
-    Math.max(
-      0,
-      ...rows
-        .map((row) => (at + 1 < row.length ? (row[at]?.length ?? 0) : 0))
-        .filter((width) => width <= MOST.nameColumns),
-    );
-  const widths = [0, 1, 2].map(widthOf);
+  const widths: number[] = [];
+  for (const row of rows) {
+    for (const [at, { length }] of row.slice(0, -1).entries())
+      if (length <= MOST.columns) widths[at] = Math.max(widths[at] ?? 0, length);
+  }
   return rows.map((row) => `${indent}${row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('  ')}`.trimEnd());
 }

@@ -1,0 +1,49 @@
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { NATIVE_GUESTS } from '../support/linux-guests.js';
+import { compileC, lacksSupervisor, lacksTool } from '../support/native.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay, sharedAssay } from '../support/quick-assay.js';
+import { inTurn } from '../support/turns.js';
+
+const raftRun = sharedAssay('run raft --nodes 3 --time-limit 1s --seed 1 --nemesis none --reads follower'.split(' '));
+
+it.each(['--stacks', '--core'])('debug %s says what a reference protocol has instead', async (flag) => {
+  expect(await quickAssay((await raftRun()).folder, ['debug', 'latest', flag])).toMatchObject({
+    exitCode: 254,
+    stderr: expect.stringMatching(/only Linux programs .*\n.*--inspect/),
+  });
+});
+
+describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('at the crash of a Linux program', () => {
+  async function crashed() {
+    const results = temporaryFolder();
+    const assay = (...args: string[]) =>
+      quickAssay(join(PACKAGE_ROOT, NATIVE_GUESTS), args, { ASSAY_RESULTS: results });
+    const flags = '--end segv --time-limit 1s --rate 10 --nemesis none --seed 1'.split(' ');
+    await assay('run', 'keeper', '--bin', await compileC('keeper.c', results), ...flags);
+    return { assay, results };
+  }
+
+  inTurn(it)('debug prints the stack of the crashed thread by default', async () => {
+    const { stdout } = await (await crashed()).assay('debug', 'latest');
+    expect(stdout).toMatch(/\n\nn1: thread \d+ "keeper" is killed by SIGSEGV\n +fail +keeper\n +keep +keeper\n\n/);
+    expect(stdout).toMatch(/keeper has no lines\. Build it with -g/);
+  });
+
+  inTurn(it)('debug --core prints a command that opens the core, or says why it cannot write one', async () => {
+    const { assay, results } = await crashed();
+    const folder = join(results, 'my cores');
+    const { stdout } = await assay('debug', 'latest', '--core', folder);
+    expect(readdirSync(folder)).toEqual(['n1.core']);
+    const opened = await execa('sh', ['-c', `${/^ +(gdb .*)/m.exec(stdout)?.[1]} -batch -nx -ex backtrace`]);
+    expect(opened.stdout).toMatch(/terminated with signal SIGSEGV.* fail .* keep /s);
+    writeFileSync(join(results, 'file'), '');
+    expect(await assay('debug', 'latest', '--core', join(results, 'file'))).toMatchObject({
+      exitCode: 254,
+      stderr: expect.stringMatching(/--core cannot write .*file/),
+    });
+  });
+});
