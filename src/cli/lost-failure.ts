@@ -50,12 +50,18 @@ export async function examineLostFailure(
   const hasSeed = loaded.kind === 'run' && !schedule;
   const next = hasSeed ? ['npx assay prove-fix', quote(loaded.folder.path), ...loaded.flags].join(' ') : 'search again';
   const isCleared = again.checks.some(({ checker, verdict }) => checker === failure.checker && verdict === 'valid');
-  const worth =
-    comparison?.isReached && !comparison.isCutElsewhere && isCleared
-      ? 'That speaks for a fix. To confirm it'
-      : 'That is no proof of a fix. For one';
-  session.print(`${worth}${hasSeed ? ':' : ','} ${next}${hasSeed ? '' : '.'}`);
+  const speaksForFix = comparison?.isReached && !comparison.isCutElsewhere && isCleared;
+  // The user may have edited the schedule instead.
+  const subject = isChanged(lost) ? 'That' : 'If the program has changed, that';
+  const worth = speaksForFix ? `${subject} speaks for a fix. To confirm it` : 'That is no proof of a fix. For one';
+  session.print(hasSeed ? `${worth}: ${next}` : `${worth}, ${next}.`);
   return undefined;
+}
+
+/** Whether the program or its options are known to differ. A hash covers neither a script's modules nor a plugin. */
+function isChanged({ loaded, again }: LostFailure): boolean {
+  const before = loaded.kind === 'run' ? loaded.earlier.facts.programHash : loaded.options.schedule.programHash;
+  return loaded.flags.length > 0 || (before !== undefined && before !== again.facts.programHash);
 }
 
 async function stepsTo({ loaded: { options, folder }, failure }: LostFailure): Promise<Step[]> {
