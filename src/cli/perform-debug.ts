@@ -63,7 +63,8 @@ export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session
   };
   const comparing = history?.comparing((sinceUs) => {
     const why = isChanged ? '' : ' `assay replay` says what has changed.';
-    session.noteOnce(pc.yellow(`From ${showTime(sinceUs)} on, this replay differs from the stored run.${why}`));
+    view.clear();
+    session.note(pc.yellow(`From ${showTime(sinceUs)} on, this replay differs from the stored run.${why}`));
   });
   try {
     await replayTo(moment, options, [announce, ...(comparing ? [comparing] : []), ...looks], {

@@ -32,11 +32,14 @@ describe('assay debug', () => {
     expect(debugged.stderr).not.toContain('differs');
   });
 
-  it('warns if the replay differs from the stored run', async () => {
+  it('warns if the replay differs from the stored run, also if the moment never comes', async () => {
     const { folder } = await staleRun();
     const { file, record } = latestIn(folder);
     writeFileSync(file, JSON.stringify({ ...record, options: { ...record.options, seed: 2 } }));
-    expect((await quickAssay(folder, ['debug', 'latest'])).stderr).toMatch(/From [\d.]+ s on, this replay differs/);
+    for (const flags of [[], ['--at', '1h']]) {
+      const { stderr } = await quickAssay(folder, ['debug', 'latest', ...flags]);
+      expect(stderr).toMatch(/From [\d.]+ s on, this replay differs/);
+    }
   });
 
   it('refuses a run in real time, and points to the simulator', async () => {

@@ -39,10 +39,11 @@ export class StoredHistory {
     return events.filter((event): event is CrashEvent => event.kind === 'crash');
   }
 
-  /** A look that tells at the moment if the replay has taken another course, and since when. */
+  /** A look that tells, at the moment or else at the end, if the replay has taken another course, and since when. */
   comparing(onDifference: (sinceUs: Micros) => void): Look {
     const { bytes } = this;
     let offset = 0;
+    let isTold = false;
     let sinceUs: Micros | undefined;
     const onEvent = (event: RunEvent): void => {
       if (event.kind === 'trace' || sinceUs !== undefined) return;
@@ -53,14 +54,17 @@ export class StoredHistory {
       else if (bytes[end] === NEWLINE && bytes.compare(line, 0, line.length, offset, end) === 0) offset = end + 1;
       else sinceUs = event.timeUs;
     };
+    const tell = (): void => {
+      if (!isTold && sinceUs !== undefined) onDifference(sinceUs);
+      isTold = true;
+    };
     return {
       listeners: { onEvent },
       onStart() {
         [offset, sinceUs] = [0, undefined];
       },
-      atMoment() {
-        if (sinceUs !== undefined) onDifference(sinceUs);
-      },
+      atMoment: tell,
+      onEnd: tell,
     };
   }
 }
