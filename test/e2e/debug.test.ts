@@ -127,6 +127,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('cc'))('assay debug of a 
     const { assay, bin } = await keeperRun('segv');
     const unchanged = await assay('debug', 'latest');
     expect(unchanged.stdout).toContain('as n1 gets SIGSEGV');
+    expect(unchanged.stdout).not.toContain('--exec n1');
     expect(unchanged.stderr).not.toMatch(/changed|differs|whole run/);
     appendFileSync(bin, '\0');
     expect(await assay('debug', 'latest')).toMatchObject({

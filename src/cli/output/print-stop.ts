@@ -14,13 +14,14 @@ export function nextSteps(session: Session): Look {
     atMoment(stop, { nodes }) {
       const running = [...nodes.values()].filter(linuxProcessOf).map(({ id }) => id);
       const node = stop.nodes.find((id) => running.includes(id)) ?? running[0];
+      const living = stop.isCrash ? running.find((id) => !stop.nodes.includes(id)) : node;
       const steps = [
         ['--files DIR', "write each node's files, and say what was unsynced or lost"],
         ['--pcap FILE', 'write the traffic so far, for Wireshark'],
         ...([...nodes.values()].some(isJavaScript) ? [['--inspect', 'set breakpoints in Chrome or an editor']] : []),
         ...(node ? [[`--gdb ${node}`, 'set breakpoints, step, and go back']] : []),
         ...(node ? [['--core', 'write cores for gdb or Delve']] : []),
-        ...(node ? [[`--exec ${node} COMMAND`, 'run your own tool there, or a shell']] : []),
+        ...(living ? [[`--exec ${living} COMMAND`, 'run your own tool there, or a shell']] : []),
         ['--at MOMENT', `stop elsewhere: 1.25s, step:3${node ? ', function:NAME, log:TEXT' : ''}`],
       ];
       session.print('\nTo go on, add:');

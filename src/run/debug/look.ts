@@ -63,6 +63,8 @@ export interface Stop {
   readonly why: string;
   /** The nodes that the moment is about. Empty if it is about none in particular. */
   readonly nodes: readonly NodeId[];
+  /** Whether the one node in `nodes` is crashing. */
+  readonly isCrash?: boolean;
   /** Present inside a turn: the thread of the one node in `nodes` that has come to the moment. */
   readonly thread?: number | undefined;
 }
