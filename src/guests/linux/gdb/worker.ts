@@ -13,8 +13,8 @@ const PIECE = new RegExp(`^[^$${CTRL_C}]*(?:${CTRL_C}|[$]([^#]*)#..)`, 's');
 let gdb: Socket | undefined;
 
 /** Undefined tells that gdb has gone. */
-function pass(packet: string | undefined): void {
-  Atomics.store(flags, FLAG.interrupt, Number(packet === undefined));
+function pass(packet: string | undefined, isInterrupted = true): void {
+  Atomics.store(flags, FLAG.interrupt, Number(isInterrupted));
   port.postMessage(packet);
   Atomics.add(flags, FLAG.packets, 1);
   Atomics.notify(flags, FLAG.packets);
@@ -37,7 +37,7 @@ function adopt(socket: Socket, first: string): void {
       else {
         if (acknowledges) socket.write('+');
         acknowledges &&= packet !== 'QStartNoAckMode';
-        pass(packet);
+        pass(packet, unread.startsWith(CTRL_C));
       }
     }
   };
