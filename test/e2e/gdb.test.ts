@@ -31,7 +31,19 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
 
   inTurn(it.skipIf(lacksTool('go')))('does the same in Go', async () => {
     const folder = await runFollowers({ build: 'go' });
-    expectThoughts(await gdbOn(folder, ['--at', 'function:main.apply', ...EARLY.slice(2)], thinks('main.apply', 'index')));
+    expectThoughts(
+      await gdbOn(folder, ['--at', 'function:main.apply', ...EARLY.slice(2)], thinks('main.apply', 'index')),
+    );
+  });
+
+  inTurn(it.skipIf(lacksTool('go')))('knows the functions, lines and frames of a stripped program in Go', async () => {
+    const folder = await runFollowers({ build: 'strippedGo' });
+    const commands = ['break main.apply', 'continue', 'backtrace', 'finish', 'reverse-continue'];
+    const output = await gdbOn(folder, ['--at', '300ms', '--gdb', 'n2'], commands);
+    expect(output).toContain('followers is stripped.');
+    expect(output).toMatch(/#0 +main\.apply \(\) at \S+main\.go:2\d\n#1 .* main\.follow \(\) at \S+main\.go:37\n/);
+    expect(output.match(/Breakpoint 1, main\.apply/g)).toHaveLength(2);
+    expect(output).toContain(SAME);
   });
 
   inTurn(it)('goes back from a crash to the write of a variable, and stops at the signal again', async () => {
@@ -64,7 +76,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
   });
 
   inTurn(it)('shares the entry of a function with a hold, sees each entry once, and shows no trap', async () => {
-    const flags = ['--nemesis', 'stall:at=apply,target=all,duration=40ms,interval=100ms'];
+    const flags = ['--nodes', '2', '--time-limit', '1s', '--nemesis', 'stall:at=apply,duration=40ms,interval=50ms'];
     const entries = Array.from({ length: 14 }, (_, at) => String(at + 2));
     const output = await gdbOn(await runFollowers({ flags }), EARLY, [
       'break *apply',
@@ -89,6 +101,13 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     );
     expect(output).toMatch(/n2 also runs sleep: --gdb n2:sleep[\s\S]*n2 is killed at [\s\S]*n2 starts again at/);
     expect(printedIn(output)).toEqual(['0', '1']);
+    expect(output).toContain(SAME);
+  });
+
+  inTurn(it)('reads a library that only the node has, as in an image', async () => {
+    const script = `cp $(ldd $SERVER | grep -o '/.*/libc.so.6') own.so\nLD_PRELOAD=$PWD/own.so exec $SERVER "$@"`;
+    const output = await gdbOn(await runFollowers({ script }), EARLY, ['break recv', 'continue', 'info symbol $pc']);
+    expect(output).toMatch(/recv.* in section \.text of target:\/assay\/data\/own\.so/);
     expect(output).toContain(SAME);
   });
 

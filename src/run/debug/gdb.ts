@@ -53,7 +53,8 @@ export class GdbLook implements Look {
   }
 
   onStart(replay: Replay): void {
-    replay.node(this.id, '--gdb');
+    const node = replay.node(this.id, '--gdb');
+    if (!(node instanceof GuestNode)) throw this.notForGdb(node);
     replay.goOn();
     this.replay = replay;
     this.native = undefined;
@@ -63,7 +64,7 @@ export class GdbLook implements Look {
   onProcess(node: SimNode): void {
     if (node.id !== this.id) return;
     const native = linuxProcessOf(node);
-    if (!native) throw this.notForGdb();
+    if (!native) throw this.notForGdb(node);
     this.noticeDeath();
     this.native = native;
     this.ending = undefined;
@@ -148,9 +149,12 @@ export class GdbLook implements Look {
     }
   }
 
-  private notForGdb(): AssayError {
-    const message = `--gdb needs a Linux program, and ${this.id} is none`;
-    return new AssayError('unsupported', message, 'A node in TypeScript stops for Node’s inspector: --inspect.');
+  private notForGdb(node: SimNode): AssayError {
+    const wayOut =
+      node instanceof GuestNode
+        ? 'A node in WebAssembly, in JavaScript or in lock-step has its log, and --files writes its disk.'
+        : "It runs in Assay's own process, where --inspect stops for Node's inspector.";
+    return new AssayError('unsupported', `--gdb needs a Linux program, and ${this.id} is none`, wayOut);
   }
 
   private notRunning(): AssayError {

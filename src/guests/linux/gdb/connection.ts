@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, receiveMessageOnPort, type Worker } from 'node:worker_threads';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { startWorker } from '../../../core/modules/start-worker.js';
 
@@ -32,6 +32,7 @@ export class Connection {
     readonly address: string,
     private readonly flags: Int32Array,
     private readonly port: MessagePort,
+    private readonly worker: Worker,
     private readonly ended: Promise<unknown>,
   ) {}
 
@@ -48,7 +49,7 @@ export class Connection {
     const worker = startWorker(new URL('./worker.js', import.meta.url), { workerData, transferList: [port2] });
     const ended = once(worker, 'exit');
     const [listening] = (await once(worker, 'message')) as [Listening];
-    if ('address' in listening) return new Connection(listening.address, flags, port1, ended);
+    if ('address' in listening) return new Connection(listening.address, flags, port1, worker, ended);
     await worker.terminate();
     const wayOut = 'Give another --port, or 0 for a free one.';
     throw new AssayError('bad-argument', `Assay cannot wait for gdb: ${listening.failure}`, wayOut);
@@ -60,7 +61,8 @@ export class Connection {
   }
 
   /** Starts gdb with this process's terminal. */
-  start(file: string, args: readonly string[]): void {
+  start(file: string, args: readonly string[], onExit: () => void): void {
+    this.worker.once('message', onExit);
     this.post({ kind: 'start', file, args });
   }
 

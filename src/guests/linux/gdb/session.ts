@@ -1,9 +1,12 @@
+import { basename } from 'node:path';
+import { IN_CONTAINER } from '../../../backends/docker/relaunch/view.js';
 import { findInPath } from '../../../backends/process/command.js';
 import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import { Inspector } from '../inspect/inspector.js';
 import type { NativeProcess } from '../process.js';
 import { Connection } from './connection.js';
 import { Driver, type Journey, type News } from './driver.js';
+import { goSymbolsFor } from './go-symbols.js';
 import { GdbServer, type Surroundings } from './server.js';
 import { chooseTarget, type Target } from './target.js';
 
@@ -30,8 +33,12 @@ export class GdbSession {
   private server: GdbServer | undefined;
   private restoreSignals = (): void => {};
 
-  /** @throws AssayError `unsupported` if there is no gdb to start */
+  /** @throws AssayError `unsupported` if there is no gdb to start, or Assay has restarted in a container */
   constructor(private readonly options: GdbOptions) {
+    if (process.env[IN_CONTAINER]) {
+      const wayOut = 'Use --stacks, or open a --core in gdb. For breakpoints, run Assay on Linux with user namespaces.';
+      throw new AssayError('unsupported', "neither your terminal nor an editor reaches Assay's container", wayOut);
+    }
     if (options.port !== undefined) return;
     this.gdb = findInPath('gdb');
     const wayOut = 'Install it (Debian: apt install gdb), or add --port 2345 and connect from an editor.';
@@ -87,18 +94,26 @@ export class GdbSession {
     this.restoreSignals();
   }
 
-  private invite(connection: Connection, { onMachine, settings, others }: Target, { node, note }: Surroundings): void {
+  private invite(connection: Connection, { onMachine, sysroot, others }: Target, { node, note }: Surroundings): void {
     const { gdb } = this;
-    const commands = [...settings, 'set remotetimeout 60'];
+    const commands = [`set sysroot ${sysroot}`, 'set remotetimeout 60'];
+    const symbols = goSymbolsFor(onMachine);
     const attach = `target remote ${connection.address}`;
+    if (symbols)
+      note(`${basename(onMachine)} is stripped. gdb gets its functions and lines from Go's table, but no variables.`);
     for (const other of others) note(`${node} also runs ${other}: --gdb ${node}:${other}`);
     this.restoreSignals = leaveSignals(gdb !== undefined);
     if (gdb === undefined) {
-      const lines = [...commands, `file ${JSON.stringify(onMachine)}`, attach].map((line) => `  ${line}`);
+      const [program, ownSymbols] = [onMachine, symbols ?? onMachine].map((path) => JSON.stringify(path));
+      const files = symbols ? [`exec-file ${program}`, `symbol-file ${ownSymbols}`] : [`file ${program}`];
+      const lines = [...commands, ...files, attach].map((line) => `  ${line}`);
       note([`${node} waits at ${connection.address}. In gdb, or as your editor's commands:`, ...lines].join('\n'));
     } else {
       const first = commands.flatMap((command) => ['-iex', command]);
-      connection.start(gdb, ['-q', ...first, '-ex', attach, onMachine, ...this.options.args]);
+      const files = symbols ? ['-e', onMachine, '-s', symbols] : [onMachine];
+      connection.start(gdb, ['-q', ...first, '-ex', attach, ...files, ...this.options.args], () =>
+        this.restoreSignals(),
+      );
     }
   }
 }
@@ -114,6 +129,6 @@ function leaveSignals(ignoresCtrlC: boolean): () => void {
   if (ignoresCtrlC) process.on('SIGINT', ignore);
   return () => {
     process.off('SIGINT', ignore);
-    for (const [name, listeners] of taken) for (const listener of listeners) process.on(name, listener);
+    for (const [name, listeners] of taken.splice(0)) for (const listener of listeners) process.on(name, listener);
   };
 }

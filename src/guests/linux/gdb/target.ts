@@ -1,8 +1,7 @@
 import { basename } from 'node:path';
 import { enumerated } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
-import type { Inspector } from '../inspect/inspector.js';
-import { searchPathOf } from '../inspect/search-path.js';
+import type { Inspector, Mapping } from '../inspect/inspector.js';
 import { isShell } from '../launch.js';
 
 /** One of the programs that a node runs, and what gdb needs to find its files. */
@@ -10,11 +9,14 @@ export interface Target {
   /** As the node sees it. */
   readonly program: string;
   readonly onMachine: string;
-  /** For gdb, before it loads the program. */
-  readonly settings: readonly string[];
+  /** Where gdb finds its libraries. */
+  readonly sysroot: string;
   /** The names of the node's other programs. */
   readonly others: readonly string[];
 }
+
+/** As in supervisor/base/base.h. */
+const VDSO = '/assay/vdso';
 
 interface Choice {
   readonly node: string;
@@ -33,24 +35,30 @@ export function chooseTarget(inspector: Inspector, { node, name, thread }: Choic
   const threads = inspector.threads().filter(({ state, isBeside }) => state !== 'ended' && !isBeside);
   const running = threads.map(({ id }) => ({ id, program: inspector.executable(id) }));
   const weight = ({ id, program }: (typeof running)[number]): number =>
-    id === thread ? Infinity : isShell(program) ? 0 : running.filter((each) => each.program === program).length;
+    id === thread
+      ? Number.MAX_SAFE_INTEGER
+      : isShell(program)
+        ? 0
+        : running.filter((each) => each.program === program).length;
   const names = [...new Set(running.map(({ program }) => basename(program)))];
   const [chosen] = running
     .filter(({ program }) => (name ?? basename(program)) === basename(program))
-    .sort((one, other) => weight(other) - weight(one) || 0);
+    .sort((one, other) => weight(other) - weight(one));
   if (!chosen) {
     const wayOut = names.length > 0 ? `It runs ${enumerated(names)}.` : 'Choose an earlier moment with --at.';
     throw new AssayError('bad-argument', `${node} runs no program ${name ? `"${name}" ` : ''}at that moment`, wayOut);
   }
   const { id, program } = chosen;
-  const { sysroot } = inspector;
   const code = inspector.mappings(id).filter(({ rights }) => rights.includes('x'));
   const onMachine = code.find(({ path }) => path === program)?.onMachine;
   if (onMachine === undefined) {
     const message = `gdb cannot read ${program}, which lies on the own disk of ${node}`;
     throw new AssayError('unsupported', message, 'Start the program where it lies on this machine, without a copy.');
   }
-  const searched = searchPathOf(inspector, code, program);
+  // gdb reads the libraries through Assay, unless this machine has them in the same places, which is faster.
+  const isAsHere = (each: Mapping): boolean =>
+    each.onMachine === each.path || [program, VDSO].includes(each.path) || !each.path.startsWith('/');
+  const sysroot = code.every(isAsHere) ? '/' : 'target:';
   const others = names.filter((each) => each !== basename(program));
-  return { program, onMachine, settings: [`set sysroot ${sysroot}`, ...searched], others };
+  return { program, onMachine, sysroot, others };
 }

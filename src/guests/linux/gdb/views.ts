@@ -1,6 +1,7 @@
 import type { Thread } from '../inspect/inspector.js';
 import type { Trip } from './halt.js';
 import { bytesIn, hex, hexOfText, numberIn } from './hex.js';
+import { NodeFiles } from './node-files.js';
 import { allRegisters } from './registers.js';
 import { ThreadLocals } from './thread-locals.js';
 
@@ -21,6 +22,7 @@ const FEATURES = [
 export class Views {
   /** The thread whose registers gdb means, and the one that it steps back. 0 is the one that has paused. */
   private selected = { g: 0, c: 0 };
+  private readonly files = new NodeFiles();
   private readonly threadLocals = new ThreadLocals();
 
   constructor(private readonly trip: Trip) {}
@@ -66,6 +68,8 @@ export class Views {
         );
       case 'qXfer':
         return this.partOfObject(rest);
+      case 'vFile':
+        return this.files.answer(inspector, thread, rest);
       case 'qSymbol':
         return this.threadLocals.learn(...(rest.split(':') as [string, string]));
       case 'qGetTLSAddr':

@@ -69,7 +69,10 @@ server.listen(typeof place === 'string' ? { path: place } : { host: '127.0.0.1',
 port.on('message', (message: ToWorker) => {
   if (message.kind === 'packet') gdb?.write(framed(message.packet), 'latin1');
   else if (message.kind === 'start') {
-    const leave = (): void => void (gdb || pass(undefined));
+    const leave = (): void => {
+      if (!gdb) pass(undefined);
+      parentPort?.postMessage('gdb has ended');
+    };
     spawn(message.file, message.args, { stdio: 'inherit' }).on('error', leave).on('exit', leave);
   } else {
     stopListening();

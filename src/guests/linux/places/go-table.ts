@@ -32,8 +32,18 @@ type Row = readonly [offset: number, value: number, length: number];
 
 export interface GoTable {
   readonly bodies: Body[];
+  readonly functions: readonly GoFunction[];
   /** Undefined if the address is not in Go's code. */
   frameAt(address: number): GoFrame | undefined;
+}
+
+export interface GoFunction {
+  readonly body: Body;
+  readonly endsStack: boolean;
+  /** How far the stack pointer has moved since the entry, for each stretch of its code. */
+  frames(): Row[];
+  /** Where the line or the file changes. */
+  lines(): { readonly offset: number; readonly file: string; readonly line: number }[];
 }
 
 export interface GoFrame {
@@ -121,26 +131,35 @@ export function goTable(elf: Elf): GoTable | undefined {
       size,
     };
 
+    const endsStack = (functions.readUInt8(head + layout.functionBytes + ENDS_STACK.at) & ENDS_STACK.flags) !== 0;
+    const frames = (): Row[] => rowsAt(field(FUNCTION.frames));
+    const lines: GoFunction['lines'] = () => {
+      const rows = rowsAt(field(FUNCTION.lines));
+      const offsets = [...new Set([...rows, ...fileRows].map(([offset]) => offset))].sort((one, other) => one - other);
+      const at = (offset: number) => ({
+        file: fileOf(valueAt(fileRows, offset)) ?? '?',
+        line: valueAt(rows, offset) ?? 0,
+      });
+      return offsets.map((offset) => ({ offset, ...at(offset) }));
+    };
+
     const frameAt = (offset: number, trees: Buffer | undefined): GoFrame => {
-      const [lines, rows] = [rowsAt(field(FUNCTION.lines)), callRows()];
+      const [numbers, rows] = [rowsAt(field(FUNCTION.lines)), callRows()];
       const callsAt = (at: number): Declared[] => {
-        const place = { file: fileOf(valueAt(fileRows, at)), line: valueAt(lines, at) };
+        const place = { file: fileOf(valueAt(fileRows, at)), line: valueAt(numbers, at) };
         const call = valueAt(rows, at) ?? -1;
         if (!trees || call < 0) return [{ name: body.name, ...place }];
         const name = tree + call * layout.callBytes + layout.callName;
         return [{ name: nameAt(trees.readUInt32LE(name)), ...place }, ...callsAt(trees.readUInt32LE(name + 4))];
       };
-      return {
-        calls: callsAt(offset),
-        bytes: valueAt(rowsAt(field(FUNCTION.frames)), offset) ?? 0,
-        endsStack: (functions.readUInt8(head + layout.functionBytes + ENDS_STACK.at) & ENDS_STACK.flags) !== 0,
-      };
+      return { calls: callsAt(offset), bytes: valueAt(frames(), offset) ?? 0, endsStack };
     };
-    return { body, inlinedIn, frameAt };
+    return { body, endsStack, frames, lines, inlinedIn, frameAt };
   });
 
   const tableOf = (bodies: Body[], trees?: Buffer): GoTable => ({
     bodies,
+    functions: all,
     frameAt(at) {
       const within = at < last ? all[firstAt(all, ({ body }) => body.address > at) - 1] : undefined;
       return within?.frameAt(at - within.body.address, trees);
@@ -197,7 +216,7 @@ function rowsOf(values: Buffer, at: number, quantum: number): Row[] {
 }
 
 function valueAt(rows: readonly Row[], offset: number): number | undefined {
-  return rows.findLast((row) => row[0] <= offset)?.[1];
+  return rows[firstAt(rows, (row) => row[0] > offset) - 1]?.[1];
 }
 
 function textsIn(bytes: Buffer): (at: number) => string {

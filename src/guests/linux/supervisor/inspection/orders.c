@@ -70,7 +70,7 @@ void read_about(const ReadAboutOrder *order) {
   char path[PATH_MAX];
   snprintf(path, sizeof path, REAL_PROC "/%d/%s", (pid_t)order->thread, order->name);
   void *bytes = allocate(order->length + 1);
-  ssize_t length = readlink(path, bytes, order->length);
+  ssize_t length = starts_with(order->name, "root/") ? -1 : readlink(path, bytes, order->length);
   int file = length < 0 ? open(path, O_RDONLY | O_CLOEXEC) : -1;
   if (file >= 0) {
     ssize_t count = length = 0;
