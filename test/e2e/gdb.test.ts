@@ -38,10 +38,18 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
 
   inTurn(it.skipIf(lacksTool('go')))('knows the functions, lines and frames of a stripped program in Go', async () => {
     const folder = await runFollowers({ build: 'strippedGo' });
-    const commands = ['break main.apply', 'continue', 'backtrace', 'finish', 'reverse-continue'];
+    const commands = [
+      'break main.apply',
+      'continue',
+      'backtrace',
+      'finish',
+      'reverse-continue',
+      "break 'net.(*UDPConn).ReadFrom'",
+    ];
     const output = await gdbOn(folder, ['--at', '300ms', '--gdb', 'n2'], commands);
     expect(output).toContain('followers is stripped.');
     expect(output).toMatch(/#0 +main\.apply \(\) at \S+main\.go:2\d\n#1 .* main\.follow \(\) at \S+main\.go:37\n/);
+    expect(output).toMatch(/Breakpoint 2 at \w+: file \S+udpsock\.go/);
     expect(output.match(/Breakpoint 1, main\.apply/g)).toHaveLength(2);
     expect(output).toContain(SAME);
   });

@@ -44,12 +44,14 @@ function goSymbols(path: string): Buffer | undefined {
     addUnit(info, unit, lines.length);
     addLines(lines, unit);
   }
-  return symbolFile(readPart(path, 0, 64), code, {
+  const sections = {
     '.debug_abbrev': new Bytes().add(...ABBREVIATIONS),
     '.debug_info': info,
     '.debug_line': lines,
     '.debug_frame': framesOf(functions, elf.isArm64),
-  });
+  };
+  // gdb finds a name such as `raft.(*raft).Step` only among the symbols.
+  return symbolFile({ head: readPart(path, 0, 64), code, functions: functions.map(({ body }) => body), sections });
 }
 
 type Unit = [GoFunction, ...GoFunction[]];

@@ -53,30 +53,48 @@ export class Bytes {
 }
 
 const HEAD = { bytes: 64, segmentsAt: 32, sectionsAt: 40, segments: 56, sections: 60, names: 62 } as const;
-const TYPE = { withBytes: 1, names: 3, withoutBytes: 8 } as const;
+const TYPE = { withBytes: 1, symbols: 2, names: 3, withoutBytes: 8 } as const;
+const SYMBOL = { bytes: 24, globalFunction: 0x12 } as const;
+/** The numbers of two sections. */
+const [CODE, NAMES] = [1, 2];
 
-/** An ELF file with only these sections, for the program that has this head and this section of code. */
-export function symbolFile(ofProgram: Buffer, code: Section, contents: Readonly<Record<string, Bytes>>): Buffer {
+interface Contents {
+  /** The program's own head, and its section of code. */
+  readonly head: Buffer;
+  readonly code: Section;
+  readonly functions: readonly Pick<Section, 'name' | 'address' | 'size'>[];
+  readonly sections: Readonly<Record<string, Bytes>>;
+}
+
+/** An ELF file with symbols for a program's functions, and with further sections, but without its code. */
+export function symbolFile({ head: ofProgram, code, functions, sections }: Contents): Buffer {
   const [body, table, names] = [new Bytes(), new Bytes().fixed(0, 64), new Bytes().add(0)];
-  const describe = (name: string, { type, flags, address, size }: Omit<Section, 'name' | 'offset' | 'link'>): void => {
-    table.fixed(names.length, 4).fixed(type, 4).fixed(flags, 8).fixed(address, 8);
-    table.fixed(HEAD.bytes + body.length, 8);
-    table.fixed(size, 8).fixed(0, 24);
-    names.text(name);
-  };
-  describe(code.name, { ...code, type: TYPE.withoutBytes });
-  for (const [name, { buffer }] of Object.entries(contents)) {
-    describe(name, { type: TYPE.withBytes, flags: 0, address: 0, size: buffer.length });
-    body.append(buffer);
+  const nameAt = (name: string): number => names.text(name).length - Buffer.byteLength(name) - 1;
+  const symbols = new Bytes().fixed(0, SYMBOL.bytes);
+  for (const { name, address, size } of functions) {
+    symbols.fixed(nameAt(name), 4).add(SYMBOL.globalFunction, 0).fixed(CODE, 2);
+    symbols.fixed(address, 8).fixed(size, 8);
   }
-  const own = '.shstrtab';
-  describe(own, { type: TYPE.names, flags: 0, address: 0, size: names.length + own.length + 1 });
-  body.append(names.buffer);
+  const none = { flags: 0, address: 0 };
+  const all = [
+    { ...code, type: TYPE.withoutBytes, bytes: undefined },
+    { ...none, name: '.strtab', type: TYPE.names, bytes: names },
+    { ...none, name: '.symtab', type: TYPE.symbols, bytes: symbols },
+    ...Object.entries(sections).map(([name, bytes]) => ({ ...none, name, type: TYPE.withBytes, bytes })),
+  ].map((each) => ({ ...each, name: nameAt(each.name) }));
+  for (const { name, type, flags, address, bytes } of all) {
+    table.fixed(name, 4).fixed(type, 4).fixed(flags, 8).fixed(address, 8);
+    table.fixed(HEAD.bytes + body.length, 8).fixed(bytes?.length ?? code.size, 8);
+    // For symbols: where their names are, the first that is global, no alignment, and the size of each.
+    if (type === TYPE.symbols) table.fixed(NAMES, 4).fixed(1, 4).fixed(0, 8).fixed(SYMBOL.bytes, 8);
+    else table.fixed(0, 24);
+    if (bytes) body.append(bytes.buffer);
+  }
   const head = Buffer.from(ofProgram);
   head.writeBigUInt64LE(0n, HEAD.segmentsAt);
   head.writeBigUInt64LE(BigInt(HEAD.bytes + body.length), HEAD.sectionsAt);
   head.writeUInt16LE(0, HEAD.segments);
   head.writeUInt16LE(table.length / 64, HEAD.sections);
-  head.writeUInt16LE(table.length / 64 - 1, HEAD.names);
+  head.writeUInt16LE(NAMES, HEAD.names);
   return Buffer.concat([head, body.buffer, table.buffer]);
 }
