@@ -1,7 +1,8 @@
 import { AssayError } from '../../core/kernel/errors.js';
+import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-queue.js';
-import type { Onlooker } from './onlooker.js';
+import type { Losses } from './files/file-system.js';
 import type { Wiretap } from './wiretap.js';
 
 /**
@@ -36,6 +37,16 @@ const LONGEST_TURN_MS = 20;
 
 const SETTLED = Promise.resolve();
 
+/** What an `Onlooker` is told while events happen. */
+export interface EventOnlooker {
+  /** Called with the time of the next event. If it throws, the simulation ends. */
+  beforeEvent(timeUs: Micros): void;
+  /** Called when a guest has a new process, before its first turn. */
+  onProcess(node: NodeId): void;
+  /** Called in place of the power failure of a node's disk, after the process has died. It must call `losePower`, once. */
+  onPowerFailure(disk: object, losePower: () => Losses): Losses;
+}
+
 /** Virtual time: the queue of events, and the harness's code that waits for them. */
 export class World implements Scheduler {
   nowUs: Micros = 0;
@@ -59,7 +70,7 @@ export class World implements Scheduler {
   constructor(
     private readonly onBusy: () => void = () => {},
     public alwaysLingers = false,
-    readonly onlooker?: Onlooker,
+    readonly onlooker?: EventOnlooker,
   ) {}
 
   at(timeUs: Micros, event: TimedEvent): void {

@@ -1,4 +1,3 @@
-import type { SimDisk } from '../../backends/sim/disk.js';
 import type { Losses } from '../../backends/sim/files/file-system.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { Inside, Onlooker } from '../../backends/sim/onlooker.js';
@@ -140,7 +139,7 @@ class WatchedReplay implements Onlooker, Replay {
     this.tell((look) => look.onProcess?.(this.nodes.get(id) as SimNode, this));
   }
 
-  onPowerFailure(disk: SimDisk, losePower: () => Losses): Losses {
+  onPowerFailure(disk: object, losePower: () => Losses): Losses {
     const node = [...this.nodes.values()].find((each) => each.disk === disk) as SimNode;
     const afterwards: (((losses: Losses) => void) | undefined)[] = [];
     this.tell((look) => afterwards.push(look.onPowerFailure?.(node, this)));
