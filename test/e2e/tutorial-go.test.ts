@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { lacksSupervisor, lacksTool } from '../support/native.js';
 import { IS_NIGHTLY, nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT } from '../support/program.js';
 import { lacksGo } from '../support/requirements.js';
@@ -8,6 +9,11 @@ import { inTurn } from '../support/turns.js';
 import { followTutorial, shell } from '../support/tutorial.js';
 
 const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/01-binary.md'), 'utf8');
+
+/** The tutorial's fourth step, without the doctor. */
+const BUILD = '```sh\ngo build ./cmd/server\n```\n';
+
+const lacksDebugger = (await lacksSupervisor()) || lacksTool('gdb');
 
 describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
   inTurn(it)(
@@ -23,6 +29,24 @@ describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
       expect(
         await shell(folder, `GOOS=wasip1 GOARCH=wasm go build -trimpath -o server.wasm ./cmd/server; ${run}`),
       ).toMatch(/^error: server.wasm cannot listen .*\n.*assay build go/m);
+    },
+    600_000,
+  );
+
+  inTurn(it.skipIf(lacksDebugger))(
+    'leads from a story to the faulty line',
+    async () => {
+      const { folder, verdicts } = await followTutorial(
+        PAGE.replace(/^## 4\. .*(?=^## 5\. )/ms, BUILD).split('## 7. ')[0] ?? '',
+      );
+      expect(verdicts).toEqual(['invalid']);
+      const [, debug = '', session = ''] = /^ {4}\$ (.*) --gdb n\d\n((?: {4}.*\n)+)/m.exec(PAGE) ?? [];
+      // Another processor or release of Go may take another course.
+      const node = /as (n\d) logs/.exec(await shell(folder, debug))?.[1];
+      const lines = session.trim().split(/\n */);
+      const commands = lines.flatMap((line) => (line.startsWith('(gdb) ') ? `-ex '${line.slice(6)}'` : []));
+      const output = await shell(folder, `${debug} --gdb ${node} -- -batch ${commands.join(' ')}`);
+      expect(output).toContain(lines.filter((line) => !line.startsWith('(gdb) ')).join('\n'));
     },
     600_000,
   );
