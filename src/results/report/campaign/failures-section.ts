@@ -9,6 +9,7 @@ import { splitHeadline } from '../../words/headline.js';
 import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
 import { unusualPart } from '../page/unusual-section.js';
+import { foldedCommand } from './folded-command.js';
 import { reportOf } from './report-link.js';
 
 /** What a hunt or an exploration found: each failure once, with its story and the run that shows it. */
@@ -30,7 +31,12 @@ function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${unusualPart(failure.unusual)}
 ${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run ${story?.isWhole ? 'that found it' : 'it was shrunk from'}</a>`}.</p>`}
-${shown && html`<code class="pick">${commandWords(shown.replay)}</code>`}${signs.map((sign) => signPart(sign, failure))}`;
+${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure))}`;
+}
+
+function replayPart(command: string): Markup {
+  const isShort = command.startsWith('npx assay replay ');
+  return isShort ? html`<code class="pick">${commandWords(command)}</code>` : foldedCommand('repeat this run', command);
 }
 
 function signPart(sign: FoundFailure, cause: FoundFailure): Markup {

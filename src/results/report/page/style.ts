@@ -55,7 +55,7 @@ code, .mono { font-family: var(--mono); font-size: 0.88em; }
 .known-bug ins { background: var(--valid-tint); }
 .known-bug del { background: var(--invalid-tint); }
 .replay { display: flex; align-items: stretch; max-width: 100%; width: fit-content; border: 1px solid var(--line); border-radius: 6px; background: var(--panel); overflow: hidden; }
-.replay code { padding: 8px 12px; overflow-x: auto; white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; font-size: 13px; }
+.replay code { padding: 8px 12px; max-height: 66px; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; font-size: 13px; }
 .replay button { border: 0; border-left: 1px solid var(--line); border-radius: 0; min-width: 76px; }
 
 button, select, input[type="search"], input[type="text"], .button {
@@ -222,6 +222,7 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   figure, tr, .instrument { break-inside: avoid; }
   .toolbar, .mini-actions, .replay button, .steps button, .keys, nav, .skip, .tip, .pinned, .overview { display: none !important; }
   .mini svg { min-width: 0; }
+  .replay code { max-height: none; }
   .crash { max-height: none; white-space: pre-wrap; }
 }
 @media (prefers-reduced-motion: no-preference) { html { scroll-behavior: smooth; } }
