@@ -149,7 +149,9 @@ class Run {
     this.folder = environment.store && createFolder(environment.store, options, startedAt);
     this.writer = this.folder && new RunWriter(this.folder);
     const { schedule } = options;
-    const isWatched = (schedule?.shows && this.folder) || schedule?.faults.some(({ after }) => after);
+    // The shrinker's tries are not stored, but it needs to know what their power failures lost.
+    const losesFiles = this.guestStory && schedule?.faults.some(({ fault }) => fault.kind === 'power');
+    const isWatched = (schedule?.shows && this.folder) || losesFiles || schedule?.faults.some(({ after }) => after);
     this.scheduleWatch =
       schedule && isWatched && plan.traits.replayable
         ? new ScheduleWatch(schedule, areGuests(system, plan.traits))

@@ -5,6 +5,7 @@ import { mostlyWaits } from '../../core/contracts/traits.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
+import type { Failure } from '../../results/verdict/failure.js';
 import { STUCK } from '../../results/verdict/slow-service.js';
 import { type Catalogue, find, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { divergenceOf } from '../../run/judge/determinism.js';
@@ -12,6 +13,7 @@ import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isConfirmed } from '../repeats.js';
 import { attempt, type FailingRun } from './attempt.js';
+import { fewerLosses } from './fewer-losses.js';
 import { aroundViolation, fewerEpisodes, involvedClients, involvedKeys } from './involved.js';
 import { type ShrinkEnvironment, type Simplification, type Stage, shrink } from './shrinker.js';
 import * as options from './simpler-options.js';
@@ -60,7 +62,7 @@ const GUEST_SCHEDULE: Stage<ScheduledRun> = {
   ...SIMULATED_SCHEDULE,
   ways: [
     ...[fewerEpisodes, involvedKeys, schedules.fewerNemeses, schedules.fewerFaults, schedules.earlierEnd(1)],
-    ...[schedules.lessTime, schedules.fewerNodes, involvedClients, schedules.fewerOperations],
+    ...[fewerLosses, schedules.lessTime, schedules.fewerNodes, involvedClients, schedules.fewerOperations],
     ...[options.fewerOptions<ScheduledRun>('systemOptions'), schedules.milderFaults],
   ],
   tries: { given: 8, simpler: 1 },
@@ -71,6 +73,15 @@ const FIRST_STORY: Stage<ScheduledRun> = {
   ...GUEST_SCHEDULE,
   mostRuns: 10,
   isSmallEnough: ({ schedule }) => schedule.faults.length <= 3,
+};
+
+/** Follows a stage of guests that ended early, so that their story still names the files that matter. */
+const NEEDED_LOSSES: Stage<ScheduledRun> = {
+  ways: [fewerLosses],
+  tries: { given: 1, simpler: 1 },
+  idlePasses: 1,
+  budgetMs: Number.POSITIVE_INFINITY,
+  mostRuns: 12,
 };
 
 const FEWER_FAULTS = [schedules.earlierEnd(3000), schedules.fewerNemeses, schedules.fewerFaults];
@@ -165,7 +176,7 @@ export async function shrinkSchedule(
     const exact = { ...scheduled, backend };
     const whole = [exact, withAllOperations(exact)] as const;
     const simulated = hasGuests(exact, environment.catalogue)
-      ? await shrink(
+      ? await shrinkGuests(
           [...new Set([...aroundViolation({ ...found, options: exact }), ...whole])],
           failure,
           isHasty && exact.lean ? FIRST_STORY : GUEST_SCHEDULE,
@@ -182,6 +193,21 @@ export async function shrinkSchedule(
   const budgetMs = untilMs - performance.now();
   if (smallest || found.options.schedule || budgetMs <= 0) return smallest;
   return await shrink([found.options], failure, WAITING_OPTIONS, { ...environment, budgetMs });
+}
+
+async function shrinkGuests(
+  given: readonly ScheduledRun[],
+  failure: Failure,
+  stage: Stage<ScheduledRun>,
+  environment: ShrinkEnvironment,
+): Promise<FailingRun | undefined> {
+  let isUnfinished = false;
+  const onUnfinished = () => {
+    isUnfinished = true;
+    environment.onUnfinished?.();
+  };
+  const best = await shrink(given, failure, stage, { ...environment, onUnfinished });
+  return best && isUnfinished ? await shrink([best.options], failure, NEEDED_LOSSES, environment, best) : best;
 }
 
 /**

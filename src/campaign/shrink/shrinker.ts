@@ -15,7 +15,7 @@ interface Limits {
 
 /** What a simplification knows of the failing run. */
 export type Candidate<Options extends RunOptions> = Pick<FailingRun<Options>, 'options' | 'atUs'> &
-  Partial<Pick<FailingRun<Options>, 'involved'>>;
+  Partial<Pick<FailingRun<Options>, 'involved' | 'record'>>;
 
 /** One way to make a run simpler. */
 export interface Simplification<Options extends RunOptions> {
@@ -23,6 +23,8 @@ export interface Simplification<Options extends RunOptions> {
   readonly name: string;
   /** Returns simpler runs to try, the biggest simplification first. */
   candidates(failing: Candidate<Options>, limits: Limits): Options[];
+  /** What it reduces, if that is not the size of the run. */
+  sizeOf?(failing: FailingRun<Options>): number;
 }
 
 /** One stage of shrinking: which simplifications to try, and for how long. */
@@ -67,12 +69,14 @@ export interface ShrinkEnvironment extends SideBySideEnvironment, Pick<Limits, '
  * candidate that does not fail is retried with another seed, or with another timing if it has a schedule.
  *
  * @param given runs to start from. The first that shows the failure is used; if none does, the result is undefined.
+ * @param known the result of the first of them, if an earlier stage has just tried it
  */
 export async function shrink<Options extends RunOptions>(
   given: readonly Options[],
   failure: Failure,
   stage: Stage<Options>,
   environment: ShrinkEnvironment,
+  known?: FailingRun<Options>,
 ): Promise<FailingRun<Options> | undefined> {
   const { catalogue, signal, keptOptions, hasTime, onStep } = environment;
   const { backend } = given[0] as Options;
@@ -135,13 +139,18 @@ export async function shrink<Options extends RunOptions>(
     return failing;
   }
 
-  const found = await firstFailing(given, stage.tries.given, false);
-  environment.onRepeated?.({ failed, runs });
-  if (found === undefined) return undefined;
-  let best = success(`repeated in ${backend}`, found);
+  async function repeated(): Promise<FailingRun<Options> | undefined> {
+    const found = await firstFailing(given, stage.tries.given, false);
+    environment.onRepeated?.({ failed, runs });
+    return found && success(`repeated in ${backend}`, found);
+  }
+
+  let best = known ?? (await repeated());
+  if (best === undefined) return undefined;
   for (let idle = 0; idle < stage.idlePasses && mayContinue(); ) {
-    const before = best;
+    const before: FailingRun<Options> = best;
     for (const way of stage.ways) {
+      const measure = way.sizeOf ?? ((run: FailingRun<Options>) => sizeOf(run, replayable));
       let candidates = way.candidates(best, limits);
       // After a success, continue at the same index of the new list: the bigger simplifications before it have just
       // been tried without success.
@@ -151,7 +160,7 @@ export async function shrink<Options extends RunOptions>(
         const tries = Math.max(stage.tries.simpler, Math.floor(width / next.length));
         const failing = await firstFailing(next, tries, idle > 0, candidates.slice(place + span));
         if (!failing && mayContinue()) for (const each of next) environment.onResisted?.(each, best.options);
-        if (failing && sizeOf(failing, replayable) < sizeOf(best, replayable)) {
+        if (failing && measure(failing) < measure(best)) {
           best = success(way.name, failing);
           candidates = way.candidates(best, limits);
         } else place += span;

@@ -152,7 +152,7 @@ export function withSchedule(options: ScheduledRun, change: Partial<Schedule>): 
  * Returns the list with each half removed in turn, then each quarter, and so on (Zeller's delta debugging). Later parts
  * are removed first.
  */
-function shorterLists<Item>(items: readonly Item[]): Item[][] {
+export function shorterLists<Item>(items: readonly Item[]): Item[][] {
   const lists: Item[][] = [];
   for (let parts = 2; parts <= MOST_PARTS && parts < 2 * items.length; parts *= 2) {
     const size = Math.ceil(items.length / parts);
@@ -215,7 +215,8 @@ function withNodes(options: ScheduledRun, kept: readonly NodeId[]): ScheduledRun
     const [leader] = scheduled === undefined ? [] : renamed(scheduled);
     const [at] = each.at ? renamed(each.at.node).map((node) => ({ ...each.at, node }) as ScheduledFault['at']) : [];
     if (!fault || (each.at && !at)) return [];
-    return [{ ...others, fault, ...(at && { at }), ...(leader !== undefined && { leader }) }];
+    const lost = each.lost?.flatMap((loss) => renamed(loss.node).map((node) => ({ ...loss, node })));
+    return [{ ...others, fault, ...(at && { at }), ...(lost && { lost }), ...(leader !== undefined && { leader }) }];
   });
   const operations = options.schedule.operations?.flatMap((each) => {
     const { operation } = each;

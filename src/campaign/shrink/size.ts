@@ -1,4 +1,5 @@
 import { msFromUs } from '../../core/kernel/units.js';
+import type { RunRecord } from '../../results/store/run-record.js';
 import type { FailingRun } from './attempt.js';
 import { strengthOf } from './milder-faults.js';
 
@@ -28,15 +29,20 @@ export function sizeOf({ options, record, operations, isFirst, atUs }: FailingRu
   return cluster + faults + (isReplayable ? told : 0);
 }
 
+/** How many files and names the power failures of a scheduled run lost. */
+export function lossesIn({ options }: RunRecord): number {
+  return options.schedule?.faults.flatMap(({ lost = [] }) => lost).length ?? 0;
+}
+
 /** Whether shrinking has removed anything before the violation. What came after it was never part of the story. */
 export function hasLess(shrunk: FailingRun, original: FailingRun): boolean {
-  const partsOf = ({ scheduled, atUs, operations }: FailingRun) => {
+  const partsOf = ({ scheduled, record, atUs, operations }: FailingRun) => {
     const { nodes, concurrency, rate, systemOptions, schedule } = scheduled;
     const faults = schedule.faults.filter(({ fromUs }) => fromUs <= atUs);
     const strength = faults.reduce((sum, { fault }) => sum + strengthOf(fault), 0);
     // In real time, the number of operations varies by itself.
     const load = shrunk.record.virtualTime ? operations : rate;
-    return [faults.length, strength, load, nodes, concurrency, Object.keys(systemOptions).length];
+    return [faults.length, strength, load, nodes, concurrency, Object.keys(systemOptions).length, lossesIn(record)];
   };
   const before = partsOf(original);
   return partsOf(shrunk).some((size, place) => size < (before[place] ?? 0));

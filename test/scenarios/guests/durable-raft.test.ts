@@ -1,9 +1,14 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
+import { attempt, type FailingRun } from '../../../src/campaign/shrink/attempt.js';
+import { fewerLosses } from '../../../src/campaign/shrink/fewer-losses.js';
+import { shrinkSchedule } from '../../../src/campaign/shrink/shrink-run.js';
+import { lossesIn } from '../../../src/campaign/shrink/size.js';
+import { readScheduleFile, type ScheduledRun } from '../../../src/results/store/schedule-file.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { DURABLE_RAFT, DURABLE_RAFT_BUGS } from '../../support/durable-raft.js';
+import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 
@@ -14,11 +19,42 @@ const TOLD = {
   'two-writes': /(syncs|writes to|creates|renames a file to) .*loses power.*vote_granted true.*VoteOnce/,
 };
 
-async function play(bug: string, args: string) {
+const environment = { catalogue, signal: new AbortController().signal, keptOptions: [] };
+
+async function scheduleOf(bug: string, args: string) {
   const options = await readScheduleFile(fileURLToPath(new URL(`${bug}.schedule.json`, import.meta.url)));
-  const systemOptions = { ...options.systemOptions, bin: DURABLE_RAFT, args };
-  return performTrial({ ...options, systemOptions }, { catalogue, signal: new AbortController().signal });
+  return { ...options, systemOptions: { ...options.systemOptions, bin: DURABLE_RAFT, args } };
 }
+
+async function play(bug: string, args: string) {
+  return performTrial(await scheduleOf(bug, args), environment);
+}
+
+describe('a power failure that costs three disks something, of which the failure needs two', () => {
+  const failure = { rule: 'VoteOnce', checker: 'raft-messages' };
+  const found = async () =>
+    (await attempt(
+      await scheduleOf('no-folder-sync', '--bug no-folder-sync'),
+      failure,
+      environment,
+    )) as FailingRun<ScheduledRun>;
+  const disksIn = (run: FailingRun | undefined) => run?.record.story?.join(' ').match(/(?<=the disk of )n\d/g);
+
+  it('is tried with some of its losses spared', async () => {
+    const run = await found();
+    const kept = fewerLosses
+      .candidates(run, { keptOptions: [], leastNodes: 3 })
+      .map(({ schedule }) => schedule.faults[0]?.lost?.length);
+    expect(disksIn(run)).toEqual(['n0', 'n1', 'n2']);
+    expect(kept).toContain(lossesIn(run.record) - 1);
+  });
+
+  inTurn(it)('is told without the harmless loss, even in the first story of a hunt', async () => {
+    const run = await found();
+    const shrunk = await shrinkSchedule({ ...run, scheduled: { ...run.scheduled, lean: true } }, environment, true);
+    expect(disksIn(shrunk)).toEqual(['n0', 'n1']);
+  });
+});
 
 describe.each(DURABLE_RAFT_BUGS)('the schedule of %s', (bug) => {
   it('breaks the node with that bug, and its story says how', async () => {
