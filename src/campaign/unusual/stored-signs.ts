@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { plainText } from '../../backends/crashes/log-line.js';
 import { type NodeId, runNodes } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
@@ -45,21 +46,27 @@ export async function readCourse(folder: RunFolder, { options }: RunRecord, unti
   );
   const nodes = runNodes(options).filter((node) => isFile(folder.file(`nodes/${node}.times`)));
   if (!stored && nodes.length === 0) return { lines: [], entries: [], faults: [] };
-  const faults = (await readFaults(folder)).filter(({ fromUs }) => fromUs <= untilUs);
+  const { spans, reasons } = await readHistory(folder);
+  const faults = spans.filter(({ fromUs }) => fromUs <= untilUs);
   const lines: Logged[] = [];
   for (const node of nodes) lines.push(...(await readLog(folder, node, faults[0]?.fromUs ?? 0, untilUs)));
-  return { lines, entries: (stored ?? []).filter(({ timeUs }) => timeUs <= untilUs), faults };
+  // The last words of a crash are the failure itself.
+  const others = lines.filter(({ first }) => !reasons.some((reason) => plainText(first).includes(reason)));
+  return { lines: others, entries: (stored ?? []).filter(({ timeUs }) => timeUs <= untilUs), faults };
 }
 
-async function readFaults(folder: RunFolder): Promise<FaultSpan[]> {
+/** The faults, and the reasons that nodes gave for their crashes. */
+async function readHistory(folder: RunFolder): Promise<{ spans: FaultSpan[]; reasons: string[] }> {
+  const reasons = new Set<string>();
   const spans = new Map<number, FaultSpan>();
   for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) {
+    if (event.kind === 'crash' && event.reason && !event.hasSurvived) reasons.add(event.reason);
     if (event.kind !== 'fault') continue;
     const { id, fault, timeUs, beganUs: fromUs = timeUs } = event;
     const span = getOrAdd(spans, id, () => ({ kind: fault.kind, fromUs, toUs: Number.POSITIVE_INFINITY }));
     if (event.phase === 'heal') span.toUs = timeUs;
   }
-  return [...spans.values()].sort((left, right) => left.fromUs - right.fromUs);
+  return { spans: [...spans.values()].sort((left, right) => left.fromUs - right.fromUs), reasons: [...reasons] };
 }
 
 async function readLog(folder: RunFolder, node: NodeId, calmUs: Micros, untilUs: Micros): Promise<Logged[]> {

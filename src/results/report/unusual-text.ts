@@ -1,20 +1,32 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import type { Unusual, UnusualSign } from '../store/unusual.js';
-import { describeBasis, describeOptions, describeRarity, functionName, leadsOf } from '../words/describe-unusual.js';
+import {
+  describeBasis,
+  describeDoubt,
+  describeOptions,
+  describeRarity,
+  functionName,
+  lastResortOf,
+  leadsOf,
+} from '../words/describe-unusual.js';
 import { hanging } from './terminal.js';
 
 const MOST = { leads: 5, followers: 2 } as const;
 
 /** What is unusual in a failing run, for the terminal. */
 export function renderUnusual(unusual: Unusual, columns = 100): string {
-  const leads = leadsOf(unusual, MOST.leads);
+  const leads = [...leadsOf(unusual, MOST.leads), ...lastResortOf(unusual)];
   const basis = describeBasis(unusual);
   const others = (unusual.signs?.length ?? 0) - leads.length;
   return [
     ...(basis ? [hanging('  ', `What is unusual. ${basis}`, columns)] : []),
     ...leads.map((sign) =>
-      hanging('   - ', `${showTime(sign.timeUs)}: ${told(sign)}; ${describeRarity(sign, unusual)}`, columns),
+      hanging(
+        '   - ',
+        `${showTime(sign.timeUs)}: ${told(sign)}; ${describeRarity(sign, unusual)}${sign.doubt ? `. ${describeDoubt(sign)}` : ''}`,
+        columns,
+      ),
     ),
     ...(others > 0 ? [`     The report has ${count(others, 'weaker sign')}.`] : []),
     ...describeOptions(unusual).map((sentence) => hanging('  ', sentence, columns)),

@@ -6,6 +6,8 @@ import type { Unusual, UnusualOption, UnusualSign } from '../store/unusual.js';
 /** With fewer valid runs, much is new only by chance. */
 const FEW_RUNS = 5;
 
+const FEW_SIGNS = 3;
+
 /** The signs without a doubt: the `most` telling ones, earliest first. */
 export function leadsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY): UnusualSign[] {
   return earliestFirst(signs.filter(({ doubt }) => !doubt).slice(0, most));
@@ -13,6 +15,13 @@ export function leadsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY
 
 export function doubtfulOf({ signs = [] }: Unusual): UnusualSign[] {
   return earliestFirst(signs.filter(({ doubt }) => doubt));
+}
+
+/** If nothing stands out, what came with an untried fault is worth a look, unless it is as much as a restart brings. */
+export function lastResortOf(unusual: Unusual): UnusualSign[] {
+  const ofFaults = doubtfulOf(unusual).filter(({ doubt }) => doubt === 'fault');
+  const size = ofFaults.reduce((sum, { followers }) => sum + 1 + (followers?.all ?? 0), unusual.more);
+  return leadsOf(unusual).length === 0 && size <= FEW_SIGNS ? ofFaults : [];
 }
 
 function earliestFirst(signs: UnusualSign[]): UnusualSign[] {
@@ -35,7 +44,7 @@ export function describeBasis(unusual: Unusual): string | undefined {
   const limit = lacksLines ? ' The logs have too many kinds of line to tell which are new.' : '';
   if (leadsOf(unusual).length === 0) return `${compared}, no line or function stands out.${limit}`;
   if (samples < FEW_RUNS) return `${compared}. That is few, so any of these may be chance.${limit}`;
-  const chance = byChance >= 0.5 ? ` Chance alone gives a run about ${Math.round(byChance)} such.` : '';
+  const chance = byChance >= 0.5 ? ` By chance, a run has about ${count(Math.round(byChance), 'new sign')}.` : '';
   return `${compared}.${chance}${limit}`;
 }
 

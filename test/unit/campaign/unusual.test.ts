@@ -1,13 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import { saveLog } from '../../../src/backends/saved-log.js';
 import { compare, type Suspect } from '../../../src/campaign/unusual/compare.js';
 import { SignsObserver } from '../../../src/campaign/unusual/observer.js';
 import { signOfFunction, signOfLine } from '../../../src/campaign/unusual/signs.js';
-import type { Logged } from '../../../src/campaign/unusual/stored-signs.js';
+import { type Logged, readCourse } from '../../../src/campaign/unusual/stored-signs.js';
 import { addSigns, emptyTally, MOST } from '../../../src/campaign/unusual/tally.js';
 import { renderUnusual } from '../../../src/results/report/unusual-text.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import type { SignTallies, SignTally, Unusual } from '../../../src/results/store/unusual.js';
 import { leadsOf } from '../../../src/results/words/describe-unusual.js';
+import { smallEnvironment } from '../../support/small-campaign.js';
 
 const failure = { rule: 'stale-read', checker: 'linearizability' };
 const sign = (line: string) => signOfLine(line) as string;
@@ -100,6 +102,9 @@ describe('a failing run', () => {
       ['slow disk', 'once'],
     ]);
     expect(renderUnusual(unusual)).not.toMatch(/recovering|tiny|slow/);
+    expect(renderUnusual(compared([logged(22, 'recovering')], { valid: tally(20) }), 200)).toMatch(
+      /no line or function stands out\.\n.*recovering.* It may come with any kill: valid runs had too few to tell\.$/,
+    );
   });
 
   it('has no new line where valid runs have many words in one place, or too many kinds to keep', () => {
@@ -177,4 +182,14 @@ describe('the signs of a run that fails in its third episode', () => {
   it('do not count a line as valid that a stuck node goes on logging', () => {
     expect(Object.keys(concluded('livelock').beginnings?.had ?? {})).toEqual([sign('elected')]);
   });
+});
+
+it('a stored run is read up to its violation, without the last words of its crash', async () => {
+  const folder = (await smallEnvironment()).store.create('run');
+  const lines = ['bad header', 'panic: no such entry', 'peer is gone'].map((text, at) => ({ text, timeUs: at }));
+  saveLog({ folder: folder.path }, 'n1', lines);
+  const crash = { kind: 'crash', timeUs: 1, node: 'n1', cause: 'panic', reason: 'panic: no such entry', log: [] };
+  folder.write('history.ndjson', `${JSON.stringify(crash)}\n`);
+  const course = await readCourse(folder, { options: { nodes: 1 } } as RunRecord, 1);
+  expect(course.lines.map(({ first }) => first.text)).toEqual(['bad header']);
 });

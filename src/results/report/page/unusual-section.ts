@@ -8,6 +8,7 @@ import {
   describeRarity,
   doubtfulOf,
   functionName,
+  lastResortOf,
   leadsOf,
 } from '../../words/describe-unusual.js';
 import type { RunView } from '../run-view/run-view.js';
@@ -33,7 +34,7 @@ function comparison(unusual: Unusual, debug?: string): Markup {
     unusual.more > 0 ? html`<p class="checkfacts">${grouped(unusual.more)} more are left out.</p>` : undefined;
   return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, debug)}
 ${describeOptions(unusual).map((sentence) => html`<p>${sentence}</p>`)}
-${doubtful.length > 0 ? html`<details class="more"><summary>${count(doubtful.length, 'sign that says', 'signs that say')} little</summary>${table(doubtful, unusual, debug)}${more}</details>` : more}`;
+${doubtful.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(doubtful.length, 'sign that says', 'signs that say')} little</summary>${table(doubtful, unusual, debug)}${more}</details>` : more}`;
 }
 
 function table(signs: readonly UnusualSign[], unusual: Unusual, debug: string | undefined): Markup | undefined {
