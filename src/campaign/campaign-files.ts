@@ -1,3 +1,4 @@
+import type { KeyObject } from 'node:crypto';
 import { renderCampaignHtml } from '../results/report/campaign-html.js';
 import { campaignJunit } from '../results/report/junit.js';
 import { renderLcov } from '../results/report/lcov.js';
@@ -11,7 +12,6 @@ import { offeredEntries, verdictWithout } from '../results/verdict/known.js';
 import { tallyOfLists } from '../results/verdict/tally.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
 import { earlierCampaign } from './earlier-campaign.js';
-import type { CampaignEnvironment } from './environment.js';
 import type { Rules } from './strategy.js';
 import { explainFailures } from './unusual/explain.js';
 
@@ -102,7 +102,11 @@ export async function finishCampaign(
   folder: RunFolder,
   draft: CampaignRecord,
   rules: Rules,
-  { store, signKey, signal }: Pick<CampaignEnvironment, 'store' | 'signKey'> & { readonly signal?: AbortSignal },
+  {
+    store,
+    signKey,
+    signal,
+  }: { readonly store: ResultsStore; readonly signKey?: KeyObject | undefined; readonly signal?: AbortSignal },
 ): Promise<Campaign> {
   await explainFailures(draft, store, signal);
   const record = writeCampaign(folder, draft, rules, store);

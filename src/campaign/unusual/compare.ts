@@ -4,7 +4,6 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { SignTallies, SignTally, Unusual, UnusualOption, UnusualSign } from '../../results/store/unusual.js';
 import { type Failure, sameFailure } from '../../results/verdict/failure.js';
 import { flagName } from '../../run/record/replay-command.js';
-import { CULPRITS } from '../strategies/hunt/causes.js';
 import { OFTEN } from './observer.js';
 import { isComplaint, isOfLine, isOfProgram, signOfFunction, signOfOption } from './signs.js';
 import type { Course, Logged } from './stored-signs.js';
@@ -30,6 +29,9 @@ const VARIANTS = 4;
 
 /** The functions that a node enters within this time are one event. */
 const BURST_US = usFromMs(5);
+
+/** Fewer failing runs have too much in common by chance. */
+const LEAST_FAILING = 3;
 
 /** An option stands out if chance would give it to all failing runs less often than this. */
 const CHANCE = 0.01;
@@ -167,7 +169,7 @@ function doubtOf(
   );
   if (untried) return { doubt: 'fault', fault: untried.kind };
   // The shrunk run is not among the failing runs, and one name may cover several bugs.
-  const isAlone = !failing.lacksLines && failing.runs > 0 && sign.failing <= Number(failing.runs >= CULPRITS.least);
+  const isAlone = !failing.lacksLines && failing.runs > 0 && sign.failing <= Number(failing.runs >= LEAST_FAILING);
   return isAlone ? { doubt: 'once' } : {};
 }
 
@@ -189,7 +191,7 @@ function byWeight(left: Found, right: Found, validRuns: number): number {
 function optionsOf(drawn: Suspect['drawn'], kept: readonly string[], sides: Sides): UnusualOption[] {
   return Object.entries(drawn).flatMap(([name, value]) => {
     const { valid, failing } = countsOf(signOfOption(name, value) ?? '', sides);
-    const isInAll = failing >= CULPRITS.least && failing === sides.failing.runs;
+    const isInAll = failing >= LEAST_FAILING && failing === sides.failing.runs;
     const standsOut = isInAll && ((valid + 1) / (sides.valid.runs + 2)) ** failing < CHANCE;
     const isKept = kept.includes(name);
     return standsOut || isKept

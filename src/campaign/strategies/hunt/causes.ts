@@ -4,6 +4,7 @@ import { episodesIn, type RunOptions } from '../../../results/store/run-record.j
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { sumOfCounts, triggerOf, USUALLY } from '../../../results/verdict/triggers.js';
 import type { PossibleRuns } from '../../drawing/possible-runs.js';
+import { traitsOfOption } from '../../option-traits.js';
 
 type Culprit = NonNullable<HuntState['culprits']>[number];
 
@@ -15,9 +16,6 @@ export const CULPRITS = { least: 3, most: 8 } as const;
  * `excess`. The cause is the most suspect trait, and those that are `nearly` as suspect.
  */
 const SUSPECT = { common: 0.75, excess: 0.3, nearly: 0.8 } as const;
-
-/** A numeric option up to this value counts as tiny: a short run reaches such a limit. */
-const TINY = 16;
 
 /** The options of a nemesis that tell what it does. */
 const TELLING = ['kind', 'change', 'shape', 'damage', 'cue', 'at'] as const;
@@ -33,12 +31,6 @@ export function traitsOfRun({ workload, nemeses, systemOptions }: RunOptions): s
   ]);
   const settings = Object.entries(systemOptions).flatMap(([name, value]) => traitsOfOption(name, value));
   return [...new Set([workload, ...faults, ...settings])];
-}
-
-/** The option's value, and then whether it is tiny. A duration has no traits. */
-export function traitsOfOption(name: string, value: unknown): string[] {
-  if (/^[\d.]+ms$/.test(String(value))) return [];
-  return [`--${name}=${value}`, ...(Number(value) <= TINY ? [`--${name} is tiny`] : [])];
 }
 
 /**
