@@ -129,6 +129,9 @@ class WatchedReplay implements Onlooker, Replay {
     this.watch?.beforeEvent(timeUs);
     this.tell((look) => look.beforeEvent?.());
     if (this.state === 'playing') return;
+    // The last event may lie well before the moment, from which a command's time counts.
+    const { world } = this.inside as Inside;
+    if (this.moment?.kind === 'time') world.nowUs = Math.max(world.nowUs, Math.min(this.moment.timeUs, timeUs));
     this.leave();
     this.ending.abort();
     throw this.ending.signal.reason;
