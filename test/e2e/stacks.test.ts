@@ -17,7 +17,33 @@ it.each(['--stacks', '--core'])('debug %s says what a reference protocol has ins
   });
 });
 
-describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('at the crash of a Linux program', () => {
+/** A server that fails after its twelfth request. */
+const RAISER = `#!/usr/bin/env python3
+def apply(log):
+    return log[1]
+import socket
+server = socket.create_server(("", 8080))
+for _ in range(12):
+    with server.accept()[0] as client:
+        if client.recv(4096):
+            client.sendall(b"HTTP/1.1 200 OK\\r\\nConnection: close\\r\\nContent-Length: 4\\r\\n\\r\\nnull")
+apply([])
+`;
+
+const isUnsupervised = await lacksSupervisor();
+
+inTurn(it.skipIf(isUnsupervised || lacksTool('python3')))('debug shows the line of an uncaught exception', async () => {
+  const results = temporaryFolder();
+  const bin = join(results, 'keeper.py');
+  writeFileSync(bin, RAISER, { mode: 0o755 });
+  const assay = (...args: string[]) => quickAssay(join(PACKAGE_ROOT, NATIVE_GUESTS), args, { ASSAY_RESULTS: results });
+  await assay('run', 'keeper', '--bin', bin, ...'--time-limit 1s --nemesis none --seed 1'.split(' '));
+  const { stdout, exitCode } = await assay('debug', 'latest');
+  expect(stdout).toMatch(/n1 logs as it crashes:\n.*keeper\.py", line 3, in apply\n.*IndexError/s);
+  expect(exitCode).toBe(0);
+});
+
+describe.skipIf(isUnsupervised || lacksTool('gdb'))('at the crash of a Linux program', () => {
   async function crashed() {
     const results = temporaryFolder();
     const assay = (...args: string[]) =>

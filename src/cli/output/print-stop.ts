@@ -14,7 +14,7 @@ export function nextSteps(session: Session): Look {
     atMoment(stop, { nodes }) {
       const running = [...nodes.values()].filter(linuxProcessOf).map(({ id }) => id);
       const node = stop.nodes.find((id) => running.includes(id)) ?? running[0];
-      const living = stop.isCrash ? running.find((id) => !stop.nodes.includes(id)) : node;
+      const living = stop.crash ? running.find((id) => !stop.nodes.includes(id)) : node;
       const steps = [
         ['--files DIR', "write each node's files, and say what was unsynced or lost"],
         ['--pcap FILE', 'write the traffic so far, for Wireshark'],

@@ -15,7 +15,7 @@ export interface InspectedNodes {
 
 const OTHER_WAYS = {
   guest:
-    'A node in WebAssembly, in JavaScript or in lock-step has none between two events. The report has the stack of its crash, and --files writes its disk.',
+    'A node in WebAssembly, in JavaScript or in lock-step has none between two events. A crash has its stack in the log, and --files writes the disk.',
   hosted: "These nodes run in Assay's own process, where --inspect stops for Node's inspector.",
 } as const;
 

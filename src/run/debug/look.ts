@@ -2,6 +2,7 @@ import type { Losses } from '../../backends/sim/files/file-system.js';
 import { HostedSimNode } from '../../backends/sim/hosted-node.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { Wiretap } from '../../backends/sim/wiretap.js';
+import type { CrashEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
@@ -63,8 +64,8 @@ export interface Stop {
   readonly why: string;
   /** The nodes that the moment is about. Empty if it is about none in particular. */
   readonly nodes: readonly NodeId[];
-  /** Whether the one node in `nodes` is crashing. */
-  readonly isCrash?: boolean;
+  /** Present if the one node in `nodes` is crashing: how that ends. */
+  readonly crash?: CrashEvent;
   /** Present inside a turn: the thread of the one node in `nodes` that has come to the moment. */
   readonly thread?: number | undefined;
 }

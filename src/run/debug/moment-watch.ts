@@ -52,7 +52,7 @@ export class MomentWatch {
     if (moment.kind === 'time' && timeUs > moment.timeUs) this.stop(moment);
     // No Linux program has stopped for this crash. Before its event, the process still exists.
     else if (moment.kind === 'crash' && timeUs >= moment.crash.timeUs)
-      this.stop({ timeUs, why: moment.why, nodes: [moment.crash.node], isCrash: true });
+      this.stop({ timeUs, why: moment.why, nodes: [moment.crash.node], crash: moment.crash });
   }
 
   /** @throws AssayError `unsupported` if this kind of guest has no such moment */
@@ -98,7 +98,7 @@ export class MomentWatch {
     const causes = told.map((text) => text.slice(0, REASON_LENGTH));
     const stop = (does: string, thread: number): void => {
       if (world.nowUs <= afterUs || world.nowUs < crash.timeUs - SHUTDOWN_US) return;
-      this.stop({ timeUs: world.nowUs, why: `as ${node.id} ${does}, ${why}`, nodes: [node.id], thread, isCrash: true });
+      this.stop({ timeUs: world.nowUs, why: `as ${node.id} ${does}, ${why}`, nodes: [node.id], thread, crash });
     };
     const onLine = (line: string, thread: number): void => {
       if (causes.some((cause) => plainText({ text: line }).includes(cause))) stop('logs why it fails', thread);

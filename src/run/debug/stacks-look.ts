@@ -1,8 +1,10 @@
 import { AssayError } from '../../core/kernel/errors.js';
+import { Inspector } from '../../guests/linux/inspect/inspector.js';
+import { programsOf } from '../../guests/linux/inspect/programs.js';
 import { type Choice, StackReader } from '../../guests/linux/inspect/stacks/reader.js';
 import { describeStacks } from '../../guests/linux/inspect/stacks/text.js';
 import { inspectedNodes } from './inspected-nodes.js';
-import type { Look } from './look.js';
+import { type Look, linuxProcessOf, type Replay, type Stop } from './look.js';
 
 export interface StacksOptions extends Choice {
   readonly node: string | undefined;
@@ -17,6 +19,7 @@ export function stacksLook(options: StacksOptions, print: (line: string) => void
   return {
     atMoment(stop, replay) {
       const { inspectors, notes, otherWay } = inspectedNodes(replay, options.node);
+      for (const line of lastWordsOf(stop, replay)) print(line);
       if (otherWay && options.isAsked) throw new AssayError('unsupported', ONLY_LINUX, otherWay);
       if (otherWay) return print(`Only Linux programs have stacks to print. ${otherWay}`);
       const reader = new StackReader(options);
@@ -29,4 +32,12 @@ export function stacksLook(options: StacksOptions, print: (line: string) => void
       for (const line of ['', ...describeStacks(stacks, options.all), ...allNotes]) print(line);
     },
   };
+}
+
+/** A runtime such as Python's has left the faulty function when it tells of an exception. Only its log has that stack. */
+function lastWordsOf({ crash }: Stop, replay: Replay): string[] {
+  if (!crash || crash.log.length === 0) return [];
+  const native = linuxProcessOf(replay.node(crash.node, '--node'));
+  if (native && programsOf(new Inspector(native)).every(({ language }) => language === undefined)) return [];
+  return ['', `${crash.node} logs as it crashes:`, ...crash.log.map((line) => `    ${line}`)];
 }
