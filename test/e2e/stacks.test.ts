@@ -17,7 +17,7 @@ it.each(['--stacks', '--core'])('debug %s says what a reference protocol has ins
   });
 });
 
-/** A server that fails after its twelfth request. */
+/** A server that promises nothing, and crashes after its twelfth request. */
 const RAISER = `#!/usr/bin/env python3
 def apply(log):
     return log[1]
@@ -26,7 +26,7 @@ server = socket.create_server(("", 8080))
 for _ in range(12):
     with server.accept()[0] as client:
         if client.recv(4096):
-            client.sendall(b"HTTP/1.1 200 OK\\r\\nConnection: close\\r\\nContent-Length: 4\\r\\n\\r\\nnull")
+            client.sendall(b"HTTP/1.1 500 Error\\r\\nConnection: close\\r\\nContent-Length: 4\\r\\n\\r\\nnull")
 apply([])
 `;
 
