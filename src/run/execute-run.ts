@@ -178,7 +178,7 @@ class Run {
       onEvent: (event) => {
         this.storyteller?.observe(event);
         this.guestStory?.onEvent(event);
-        this.scheduleWatch?.listeners.onEvent?.(event);
+        this.scheduleWatch?.listeners.onEvent(event);
         this.livelock?.observe(event);
         if (event.kind !== 'trace') this.lateCrashes.observe(event);
         if (event.kind === 'fault') this.likelyCause.observe(event);

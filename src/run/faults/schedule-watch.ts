@@ -1,3 +1,4 @@
+import type { ClusterOptions } from '../../backends/cluster.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { kindOfStep } from '../../core/history/signs.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -6,7 +7,6 @@ import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { Landmark, Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { findingOf } from '../../results/verdict/failure.js';
 import { Course } from '../record/course.js';
-import type { Listeners } from '../record/listeners.js';
 import { Landmarks } from './landmarks.js';
 
 interface Strike {
@@ -19,7 +19,7 @@ interface Strike {
 /** Follows a simulated run of a schedule, to aim its faults and to store what they followed, met and lost. */
 export class ScheduleWatch {
   readonly landmarks = new Landmarks();
-  readonly listeners: Listeners;
+  readonly listeners: Pick<Course, 'onEvent'> & Pick<ClusterOptions, 'onSend' | 'onDiskStep' | 'onDiskLoss'>;
   private readonly course = new Course();
   private readonly strikes = new Map<ScheduledFault, Strike>();
 
