@@ -56,7 +56,8 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
   let limits: RunLimits = {
     leftMs,
     patienceMs,
-    endsAtViolation: endsEarly && !request.goesOn,
+    // After a known failure, a silent cluster may have a new one.
+    endsAtViolation: endsEarly && (!request.goesOn || (!request.known && options.audits === true && 'if-silent')),
     mostEvents: endsEarly && traitsOf(options.backend, given.catalogue).replayable ? MOST_EVENTS : undefined,
     episodes: endsEarly ? { timesStart: request.playsAllEpisodes ? Infinity : TIMES_START, leftMs } : undefined,
   };

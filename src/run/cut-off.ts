@@ -17,8 +17,8 @@ export interface RunLimits {
    * point on every machine.
    */
   readonly mostEvents?: number | undefined;
-  /** Whether the run ends soon after a safety violation. */
-  readonly endsAtViolation?: boolean | undefined;
+  /** Whether the run ends soon after a safety violation, or only once its cluster also serves nobody. */
+  readonly endsAtViolation?: boolean | 'if-silent' | undefined;
   /** Returns how much real time the run has left. */
   readonly leftMs?: (() => number) | undefined;
   /** A limit on the real time of a simulated run. Unlike `leftMs`, it does not shorten the checkers' time. */

@@ -169,11 +169,17 @@ class Run {
     this.cutOff = new CutOff(limits, this.endingSignal(), () => {
       if (plan.traits.virtualTime) this.recorder.isClosed = true;
     });
-    const watch = limits.endsAtViolation && new ViolationWatch(plan, checkers, () => this.endAtViolation());
-    const dead =
-      options.thrifty && !schedule?.shows
-        ? new DeadCluster(options, liveness, this.lateCrashes, () => this.cutOff.end('standstill'))
-        : undefined;
+    const watch = limits.endsAtViolation === true && new ViolationWatch(plan, checkers, () => this.endAtViolation());
+    const onSilence = (isHealed: boolean): void => {
+      if (isHealed && this.lateCrashes.hasViolation?.()) this.cutOff.end('standstill');
+      else if (
+        limits.endsAtViolation === 'if-silent' &&
+        checkers.some((each) => each.isSafety && each.hasViolation?.())
+      )
+        this.endAtViolation();
+    };
+    const endsInSilence = (options.thrifty && !schedule?.shows) || limits.endsAtViolation === 'if-silent';
+    const dead = endsInSilence ? new DeadCluster(options, liveness, onSilence) : undefined;
     this.recorder = new Recorder({
       onEvent: (event) => {
         this.storyteller?.observe(event);

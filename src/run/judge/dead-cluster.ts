@@ -1,5 +1,4 @@
 import type { Liveness } from '../../checkers/liveness/liveness.js';
-import type { Checker } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -9,8 +8,8 @@ import { standstillMs } from './livelock-watch.js';
 const LEAST_FAILURES = 5;
 
 /**
- * Notices a cluster that serves nobody after a node has crashed or panicked. The crash has made the run invalid already,
- * and explains the silence, so further waits would show nothing. Without a crash it never decides: the cluster may be slow.
+ * Notices a cluster that serves nobody for long. That proves nothing, because it may be slow. But if the run is invalid
+ * already, its violation explains the silence, and further waits would show nothing.
  */
 export class DeadCluster {
   private readonly limitUs: Micros;
@@ -19,11 +18,11 @@ export class DeadCluster {
   private failures = 0;
   private isRecovering = false;
 
+  /** @param onSilence is told whether the load is over and no fault is in force */
   constructor(
     options: RunOptions,
     private readonly liveness: Liveness,
-    private readonly crashes: Checker,
-    private readonly onFound: () => void,
+    private readonly onSilence: (isHealed: boolean) => void,
   ) {
     this.limitUs = usFromMs(standstillMs(options, liveness));
   }
@@ -34,6 +33,6 @@ export class DeadCluster {
     else if (kind === 'fail' || kind === 'info') this.failures++;
     else if (kind === 'ok' || kind === 'fault') [this.sinceUs, this.failures] = [timeUs, 0];
     const isSilent = this.failures >= LEAST_FAILURES && timeUs - this.sinceUs >= this.limitUs;
-    if (this.isRecovering && isSilent && this.liveness.health.isCalm && this.crashes.hasViolation?.()) this.onFound();
+    if (isSilent) this.onSilence(this.isRecovering && this.liveness.health.isCalm);
   }
 }

@@ -158,3 +158,24 @@ describe('a violation ends a run of a minute early', () => {
     expect([watched.verdict, watched.streamHash]).toEqual(['valid', plain.streamHash]);
   });
 });
+
+it('a run that goes on after a violation ends once its cluster also serves nobody, and a valid one does not', async () => {
+  const outage = (duration: string) => ({
+    name: 'kill',
+    options: { target: 'all', after: 'calm', interval: '1s', duration },
+  });
+  const run = {
+    ...RAFT,
+    nemeses: [outage('100ms'), outage('20s')],
+    rate: 5,
+    timeLimitMs: 2000,
+    seed: 1,
+  };
+  const broken = await perform(
+    { ...run, systemOptions: { mutant: 'persist-nothing' } },
+    { endsAtViolation: 'if-silent' },
+  );
+  expect(broken).toMatchObject({ verdict: 'invalid', cutOff: { reason: 'violation' } });
+  expect(broken.cutOff?.atUs).toSatisfy((us) => us > 10e6 && us < 20e6);
+  expect((await perform(run, { endsAtViolation: 'if-silent' })).cutOff).toBeUndefined();
+});
