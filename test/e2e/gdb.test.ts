@@ -158,7 +158,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     const refusal = async (...flags: string[]) => (await assay(folder, ['debug', 'latest', ...flags])).stderr;
     expect(await refusal('--gdb', 'n9')).toContain('The nodes are n1, n2 and n3.');
     expect(await refusal('--at', '300ms', '--gdb', 'n2:redis')).toContain('It runs followers.');
-    expect(await refusal('--port', '0')).toContain('Add --gdb NODE.');
+    expect(await refusal('--port', '0')).toContain('Add --gdb NODE or --inspect.');
     expect(await refusal(...EARLY, '--', '--nonsense')).toContain('gdb has ended before it reached the node');
     const output = await gdbOn(folder, EARLY, [
       ...['reverse-continue', 'break main', 'reverse-continue', 'reverse-continue', 'watch last', 'continue'],

@@ -69,7 +69,7 @@ export class GdbLook implements Look {
     this.native = native;
     this.ending = undefined;
     native.onPause = (pause) => this.guarded(() => this.tell(pause as News));
-    this.tell({ kind: 'process', native, life: node.incarnation });
+    this.tell({ kind: 'up', native, life: node.incarnation });
   }
 
   beforeEvent(): void {

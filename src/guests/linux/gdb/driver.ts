@@ -10,7 +10,8 @@ type Cause = Move['kind'] | 'fatal' | 'exit' | 'slice' | 'unwatched';
 
 /** What happens in a replay. At `moment` and `end`, the cluster stands still too. `over` comes after the run. */
 export type News =
-  | { readonly kind: 'process'; readonly native: NativeProcess; readonly life: number }
+  /** The node has a new process. */
+  | { readonly kind: 'up'; readonly native: NativeProcess; readonly life: number }
   | (Report<'paused'> & { readonly cause: Cause })
   | { readonly kind: 'moment' | 'end'; readonly thread?: number | undefined }
   /** `how` continues "n1 …". */
@@ -84,7 +85,7 @@ export class Driver {
     this.isPaused = news.kind === 'paused';
     this.signal = news.kind === 'paused' && (news.cause === 'signal' || news.cause === 'fatal') ? news.detail : 0;
     switch (news.kind) {
-      case 'process':
+      case 'up':
         this.current = new Inspector(news.native);
         this.traps = undefined;
         this.position = { life: news.life, anchor: 0, move: undefined };

@@ -56,7 +56,7 @@ export function* forward(trip: Trip, wishes: Wishes): Journey<Halt> {
       trip.say(`${node} ${news.how} at ${trip.time()}. If it starts again, your breakpoints go with it.`);
       isStepLost ||= stepped !== undefined;
       stepped = undefined;
-    } else if (news.kind === 'process') {
+    } else if (news.kind === 'up') {
       const other = news.native.launch.file === file ? '' : ' It runs another program now, in which gdb does not stop.';
       trip.say(`${node} starts again at ${trip.time()}.${other}`);
     } else if (news.kind === 'end' && driver.isPaused) {

@@ -66,7 +66,7 @@ export class GdbSession {
     invariant(connection, () => 'the session is not open');
     const target = chooseTarget(new Inspector(native), { node, name: this.options.program, thread });
     const driver = new Driver(target.program);
-    driver.learn({ kind: 'process', native, life });
+    driver.learn({ kind: 'up', native, life });
     driver.learn({ kind: 'moment', thread });
     this.invite(connection, target, surroundings);
     this.server = new GdbServer(connection, driver, surroundings);

@@ -1,8 +1,10 @@
 import { constants } from 'node:os';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { IN_CONTAINER } from '../../../../../src/backends/docker/relaunch/view.js';
 import { mayHold } from '../../../../../src/guests/linux/gdb/conditions.js';
 import { resumptionIn } from '../../../../../src/guests/linux/gdb/forward.js';
 import { legsTo, type Move } from '../../../../../src/guests/linux/gdb/position.js';
+import { GdbSession } from '../../../../../src/guests/linux/gdb/session.js';
 import { gdbSignal } from '../../../../../src/guests/linux/gdb/signals.js';
 import { InsertedTraps } from '../../../../../src/guests/linux/gdb/traps.js';
 
@@ -60,4 +62,12 @@ it("gdb's wish to go on names the stepped thread, and whether others may stop", 
 it.runIf(process.platform === 'linux')('signals get the numbers that gdb has for them', () => {
   const { SIGSEGV, SIGBUS, SIGURG, SIGUSR1 } = constants.signals;
   expect([SIGSEGV, SIGBUS, SIGURG, SIGUSR1, 32, 33, 63].map(gdbSignal)).toEqual([11, 10, 16, 30, 77, 45, 75]);
+});
+
+it.each([undefined, 0])('gdb is refused once Assay has restarted in a container, with the port %s', (port) => {
+  vi.stubEnv(IN_CONTAINER, '1');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(() => new GdbSession({ program: undefined, port, args: [] })).toThrow(
+    expect.objectContaining({ code: 'unsupported', wayOut: expect.stringContaining('--core') }),
+  );
 });
