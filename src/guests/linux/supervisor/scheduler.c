@@ -17,6 +17,8 @@
 #define QUICK_READINGS 100
 // A thread that logs more often without waiting pays for it, so that a loop that only logs lets time pass.
 #define MOST_FREE_CALLS 1000
+// Each call that may be free has its descriptor in this argument.
+#define DESCRIPTOR_AT 0
 
 static bool reports_calls;
 // A bit for each output stream that is a free log.
@@ -84,7 +86,7 @@ static bool is_free(Thread *thread) {
   bool may_log = number == SYS_write || number == SYS_writev || number == SYS_fstat || number == SYS_newfstatat ||
                  number == SYS_ioctl;
   if (!free_logs || !may_log || points_until_stall > 0) return false;
-  int stream = stream_behind(thread, (int)thread->call.args[0]);
+  int stream = stream_behind(thread, (int)thread->call.args[DESCRIPTOR_AT]);
   return stream <= STDERR_FILENO && free_logs >> stream & 1 && ++thread->free_calls_awake <= MOST_FREE_CALLS;
 }
 

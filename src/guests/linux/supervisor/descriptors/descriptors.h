@@ -87,9 +87,9 @@ int close_later(int descriptor);
 void return_borrowed(void);
 // Without a look at the kernel, so it may be false for an emulated descriptor too.
 bool is_known_as_emulated(const Thread *thread, int number);
-// Call it when this descriptor is closed.
 // The output stream, or 0. Of other descriptors than 1 and 2, it knows only those that were used before.
 int stream_behind(const Thread *thread, int number);
+// Call it when this descriptor is closed.
 void forget_descriptor(const Thread *thread, int number);
 // Call it when the flags of any descriptor change, or many are closed.
 void forget_descriptors(void);
