@@ -1,5 +1,5 @@
 // Writes an ELF core, as Linux does. See fs/binfmt_elf.c there.
-import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
+import { closeSync, ftruncateSync, openSync, rmSync, writeSync } from 'node:fs';
 import { wordAt } from '../places/elf.js';
 import { bytesOfText } from '../wire/texts.js';
 import { type Mapping, REGISTERS, type Thread } from './inspector.js';
@@ -28,6 +28,7 @@ interface Part {
   readonly rights: string;
 }
 
+/** It leaves no part of a core, which would keep a full disk full. */
 export function writeCore(program: Program, path: string): void {
   const pageBytes = pageBytesOf(program);
   const parts = program.mappings.flatMap((mapping) => partsOf(program, mapping, pageBytes));
@@ -46,6 +47,9 @@ export function writeCore(program: Program, path: string): void {
     }
     writeAll(file, Buffer.concat([headOf(rows.length), ...rows, notes]), 0);
     ftruncateSync(file, end);
+  } catch (error) {
+    rmSync(path, { force: true });
+    throw error;
   } finally {
     closeSync(file);
   }

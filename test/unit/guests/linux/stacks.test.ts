@@ -1,4 +1,4 @@
-import { mkdtempSync, statSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, statSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
@@ -89,6 +89,24 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
         // The program has mapped more than 1 GiB.
         expect(statSync(join(folder, 'c.core')).size).toBeLessThan(5e6);
       });
+
+      inTurn(it)('shows guessed stacks if no core can be written for it, and says so', async () => {
+        const { stacks, notes } = await lookAt({ file, args: ['segv'] }, atDeath, (inspector) => {
+          vi.stubEnv('TMPDIR', join(folder, 'missing'));
+          return new StackReader({ all: false, mayDump: true }).read(inspector);
+        }).finally(() => vi.unstubAllEnvs());
+        expect(stacks[0]?.frames[0]).toMatchObject({ name: 'store', line: lineOf('inspected.c', 'store') });
+        expect(notes).toEqual([expect.stringMatching(/needs a core in .*missing: ENOENT.* guessed/)]);
+      });
+    });
+
+    it('leaves no part of a core on a full disk', async () => {
+      const path = join(folder, 'full.core');
+      symlinkSync('/dev/full', path);
+      await lookAt({ file, args: ['read'] }, 50, (inspector) =>
+        expect(() => dumpCore(programsOf(inspector)[0] as Process, path)).toThrow('ENOSPC'),
+      );
+      expect(existsSync(path)).toBe(false);
     });
 
     it('shows guessed stacks without gdb, and says what to install', async () => {

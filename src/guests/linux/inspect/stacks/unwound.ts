@@ -35,8 +35,9 @@ export function nativeStacks(program: Program, threads: readonly Thread[]): Stac
 }
 
 function unwind(gdb: string, program: Program, threads: readonly Thread[]): { frames?: Frame[][]; failure?: string } {
-  const folder = mkdtempSync(join(tmpdir(), 'assay-core-'));
+  let folder: string | undefined;
   try {
+    folder = mkdtempSync(join(tmpdir(), 'assay-core-'));
     // gdb numbers the threads in the order of the core. An answer begins with the number that its command began with.
     const commands = threads.map((thread) => {
       const command = `-stack-list-frames --thread ${program.threads.indexOf(thread) + 1} 0 ${MOST_FRAMES - 1}`;
@@ -51,8 +52,12 @@ function unwind(gdb: string, program: Program, threads: readonly Thread[]): { fr
     const answers = new Map([...stdout.matchAll(/^(\d+)\^done,(.*)/gm)].map(([, id, text]) => [Number(id), text]));
     if (answers.size === 0) return { failure: stderr?.trim().split('\n').at(-1) || shortMessage || 'no answer' };
     return { frames: threads.map(({ id }) => framesIn(program, answers.get(id) ?? '')) };
+  } catch (error) {
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (syscall === undefined) throw error;
+    return { failure: `it needs a core in ${tmpdir()}: ${code}` };
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
   }
 }
 
