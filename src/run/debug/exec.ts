@@ -52,7 +52,8 @@ export function execLook(id: string, words: readonly string[], terminal: Termina
       const node = nodeIn(replay);
       if (node.isPaused) terminal.note(`${id} is paused at this moment. It resumes for the command.`);
       node.resume();
-      const run = (program: string, ...args: string[]): void => {
+      /** Returns the name under which the node has the program, if it could run it. */
+      const run = (program: string, ...args: string[]): string | undefined => {
         let ended = execute(node, [program, ...args], runAlone, terminal);
         const brought = ended.isMissing ? bring(program, node) : undefined;
         if (brought) ended = execute(node, [brought, ...args], runAlone, terminal);
@@ -61,21 +62,34 @@ export function execLook(id: string, words: readonly string[], terminal: Termina
           : 'neither it nor this machine has that program';
         if (ended.isMissing) terminal.note(`${id} cannot run ${program}: ${why}.`);
         terminal.onExit(ended.code);
-      };
-      const runLine = (shell: string, line: string): void => {
-        for (const [word] of line.matchAll(COMMAND_WORDS)) bring(word, node);
-        run(shell, '-c', ONE_LINE, 'sh', line);
+        return ended.isMissing ? undefined : (brought ?? program);
       };
       const [first = 'sh', ...rest] = words;
-      if (!isShell(words))
-        return rest.length === 0 && /\s/.test(first) && !isFile(first) ? runLine('sh', first) : run(first, ...rest);
-      for (;;) {
-        const line = terminal.read(`${id} at ${showTime(replay.nowUs)}$ `);
-        if (line === undefined || line.trim() === 'exit') return;
-        if (line.trim() !== '') runLine(first, line);
-      }
+      const isLine = rest.length === 0 && /\s/.test(first) && !isFile(first);
+      if (!isLine && !isShell(words)) return void run(first, ...rest);
+      // The shell is tried first, because a line may end as silently as a missing program does.
+      const shell = run(isLine ? 'sh' : first, '-c', ':');
+      if (shell === undefined) return;
+      const runLine = (line: string): number => {
+        for (const [word] of line.matchAll(COMMAND_WORDS)) bring(word, node);
+        return execute(node, [shell, '-c', ONE_LINE, 'sh', line], runAlone, terminal).code;
+      };
+      terminal.onExit(
+        isLine ? runLine(first) : runEach(() => terminal.read(`${id} at ${showTime(replay.nowUs)}$ `), runLine),
+      );
     },
   };
+}
+
+/** Runs the user's lines up to `exit` or the end of the input, and returns the shell's exit code. */
+function runEach(read: () => string | undefined, runLine: (line: string) => number): number {
+  let code = 0;
+  for (let line = read(); line !== undefined; line = read()) {
+    const exit = /^exit(?: +(\d+))?$/.exec(line.trim());
+    if (exit) return Number(exit[1] ?? code) % 256;
+    if (line.trim() !== '') code = runLine(line);
+  }
+  return code;
 }
 
 /** Whether the command is a shell that would read its commands from the user. */
@@ -114,7 +128,7 @@ function execute(
   throw new AssayError(
     'bad-argument',
     `--exec runs a command beside a node's process, and that of ${id} ${wasUp ? 'ended before the command did' : 'is down at this moment'}`,
-    'Choose another node or an earlier --at, or read its files with --files DIR.',
+    'Choose another node or another --at, or read its files with --files DIR.',
   );
 }
 

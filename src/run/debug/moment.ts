@@ -12,7 +12,8 @@ import { type Finding, findingsOf, provenAtUs } from '../../results/verdict/find
 export type Moment =
   /** After all events up to this time. */
   | { readonly kind: 'time'; readonly timeUs: Micros; readonly why: string; readonly nodes: readonly NodeId[] }
-  | { readonly kind: 'end'; readonly why: string; readonly nodes: readonly NodeId[] }
+  /** `hasError` if the run is known to end with an error. */
+  | { readonly kind: 'end'; readonly why: string; readonly nodes: readonly NodeId[]; readonly hasError?: boolean }
   /** `afterUs` is the time of the node's crash before this one. */
   | { readonly kind: 'crash'; readonly crash: CrashEvent; readonly afterUs: Micros; readonly why: string }
   /** The `nth` entry into a function, or line of a log with this text, counted over all nodes unless one is named. */
@@ -80,13 +81,14 @@ function findingNamed({ checks }: RunRecord, name: string): Finding {
 
 function failureOf({ record, crashes }: Outcome, name?: string): Moment {
   const { options, checks, error, verdict } = record;
+  const hasError = error !== undefined;
   const shown = options.schedule?.shows && findingOf(checks, options.schedule.shows);
   const finding = name === undefined ? (shown ?? findingsOf(checks)[0]) : findingNamed(record, name);
   if (!finding) {
     const why = error
       ? `where the run ended with an error: ${error.message.split('\n', 1)[0]}`
       : `at the end of the run${verdict === 'invalid' ? '' : ', which has no violation'}`;
-    return { kind: 'end', why, nodes: [] };
+    return { kind: 'end', why, nodes: [], hasError };
   }
   const { checker, anomaly } = finding;
   const { title, nodes = [] } = anomaly;
@@ -95,7 +97,7 @@ function failureOf({ record, crashes }: Outcome, name?: string): Moment {
   if (crash) return atCrash(crash, crashes, `at the crash: ${title}`);
   return Number.isFinite(timeUs)
     ? { kind: 'time', timeUs, why: `at the violation: ${title}`, nodes }
-    : { kind: 'end', why: `at the end of the run, where the violation shows: ${title}`, nodes };
+    : { kind: 'end', why: `at the end of the run, where the violation shows: ${title}`, nodes, hasError };
 }
 
 function atCrash(crash: CrashEvent, all: readonly CrashEvent[], why: string): Moment {

@@ -49,7 +49,7 @@ class WatchedReplay implements Onlooker, Replay {
   private readonly ending = new AbortController();
 
   constructor(
-    private readonly moment: Moment | undefined,
+    private readonly moment: Moment,
     private readonly looks: readonly Look[],
   ) {}
 
@@ -62,15 +62,17 @@ class WatchedReplay implements Onlooker, Replay {
         onLogLine: (_, node, line) => this.watch?.onLogLine(node, line),
       }),
       onlooker: this,
-      awaitedFunctions: moment?.kind === 'function' ? [moment.text] : undefined,
+      awaitedFunctions: moment.kind === 'function' ? [moment.text] : undefined,
       hashed: true,
       signal: this.ending.signal,
     });
     for (const look of looks) look.onEnd?.(this.state === 'playing' ? record : undefined);
     // A run that has failed by itself explains a missed moment.
     const { error } = record;
-    if (error && (this.isMissed || !this.inside)) {
-      const wayOut = this.inside ? `Without --at, the replay stops there. ${error.wayOut ?? ''}`.trim() : error.wayOut;
+    const isOtherEnd = moment.kind === 'end' && !moment.hasError && !this.ending.signal.aborted && !this.failure;
+    if (error && (this.isMissed || isOtherEnd || !this.inside)) {
+      const stopThere = `To stop there: --at ${showTime(this.nowUs).replace(' ', '')}.`;
+      const wayOut = this.inside ? `${stopThere} ${error.wayOut ?? ''}`.trim() : error.wayOut;
       throw new AssayError(
         error.code as ErrorCode,
         `the replay ended at ${showTime(this.nowUs)}, before the moment: ${error.message}`,
@@ -120,7 +122,7 @@ class WatchedReplay implements Onlooker, Replay {
   onStart(inside: Inside): void {
     this.inside = inside;
     this.guarded(() => {
-      this.watch = this.moment && new MomentWatch(this.moment, inside, (stop) => this.stop(stop));
+      this.watch = new MomentWatch(this.moment, inside, (stop) => this.stop(stop));
     });
     this.tell((look) => look.onStart?.(this));
   }
@@ -131,7 +133,7 @@ class WatchedReplay implements Onlooker, Replay {
     if (this.state === 'playing') return;
     // The last event may lie well before the moment, from which a command's time counts.
     const { world } = this.inside as Inside;
-    if (this.moment?.kind === 'time') world.nowUs = Math.max(world.nowUs, Math.min(this.moment.timeUs, timeUs));
+    if (this.moment.kind === 'time') world.nowUs = Math.max(world.nowUs, Math.min(this.moment.timeUs, timeUs));
     this.leave();
     this.ending.abort();
     throw this.ending.signal.reason;

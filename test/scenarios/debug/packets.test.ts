@@ -46,8 +46,8 @@ async function hashOf(options: RunOptions): Promise<string> {
 }
 
 it('capturing the messages of a protocol changes no event', async () => {
-  const { lines, hash } = await captured(RAFT, 1_000_000, 'same.pcapng');
-  expect(lines[0]).toMatch(/^Wrote [\d,]+ messages to /);
+  const { lines, hash } = await captured(RAFT, 1_000_000, 'the same.pcapng');
+  expect(lines[0]).toMatch(/^Wrote [\d,]+ messages to .* wireshark -N n '.*the same\.pcapng'$/);
   expect(hash).toBe(await hashOf(RAFT));
 });
 

@@ -14,8 +14,10 @@ export function waitAtMost(patienceMs: number, wait: () => void): boolean {
   const state = new Int32Array(new SharedArrayBuffer(4));
   const workerData: Deadline = { state, patienceMs };
   const worker = startWorker(new URL('./worker.js', import.meta.url), { workerData }, 'require');
-  wait();
-  const isInTime = Atomics.compareExchange(state, 0, WAIT.waiting, WAIT.over) === WAIT.waiting;
-  void worker.terminate();
-  return isInTime;
+  try {
+    wait();
+    return Atomics.compareExchange(state, 0, WAIT.waiting, WAIT.over) === WAIT.waiting;
+  } finally {
+    void worker.terminate();
+  }
 }

@@ -2,6 +2,7 @@ import { count, enumerated } from '../../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { describeFault } from '../../../results/words/describe-fault.js';
+import { quote } from '../../record/replay-command.js';
 import type { Look } from '../look.js';
 import { Capture } from './capture.js';
 
@@ -42,7 +43,7 @@ function describeCapture(path: string, { counts }: Capture): string[] {
   const ofMessages =
     "These nodes exchange messages and open no connections. Each message is there as JSON; the clients' operations are in the run's history.";
   return [
-    `Wrote ${kinds.length > 0 ? enumerated(kinds) : 'no packets'} to ${path}. Open it with: wireshark -N n ${path}`,
+    `Wrote ${kinds.length > 0 ? enumerated(kinds) : 'no packets'} to ${path}. Open it with: wireshark -N n ${quote(path)}`,
     ...(counts.message > 0 ? [ofMessages] : []),
   ];
 }

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { WAL_FILE } from '../../../../src/consensus/node/wal.js';
+import type { System } from '../../../../src/core/contracts/system.js';
+import { AssayError } from '../../../../src/core/kernel/errors.js';
 import { Inspector } from '../../../../src/guests/linux/inspect/inspector.js';
 import type { NativeProcess } from '../../../../src/guests/linux/process.js';
 import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
@@ -13,6 +15,7 @@ import { type Look, linuxProcessOf, type Stop } from '../../../../src/run/debug/
 import { type Moment, momentIn, parseMoment } from '../../../../src/run/debug/moment.js';
 import { playedOutcome } from '../../../../src/run/debug/outcome.js';
 import { replayTo } from '../../../../src/run/debug/watched-replay.js';
+import raftSystem from '../../../../src/systems/raft.js';
 import { DURABLE_RAFT } from '../../../support/durable-raft.js';
 import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
 import { buildFolder, compileC, lacksSupervisor, lacksTool } from '../../../support/native.js';
@@ -178,6 +181,11 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
       });
     });
 
+    it('runs a line once that exits silently with 127, and ends the shell at `exit 3`', async () => {
+      const typed = ['echo a >>/tmp/x; no-such-tool 2>/dev/null', 'cat /tmp/x', 'exit 3', 'echo late'];
+      expect(await exec([], typed)).toEqual({ output: 'a\n', notes: [], code: 3 });
+    });
+
     inTurn(it)('says that a program does not exist', async () => {
       expect(await exec(['no-such-tool'])).toMatchObject({
         code: 127,
@@ -207,6 +215,23 @@ describe('a replay of other nodes', () => {
     const systemOptions = { bin: DURABLE_RAFT, args: '--bug no-fsync' };
     const options = runOptions({ system: 'maelstrom', backend: 'sim', systemOptions, ...short, timeLimitMs: 3000 });
     expect((await lookAndGoOn(at('3s'), options)).lines).toMatch(/\/assay\/data\/\S+: lost \d+ bytes/);
+  });
+
+  it('does not pass off a new error as the end of the run', async () => {
+    const create = (): never => {
+      throw new AssayError('plugin', 'it is broken');
+    };
+    const systems = new Map(catalogue.systems).set('raft', {
+      ...raftSystem,
+      node: { ...raftSystem.node, create },
+    } as System);
+    const broken = { ...environment, catalogue: { ...catalogue, systems } };
+    await expect(replayTo({ kind: 'end', why: '', nodes: [] }, raft, [], broken)).rejects.toMatchObject({
+      message: expect.stringMatching(/^the replay ended at [\d.]+ s, before the moment: it is broken/),
+      wayOut: expect.stringMatching(/^To stop there: --at [\d.]+s\./),
+    });
+    const known = momentIn(await playedOutcome(raft, broken), { kind: 'failure' });
+    await expect(replayTo(known, raft, [], broken)).resolves.toBeUndefined();
   });
 
   it.each([
