@@ -35,7 +35,7 @@ export function withoutGroups(written: Written, place: Place): Record<string, un
         throw place.error(`has \`${field}\` in \`${group}\``, home ? `Move it to \`${home}\`.` : hintFor(field, group));
       }
       const name = field === 'consistency' ? 'promises' : field;
-      if (flat[name] !== undefined) {
+      if (flat[name] !== undefined && !mayBeGained(name, flat[name])) {
         const wayOut =
           'Give it once. To replace a field of a system that you copy with `...`, write it outside the group.';
         throw place.error(`has \`${field}\` both in \`${group}\` and outside it`, wayOut);
@@ -55,6 +55,11 @@ export function withoutGroups(written: Written, place: Place): Record<string, un
   const promise = flat.promises ?? (isObject(written.promises) ? flat.inheritedPromise : undefined);
   if (promise !== undefined) Object.assign(flat, { promises: promise, inheritedPromise: promise });
   return flat;
+}
+
+/** Whether a built-in system has gained this field later, so that an adapter which spreads it may have its own in a group. */
+function mayBeGained(name: string, value: unknown): boolean {
+  return name === 'stateDigest' || (name === 'leastNodes' && value === 1);
 }
 
 /**

@@ -9,8 +9,10 @@ import { type ContainerNode, imageOf, promiseOf, type System } from '../../../..
 import { variedAmong, variesOptions } from '../../../../src/core/contracts/system-groups.js';
 import { run } from '../../../../src/library.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import etcd from '../../../../src/systems/etcd.js';
 import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
 import raft from '../../../../src/systems/raft.js';
+import redis from '../../../../src/systems/redis.js';
 import zookeeper from '../../../../src/systems/zookeeper.js';
 import { REGISTERS } from '../../../support/short-adapters.js';
 
@@ -150,6 +152,12 @@ describe('the groups of an adapter', () => {
     const system = defineSystem({ ...zookeeper, limits: { intolerable: () => 'any' } });
     expect(system.leastNodes).toBe(2);
     expect(promiseOf(system, system.options.parse({ reads: 'local' }))).toBe('eventual');
+  });
+
+  it('can give what a spread system has gained since the adapter was written', () => {
+    const stateDigest = async () => undefined;
+    expect(defineSystem({ ...etcd, limits: { leastNodes: 3 } }).leastNodes).toBe(3);
+    expect(defineSystem({ ...redis, observation: { stateDigest } }).stateDigest).toBe(stateDigest);
   });
 
   it.each([
