@@ -32,7 +32,7 @@ export class Baits {
     const hit = mostHitBy(fault);
     const others = cluster.nodes.filter((node) => !hit.includes(node));
     const hitLeader = hit.find((node) => node === leader());
-    if (others.length === 0) return;
+    if (hit.length === 0 || others.length === 0) return;
     if (fault.kind === 'cut' && hitLeader && !this.hasTail) void this.leaveTail(hitLeader);
     // Under a slow leader, no node is fast enough to look between two copies.
     if (fault.kind === 'delay' && !hitLeader)

@@ -14,6 +14,7 @@ import { CATALOGUE, played } from './played.js';
 
 const PAUSE = { name: 'pause', options: { target: 'leader', after: 'calm', until: 'served', duration: '100ms' } };
 const CUT = { name: 'partition', options: { shape: 'isolate-leader', duration: '2500ms' } };
+const DELAY = { name: 'packet', options: { kind: 'delay', links: 'one-node', delay: '100ms', duration: '1500ms' } };
 const KILL = { name: 'kill', options: { after: 'episode' } };
 const POWER = { name: 'power', options: { after: 'episode', damage: 'unsynced' } };
 
@@ -102,8 +103,7 @@ it.each([
     await sleep(clock, 200_000);
     return inner.invoke(operation);
   });
-  const delay = { name: 'packet', options: { kind: 'delay', links: 'one-node', delay: '100ms', duration: '1500ms' } };
-  const options = run([[delay], [delay], [delay]], { audits: true, rate: 0.5, workloadOptions: { cas: '0' } });
+  const options = run([[DELAY], [DELAY], [DELAY]], { audits: true, rate: 0.5, workloadOptions: { cas: '0' } });
   const { record } = await played(options, undefined, catalogue);
   expect(record.checks).toContainEqual(expect.objectContaining({ checker: 'linearizability', verdict }));
 });
@@ -142,15 +142,25 @@ it('every third audit leaves the keys at the heal, and the others once the clust
   expect(servesFirst).toEqual([true, true, false]);
 });
 
-it('the stored schedule of a run with audits gives the same history', async () => {
-  const { schedule, ...options } = whole.recorder.scheduled(whole.record.options, { rule: 'any', checker: 'any' });
+it('a run with audits finishes although a single node has no link to delay', async () => {
+  const { events } = await played(run([[DELAY]], { audits: true, nodes: 1 }));
+  expect(events).toContainEqual(expect.objectContaining({ kind: 'phase', phase: 'final' }));
+});
+
+it.each([
+  ['cuts and crashes', async () => whole],
+  ['delays', () => played(run([[DELAY], [DELAY], [DELAY]], { audits: true }))],
+])('the stored schedule of a run with audits gives the same history, under %s', async (_, play) => {
+  const first = await play();
+  expect(first.events.filter((event) => event.kind === 'invoke' && isUpdate(event) && event.node)).not.toEqual([]);
+  const { schedule, ...options } = first.recorder.scheduled(first.record.options, { rule: 'any', checker: 'any' });
   const again = await played({ ...options, schedule: scheduleSchema.parse(JSON.parse(JSON.stringify(schedule))) });
   const history = (events: RunEvent[]) =>
     events.map((event) => ({
       ...event,
       ...(event.kind === 'invoke' && { isAdded: 0, renewsKeys: 0, skipped: 0, node: 0 }),
     }));
-  expect(history(again.events)).toEqual(history(whole.events));
+  expect(history(again.events)).toEqual(history(first.events));
 });
 
 it('a schedule without any added read still asks the nodes as its audits did', async () => {
