@@ -80,10 +80,10 @@ export function createWorkloadAndCheckers(
 
 /**
  * The nemeses that must inject a fault for the run to count. Steps with `until=evidence` need not: they are skipped if
- * the run has enough evidence.
+ * the run has enough evidence. Nor need those with `cue=hold`, if threads are held: many programs never give that cue.
  */
-function dueNemeses({ nemeses }: RunPlan): RunPlan['nemeses'] {
-  return nemeses.filter(({ until }) => until !== 'evidence');
+function dueNemeses({ nemeses, options }: RunPlan): RunPlan['nemeses'] {
+  return nemeses.filter(({ until, cue }) => until !== 'evidence' && !(cue === 'hold' && options.holdsThreads));
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Ignores } from '../../core/contracts/options.js';
 import { untestedWithoutStatus } from '../../core/contracts/system.js';
-import { isOfAudit, type PlannedNemesis } from './plan-nemesis.js';
+import { isHolding, isOfAudit, type PlannedNemesis } from './plan-nemesis.js';
 import type { RunPlan } from './plan-run.js';
 
 /** The facts of a run's record that say what it leaves out: `notTested` and `notUsed`. */
@@ -36,7 +36,17 @@ function unusedOptions(plan: RunPlan): string[] {
       ({ nemesis, episode }) =>
         `nemesis ${nemesis.name} after episode ${episode} (it slows disks only before a crash: add kill or power with after=episode)`,
     ),
+    ...cuedWithoutHold(nemeses).map(
+      ({ nemesis, episode }) =>
+        `nemesis ${nemesis.name} with cue=hold (no thread is held: add stall:at=any${episode ? `,episode=${episode}` : ''})`,
+    ),
   ];
+}
+
+function cuedWithoutHold(nemeses: readonly PlannedNemesis[]): PlannedNemesis[] {
+  const holding = nemeses.filter(isHolding).map(({ episode }) => episode);
+  const meetsHold = (episode: number | undefined) => holding.some((each) => !each || !episode || each === episode);
+  return nemeses.filter(({ cue, episode }) => cue === 'hold' && !meetsHold(episode));
 }
 
 function slowWithoutCrash(ofAudits: readonly PlannedNemesis[]): PlannedNemesis[] {

@@ -66,6 +66,11 @@ export function isOfAudit({ after }: PlannedNemesis): boolean {
   return after === 'episode';
 }
 
+/** Whether the nemesis holds threads at functions. */
+export function isHolding({ at, nemesis }: PlannedNemesis): boolean {
+  return at !== undefined && nemesis.needsThreads === true;
+}
+
 /** A kind of fault that a nemesis skips. */
 export interface LeftOut extends UnsupportedFault {
   readonly nemesis: string;

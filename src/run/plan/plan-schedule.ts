@@ -5,7 +5,7 @@ import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import { cannotDamageFiles, damagesFiles } from '../faults/file-damage.js';
-import type { PlannedNemesis } from './plan-nemesis.js';
+import { isHolding, type PlannedNemesis } from './plan-nemesis.js';
 import { hasThreads, NO_FUNCTIONS, NO_THREADS } from './unsupported-faults.js';
 
 export function scheduledFaults({ schedule }: RunOptions): Fault[] {
@@ -15,7 +15,7 @@ export function scheduledFaults({ schedule }: RunOptions): Fault[] {
 /** Whether the run holds a thread as it enters a function. */
 export function holdsThreads({ schedule }: RunOptions, nemeses: readonly PlannedNemesis[]): boolean {
   const isHold = ({ at, fault }: ScheduledFault): boolean => at !== undefined && stallsThread(fault);
-  return nemeses.some(({ at, nemesis }) => at && nemesis.needsThreads) || (schedule?.faults.some(isHold) ?? false);
+  return nemeses.some(isHolding) || (schedule?.faults.some(isHold) ?? false);
 }
 
 /** @throws AssayError if the run has a schedule that this cluster cannot follow */

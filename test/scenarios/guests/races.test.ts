@@ -69,6 +69,16 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
     expect(repeated.record.facts.systemCalls).toBe(record.facts.systemCalls);
   });
 
+  it('need not give cue=hold for its run to count, but the run says if nothing could give that cue', async () => {
+    const kill = { name: 'kill', options: { cue: 'hold', interval: '1ms' } };
+    const bin = await release('races', '-fno-inline');
+    const options = runOf(bin, 'none', { at: 'compare_and_set#lock2' }, { nemeses: [kill], timeLimitMs: 2000 });
+    const held = (await played(options, undefined, catalogue)).record;
+    expect([held.verdict, held.facts.notUsed], held.narrative.join(' ')).toEqual(['valid', undefined]);
+    const unheld = (await played({ ...options, nemeses: [kill] }, undefined, catalogue)).record;
+    expect([unheld.verdict, unheld.facts.notUsed]).toEqual(['unknown', expect.stringContaining('add stall:at=any')]);
+  });
+
   inTurn(it)('in a stripped static program is found by a sweep', async () => {
     const options = runOf(
       await release('races', '-static', '-s'),
