@@ -7,6 +7,7 @@ import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
 import type { Schedule, ScheduledFault, ScheduledOperation } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Failure } from '../../results/verdict/failure.js';
+import { MOST_MOVED_US } from '../../run/faults/landmarks.js';
 import { REVISION } from '../../run/record/corrections.js';
 import { Leaders } from '../../run/record/course.js';
 
@@ -120,10 +121,9 @@ export class ScheduleRecorder {
     );
     const operations = all.filter(({ atUs }) => atUs < loadUs);
     const schedule: Schedule = { shows, faults, operations, ...(renewals.length > 0 && { renewals }) };
-    // What the faults followed and met holds only for the whole schedule.
     const given = options.schedule && {
       ...options.schedule,
-      faults: options.schedule.faults.map(({ after: _, met: __, ...each }) => each),
+      faults: options.schedule.faults.map((each) => this.timed(each)),
     };
     const changesMembers = faults.some(({ fault }) => fault.kind === 'remove-member');
     return {
@@ -135,6 +135,20 @@ export class ScheduleRecorder {
       ...(!options.schedule?.shows && changesMembers && { judgesChanges: options.judgesChanges ?? true }),
       schedule: { ...schedule, ...given, shows, ...(programHash && { programHash }), revision: REVISION },
     };
+  }
+
+  /**
+   * The fault without what it followed and met, which holds only for the whole schedule. If it has moved with its event,
+   * it keeps that time.
+   */
+  private timed({ after, met: _, ...scheduled }: ScheduledFault): ScheduledFault {
+    if (!after) return scheduled;
+    const distanceUs = ({ fromUs }: ScheduledFault) => Math.abs(fromUs - scheduled.fromUs);
+    const [{ fromUs } = scheduled] = [...this.faults.values()]
+      .filter((each) => each.nemesis === scheduled.nemesis && each.fault.kind === scheduled.fault.kind)
+      .filter((each) => distanceUs(each) <= MOST_MOVED_US)
+      .sort((left, right) => distanceUs(left) - distanceUs(right));
+    return { ...scheduled, fromUs, untilUs: scheduled.untilUs === null ? null : Math.max(fromUs, scheduled.untilUs) };
   }
 
   private operations(): ScheduledOperation[] {
