@@ -38,6 +38,7 @@ it('a schedule that Windows saved is played, and says so if its violation is gon
 it.each([
   ['"fromUs"', '"from"', 'bug.json is not a schedule: schedule.faults.0.from, in line'],
   ['"n1"', '"n9"', 'fault 1 of the schedule (cut) names the node n9'],
+  ['"fromUs"', '"lost": [], "fromUs"', 'has "lost", which only a power failure may have'],
   ['"format"', 'format', 'bug.json is not JSON'],
 ])('a schedule with %s changed to %s is refused', async (right, wrong, message) => {
   const { stderr, exitCode } = await replayed(FIGURE_8.replace(right, wrong));

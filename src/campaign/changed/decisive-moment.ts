@@ -36,7 +36,7 @@ const MOST_FILES = 3;
 
 /** The steps to a violation, as its schedule has stored them. */
 export function stepsOf(faults: readonly ScheduledFault[]): Step[] {
-  return faults.flatMap(({ met, ...step }) => (met ? [{ ...step, met }] : []));
+  return faults.flatMap(({ met, ...step }) => (met ? [{ ...step, ...(met.lost && { lost: met.lost }), met }] : []));
 }
 
 /** The steps to a violation, from the history of its run. That does not tell what files lost. */

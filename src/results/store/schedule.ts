@@ -73,6 +73,8 @@ const metSchema = z.strictObject({
   underWay: z.array(timeUs).optional(),
   /** Only for the last fault: operations that succeeded afterwards, but for the one with the wrong result. */
   later: z.array(timeUs).optional(),
+  /** What a power failure lost, if the disk did not allow what it aimed at. */
+  lost: z.array(lossSchema).optional(),
 });
 
 const scheduledFaultSchema = z

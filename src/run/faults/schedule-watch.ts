@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { kindOfStep } from '../../core/history/signs.js';
@@ -71,7 +72,14 @@ export class ScheduleWatch {
         course.lostAt(timeUs, nodesOf(fault)[at] ?? node).map((loss) => ({ node, ...aimAt(loss) })),
       );
       const hasLoss = this.hasGuests && fault.kind === 'power' && !scheduled.lost;
-      return { ...scheduled, ...(after && { after }), ...(hasLoss && { lost }), ...(met && { met }) };
+      // The aim stays as it is, because another one may give other events.
+      const hasMissed = this.hasGuests && scheduled.lost !== undefined && !isDeepStrictEqual(lost, scheduled.lost);
+      return {
+        ...scheduled,
+        ...(after && { after }),
+        ...(hasLoss && { lost }),
+        ...(met && { met: { ...met, ...(hasMissed && { lost }) } }),
+      };
     });
     return { ...schedule, faults };
   }

@@ -32,7 +32,7 @@ export function requirePlayable(options: RunOptions, abilities: Abilities, isSim
     const message = `operation ${absent + 1} of the schedule names the node ${asked[absent]}`;
     throw new AssayError('bad-argument', message, `The nodes are ${nodes.join(', ')}.`);
   }
-  for (const [index, { fault, leader, at }] of schedule.faults.entries()) {
+  for (const [index, { fault, leader, at, lost }] of schedule.faults.entries()) {
     const which = `fault ${index + 1} of the schedule (${fault.kind})`;
     const ability = abilities[fault.kind];
     if (!ability.able) {
@@ -46,7 +46,10 @@ export function requirePlayable(options: RunOptions, abilities: Abilities, isSim
       throw new AssayError('unsupported', message, 'Remove its "at".');
     }
     if (damagesFiles(fault) && !isSimulated) throw cannotDamageFiles(which);
-    const stranger = [...nodesOf(fault), ...[leader ?? [], at?.node ?? []].flat()].find(
+    if (lost && fault.kind !== 'power')
+      throw new AssayError('bad-argument', `${which} has "lost", which only a power failure may have`, 'Remove it.');
+    const losers = lost?.map(({ node }) => node) ?? [];
+    const stranger = [...nodesOf(fault), ...losers, ...[leader ?? [], at?.node ?? []].flat()].find(
       (node) => !nodes.includes(node),
     );
     if (stranger !== undefined) {
