@@ -9,8 +9,8 @@ import { type Catalogue, find } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { optionsToRepeat, relocated } from '../run/record/relocated.js';
-import { replayCommand, systemFlags } from '../run/record/replay-command.js';
-import { givenSystemOptions } from './flags/system-flags.js';
+import { replayCommand } from '../run/record/replay-command.js';
+import { flagsOfStoredSystem, givenSystemOptions } from './flags/system-flags.js';
 import { loadPlugins } from './load-plugins.js';
 import type { Session } from './session.js';
 
@@ -39,7 +39,7 @@ export async function loadReplay(
   const changed = <Options extends RunOptions>(options: Options, catalogue: Catalogue) => {
     const given = givenSystemOptions(command, find('system', options.system, catalogue.systems));
     const systemOptions = { ...options.systemOptions, ...given };
-    return { options: { ...options, systemOptions }, flags: systemFlags(given), catalogue };
+    return { options: { ...options, systemOptions }, flags: flagsOfStoredSystem(command, given), catalogue };
   };
   if (isScheduleFile(name)) {
     const beside = await recordBeside(name);

@@ -6,7 +6,7 @@ import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
-import { type Failure, findingOf, firstFailureOf, nameOf } from '../results/verdict/failure.js';
+import { type Failure, firstFailureOf, nameOf, showsFailure } from '../results/verdict/failure.js';
 import type { Course } from '../run/record/course.js';
 import { quote } from '../run/record/replay-command.js';
 import { performTrial } from '../run/trial.js';
@@ -29,7 +29,7 @@ export interface LostFailure {
 /**
  * Says whether the replay came as far as the failure, and tries nearby runs.
  *
- * @returns the nearby run that shows a violation. It then decides the exit code.
+ * @returns the nearby run that shows the failure. It then decides the exit code, which another violation does not.
  */
 export async function examineLostFailure(
   lost: LostFailure,
@@ -45,16 +45,17 @@ export async function examineLostFailure(
   else session.print([`It reached the decisive moment: ${comparison.how}, as before.`, ...comparison.losses].join(' '));
 
   const { schedule } = options;
-  const found = schedule && tries > 0 ? await tryNearby({ ...options, schedule }, lost, store, session) : undefined;
-  if (found || again.verdict === 'invalid') return found;
+  const tried = schedule && tries > 0 ? await tryNearby({ ...options, schedule }, lost, store, session) : undefined;
+  if (tried?.found || again.verdict === 'invalid') return tried?.found;
   const hasSeed = loaded.kind === 'run' && !schedule;
   const next = hasSeed ? ['npx assay prove-fix', quote(loaded.folder.path), ...loaded.flags].join(' ') : 'search again';
   const isCleared = again.checks.some(({ checker, verdict }) => checker === failure.checker && verdict === 'valid');
-  const speaksForFix = comparison?.isReached && !comparison.isCutElsewhere && isCleared;
+  const speaksForFix = comparison?.isReached && !comparison.isCutElsewhere && isCleared && !tried?.leavesDoubt;
   // The user may have edited the schedule instead.
   const subject = isChanged(lost) ? 'That' : 'If the program has changed, that';
   const worth = speaksForFix ? `${subject} speaks for a fix. To confirm it` : 'That is no proof of a fix. For one';
   session.print(hasSeed ? `${worth}: ${next}` : `${worth}, ${next}.`);
+  if (schedule && !tried && isChanged(lost)) session.print('`--times 6` also tries it with slightly other timing.');
   return undefined;
 }
 
@@ -69,33 +70,46 @@ async function stepsTo({ loaded: { options, folder }, failure }: LostFailure): P
   return stored.length > 0 || !folder ? stored : await stepsIn(folder, failure);
 }
 
+interface Tried {
+  /** The run that shows the failure. */
+  readonly found?: RunRecord;
+  /** Whether a try had another violation, or the user ended them. */
+  readonly leavesDoubt: boolean;
+}
+
 async function tryNearby(
   run: ScheduledRun,
   { loaded: { catalogue }, failure, tries }: LostFailure,
   store: ResultsStore,
   session: Session,
-): Promise<RunRecord | undefined> {
-  const tally = { valid: 0, others: 0 };
-  const found = await withProgress(session, async (signal, view) => {
-    for (let number = 1; number <= tries && !signal.aborted; number++) {
-      view.show(`nearby try ${number} of ${tries}`);
-      const record = await performTrial(nearby(run, number), { catalogue, store, signal });
-      if (record.verdict === 'invalid') return { record, number };
-      tally[record.verdict === 'valid' ? 'valid' : 'others']++;
-      deleteResult(store, record.id);
+): Promise<Tried> {
+  const made: RunRecord[] = [];
+  /** The first run of each other violation, by its name. */
+  const others = new Map<string, RunRecord>();
+  const isInterrupted = await withProgress(session, async (signal, view) => {
+    while (made.length < tries && !signal.aborted) {
+      view.show(`nearby try ${made.length + 1} of ${tries}`);
+      const record = await performTrial(nearby(run, made.length + 1), { catalogue, store, signal });
+      made.push(record);
+      if (showsFailure(record, failure)) break;
+      const other = firstFailureOf(record);
+      if (other && !others.has(nameOf(other))) others.set(nameOf(other), record);
+      else deleteResult(store, record.id);
     }
-    return undefined;
+    return signal.aborted;
   });
-  if (!found) {
-    const unjudged = tally.others > 0 ? `, of which ${tally.others} ended without a verdict` : '';
-    session.print(`No violation in ${count(tally.valid + tally.others, 'run')} with slightly other timing${unjudged}.`);
-    return undefined;
+  for (const [name, { replay }] of others)
+    session.print(pc.yellow(`With slightly other timing, there is another violation, ${name}: ${replay}`));
+  const found = made.find((record) => showsFailure(record, failure));
+  if (found) {
+    session.print(pc.red(`\nWith slightly other timing (try ${made.length} of ${tries}), the failure is still there:`));
+    printRun(found, store.open(found.id), session);
+    session.exitCode = exitCodeOfRun(found);
+    return { found, leavesDoubt: false };
   }
-  const { record, number } = found;
-  const other = findingOf(record.checks, failure) ? undefined : firstFailureOf(record);
-  const what = other ? `there is another violation, ${nameOf(other)}` : 'the failure is still there';
-  session.print(pc.red(`\nWith slightly other timing (try ${number} of ${tries}), ${what}:`));
-  printRun(record, store.open(record.id), session);
-  session.exitCode = exitCodeOfRun(record);
-  return record;
+  const unknown = made.filter(({ verdict }) => verdict === 'unknown').length;
+  const unjudged = unknown > 0 ? `, of which ${unknown} ended without a verdict` : '';
+  const what = others.size > 0 ? failure.rule : 'violation';
+  session.print(`No ${what} in ${count(made.length, 'run')} with slightly other timing${unjudged}.`);
+  return { leavesDoubt: others.size > 0 || isInterrupted };
 }

@@ -88,7 +88,7 @@ async function withSystemFlags(
   const command = program.commands.find((each) => each.name() === name);
   if (command && REPEATS_RUN.has(name)) {
     const { addFlagsOfStoredSystem } = await import('./flags/system-flags.js');
-    await addFlagsOfStoredSystem(command, rest, session.folder);
+    return [name, ...(await addFlagsOfStoredSystem(command, rest, session.folder))];
   }
   if (command === undefined || !TAKES_SYSTEM_FLAGS.has(name)) return words;
   // Without a system, `doctor` must work whatever this machine lacks.

@@ -123,7 +123,7 @@ class ShrunkFailure {
     };
     const plain = await replay('--times', '1');
     if (plain) return plain.streamHash === streamHash ? 'same events' : 'fails';
-    return (await replay()) ? 'fails nearby' : 'lost';
+    return (await replay('--times', '6')) ? 'fails nearby' : 'lost';
   }
 
   private async build(change: string): Promise<string> {

@@ -11,7 +11,8 @@ const ADAPTER = `import { defineSystem, httpClient, outcomes, wholeNumber, z } f
 export default defineSystem({
   name: 'journal',
   description: 'Registers in one file.',
-  options: z.object({ bin: z.string(), sync: z.string().default('late'), delay: wholeNumber(0, { min: 0 }) }),
+  options: z.object({ bin: z.string(), sync: z.string().default('late'), delay: wholeNumber(0, { min: 0 }),
+    times: z.string().optional(), version: z.string().optional() }),
   offers: ['read', 'write'],
   defaultNodes: 1,
   node: {
@@ -45,6 +46,8 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
 
   const assay = (...args: string[]) => quickAssay(folder, args);
   const latest = () => runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
+  const write = (name: string, schedule: ScheduledRun['schedule'], changes: Partial<ScheduledRun> = {}) =>
+    writeFileSync(join(folder, name), scheduleText({ ...stored, ...changes, schedule }));
 
   beforeAll(async () => {
     copyFileSync(await compileC('journal.c', folder), join(folder, 'fixed'));
@@ -56,7 +59,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     shrunk = JSON.parse((await assay('shrink', found, '--budget', '1ms', '--json')).stdout).smallest.id;
     stored = await readScheduleFile(join(folder, 'results', shrunk, 'schedule.json'));
     const faults = stored.schedule.faults.map(({ after: _, ...timed }) => timed);
-    writeFileSync(join(folder, 'timed.json'), scheduleText({ ...stored, schedule: { ...stored.schedule, faults } }));
+    write('timed.json', { ...stored.schedule, faults });
   });
 
   it('stores what its power failure followed, met and lost, and keeps its events with that', async () => {
@@ -79,6 +82,30 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     );
   });
 
+  inTurn(it)('shrinks again after its fault has moved', async () => {
+    await assay('replay', shrunk, '--delay', '3000', '--times', '1');
+    const { stdout, exitCode } = await assay('shrink', 'latest', '--budget', '1ms', '--jobs', '1');
+    expect(exitCode, stdout).toBe(1);
+  });
+
+  it('is not said to be gone if its schedule names no violation, and takes options that are named like flags', async () => {
+    write('unnamed.json', { ...stored.schedule, shows: undefined });
+    await assay('replay', 'unnamed.json');
+    const { stdout, exitCode } = await assay('replay', 'latest', '--system-times', '7', '--version', '2');
+    expect(stdout).not.toContain('did not lead to');
+    expect(exitCode).toBe(1);
+    expect(latest().options.systemOptions).toMatchObject({ times: '7', version: '2' });
+  });
+
+  inTurn(it)('is compared by what it lost, if the disk did not allow its aim', async () => {
+    const lost = [{ node: 'n1', path: '/assay/data/journal', bytes: 999 }];
+    const faults = stored.schedule.faults.map(({ after: _, met: __, ...each }) => ({ ...each, lost }));
+    write('missed.json', { ...stored.schedule, faults });
+    await assay('replay', 'missed.json');
+    const { stdout } = await assay('replay', 'latest', '--sync', 'first', '--times', '1');
+    expect(stdout).toContain('lost nothing of journal, and before 32 bytes');
+  });
+
   it('says that the fixed server came to the same moment, and lost nothing', async () => {
     const { stdout } = await assay('replay', shrunk, '--bin', './fixed', '--sync', 'first', '--times', '3');
     expect(stdout).toMatch(/reached the decisive moment: .* had succeeded.* n1 lost nothing of journal/);
@@ -92,6 +119,20 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect(stdout).toMatch(/It took another course.*With slightly other timing .* the failure is still there/s);
     expect(exitCode).toBe(1);
     expect((await assay('replay', 'latest', '--times', '1')).exitCode).toBe(1);
+  });
+
+  inTurn(it)('keeps the exit code of its replay, unless tries are asked for and show the same failure', async () => {
+    const { schedule } = await readScheduleFile(join(folder, 'timed.json'));
+    const slower = { systemOptions: { ...stored.systemOptions, delay: '1000' } };
+    write('slower.json', schedule, slower);
+    const plain = await assay('replay', 'slower.json');
+    expect(plain.stdout).not.toContain('other timing');
+    expect(plain.exitCode).not.toBe(1);
+
+    write('other.json', { ...schedule, shows: { rule: 'crash', checker: 'crashes' } }, slower);
+    const { stdout, exitCode } = await assay('replay', 'other.json', '--times', '6');
+    expect(stdout).toMatch(/there is another violation, .*: npx assay replay .*No crash in 5 runs.*no proof of a fix/s);
+    expect(exitCode).toBe(plain.exitCode);
   });
 
   inTurn(it)('is compared by its history if it has no schedule, and prove-fix takes the same options', async () => {

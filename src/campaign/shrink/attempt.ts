@@ -6,7 +6,14 @@ import { readEvents } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import { type Failure, failureOf, findingOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
+import {
+  type Failure,
+  failureOf,
+  findingOf,
+  firstFailureOf,
+  sameFailure,
+  showsFailure,
+} from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { STUCK } from '../../results/verdict/slow-service.js';
 import { optionsToRepeat, relocated, withDefaultsOf } from '../../run/record/relocated.js';
@@ -67,7 +74,7 @@ export async function attempt<Options extends RunOptions>(
   // A run with an error does not count, with one exception: it found a violation before a guest began to loop forever
   // (`spun`). That violation is as reproducible as any other in a simulated run.
   const isJudged = !record.error || (record.error.code === 'spun' && record.verdict === 'invalid');
-  return isJudged && (run.isFirst || findingOf(record.checks, failure)) ? run : undefined;
+  return isJudged && showsFailure(record, failure) ? run : undefined;
 }
 
 /**

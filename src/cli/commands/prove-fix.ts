@@ -12,7 +12,7 @@ import { find } from '../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../run/catalogue/namesakes.js';
 import { addCampaignFlags, type CampaignFlags, refuseOtherFlags, requireSameShards } from '../flags/campaign-flags.js';
 import { randomSeed } from '../flags/load-flags.js';
-import { givenSystemOptions } from '../flags/system-flags.js';
+import { flagsOfStoredSystem, givenSystemOptions } from '../flags/system-flags.js';
 import { badValue, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { performCampaign } from '../perform-campaign.js';
@@ -59,7 +59,8 @@ Examples:
       const used = [...failed, ...population].flatMap(({ usersPlugins = [] }) => usersPlugins);
       const catalogue = await loadPlugins(session, (all) => catalogueFor(id, used, all));
       const systemOptions = givenSystemOptions(command, find('system', failed[0]?.system ?? '', catalogue.systems));
-      const plan = Object.keys(systemOptions).length > 0 ? { ...stored, systemOptions } : stored;
+      const systemFlags = flagsOfStoredSystem(command, systemOptions);
+      const plan = systemFlags.length > 0 ? { ...stored, systemOptions, systemFlags } : stored;
       session.note(explain(plan));
       const documentOf = (campaign: unknown) => ({ rate: plan.rate, needed: plan.needed, campaign });
       await performCampaign({ session, command, catalogue, earlier: earlier?.record, documentOf }, (environment) =>

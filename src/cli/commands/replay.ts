@@ -8,7 +8,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
-import { type Failure, firstFailureOf } from '../../results/verdict/failure.js';
+import { type Failure, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
 import { type Catalogue, find, traitsOf } from '../../run/catalogue/catalogue.js';
 import { changeOfArchitecture } from '../../run/record/architecture.js';
 import { correctedSince } from '../../run/record/corrections.js';
@@ -24,7 +24,7 @@ import type { Session } from '../session.js';
 
 const TIMES_ELSEWHERE = 5;
 
-/** The replay and the nearby tries of a schedule whose program no longer fails. */
+/** The replay and the nearby tries of a schedule that no longer fails with other options of its system. */
 const TIMES_NEARBY = 6;
 
 interface ReplayFlags {
@@ -40,7 +40,7 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'times',
-        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend), or the most of a schedule that no longer fails (default: ${TIMES_NEARBY})`,
+        `number of replays of a failure in real time (default: ${MOST_AT_ONCE} of processes, 1 in Docker, ${TIMES_ELSEWHERE} with --backend), or the most of a schedule that no longer fails (default: 1, or ${TIMES_NEARBY} with options of the system)`,
         { min: 1, max: 10_000 },
       ),
     )
@@ -88,7 +88,7 @@ async function replayedOften(
     await performReplays(options, { failure, times }, { catalogue, store, session });
     return true;
   }
-  if (flags.times && !options.schedule?.shows)
+  if (flags.times && !(failure && options.schedule))
     session.noteUnused('--times', failure ? 'the seed gives the same run each time' : 'the run had no violation');
   return false;
 }
@@ -110,11 +110,11 @@ async function replayOnce(
   else noteChanges(loaded.options.schedule, again, session);
 
   let shown = again;
-  const isLost = failure && !again.error && !again.story && (options.schedule || again.verdict !== 'invalid');
+  const isLost =
+    failure && !again.error && (options.schedule ? !showsFailure(again, failure) : again.verdict !== 'invalid');
   if (isLost && replayable) {
-    // Someone who edits a schedule of one of Assay's own protocols asks about that very run.
-    const mayBeChanged = loaded.flags.length > 0 || again.facts.programHash !== undefined;
-    const { times = mayBeChanged ? TIMES_NEARBY : 1 } = flags;
+    // A plain replay asks about that very run, and scripts rely on its exit code.
+    const { times = loaded.flags.length > 0 ? TIMES_NEARBY : 1 } = flags;
     const tries = again.verdict === 'invalid' ? 0 : times - 1;
     const { examineLostFailure } = await import('../lost-failure.js');
     shown = (await examineLostFailure({ loaded, failure, again, course, tries }, store, session)) ?? again;

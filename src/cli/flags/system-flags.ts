@@ -3,9 +3,11 @@ import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { loadCatalogue } from '../../run/catalogue/catalogue.js';
-import { flagName, OWN_FLAG_PREFIX } from '../../run/record/replay-command.js';
+import { flagName, OWN_FLAG_PREFIX, systemFlags } from '../../run/record/replay-command.js';
 import { describeOptions, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
 import { showOwnDefaults } from './own-defaults.js';
+
+const SYSTEM_FLAG_PREFIX = 'system-';
 
 /**
  * A flag for an option of one or several systems. It is hidden from the general help: {@link addSystemFlags} shows the
@@ -16,7 +18,7 @@ class SystemFlag extends Option {
     readonly optionName: string,
     /** The option as each system describes it, by the system's name. */
     readonly descriptions: ReadonlyMap<string, OptionDescription>,
-    /** Whether the command has a flag of the same name. If so, this flag is registered under an internal name. */
+    /** Whether the command may have a flag of the same name. If so, this flag is registered under an internal name. */
     isShared: boolean,
   ) {
     const types = new Set([...descriptions.values()].map(({ type }) => type));
@@ -115,28 +117,50 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
 
 /**
  * For a command that repeats a stored run, whose system is not known yet: adds the options of every system that the
- * words may mean. The command's own flags win.
+ * words may mean. The command's own flags win. The system's option is always also available as `--system-files`.
+ *
+ * @returns the words to parse instead of `words`
  */
 export async function addFlagsOfStoredSystem(
   command: Command,
   words: readonly string[],
   folder: string,
-): Promise<void> {
+): Promise<readonly string[]> {
   command.addHelpText(
     'after',
-    `\nThe system's options, such as --bin or --source, replace those of the run: \`assay run SYSTEM --help\` lists them.`,
+    `\nThe system's options, such as --bin or --source, replace those of the run: \`assay run SYSTEM --help\` lists them.\nIf this command has a flag of the same name, write --${SYSTEM_FLAG_PREFIX}NAME.`,
   );
-  const given = words.flatMap((word) => /^--[^=]+/.exec(word) ?? []);
-  const others = given.filter((flag) => !command.options.some(({ long }) => long === flag));
-  if (others.length === 0) return;
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const given = words.slice(0, end).flatMap((word) => /^--[^=]+/.exec(word) ?? []);
+  const others = given.filter((flag) => flag !== '--help' && !hasOwnFlag(command, flag));
+  if (others.length === 0) return words;
   const described = new Map<string, Map<string, OptionDescription>>();
   for (const system of (await loadCatalogue(folder)).systems.values()) {
-    for (const option of describeOptions(system.options)) {
-      if (!others.includes(flagOf(option.name))) continue;
+    for (const option of describeOptions(system.options))
       described.set(option.name, (described.get(option.name) ?? new Map()).set(system.name, option));
-    }
   }
-  for (const [name, descriptions] of described) command.addOption(new SystemFlag(name, descriptions, false));
+  const parsedAs = new Map<string, string | undefined>();
+  for (const written of others) {
+    const meant = (prefix: string) => [...described].find(([name]) => written === `--${prefix}${flagName(name)}`);
+    const [name, descriptions] = meant('') ?? meant(SYSTEM_FLAG_PREFIX) ?? [];
+    if (name === undefined || descriptions === undefined) continue;
+    // The internal name also keeps an option `version` from the program's own flag.
+    const flag = new SystemFlag(name, descriptions, true);
+    if (!command.options.some(({ long }) => long === flag.long)) command.addOption(flag);
+    parsedAs.set(written, flag.long);
+  }
+  return words.map((word, at) => (at < end ? word.replace(/^--[^=]+/, (flag) => parsedAs.get(flag) ?? flag) : word));
+}
+
+/** The system's options as such a command takes them. */
+export function flagsOfStoredSystem(command: Command, options: Readonly<Record<string, string>>): string[] {
+  return systemFlags(options).map((flag) =>
+    flag.replace(/^--(\S+)/, (name, bare) => (hasOwnFlag(command, name) ? `--${SYSTEM_FLAG_PREFIX}${bare}` : name)),
+  );
+}
+
+function hasOwnFlag(command: Command, flag: string): boolean {
+  return command.options.some(({ long }) => long === flag);
 }
 
 interface DescribedSystem {
@@ -221,8 +245,8 @@ export function givenSystemOptions(command: Command, system: System): Record<str
     if (!own.includes(option.optionName)) {
       throw new AssayError(
         'bad-option',
-        `system ${system.name} has no option ${option.long}`,
-        didYouMean(option.long ?? name, own.map(flagOf), `assay run ${system.name} --help`),
+        `system ${system.name} has no option ${flagOf(option.optionName)}`,
+        didYouMean(flagOf(option.optionName), own.map(flagOf), `assay run ${system.name} --help`),
       );
     }
     given[option.optionName] = String(command.getOptionValue(name));

@@ -53,6 +53,11 @@ export function findingOf(checks: RunRecord['checks'], wanted: Failure): Finding
   return [...findings, ...later].find((finding) => isFindingOf(wanted, finding));
 }
 
+/** Whether the run has this failure, first or later. */
+export function showsFailure(run: Pick<RunRecord, 'checks'>, wanted: Failure): boolean {
+  return sameFailure(wanted, firstFailureOf(run)) || findingOf(run.checks, wanted) !== undefined;
+}
+
 export function failureIn({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>): Failure {
   return failureOf({ rule: anomaly.kind, checker, place: anomaly.place });
 }

@@ -90,7 +90,7 @@ describe('the manual', () => {
     const ofSystems = systems.flatMap(({ options }) =>
       describeOptions(options).map(({ name }) => `--${flagName(name)}`),
     );
-    const known = new Set([...flagsOf(program), ...ofSystems, '--help', '--assay-budget', '--no']);
+    const known = new Set([...flagsOf(program), ...ofSystems, '--help', '--assay-budget', '--system-files', '--no']);
     const spans = chapters.flatMap(({ text }) => captured(text, /`((?:assay |--)[^`]+)`/g));
     const named = spans.flatMap((span) => span.match(/--[a-z][a-z-]*/g) ?? []);
     expect(named).toContain('--budget');

@@ -8,7 +8,7 @@ import type { ProofState } from '../../../results/store/strategy-states.js';
 import { mayRepeat } from '../../../results/verdict/doubt.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { systemFlags, withOptions } from '../../../run/record/replay-command.js';
+import { withOptions } from '../../../run/record/replay-command.js';
 import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
 import type { CampaignEnvironment } from '../../environment.js';
@@ -22,6 +22,8 @@ import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
 export interface ProofPlan extends Pick<ProofState, 'rate' | 'needed' | 'runs' | 'measures' | 'systemOptions'> {
   readonly failure: SeenFailure;
   readonly seed: number;
+  /** The flags that gave `systemOptions`. */
+  readonly systemFlags?: readonly string[];
 }
 
 /** Assumed share of runs that fail, if only one run is known. */
@@ -56,7 +58,7 @@ export function planProof(
  * @throws AssayError if the failed run is not possible here, before the first run
  */
 export async function proveFix(plan: ProofPlan, environment: CampaignEnvironment): Promise<Campaign> {
-  const { failure, seed, ...state } = plan;
+  const { failure, seed, systemFlags: __, ...state } = plan;
   const { catalogue, store, shard } = environment;
   requireJobs(environment);
   const [first] = failure.failed as [SeenRun];
@@ -173,13 +175,13 @@ function requestOf({ judgesService, ...options }: SeenRun, prefix = ''): RunRequ
 }
 
 /** The command that makes the same runs again. */
-function commandOf({ failure, rate, runs, measures, seed, systemOptions = {} }: ProofPlan): string {
+function commandOf({ failure, rate, runs, measures, seed, systemFlags = [] }: ProofPlan): string {
   const isDefaultRate = !('assumed' in rate) || (failure.seen === undefined && rate.assumed === ASSUMED_RATE);
   const flags = [
     ...(isDefaultRate ? [] : [`--failure-rate ${rate.assumed}`]),
     ...(measures ? [`--runs ${runs}`] : []),
     `--seed ${seed}`,
-    ...systemFlags(systemOptions),
+    ...systemFlags,
   ];
   return `npx assay prove-fix ${failure.id} ${flags.join(' ')}`;
 }

@@ -62,7 +62,7 @@ async function failureOfRun(store: ResultsStore, name: string): Promise<SeenFail
     throw new AssayError(
       'bad-argument',
       `${run.id} follows a schedule that works only with its own seed, so clean runs with other seeds would prove nothing`,
-      'Name the run from which it was shrunk, or repeat the search that found it. `assay replay` tries this one with slightly other timing.',
+      'Name the run from which it was shrunk, or repeat the search that found it. `assay replay --times 6` tries this one with slightly other timing.',
     );
   }
   const options = [
