@@ -2,7 +2,7 @@ import { isObject } from './is-object.js';
 
 /** Maximum length of a quoted line, in characters. */
 const LONGEST_QUOTE = 200;
-/** Only this much of a line is searched for fields, because the search takes quadratic time at worst. */
+/** Only this much of a line is searched for fields and JSON, because the search takes quadratic time at worst. */
 const LONGEST_PLAIN = 2000;
 
 type Field = readonly [name: string, value: string];
@@ -37,7 +37,9 @@ const NAMES = {
   routine: /^@?(local[-_.].*|logger|pid|hostname|stack(trace)?)$/,
 } as const;
 
-const GLOG = /^([IWEF])\d{4,8} [\d:.]+ +\d+ (\S+:\d+)\] (.*)$/;
+/** Reports print a caller as it is. */
+const CALLER = /^\P{Cc}{1,200}$/u;
+const GLOG = /^([IWEF])\d{4,8} [\d:.]+ +\d+ (\S{1,200}:\d+)\] (.*)$/;
 /** The parts that may precede a message: a time, a level, or something in brackets, such as the name of a thread. */
 const HEAD =
   /(?:(?<time>\[?(?:[a-z]*\d{4}[-/]\d\d[-/]\d\d[T _]|\d+:[A-Z] \d\d \w{3} \d{4} )?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?\]?)|\[(?<bracketed>[A-Za-z]{3,8}) *\]|(?<word>[A-Z]{3,8})\b:?|\[[^\]]*\]|\[\S*\]|[-|])\s+/gy;
@@ -81,7 +83,7 @@ function entryOf(all: readonly Field[]): LogEntry | undefined {
   const message = all.find(([name]) => NAMES.message.test(name));
   if (message === undefined) return undefined;
   const leveled = all.find(([name, value]) => NAMES.level.test(name) && levelOf(value));
-  const caller = all.find(([name]) => NAMES.caller.test(name));
+  const caller = all.find(([name, value]) => NAMES.caller.test(name) && CALLER.test(value));
   const level = levelOf(leveled?.[1]);
   const fields = all.filter((field) => ![message, leveled, caller].includes(field) && !NAMES.time.test(field[0]));
   return { ...(level && { level }), message: message[1], fields, ...(caller && { caller: caller[1] }) };
@@ -121,10 +123,6 @@ export function structuredLine(line: string): string | undefined {
  */
 export function tellLogLine(line: string, most = LONGEST_QUOTE): string {
   const { level = '', message, fields } = readLogLine(line);
-  const tidy = (text: string) =>
-    withoutJson(text.replace(/[A-Za-z\d+/]{20,}={0,2}/g, (word) => (isBase64(word) ? '…' : word)))
-      .replace(/\p{Cc}+/gu, ' ')
-      .trim();
   const said = tidy(/^(trace|debug|info|)$/.test(level) ? message : `${level}: ${message}`);
   const pairs = fields
     .filter(([name, value]) => value !== '' && !NAMES.routine.test(name) && !isBase64(value))
@@ -144,6 +142,13 @@ export function tellLogLine(line: string, most = LONGEST_QUOTE): string {
   return kept.length < pairs.length ? `${text} …` : text;
 }
 
+function tidy(text: string): string {
+  const readable = text.replace(/[A-Za-z\d+/]{20,}={0,2}/g, (word) => (isBase64(word) ? '…' : word));
+  return withoutJson(readable.slice(0, LONGEST_PLAIN))
+    .replace(/\p{Cc}+/gu, ' ')
+    .trim();
+}
+
 /** {@link tellLogLine} in quotation marks. */
 export function quoteLogLine(line: string): string {
   return `“${tellLogLine(line)}”`;
@@ -156,7 +161,7 @@ function pairOf([name, value]: Field): string {
 const STACK_LINES: readonly RegExp[] = [
   // Frames and source lines of Go, Java, JavaScript and Python are indented.
   /^(\t| {4}| {2}File ")/,
-  /^(goroutine \d+ .*:|created by \S+.*|[\w./%-]+\.\S+\([^()]*\)|Traceback \(most recent call last\):)$/,
+  /^(goroutine \d+ .*:|created by \S.*|[\w./%-][\w/%-]*\.\S+\([^()]*\)|Traceback \(most recent call last\):)$/,
 ];
 
 export function isStackLine(line: string): boolean {

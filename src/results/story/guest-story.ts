@@ -151,7 +151,7 @@ function logging({ timeUs, node, content }: Sign): StoryEvent {
 }
 
 function isQuoted(line: string, { title }: Anomaly): boolean {
-  const withoutEnd = (text: string) => text.replace(/[\s."]+$/, '');
+  const withoutEnd = (text: string) => text.replace(/(?<![\s."])[\s."]+$/, '');
   return [line.trim(), tellLogLine(line)].some((text) => withoutEnd(title).endsWith(withoutEnd(text)));
 }
 

@@ -117,7 +117,7 @@ export class MomentWatch {
     if (moment.kind !== 'log' || (moment.node ?? node) !== node) return;
     // Reports quote a line in a shorter form, which users copy.
     const plain = plainText({ text });
-    const quoted = quoteLogLine(plain);
+    const quoted = quoteLogLine(text);
     if (plain.includes(moment.text) || quoted.includes(moment.text)) this.count(node, `logs ${quoted}`, thread);
   }
 

@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { quoteLogLine, readLogLine, tellLogLine, withoutJson } from '../../../../src/core/kernel/log-lines.js';
+import {
+  isStackLine,
+  quoteLogLine,
+  readLogLine,
+  tellLogLine,
+  withoutJson,
+} from '../../../../src/core/kernel/log-lines.js';
 
 describe('a sentence for a headline', () => {
   it.each([
@@ -50,6 +56,21 @@ describe('a quoted line of a log', () => {
   it('keeps the message, the error and the short fields if not all fits', () => {
     const line = JSON.stringify({ msg: 'no log', path: '/a/long/path'.repeat(5), index: 3, error: 'not found' });
     expect(tellLogLine(line, 50)).toBe('no log index=3 error="not found" …');
+  });
+
+  it('has no caller that could steer a terminal', () => {
+    const line = JSON.stringify({ msg: 'no log', caller: '\u001b[2Jraft.go:88' });
+    expect(readLogLine(line).caller).toBeUndefined();
+    expect(tellLogLine(line)).toMatch(/^no log \P{Cc}+$/u);
+  });
+
+  // A search in quadratic time would take minutes.
+  it.each([
+    ['dots', '.'.repeat(500_000)],
+    ['JSON that was cut off in a string', `got {"body":"${'\\"k\\":1,'.repeat(100_000)}`],
+  ])('is short even for a long line of %s', (_, line) => {
+    expect(isStackLine(line)).toBe(false);
+    expect(tellLogLine(line)).toHaveLength(201);
   });
 
   it('is read into its level, message, fields and caller', () => {
