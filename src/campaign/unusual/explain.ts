@@ -1,4 +1,6 @@
+import { join } from 'node:path';
 import { messageOf } from '../../core/kernel/errors.js';
+import { isFile } from '../../core/reading/files.js';
 import { renderHtml } from '../../results/report/run-html.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
@@ -15,6 +17,7 @@ import {
 } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { byCause } from '../../results/verdict/sightings.js';
+import { CERTIFICATE_FILES } from '../certificate/schema.js';
 import { compare } from './compare.js';
 import { readCourse } from './stored-signs.js';
 
@@ -79,8 +82,14 @@ async function explainRun(folder: RunFolder, failure: Failure, campaign: Campaig
   );
   // A run may show several failures, but its page tells only one.
   const isTold = sameFailure(failure, run.options.schedule?.shows ?? firstFailureOf(run));
-  if (!unusual || !isTold) return unusual;
+  if (!unusual || !isTold || isCertifiedByAnother(folder, campaign)) return unusual;
   folder.write(UNUSUAL_FILE, `${JSON.stringify({ campaign: campaign.id, ...unusual }, null, 2)}\n`);
   folder.write(REPORT_FILE, await renderHtml(folder.path));
   return unusual;
+}
+
+/** Shards may be merged twice into one folder. The certificate of the first merge has the hashes of the run's files. */
+function isCertifiedByAnother(folder: RunFolder, { id }: CampaignRecord): boolean {
+  const other = readUnusual(folder)?.campaign ?? id;
+  return other !== id && isFile(join(folder.path, '..', other, CERTIFICATE_FILES.json));
 }

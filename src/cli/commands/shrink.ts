@@ -18,7 +18,7 @@ import { TimeBudget } from '../../campaign/time-budget.js';
 import { explainShrunk } from '../../campaign/unusual/explain.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
-import { AssayError } from '../../core/kernel/errors.js';
+import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import { ResultsStore } from '../../results/store/results.js';
@@ -164,7 +164,11 @@ export function addShrink(program: Command, session: Session): void {
           deleteResult(store, trial.id);
       }
       const shrunk = smallest && store.names().includes(smallest.id) ? store.open(smallest.id) : undefined;
-      if (shrunk) await explainShrunk(shrunk, folder, found.failure, store);
+      if (shrunk) {
+        await explainShrunk(shrunk, folder, found.failure, store).catch((error: unknown) =>
+          session.note(`The shrunk run was not compared with valid runs: ${messageOf(error)}.`),
+        );
+      }
       if (smallest) printRun(smallest, shrunk, session);
       else
         session.print(

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
@@ -72,5 +72,12 @@ describe.skipIf(await lacksSupervisor())('a hunt of a Linux program', () => {
     for (const page of [join(merged.folder, 'campaign.html'), origin.file('report.html'), shrunk.file('report.html')])
       expect(readFileSync(page, 'utf8')).toContain('enters <code>drop_values</code> (forgets.c:6)');
     expect(await isRenderedFrom(shrunk.path)).toBe(true);
+
+    // A certificate has the hashes of its runs' files, so another merge must leave them as they are.
+    writeFileSync(join(merged.folder, 'certificate.json'), '{}');
+    const files = () => ['unusual.json', 'report.html'].map((name) => readFileSync(origin.file(name), 'utf8'));
+    const certified = files();
+    expect((await mergeShards([store.path], store)).record.failures?.[0]?.unusual).toEqual(failure?.unusual);
+    expect(files()).toEqual(certified);
   });
 });
