@@ -90,10 +90,11 @@ export function compare({ failure, course, drawn, kept }: Suspect, tallies: Sign
 
 function linesOf(course: Course, sides: Sides): Found[] {
   const { valid } = sides;
-  const known = Object.keys(valid.had).flatMap((sign) => (isOfLine(sign) ? [sign.split(' ')] : []));
+  const known = groupBy(Object.keys(valid.had).filter(isOfLine).flatMap(patternsOf), (pattern) => pattern);
+  const isVariant = (sign: string) => patternsOf(sign).some((each) => (known.get(each)?.length ?? 0) >= VARIANTS);
   return [...groupBy(course.lines, ({ sign }) => sign)].flatMap(([sign, nodes]): Found[] => {
     const counts = countsOf(sign, sides);
-    if (counts.valid === 0 && (valid.lacksLines || isVariant(sign.split(' '), known))) return [];
+    if (counts.valid === 0 && (valid.lacksLines || isVariant(sign))) return [];
     const told = ({ text, node, number, timeUs }: Logged['first'], times: number) => {
       const { caller: source } = readLogLine(text);
       const where = { node, number, timeUs, ...(source && { source }) };
@@ -116,14 +117,11 @@ function linesOf(course: Course, sides: Sides): Found[] {
   });
 }
 
-function isVariant(words: readonly string[], known: readonly (readonly string[])[]): boolean {
+/** A kind of line with each of its words left open in turn. */
+function patternsOf(sign: string): string[] {
+  const words = sign.split(' ');
   // The first word only marks a line, and a line of one word has nothing left to compare.
-  if (words.length < 3) return false;
-  const places = known.flatMap((other) => {
-    const differing = other.length === words.length ? words.flatMap((word, at) => (word === other[at] ? [] : at)) : [];
-    return differing.length === 1 ? differing : [];
-  });
-  return [...groupBy(places, (place) => place).values()].some(({ length }) => length >= VARIANTS);
+  return words.length < 3 ? [] : words.map((_, at) => words.with(at, '*').join(' '));
 }
 
 function functionsOf(course: Course, sides: Sides): Found[] {

@@ -14,14 +14,18 @@ const MOST = { words: 18, characters: 400, remembered: 10_000 } as const;
 const COMPLAINT = /^L (warn|error|fatal|panic):/;
 /** Each fault of the network shows in many such errors. */
 const OF_NETWORK = /time(d )?out|deadline|cancel|connect|closed|broken pipe|unreachable|no route|\bEOF\b/i;
+/** A quotation, perhaps without its end, or any other word. */
+const TOKEN = /"(?:[^"\\]|\\.)*"?|[^\s"]+/g;
+/** Bytes that were printed as text. The letters beside them are bytes too. */
+const BYTES = /\\(x[\da-f]{2}|u[\da-f]{4}|[0-3][0-7]{2})|\uFFFD/i;
 const NAME_OF_DATE = /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)$/;
 
 /** Most lines differ from an earlier one only in digits, and looking that up is much cheaper than reading them. */
 const remembered = new Map<string, string | undefined>();
 
 /**
- * The kind of a line: its level, and the words of its message and its error, without numbers, ids, addresses, times and
- * base64. Undefined for a line of a stack, or without a word.
+ * The kind of a line: its level, and the words of its message and its error, without numbers, ids, addresses, times,
+ * bytes and base64. Undefined for a line of a stack, or without a word.
  *
  * A hunt's coverage has the coarser `kindOfLine`. That decides which runs are drawn, and this must not.
  */
@@ -43,6 +47,7 @@ function readSign(line: string): string | undefined {
   const text = [message, ...names, ...errors]
     .join(' ')
     .slice(0, MOST.characters)
+    .replace(TOKEN, (token) => (BYTES.test(token) ? '' : token))
     // The package of a class, or a host's name.
     .replace(/\b(?:[a-z]+\.){2,}/g, '')
     .replace(/[A-Za-z\d+/]{2,}=*/g, (word) => (isBase64(word) ? '' : word));

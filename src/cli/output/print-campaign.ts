@@ -221,11 +221,11 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
     return [
       `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after ${failure.after}` : ''}`,
       story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : renderHeadline(headline),
-      failure.unusual && renderUnusual(failure.unusual),
       ...describeAlsoFound(counted, record).map((sentence) => `  ${sentence}`),
       story && reproduced === false && `  ${NOT_REPRODUCED}`,
       divergence && `  ${divergence}`,
       cameBack && `  ${describeComeback(cameBack)}`,
+      failure.unusual && renderUnusual(failure.unusual),
       shown?.runId && reportLine(results, shown.runId),
       shown && replayLine(shown, place),
       shown?.runId &&

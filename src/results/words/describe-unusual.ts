@@ -44,7 +44,8 @@ export function describeBasis(unusual: Unusual): string | undefined {
   const limit = lacksLines ? ' The logs have too many kinds of line to tell which are new.' : '';
   if (leadsOf(unusual).length === 0) return `${compared}, no line or function stands out.${limit}`;
   if (samples < FEW_RUNS) return `${compared}. That is few, so any of these may be chance.${limit}`;
-  const chance = byChance >= 0.5 ? ` By chance, a run has about ${count(Math.round(byChance), 'new sign')}.` : '';
+  const own = count(Math.round(byChance), 'line or function', 'lines or functions');
+  const chance = byChance >= 0.5 ? ` Even a valid run has about ${own} that no other has.` : '';
   return `${compared}.${chance}${limit}`;
 }
 
@@ -52,11 +53,12 @@ export function functionName(name: string): string {
   return shortName(withoutParameters(name));
 }
 
-/** Which runs have the sign: "in 3 of 3 failing runs, and no valid one". */
+/** Which runs have the sign: "in 3 of 3 failing runs, no valid run". */
 export function describeRarity({ valid, failing, mostIfValid }: UnusualSign, { basis }: Unusual): string {
-  if (mostIfValid !== undefined)
-    return `in ${count(valid, 'valid run')}, at most ${mostIfValid > 1 ? count(mostIfValid, 'time') : 'once'}`;
-  const ofValid = valid === 0 ? 'no valid run' : count(valid, 'valid run');
+  const [one, many] =
+    basis.beginnings > 0 ? ['valid run or episode', 'valid runs or episodes'] : ['valid run', 'valid runs'];
+  if (mostIfValid !== undefined) return `at most ${mostIfValid > 1 ? count(mostIfValid, 'time') : 'once'} in a ${one}`;
+  const ofValid = valid === 0 ? 'no valid run' : count(valid, one, many);
   return basis.failing > 1
     ? `in ${grouped(failing)} of ${grouped(basis.failing)} failing runs, ${ofValid}`
     : `in ${ofValid}`;
@@ -77,7 +79,8 @@ export function describeOptions({ options, basis }: Unusual): string[] {
       if (option.valid === undefined) return [];
       const alike = Number.isFinite(Number(option.value)) ? ' or another small value' : '';
       const kept = option.isKept ? ' Shrinking could not reset it.' : '';
-      return `All ${grouped(basis.failing)} failing runs drew ${flag(option)}${alike}, and ${grouped(option.valid)} of ${count(basis.runs, 'valid run')}.${kept}`;
+      const few = option.valid === 0 ? 'none' : `only ${grouped(option.valid)}`;
+      return `All ${grouped(basis.failing)} failing runs drew ${flag(option)}${alike}, but ${few} of ${count(basis.runs, 'valid run')} did.${kept}`;
     }),
     ...(others.length > 0
       ? [

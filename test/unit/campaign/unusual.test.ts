@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { saveLog } from '../../../src/backends/saved-log.js';
 import { compare, type Suspect } from '../../../src/campaign/unusual/compare.js';
 import { SignsObserver } from '../../../src/campaign/unusual/observer.js';
@@ -6,10 +9,10 @@ import { signOfFunction, signOfLine } from '../../../src/campaign/unusual/signs.
 import { type Logged, readCourse } from '../../../src/campaign/unusual/stored-signs.js';
 import { addSigns, emptyTally, MOST } from '../../../src/campaign/unusual/tally.js';
 import { renderUnusual } from '../../../src/results/report/unusual-text.js';
+import { RunFolder } from '../../../src/results/store/results.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import type { SignTallies, SignTally, Unusual } from '../../../src/results/store/unusual.js';
 import { leadsOf } from '../../../src/results/words/describe-unusual.js';
-import { smallEnvironment } from '../../support/small-campaign.js';
 
 const failure = { rule: 'stale-read', checker: 'linearizability' };
 const sign = (line: string) => signOfLine(line) as string;
@@ -52,6 +55,8 @@ describe('the kind of a line', () => {
   it.each([
     ['12:00:01 n1 leads term 7', '13:15:59 n2 leads term 12'],
     ['sent azE= to 10.0.0.1:80 as fjFyEjcK', 'sent dGhlIGtleSBpcyBoZXJl to 10.0.0.2:81 as yrzKKRBu'],
+    ['ignoring context:"ڣ k\\xaf\\x06remove" at 9', 'ignoring context:"\\xba\\"ݣ\\x03add" at 7'],
+    ["bad record b'\\x00kq' in log", "bad record b'zr\\xfe' in log"],
     ['voters [Voter n1]', 'voters [Voter n1, Voter n2]'],
     [
       '{"level":"warn","msg":"lost peer","peer":"left","error":"EOF"}',
@@ -82,7 +87,7 @@ describe('a failing run', () => {
     expect(textsOf(unusual)).toEqual(['ignoring old snapshot', 'rolled back', 'bad header']);
     expect(renderUnusual(unusual, 200).split('\n').slice(0, 2)).toEqual([
       '  What is unusual. Compared with 40 valid runs.',
-      '   - 3.000 s: n2 logs “ignoring old snapshot”, the first of 1,100 times; in 4 valid runs, at most 2 times',
+      '   - 3.000 s: n2 logs “ignoring old snapshot”, the first of 1,100 times; at most 2 times in a valid run',
     ]);
   });
 
@@ -146,12 +151,21 @@ describe('a failing run', () => {
     expect(textsOf(compared(lines, { beginnings: tainted, valid: tally(10) }))).toEqual(['bad header']);
   });
 
+  it('says how much is new by chance, and does not call the episodes of failing runs valid runs', () => {
+    const valid = tally(5, { retrying: [5, 4], 'slow disk': [1], 'late vote': [1], 'long queue': [1] });
+    const beginnings = { ...tally(1, { retrying: [1, 6] }), episodes: 3 };
+    expect(renderUnusual(compared([logged(3, 'retrying', 900)], { valid, beginnings }), 200).split('\n')).toEqual([
+      '  What is unusual. Compared with 5 valid runs and 3 valid episodes of 1 failing run. Even a valid run has about 1 line or function that no other has.',
+      '   - 3.000 s: n2 logs “retrying”, the first of 900 times; at most 6 times in a valid run or episode',
+    ]);
+  });
+
   it('names the drawn options that all failing runs share, or that shrinking could not reset', () => {
     const valid = tally(50, { '--preVote=true': [5], '--reads=log': [40] });
     const failing = [{ failure, tally: tally(4, { '--preVote=true': [4], '--reads=log': [4] }) }];
     const drawn = { preVote: 'true', reads: 'log', election: '37ms', batch: '900' };
     expect(renderUnusual(compared([], { valid, failing }, { drawn, kept: ['election'] }), 200).split('\n')).toEqual([
-      '  All 4 failing runs drew `--pre-vote true`, and 5 of 50 valid runs.',
+      '  All 4 failing runs drew `--pre-vote true`, but only 5 of 50 valid runs did.',
       '  Shrinking could not reset `--election 37ms`. The failure needs it, or the timing that it gives.',
     ]);
     expect(compared([], { valid }, { drawn })).toBeUndefined();
@@ -185,7 +199,8 @@ describe('the signs of a run that fails in its third episode', () => {
 });
 
 it('a stored run is read up to its violation, without the last words of its crash', async () => {
-  const folder = (await smallEnvironment()).store.create('run');
+  const folder = new RunFolder(mkdtempSync(join(tmpdir(), 'assay-signs-')));
+  onTestFinished(() => rmSync(folder.path, { recursive: true, force: true }));
   const lines = ['bad header', 'panic: no such entry', 'peer is gone'].map((text, at) => ({ text, timeUs: at }));
   saveLog({ folder: folder.path }, 'n1', lines);
   const crash = { kind: 'crash', timeUs: 1, node: 'n1', cause: 'panic', reason: 'panic: no such entry', log: [] };
