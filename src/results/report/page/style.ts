@@ -55,7 +55,7 @@ code, .mono { font-family: var(--mono); font-size: 0.88em; }
 .known-bug ins { background: var(--valid-tint); }
 .known-bug del { background: var(--invalid-tint); }
 .replay { display: flex; align-items: stretch; max-width: 100%; width: fit-content; border: 1px solid var(--line); border-radius: 6px; background: var(--panel); overflow: hidden; }
-.replay code { padding: 8px 12px; max-height: 66px; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; font-size: 13px; }
+.replay code { padding: 8px 12px; max-height: 76px; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; font-size: 13px; }
 .replay button { border: 0; border-left: 1px solid var(--line); border-radius: 0; min-width: 76px; }
 
 button, select, input[type="search"], input[type="text"], .button {
