@@ -16,8 +16,8 @@ const COMPLAINT = /^L (warn|error|fatal|panic):/;
 const OF_NETWORK = /time(d )?out|deadline|cancel|connect|closed|broken pipe|unreachable|no route|\bEOF\b/i;
 /** A quotation, perhaps without its end, or any other word. */
 const TOKEN = /"(?:[^"\\]|\\.)*"?|[^\s"]+/g;
-/** Bytes that were printed as text. The letters beside them are bytes too. */
-const BYTES = /\\(x[\da-f]{2}|u[\da-f]{4}|[0-3][0-7]{2})|\uFFFD/i;
+/** Bytes that were printed as text, escaped or as odd characters in a quotation. The letters beside them are bytes too. */
+const BYTES = /\\(x[\da-f]{2}|u[\da-f]{4}|[0-3][0-7]{2})|\uFFFD|^".*[^ -~]/i;
 const NAME_OF_DATE = /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)$/;
 
 /** Most lines differ from an earlier one only in digits, and looking that up is much cheaper than reading them. */

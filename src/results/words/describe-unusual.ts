@@ -8,6 +8,9 @@ const FEW_RUNS = 5;
 
 const FEW_SIGNS = 3;
 
+/** The count beside a failure's name may be higher: it includes runs that broke another rule first. */
+const FAILING = 'runs that first failed this way';
+
 /** The signs without a doubt: the `most` telling ones, earliest first. */
 export function leadsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY): UnusualSign[] {
   return earliestFirst(signs.filter(({ doubt }) => !doubt).slice(0, most));
@@ -36,9 +39,7 @@ export function describeBasis(unusual: Unusual): string | undefined {
   if (samples === 0) return 'There is no valid run or episode to compare it with. More runs may bring some.';
   const parts = [
     ...(basis.runs > 0 ? [count(basis.runs, 'valid run')] : []),
-    ...(basis.beginnings > 0
-      ? [`${count(basis.episodes, 'valid episode')} of ${count(basis.beginnings, 'failing run')}`]
-      : []),
+    ...(basis.beginnings > 0 ? [`${count(basis.episodes, 'valid episode')} from before violations`] : []),
   ];
   const compared = `Compared with ${enumerated(parts)}`;
   const limit = lacksLines ? ' The logs have too many kinds of line to tell which are new.' : '';
@@ -53,14 +54,14 @@ export function functionName(name: string): string {
   return shortName(withoutParameters(name));
 }
 
-/** Which runs have the sign: "in 3 of 3 failing runs, no valid run". */
+/** Which runs have the sign: "in 3 of 3 runs that first failed this way, no valid run". */
 export function describeRarity({ valid, failing, mostIfValid }: UnusualSign, { basis }: Unusual): string {
   const [one, many] =
     basis.beginnings > 0 ? ['valid run or episode', 'valid runs or episodes'] : ['valid run', 'valid runs'];
   if (mostIfValid !== undefined) return `at most ${mostIfValid > 1 ? count(mostIfValid, 'time') : 'once'} in a ${one}`;
   const ofValid = valid === 0 ? 'no valid run' : count(valid, one, many);
   return basis.failing > 1
-    ? `in ${grouped(failing)} of ${grouped(basis.failing)} failing runs, ${ofValid}`
+    ? `in ${grouped(failing)} of ${grouped(basis.failing)} ${FAILING}, ${ofValid}`
     : `in ${ofValid}`;
 }
 
@@ -80,7 +81,7 @@ export function describeOptions({ options, basis }: Unusual): string[] {
       const alike = Number.isFinite(Number(option.value)) ? ' or another small value' : '';
       const kept = option.isKept ? ' Shrinking could not reset it.' : '';
       const few = option.valid === 0 ? 'none' : `only ${grouped(option.valid)}`;
-      return `All ${grouped(basis.failing)} failing runs drew ${flag(option)}${alike}, but ${few} of ${count(basis.runs, 'valid run')} did.${kept}`;
+      return `All ${grouped(basis.failing)} ${FAILING} drew ${flag(option)}${alike}, but ${few} of ${count(basis.runs, 'valid run')} did.${kept}`;
     }),
     ...(others.length > 0
       ? [

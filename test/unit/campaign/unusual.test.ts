@@ -56,6 +56,7 @@ describe('the kind of a line', () => {
     ['12:00:01 n1 leads term 7', '13:15:59 n2 leads term 12'],
     ['sent azE= to 10.0.0.1:80 as fjFyEjcK', 'sent dGhlIGtleSBpcyBoZXJl to 10.0.0.2:81 as yrzKKRBu'],
     ['ignoring context:"ڣ k\\xaf\\x06remove" at 9', 'ignoring context:"\\xba\\"ݣ\\x03add" at 7'],
+    ['ignoring context:"ڣᷱremove" at 9', 'ignoring context:"ݣkadd" at 7'],
     ["bad record b'\\x00kq' in log", "bad record b'zr\\xfe' in log"],
     ['voters [Voter n1]', 'voters [Voter n1, Voter n2]'],
     [
@@ -144,7 +145,7 @@ describe('a failing run', () => {
     expect(renderUnusual(compared(lines, {}))).toContain('There is no valid run or episode to compare it with.');
     const beginnings = { ...tally(1), episodes: 3 };
     expect(renderUnusual(compared(lines, { beginnings }), 200)).toContain(
-      '3 valid episodes of 1 failing run. That is few',
+      '3 valid episodes from before violations. That is few',
     );
     const tainted = { ...beginnings, ...tally(1, { 'bad header': [1] }) };
     expect(textsOf(compared(lines, { beginnings: tainted, valid: tally(9) }))).toEqual([]);
@@ -155,7 +156,7 @@ describe('a failing run', () => {
     const valid = tally(5, { retrying: [5, 4], 'slow disk': [1], 'late vote': [1], 'long queue': [1] });
     const beginnings = { ...tally(1, { retrying: [1, 6] }), episodes: 3 };
     expect(renderUnusual(compared([logged(3, 'retrying', 900)], { valid, beginnings }), 200).split('\n')).toEqual([
-      '  What is unusual. Compared with 5 valid runs and 3 valid episodes of 1 failing run. Even a valid run has about 1 line or function that no other has.',
+      '  What is unusual. Compared with 5 valid runs and 3 valid episodes from before violations. Even a valid run has about 1 line or function that no other has.',
       '   - 3.000 s: n2 logs “retrying”, the first of 900 times; at most 6 times in a valid run or episode',
     ]);
   });
@@ -165,7 +166,7 @@ describe('a failing run', () => {
     const failing = [{ failure, tally: tally(4, { '--preVote=true': [4], '--reads=log': [4] }) }];
     const drawn = { preVote: 'true', reads: 'log', election: '37ms', batch: '900' };
     expect(renderUnusual(compared([], { valid, failing }, { drawn, kept: ['election'] }), 200).split('\n')).toEqual([
-      '  All 4 failing runs drew `--pre-vote true`, but only 5 of 50 valid runs did.',
+      '  All 4 runs that first failed this way drew `--pre-vote true`, but only 5 of 50 valid runs did.',
       '  Shrinking could not reset `--election 37ms`. The failure needs it, or the timing that it gives.',
     ]);
     expect(compared([], { valid }, { drawn })).toBeUndefined();
