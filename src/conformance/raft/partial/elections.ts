@@ -357,11 +357,12 @@ export function hasVoted(at: At, vote: NodeId | null): void {
   const hasVote = node.states.every((state) => state.vote != null);
   const term = termOf(node);
   const kept = durable?.term === term ? durable?.vote : undefined;
+  const withoutVote = hasVote || kept != null ? 'had lost its vote' : 'had not voted';
   const isAllowed = take(at, {
     contradictsDisk: term !== undefined && kept != null && kept !== vote,
     rule: hasVote ? PARTIAL_RULES.voteOnce : PARTIAL_RULES.handleRequestVote,
     isChecked: hasVote || (strict && vote !== null && vote !== id),
-    did: vote === null ? 'had not voted' : `voted for ${vote}`,
+    did: vote === null ? withoutVote : `voted for ${vote}`,
     to: (state) => {
       if (state.vote === vote) return state;
       if (state.vote !== undefined && state.vote !== null) {

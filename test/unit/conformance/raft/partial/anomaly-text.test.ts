@@ -84,7 +84,7 @@ const WORDS: readonly (readonly [did: string, allowed: string, lines: readonly T
     asked({ lastLogTerm: 1, lastLogIndex: 4 }),
   ],
   [
-    'b had not voted',
+    'b had lost its vote',
     'no second vote in term 0, because it has voted for c',
     [...roles, at('b', 'Vote', { term: 0, candidate: 'c' }), state('b', { term: 0, votedFor: null })],
   ],
