@@ -99,7 +99,7 @@ class Run {
   /** The nodes' data files, if the system's adapter reads them. */
   private readonly files = new Map<NodeId, readonly DataFile[]>();
   private readonly likelyCause: LikelyCause;
-  private readonly circumstances = new Circumstances();
+  private readonly circumstances: Circumstances;
   private readonly unserving = new UnservingNodes();
   private readonly versions = new ServerVersions();
   private readonly progress: ProgressReporter;
@@ -130,6 +130,7 @@ class Run {
     this.facts = { ...harnessFacts(), ...omissionsOf(plan) };
     this.progress = new ProgressReporter(plan, this.runCounts, environment.onProgress);
     this.likelyCause = new LikelyCause(plan);
+    this.circumstances = new Circumstances(wordsOf(system, plan.systemOptions));
     this.random = new Random(options.seed);
     const { workload, checkers, liveness } = createWorkloadAndCheckers(
       plan,

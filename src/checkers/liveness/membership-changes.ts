@@ -202,6 +202,7 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
       `From ${showTime(fromUs)} on, ${led}, no other fault was in force, and no node was catching up.`,
       `${showTime(timeUs)}: the change had not finished (${probe.detail}). The limit is ${formatDuration(overUs - fromUs)}.`,
     ],
+    circumstances: { reports: `The last try ended at ${showTime(timeUs)} (${probe.detail}).` },
     operations: [],
     nodes: [...new Set([...(leadership ? [leadership.node] : []), ...nodes])],
     // Date the anomaly at the start of the standstill, so that the report's story ends there: later events cannot

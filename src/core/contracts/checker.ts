@@ -93,6 +93,9 @@ export interface Anomaly {
     /** Sentences: which nodes answered the anomaly's operations, and which faults were active. */
     readonly answers?: string | undefined;
     readonly faults?: string | undefined;
+    /** Sentences: what the node at fault last said of itself, and the errors that logs repeat about it. */
+    readonly reports?: string | undefined;
+    readonly logs?: string | undefined;
     /** The kinds of the faults at that time or just before, and `restart`. The closest comes first. */
     readonly triggers?: readonly string[] | undefined;
   };

@@ -29,6 +29,8 @@ const anomalySchema = z.object({
     .object({
       answers: z.string().optional(),
       faults: z.string().optional(),
+      reports: z.string().optional(),
+      logs: z.string().optional(),
       triggers: z.array(z.string()).readonly().optional(),
     })
     .optional(),

@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { type Failure, findingOf } from '../verdict/failure.js';
-import { brokenRule, type Finding, findingsOf, provenAtUs } from '../verdict/findings.js';
+import { brokenRule, type Finding, findingsOf, provenAtUs, testimonyOf } from '../verdict/findings.js';
 import { restsOnStatusAlone } from '../verdict/status-alone.js';
 import { operationText } from '../words/describe-operation.js';
 import { faultEvents } from './fault-events.js';
@@ -88,9 +88,8 @@ export class Storyteller {
     if (isFolded) events.pop();
     const details = isFolded ? ` (${invocation.details})` : '';
     const basis = restsOnStatusAlone(checks) ? "; this rests on the nodes' status alone" : '';
-    return [...together(events), { ...ending, text: `${ending.text}${details}${basis}` }].map(({ timeUs, text }) =>
-      Number.isFinite(timeUs) ? `${showTime(timeUs)}: ${text}.` : `In the end, ${text}.`,
-    );
+    const last = sentenceOf({ ...ending, text: `${ending.text}${details}${basis}` });
+    return [...together(events).map(sentenceOf), [last, ...testimonyOf(end.anomaly)].join(' ')];
   }
 
   /**
@@ -141,6 +140,10 @@ export class Storyteller {
 /** The invocation of an operation. `details` is what the violation's title does not say of it. */
 interface Invocation extends StoryEvent {
   readonly invocation?: { readonly of: object; readonly details: string };
+}
+
+function sentenceOf({ timeUs, text }: StoryEvent): string {
+  return Number.isFinite(timeUs) ? `${showTime(timeUs)}: ${text}.` : `In the end, ${text}.`;
 }
 
 function wrongOperationOf({ anomaly: { operations, violating = operations.length - 1 } }: Finding): object | undefined {

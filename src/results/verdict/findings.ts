@@ -1,4 +1,5 @@
 import { CRASHES } from '../../checkers/crashes.js';
+import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { JUDGED_BY, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
@@ -74,12 +75,14 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
       const [cause, ...later] = findingsOf(checks);
       if (cause === undefined) return decisive.slice(0, 1);
       const effect = effectOf(cause, later, checks);
-      const sentences = [`${dated(cause.anomaly)}${brokenRule(cause.anomaly)}.`];
+      const sentences = [`${dated(cause)}${brokenRule(cause.anomaly)}.`];
       const { answers, faults } = cause.anomaly.circumstances ?? {};
       // Add `answers` first: it says "The answer", so it must directly follow the anomaly that it refers to.
       if (answers) sentences.push(answers);
-      if (effect) sentences.push(`${timeBetween(cause.anomaly, effect)}: ${effect.title}.`);
+      if (effect) sentences.push(`${timeBetween(cause, effect)}: ${effect.title}.`);
       if (!answers && effect?.circumstances?.answers) sentences.push(effect.circumstances.answers);
+      // A wrong answer has its proof in the history, so only its story tells what the node reported.
+      if (cause.anomaly.operations.length === 0) sentences.push(...testimonyOf(cause.anomaly));
       if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
       if (faults) sentences.splice(answers ? 2 : sentences.length, 0, faults);
       // Append the summary of the check of streams. A flood of output or unread input may be the cause, and only that
@@ -121,19 +124,30 @@ function isRule(kind: string): boolean {
   return /^[A-Z]/.test(kind);
 }
 
+/** What the nodes themselves said about the anomaly, in sentences. */
+export function testimonyOf({ circumstances: { reports, logs } = {} }: Anomaly): string[] {
+  return [reports, logs].flatMap((sentences) => (sentences ? withoutJson(sentences) : []));
+}
+
 export function brokenRule({ kind }: Anomaly): string {
   return isRule(kind) ? `, which breaks ${kind}` : '';
 }
 
 /** The anomaly's title, prefixed with its time. Titles of anomalies that clients saw already contain times. */
-function dated({ title, operations, fromUs }: Anomaly): string {
+function dated({ checker, anomaly }: Finding): string {
+  const { title, operations, fromUs } = anomaly;
   return operations.length > 0 || fromUs === undefined || / at [\d.]+ s\b/.test(title)
     ? capital(title)
-    : `At ${showTime(fromUs)}, ${title}`;
+    : `At ${showTime(toldAtUs(anomaly, checker))}, ${title}`;
 }
 
-function timeBetween(cause: Anomaly, effect: Anomaly): string {
-  const us = orderOf(effect) - orderOf(cause);
+/** A standstill is dated by its start. A contradiction is dated by its second half: until then, nothing was wrong. */
+function toldAtUs(anomaly: Anomaly, checker: string): Micros {
+  return LIVENESS_CHECKS.includes(checker) ? orderOf(anomaly) : provenAtUs(anomaly);
+}
+
+function timeBetween({ checker, anomaly }: Finding, effect: Anomaly): string {
+  const us = toldAtUs(effect, checker) - toldAtUs(anomaly, checker);
   return us > 0 && Number.isFinite(us) ? `${formatDuration(us)} later` : 'Also';
 }
 

@@ -17,11 +17,18 @@ const FROM_STATUS: ReadonlySet<string> = new Set([
 export const STATUS_ALONE =
   "This rests on the nodes' status alone: no other evidence shows a violation. Check that the adapter's `status` reports what the server means.";
 
-/** Whether the run has violations, all of which a wrong `status` function in the adapter would explain. */
+/**
+ * Whether the run has violations, all of which a wrong `status` function in the adapter would explain. It would not
+ * explain errors that the logs repeat about the same node.
+ */
 export function restsOnStatusAlone(checks: Readonly<RunRecord['checks']>): boolean {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   return (
     invalid.length > 0 &&
-    invalid.every(({ anomalies }) => anomalies.length > 0 && anomalies.every(({ kind }) => FROM_STATUS.has(kind)))
+    invalid.every(
+      ({ anomalies }) =>
+        anomalies.length > 0 &&
+        anomalies.every(({ kind, circumstances }) => FROM_STATUS.has(kind) && !circumstances?.logs),
+    )
   );
 }

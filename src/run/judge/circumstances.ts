@@ -1,7 +1,9 @@
 import { CRASHES } from '../../checkers/crashes.js';
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
+import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import { AFTER_CRASH } from '../../checkers/liveness/health.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
+import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import { RESTARTING, type Trigger } from '../../core/contracts/triggers.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
@@ -13,6 +15,7 @@ import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { asAt, type Entry } from '../../core/ports/functions.js';
 import { LossWords } from '../../results/words/describe-disk-loss.js';
 import { describeFault } from '../../results/words/describe-fault.js';
+import { LastReports } from './last-reports.js';
 
 /** How many faults a sentence names at most, and the maximum length of each. */
 const MOST_NAMED = 3;
@@ -43,7 +46,10 @@ interface Answers {
   readonly changes: { readonly fromUs: Micros; readonly node: NodeId | undefined }[];
 }
 
-/** Adds to each anomaly which nodes answered its operations, which faults were in force, and what disks had lost. */
+/**
+ * Adds to each anomaly which nodes answered its operations, what the node at fault had reported, which faults were in
+ * force, and what disks had lost.
+ */
 export class Circumstances {
   private readonly faults = new Map<number, Span>();
   private readonly answers = new Map<ProcessId, Answers>();
@@ -51,6 +57,11 @@ export class Circumstances {
     [];
   private changes = 0;
   private knownUntilUs: Micros = Number.POSITIVE_INFINITY;
+  private readonly reports: LastReports;
+
+  constructor(words: NodeWords = LEADER_WORDS) {
+    this.reports = new LastReports(words);
+  }
 
   observe(event: RunEvent): void {
     if (event.kind === 'ok') this.answered(event, event.node);
@@ -58,6 +69,7 @@ export class Circumstances {
     else if (event.kind === 'fail' || event.kind === 'info')
       this.answered(event, event.error === CAS_MISMATCH ? event.node : undefined);
     else if (event.kind === 'fault') this.observeFault(event);
+    else if (event.kind === 'status') this.reports.observe(event);
     else if (event.kind === 'note' && event.excuse === 'bad-disk') {
       for (const span of this.faults.values())
         if (span.toUs > event.timeUs && span.fault.kind.startsWith('disk-')) span.hasStopped = true;
@@ -80,9 +92,10 @@ export class Circumstances {
     const during = this.faultsDuring(anomaly);
     const faults =
       [during, this.lastHold(anomaly, during), this.lastLoss(anomaly)].filter(Boolean).join(' ') || undefined;
-    if (answers === undefined && faults === undefined) return anomaly;
+    const reports = anomaly.circumstances?.reports ?? this.whatWasReported(anomaly);
+    if (answers === undefined && faults === undefined && reports === undefined) return anomaly;
     const triggers = this.triggersOf(anomaly, checker === CRASHES);
-    const sentences = { ...(answers && { answers }), ...(faults && { faults }) };
+    const sentences = { ...(answers && { answers }), ...(reports && { reports }), ...(faults && { faults }) };
     return { ...anomaly, circumstances: { ...sentences, ...(triggers.length > 0 && { triggers }) } };
   }
 
@@ -124,6 +137,14 @@ export class Circumstances {
     const answers = this.answers.get(process);
     if (answers === undefined || invokeUs >= answers.lastUs) return undefined;
     return answers.changes.findLast(({ fromUs }) => fromUs <= invokeUs)?.node;
+  }
+
+  /** The status of the node that gave the wrong answer, or that was left behind. */
+  private whatWasReported(anomaly: Anomaly): string | undefined {
+    const { kind, operations, violating = operations.length - 1, nodes = [], toUs } = anomaly;
+    const wrong = operations[violating];
+    const node = wrong ? this.nodeOf(wrong) : kind === LEFT_BEHIND ? nodes[0] : undefined;
+    return node === undefined || toUs === undefined ? undefined : this.reports.describe(node, toUs);
   }
 
   private whoAnswered({ operations, violating = operations.length - 1 }: Anomaly): string | undefined {

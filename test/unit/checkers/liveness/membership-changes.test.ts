@@ -16,7 +16,7 @@ function fault(id: number, what: Fault, phase: FaultEvent['phase'], [from, to]: 
     nemesis: 'test',
     phase,
     fault: what,
-    probe: { confirmed, detail: '' },
+    probe: { confirmed, detail: confirmed ? '' : 'still in the joint configuration' },
   } as const;
 }
 
@@ -57,6 +57,9 @@ describe('a change of the members that does not finish', () => {
     const { summary, anomalies } = judged(12.1);
     expect(summary).toBe('n1 did not make n3 a voter again in the next 10.10 s, although it led a healthy cluster.');
     expect(anomalies).toMatchObject([{ kind: 'change-stuck', toUs: 2e6 }]);
+    expect(anomalies[0]?.circumstances?.reports).toBe(
+      'The last try ended at 12.100 s (still in the joint configuration).',
+    );
   });
 
   it('gets more time while the learner may be receiving a snapshot', () => {

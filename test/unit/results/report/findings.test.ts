@@ -51,6 +51,17 @@ describe('the first sentences of a report', () => {
     ]);
   });
 
+  it('date a contradiction by its second half, and a standstill by its start', () => {
+    const lasting = (kind: string, title: string) => [{ ...step(kind, title, 5e6), toUs: 21e6 }];
+    const leaders = check('reported-status', 'invalid', lasting('two-leaders', 'n3 and n1 both led'));
+    expect(leadOf({ verdict: 'invalid', checks: [leaders, check('linearizability', 'invalid', [stale])] })).toEqual([
+      'At 21.000 s, n3 and n1 both led.',
+      '29.00 s later: process 3 read k4 = 1, but 2 had been acknowledged.',
+    ]);
+    const outage = check('availability', 'invalid', lasting('not-recovered', 'nobody served'));
+    expect(leadOf({ verdict: 'invalid', checks: [outage] })).toEqual(['At 5.000 s, nobody served.']);
+  });
+
   it('are those of the checker if it names no anomaly', () => {
     expect(leadOf({ verdict: 'invalid', checks: [check('mine', 'invalid')] })).toEqual(['mine is invalid.']);
   });

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { lostElements } from '../../../../src/checkers/guarantees/lost-elements.js';
 import type { Anomaly, CheckResult } from '../../../../src/core/contracts/checker.js';
-import type { RunEvent } from '../../../../src/core/history/events.js';
+import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
+import { Storyteller } from '../../../../src/results/story/storyteller.js';
 import { leadOf } from '../../../../src/results/verdict/findings.js';
+import { STATUS_ALONE } from '../../../../src/results/verdict/status-alone.js';
 import { Circumstances } from '../../../../src/run/judge/circumstances.js';
 import { UnservingNodes } from '../../../../src/run/judge/unserving-nodes.js';
 
@@ -87,6 +89,93 @@ describe("the first lines of a run's verdict", () => {
       'The answer came from n1; n2 answered the other operation.',
       'No fault was in force. Ended before: kill n3 (0.000 s to 0.500 s).',
     ]);
+  });
+});
+
+function status(
+  atS: number,
+  node: string,
+  role: NonNullable<NodeStatus['role']>,
+  term: number,
+  commitIndex: number,
+): RunEvent {
+  return { kind: 'status', timeUs: atS * SECOND, node, status: { up: true, role, term, commitIndex } };
+}
+
+function lastStep(checks: CheckResult[]): string | undefined {
+  const [{ checker, anomalies }] = checks as [CheckResult];
+  return new Storyteller({ checker, rule: anomalies[0]?.kind ?? '' }).tell(checks)?.at(-1);
+}
+
+describe('the last step of a story', () => {
+  it.each([
+    [
+      6,
+      'commit index 6 as leader in term 4 (at 2.000 s); n2 had reported commit index 9 as leader in term 3 (at 1.000 s).',
+    ],
+    [9, 'commit index 9 as leader in term 4 (at 2.000 s); no node had reported more.'],
+  ])('tells that the node with the wrong answer stood at commit index %d', (commitIndex, told) => {
+    const circumstances = new Circumstances();
+    const before = [status(1, 'n2', 'leader', 3, 9), status(2, 'n3', 'leader', 4, commitIndex)];
+    for (const event of [...before, ...operation(3, 'n3', 'read', 1), status(4, 'n3', 'leader', 4, 18)])
+      circumstances.observe(event);
+    const operations = [{ process: 0, invokeUs: 3 * SECOND }];
+    const anomaly = { kind: 'stale-read', title: 'a read was stale', story: [], operations, toUs: 3_001_000 };
+    expect(lastStep(circumstances.addTo([invalid('', [anomaly])]))).toBe(
+      `3.001 s: a read was stale. n3 last reported ${told}`,
+    );
+  });
+
+  it('keeps what the checker has heard from the nodes', () => {
+    const circumstances = { reports: 'It refused.' };
+    const anomaly = { kind: 'change-stuck', title: 'it hung', story: [], operations: [], toUs: SECOND, circumstances };
+    expect(lastStep(new Circumstances().addTo([invalid('', [anomaly])]))).toBe('1.000 s: it hung. It refused.');
+  });
+});
+
+describe('a node that was left behind', () => {
+  const log = (...texts: (readonly [text: string, times: number, untilS?: number])[]) => ({
+    isCutOff: false,
+    lines: texts.flatMap(([text, times, untilS = 90]) =>
+      Array.from({ length: times }, (_, at) => ({ text, timeUs: (untilS - (times - at) / 10) * SECOND })),
+    ),
+  });
+  const reports =
+    'n1 last reported commit index 125 as candidate in term 136 (at 99.000 s); n3 had reported commit index 168 as leader in term 12 (at 99.000 s).';
+
+  function judged(logs: Record<string, ReturnType<typeof log>>): CheckResult[] {
+    const [circumstances, unserving] = [new Circumstances(), new UnservingNodes()];
+    const events = [
+      ...operation(0, 'n3', 'write', 1),
+      ...[1, 2, 3].flatMap((atS) => operation(atS, 'n2', 'write', 1, 'fail')),
+      status(99, 'n1', 'candidate', 136, 125),
+      status(99, 'n2', 'follower', 12, 168),
+      status(99, 'n3', 'leader', 12, 168),
+    ];
+    for (const event of events) for (const each of [circumstances, unserving]) each.observe(event);
+    const anomaly = { kind: 'left-behind', title: 'n1 stayed', story: [], operations: [], nodes: ['n1'] };
+    const stuck = invalid('n1 stayed behind n2 and n3.', [{ ...anomaly, fromUs: 100 * SECOND, toUs: 100 * SECOND }]);
+    return unserving.addTo(circumstances.addTo([{ ...stuck, checker: 'catch-up' }]), new Map(Object.entries(logs)));
+  }
+
+  it('has its term told, and the errors that only concern it, in place of doubts about the adapter', () => {
+    const checks = judged({
+      n1: log(['[WARN] election timeout', 80], ['[ERROR] shutdown', 40], ['[INFO] ignoring old snapshot', 13]),
+      n2: log(['[WARN] slow disk', 107], ['[ERROR] shutdown', 40]),
+      n3: log(['[ERROR] no beat of n1', 38], ['[ERROR] no beat of n2', 32], ['[ERROR] no snapshot for n1', 13]),
+    });
+    const logs =
+      'n1 keeps logging “ignoring old snapshot” (13 times) and “warn: election timeout” (80 times). n3 keeps logging “error: no snapshot for n1” (13 times).';
+    expect(leadOf({ verdict: 'invalid', checks })).toEqual(['At 100.000 s, n1 stayed.', reports, logs]);
+    expect(lastStep(checks)).toBe(`100.000 s: n1 stayed. ${reports} ${logs}`);
+  });
+
+  it('rests on the status alone if its errors ended early, or healthy nodes have them too', () => {
+    const checks = judged({
+      n1: log(['[ERROR] no route', 9, 10], ['[WARN] slow disk', 9]),
+      n2: log(['[WARN] slow disk', 107]),
+    });
+    expect(leadOf({ verdict: 'invalid', checks }).slice(1)).toEqual([reports, STATUS_ALONE]);
   });
 });
 
