@@ -49,7 +49,9 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
     const staged = checkout && stage(resolve(path), checkout, scratch);
     const folder = staged?.folder ?? resolve(path);
     const flags = [...(options.flags ?? []), ...(staged?.flags ?? [])];
-    const toolchain = await Toolchain.find(folder, scratch);
+    // A staged folder is temporary, and means nothing to the user.
+    const name = checkout ? `the node over ${resolve(checkout.folder)}` : folder;
+    const toolchain = await Toolchain.find(folder, scratch, name);
     const lookup = staged?.workspace
       ? { env: { GOWORK: staged.workspace, GO111MODULE: 'on' }, args: ['.'], missing: [] }
       : await findLibraries(folder, scratch);
@@ -57,8 +59,7 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
     const go = async (args: readonly string[]) => {
       const { failed, stdout, stderr } = await toolchain.run(args, { cwd: folder, env, signal });
       signal?.throwIfAborted();
-      if (failed)
-        throw failureOf(checkout ? `the node over ${resolve(checkout.folder)}` : folder, stderr, lookup, toolchain);
+      if (failed) throw failureOf(name, stderr, lookup, toolchain);
       return stdout;
     };
     const program = [...FLAGS, ...flags, ...lookup.args];
@@ -66,7 +67,7 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
       go(['list', ...lookup.args.slice(0, -1), ...LIST_FILES]),
       go(['list', '-deps', '-f', SOURCES, ...program]),
     ]);
-    if (!sources.trimEnd().endsWith('package main')) throw notMain(folder);
+    if (!sources.trimEnd().endsWith('package main')) throw notMain(resolve(path));
     const overlay = native ? new Map<string, string>() : deriveOverlay(toolchain, files.trim().split('\n'));
     const module =
       out ??

@@ -32,11 +32,12 @@ export class Toolchain {
   /**
    * @param folder has the program, whose `go.mod` may ask for another version
    * @param scratch a folder that exists as long as the toolchain is used
+   * @param name the program as the user knows it
    * @throws AssayError `unsupported` if it is missing or too old
    */
-  static async find(folder: string, scratch: string): Promise<Toolchain> {
+  static async find(folder: string, scratch: string, name: string): Promise<Toolchain> {
     const refuse = (reason: string) =>
-      new AssayError('unsupported', `${folder} is a Go program, but ${reason}`, HOW_TO_GET);
+      new AssayError('unsupported', `${name} is a Go program, but ${reason}`, HOW_TO_GET);
     const asked = ['env', 'GOVERSION', 'GOROOT', 'GOMODCACHE'];
     const { failed, code, stdout, stderr } = await execa('go', asked, { cwd: folder, reject: false });
     if (failed) throw refuse(code === 'ENOENT' ? 'there is no command `go`' : `\`go env\` fails: ${stderr}`);

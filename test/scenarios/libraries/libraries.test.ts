@@ -157,6 +157,16 @@ describe('a folder of Go', () => {
     });
   });
 
+  it("names the user's checkout if Go is missing, not the temporary copy of the program", async () => {
+    vi.stubEnv('PATH', '/nowhere');
+    const folder = programWith({ 'go.mod': 'module example.com/lib\n\ngo 1.21\n', 'lib.go': 'package lib\n' });
+    const layouts = [{ module: 'example.com/lib', has: 'package lib' }];
+    const checkout = { folder, imported: 'example.com/lib', layouts, variants: [] };
+    await expect(compileGo(programWith({ 'go.mod': 'module mine\n\ngo 1.21\n' }), { checkout })).rejects.toThrow(
+      `the node over ${folder} is a Go program, but there is no command`,
+    );
+  });
+
   it.skipIf(LACKS.go)("is built over a later version of its library, with that one's dependencies", async () => {
     vi.stubEnv('GOPROXY', 'off');
     const library = programWith({
