@@ -1,3 +1,4 @@
+import type { Micros } from '../../../core/kernel/units.js';
 import { bytesOf, type Write } from '../../../core/ports/disk.js';
 import type { Bytes } from './bytes.js';
 
@@ -13,7 +14,11 @@ export interface FileChange {
   readonly number: number;
   readonly offset: number;
   readonly bytes?: Uint8Array;
+  /** When a guest's call made it, if that is known. Only `assay debug` reads it. */
+  readonly timeUs?: Micros;
 }
+
+export type FileWrite = FileChange & { readonly bytes: Uint8Array };
 
 /**
  * A write at the end of the file. It has no offset, because computing one would force all earlier writes to be encoded.
@@ -44,7 +49,7 @@ export function sizeAfter({ offset, bytes }: FileChange, size: number): number {
 }
 
 /** The part of a write that lies between two offsets, as a list of one write or none. */
-export function partOf({ number, offset, bytes }: FileChange, from: number, to: number): Required<FileChange>[] {
+export function partOf({ number, offset, bytes }: FileChange, from: number, to: number): FileWrite[] {
   const [start, end] = [Math.max(from, offset), Math.min(to, offset + (bytes?.length ?? 0))];
   return bytes && start < end ? [{ number, offset: start, bytes: bytes.subarray(start - offset, end - offset) }] : [];
 }

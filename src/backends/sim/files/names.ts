@@ -46,9 +46,9 @@ export class UnsyncedNames {
     return this.changes.length;
   }
 
-  /** The calls with which processes made them. */
-  get calls(): NonNullable<NameChange['call']>[] {
-    return this.changes.flatMap(({ call }) => call ?? []);
+  /** The calls with which processes made them, each with the file or folder that it has named. */
+  get calls(): { readonly step: NameStep; readonly path: string; readonly inode: Inode | undefined }[] {
+    return this.changes.flatMap(({ call, namings }) => (call ? { ...call, inode: namings.at(-1)?.inode } : []));
   }
 
   /** @returns a function that undoes the change, valid while it is the latest change and unsynced */

@@ -270,7 +270,8 @@ export class Opened implements OpenFile {
     const file = this.file(change.offset);
     file.modifiedUs = wallUs();
     time.spend(CHANGE_US);
-    time.defer(() => onStep(step, this.path), file.change({ ...change, number: disk.system.nextNumber() }));
+    const undo = file.change({ ...change, number: disk.system.nextNumber(), timeUs: time.reachedUs });
+    time.defer(() => onStep(step, this.path), undo);
   }
 
   /** The size up to which a file may grow. On a full disk, a file can still fill its last block and its reserved room. */

@@ -12,6 +12,7 @@ import {
   BLOCK,
   blockStart,
   type FileChange,
+  type FileWrite,
   partOf,
   SECTOR,
   sizeAfter,
@@ -194,7 +195,7 @@ function keepAsPosix({ durable, unsynced }: UnsyncedFile, failure: Failure, outc
   lost.isOnlyPosix ||= lost.hasGap;
 }
 
-function bySector(write: Required<FileChange>): Required<FileChange>[] {
+function bySector(write: FileWrite): FileWrite[] {
   const first = Math.floor(write.offset / SECTOR);
   const length = Math.ceil((write.offset + write.bytes.length) / SECTOR) - first;
   return Array.from({ length }, (_, at) => partOf(write, (first + at) * SECTOR, (first + at + 1) * SECTOR)).flat();

@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import type { File } from '../../../backends/sim/files/file.js';
-import type { Folder } from '../../../backends/sim/files/names.js';
+import type { FileWrite } from '../../../backends/sim/files/file-change.js';
+import type { Folder, Inode } from '../../../backends/sim/files/names.js';
 import type { SimNode } from '../../../backends/sim/node.js';
 import type { NameStep } from '../../../core/ports/disk-loss.js';
 import { Inspector } from '../../../guests/linux/inspect/inspector.js';
@@ -14,12 +15,16 @@ export interface Range {
 
 export interface CopiedFile {
   readonly kind: 'file';
+  /** It stays the same under another name. */
+  readonly inode: number;
   readonly mode: number;
   readonly size: number;
   /** The rest, up to `size`, is zeros. */
   readonly bytes: Uint8Array;
   /** What was written since the last sync, in order and without overlaps. */
   readonly unsynced: readonly Range[];
+  /** The calls that wrote it, in their order. */
+  readonly writes: readonly FileWrite[];
   readonly syncedSize: number;
 }
 
@@ -34,21 +39,37 @@ export type Copied = { readonly path: string } & (
 /** A node's disk as its processes see it. A folder comes before what it holds. */
 export interface DiskCopy {
   readonly entries: readonly Copied[];
-  readonly unsyncedNames: readonly { readonly step: NameStep; readonly path: string }[];
+  readonly unsyncedNames: readonly UnsyncedName[];
+}
+
+export interface UnsyncedName {
+  readonly step: NameStep;
+  readonly path: string;
+  /** Where the file that got this name is now. Undefined if it is gone, and for a removal. */
+  readonly pathNow: string | undefined;
 }
 
 /** Copies a disk, and changes nothing on it. */
 export function copyDisk(node: SimNode): DiskCopy {
   const { system } = node.disk;
   const mapped = mappedFiles(node);
+  const inodes = new Map<string, Inode>();
   // After a power failure, a moved folder may lie inside itself.
   const below = (folder: Folder, above: string, around: readonly Folder[]): Copied[] =>
     [...folder.current.keys()].sort().flatMap((name): Copied[] => {
       const [path, inode] = [`${above}/${name}`, folder.current.get(name) as File | Folder];
+      inodes.set(path, inode);
       if (inode.kind === 'file') return [copyFile(path, inode, mapped.get(path))];
       return [{ path, kind: 'folder' }, ...(around.includes(inode) ? [] : below(inode, path, [...around, inode]))];
     });
-  return { entries: below(system.find('/') as Folder, '', []), unsyncedNames: system.names.calls };
+  const entries = below(system.find('/') as Folder, '', []);
+  const paths = new Map([...inodes].map(([path, inode]) => [inode, path]));
+  const unsyncedNames = system.names.calls.map(({ step, path, inode }) => ({
+    step,
+    path,
+    pathNow: inode && (inodes.get(path) === inode ? path : paths.get(inode)),
+  }));
+  return { entries, unsyncedNames };
 }
 
 function copyFile(path: string, file: File, readMapped: ((size: number) => Uint8Array) | undefined): Copied {
@@ -59,9 +80,13 @@ function copyFile(path: string, file: File, readMapped: ((size: number) => Uint8
   if (type !== constants.S_IFREG && type !== 0) return { path, kind: 'special' };
   const real = readMapped?.(size);
   const bytes = real?.length === size ? real : written;
-  const writes = file.unsyncedChanges.map(({ offset, bytes }) => ({ from: offset, to: offset + (bytes?.length ?? 0) }));
-  const unsynced = joined([...writes, ...(bytes === real ? differences(real, written) : [])], size);
-  return { path, kind: 'file', mode, size, bytes, unsynced, syncedSize: file.durable.size };
+  const writes = file.unsyncedChanges.filter((change): change is FileWrite => change.bytes !== undefined);
+  const unsynced = joined([...writes.map(rangeOf), ...(bytes === real ? differences(real, written) : [])], size);
+  return { path, kind: 'file', inode: file.inode, mode, size, bytes, unsynced, writes, syncedSize: file.durable.size };
+}
+
+export function rangeOf({ offset, bytes }: FileWrite): Range {
+  return { from: offset, to: offset + bytes.length };
 }
 
 /** Readers of the files that a Linux program can change through memory. The simulator learns of such stores only later. */

@@ -5,7 +5,16 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { DiskLoss, NameStep } from '../../../core/ports/disk-loss.js';
 import type { Look } from '../look.js';
-import { type CopiedFile, copyDisk, type DiskCopy, type Range } from './disk-copy.js';
+import { type CutWrite, cutWrites } from './cut-writes.js';
+import {
+  type Copied,
+  type CopiedFile,
+  copyDisk,
+  type DiskCopy,
+  type Range,
+  rangeOf,
+  type UnsyncedName,
+} from './disk-copy.js';
 import { fillNewFolder, requireUnused, writeTree } from './new-folder.js';
 
 /** The number of each node's last power failures that are kept. A long run has hundreds. */
@@ -13,6 +22,9 @@ const MOST_FAILURES = 3;
 
 /** What the terminal shows of each disk. */
 const MOST_SHOWN = { lines: 6, ranges: 3 } as const;
+
+/** How many writes the index lists on each side of a cut. */
+const WRITES_AT_CUT = 4;
 
 const INDEX_FILE = 'index.txt';
 
@@ -60,7 +72,9 @@ export function filesLook(folder: string, print: (line: string) => void): Look {
         const lines = [`The nodes' files at ${showTime(timeUs)}:`, ...describe(disks, failures, true), ''];
         writeFileSync(join(hidden, INDEX_FILE), lines.join('\n'));
       });
-      print(`Wrote the nodes' files to ${folder}; its ${INDEX_FILE} lists every unsynced byte.`);
+      print(
+        `Wrote the nodes' files to ${folder}; its ${INDEX_FILE} lists every unsynced byte, and the writes at each cut.`,
+      );
       for (const line of describe(disks, failures, false)) print(line);
     },
   };
@@ -89,7 +103,7 @@ function describe(disks: ReadonlyMap<NodeId, DiskCopy>, failures: readonly Power
     const { node, timeUs, before, losses } = failure;
     const heading = `${folderOf(failure)}/before/ and after/: ${node} lost power at ${showTime(timeUs)}`;
     return section(`${heading}${losses.length > 0 ? '' : ', and kept everything'}`, [
-      ...losses.map((loss) => describeLoss(loss, failure)),
+      ...losses.flatMap((loss) => describeLoss(loss, failure, isWhole)),
       ...(isWhole ? describeUnsynced(before, true).map((line) => `before: ${line}`) : []),
     ]);
   });
@@ -114,25 +128,51 @@ function describeUnsynced({ entries, unsyncedNames }: DiskCopy, isWhole: boolean
     const more = shown.length < unsynced.length ? ', …' : '';
     return `${path}: ${grouped(bytes)} of ${count(size, 'byte')} unsynced, at ${shown.join(', ')}${more}`;
   });
-  // A file that was created and removed again matters only in the whole list.
+  // A name that was given and removed again matters only in the whole list.
   const isGone = (path: string) =>
     !entries.some((entry) => entry.path === path) &&
     unsyncedNames.find((each) => each.path === path)?.step === 'create';
-  const ofNames = unsyncedNames
-    .filter(({ path }) => isWhole || !isGone(path))
-    .map(({ step, path }) => `${path}: its ${NAME_STEPS[step]} is unsynced in its folder`);
+  const ofNames = unsyncedNames.filter(({ path }) => isWhole || !isGone(path)).map(describeName);
   return [...ofBytes, ...new Set(ofNames)];
 }
 
-function describeLoss(loss: DiskLoss, { before, after }: PowerFailure): string {
+function describeName({ step, path, pathNow }: UnsyncedName): string {
+  const its = `its ${NAME_STEPS[step]}`;
+  if (step === 'remove' || pathNow === path) return `${path}: ${its} is unsynced in its folder`;
+  if (pathNow === undefined) return `${path} (since removed or replaced): ${its} is unsynced in its folder`;
+  return `${pathNow}: ${step === 'create' ? 'its creation as' : 'its earlier name'} ${path} is unsynced`;
+}
+
+function describeLoss(loss: DiskLoss, { before, after }: PowerFailure, isWhole: boolean): string[] {
   const { path } = loss;
-  if (loss.kind === 'name') return `${path}: its ${NAME_STEPS[loss.step]} was undone`;
-  const [was, is] = [before, after].map(
-    ({ entries }) => (entries.find((entry) => entry.path === path) as CopiedFile | undefined)?.size,
-  );
-  const sizes =
-    was === undefined || is === undefined || was === is ? '' : `; its size went from ${grouped(was)} to ${grouped(is)}`;
-  return `${path}: lost ${count(loss.bytes, 'byte')}, ${loss.bytes < loss.to - loss.from ? 'within' : 'at'} ${showRange(loss)}${sizes}`;
+  if (loss.kind === 'name') return [`${path}: its ${NAME_STEPS[loss.step]} was undone`];
+  const isFile = (entry: Copied): entry is Copied & CopiedFile => entry.kind === 'file';
+  const is = after.entries.filter(isFile).find((entry) => entry.path === path);
+  // The power failure may have undone a rename.
+  const was = before.entries.filter(isFile).find(({ inode }) => inode === is?.inode);
+  const lost = `${path}: lost ${count(loss.bytes, 'byte')}, ${loss.bytes < loss.to - loss.from ? 'within' : 'at'} ${showRange(loss)}`;
+  if (!was || !is) return [lost];
+  const sizes = was.size === is.size ? '' : `; its size went from ${grouped(was.size)} to ${grouped(is.size)}`;
+  return [lost + sizes, ...(isWhole ? describeCut(cutWrites(was, is, loss)).map((line) => `  ${line}`) : [])];
+}
+
+/** The last writes that survived, and the first that did not. */
+function describeCut(writes: readonly CutWrite[]): string[] {
+  const cut = writes.findIndex(({ lostBytes }) => lostBytes > 0);
+  if (cut < 0) return [];
+  const shown = writes.slice(Math.max(0, cut - WRITES_AT_CUT), cut + WRITES_AT_CUT).map(({ write, lostBytes }) => {
+    const { bytes, timeUs } = write;
+    const fate = lostBytes === 0 ? 'kept' : lostBytes === bytes.length ? 'lost' : `lost ${grouped(lostBytes)} of`;
+    const when = timeUs === undefined ? '' : `, made at ${showTime(timeUs)}`;
+    return `${fate} a write of ${count(bytes.length, 'byte')} at ${showRange(rangeOf(write))}${when}`;
+  });
+  const later = writes.slice(cut + WRITES_AT_CUT);
+  const kept = later.filter(({ lostBytes }) => lostBytes === 0).length;
+  const rest = `and ${count(later.length, 'later write')}, of which it kept ${kept === 0 ? 'none' : grouped(kept)}`;
+  const { timeUs } = (writes[cut] as CutWrite).write;
+  const stop =
+    timeUs === undefined ? [] : [`--at ${showTime(timeUs).replace(' ', '')} stops just after the first lost write`];
+  return [...shown, ...(later.length > 0 ? [rest] : []), ...stop];
 }
 
 /** The offsets of its first and its last byte. */

@@ -6,7 +6,8 @@ import { fillNewFolder, writeTree } from '../../../../src/run/debug/files/new-fo
 import { temporaryFolder } from '../../../support/program.js';
 
 function file(path: string): Copied {
-  return { kind: 'file', path, mode: 0o100000, size: 4, bytes: Buffer.from('ab'), unsynced: [], syncedSize: 4 };
+  const bytes = Buffer.from('ab');
+  return { kind: 'file', path, inode: 2, mode: 0o100000, size: 4, bytes, unsynced: [], writes: [], syncedSize: 4 };
 }
 
 describe("the folder for the nodes' files", () => {

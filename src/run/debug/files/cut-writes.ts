@@ -1,0 +1,29 @@
+import type { FileWrite } from '../../../backends/sim/files/file-change.js';
+import type { CopiedFile, Range } from './disk-copy.js';
+
+/** A write, and how many of its bytes a power failure has lost. */
+export interface CutWrite {
+  readonly write: FileWrite;
+  readonly lostBytes: number;
+}
+
+/**
+ * A file's unsynced writes, in their order. A byte counts as lost if the disk has neither it nor what has replaced it.
+ *
+ * @param lost holds all lost bytes
+ */
+export function cutWrites(before: CopiedFile, after: CopiedFile, lost: Range): CutWrite[] {
+  return before.writes.map((write) => {
+    const { offset, bytes } = write;
+    let lostBytes = 0;
+    for (let at = Math.max(offset, lost.from); at < Math.min(offset + bytes.length, lost.to); at++) {
+      const stored = byteAt(after, at);
+      if (stored !== bytes[at - offset] && stored !== byteAt(before, at)) lostBytes++;
+    }
+    return { write, lostBytes };
+  });
+}
+
+function byteAt({ bytes, size }: CopiedFile, at: number): number | undefined {
+  return at < size ? (bytes[at] ?? 0) : undefined;
+}
