@@ -1,7 +1,11 @@
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { showTime } from '../../src/core/kernel/units.js';
 import { batchOf, gdbOn, printedIn, runFollowers } from '../support/followers.js';
 import { lacksSupervisor, lacksTool } from '../support/native.js';
 import { assay, untilOutput } from '../support/program.js';
@@ -108,6 +112,11 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
       ['break listen', 'continue', 'print applied', 'break apply', 'reverse-continue', 'print received > 0'],
     );
     expect(output).toMatch(/n2 also runs sleep: --gdb n2:sleep[\s\S]*n2 is killed at [\s\S]*n2 starts again at/);
+    const [, start, delay] = /n2 starts again at ([\d.]+) s, (\d+) ?ms after its restart began/.exec(output) ?? [];
+    const history = gunzipSync(readFileSync(join(folder, 'results/latest/history.ndjson.gz'))).toString();
+    const heals = history.split('\n').filter((line) => line.includes('"phase":"heal"'));
+    // A story tells a restart at this time.
+    expect(heals.map((line) => showTime(JSON.parse(line).beganUs + 1000 * Number(delay)))).toContain(`${start} s`);
     expect(printedIn(output)).toEqual(['0', '1']);
     expect(output).toContain(SAME);
   });

@@ -9,7 +9,7 @@ import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 
 /** Time from the decision to restart a node to the first instruction of its process. */
-const RESTART_US = 50_000;
+export const RESTART_US = 50_000;
 /**
  * The interval at which a restarted or resumed node is polled, and how long to keep polling a node that has no process.
  */
