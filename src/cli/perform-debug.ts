@@ -25,7 +25,6 @@ interface Wanted {
 export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session: Session): Promise<void> {
   const { options, catalogue } = loaded;
   const { asked, node, looks, isQuiet } = wanted;
-  requireReplayable(loaded);
   const stored = loaded.kind === 'run' ? loaded : undefined;
   const history = stored && (await StoredHistory.read(stored.folder));
   const isOther = stored !== undefined && (await hasOtherProgram(stored.earlier, options, catalogue));
@@ -80,7 +79,7 @@ export async function performDebug(loaded: LoadedReplay, wanted: Wanted, session
 /** A replay that is quicker than this shows no progress. */
 const QUIET_MS = 1000;
 
-function requireReplayable({ options: { backend, system }, catalogue }: LoadedReplay): void {
+export function requireReplayable({ options: { backend, system }, catalogue }: LoadedReplay): void {
   if (traitsOf(backend, catalogue).replayable) return;
   throw new AssayError(
     'unsupported',

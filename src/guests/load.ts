@@ -9,6 +9,9 @@ import type { GuestProgram } from './guest.js';
 
 /** One way of running programs in the simulator, such as WebAssembly. Its code is loaded on demand. */
 interface Way {
+  /** Continues "the nodes are". */
+  readonly kind: string;
+  readonly isJavaScript?: true;
   takes(program: Program): boolean;
   load(program: Program): Promise<GuestProgram>;
 }
@@ -16,14 +19,18 @@ interface Way {
 /** The first way that accepts a program runs it. If none does, it is run as a Linux program. */
 const WAYS: readonly Way[] = [
   {
+    kind: 'processes in lock-step',
     takes: ({ lockStep }) => lockStep === true,
     load: async (program) => (await import('./lock-step/load.js')).loadLockStep(program),
   },
   {
+    kind: 'WebAssembly',
     takes: ({ file }) => file.endsWith('.wasm'),
     load: async ({ file }) => (await import('./wasm/load.js')).loadWasi(readFileSync(file), file),
   },
   {
+    kind: "JavaScript in the simulator's sandbox",
+    isJavaScript: true,
     takes: ({ file, native }) =>
       !native &&
       existsSync(file) &&
@@ -31,6 +38,7 @@ const WAYS: readonly Way[] = [
     load: async ({ file }) => (await import('./javascript/load.js')).loadScript(file),
   },
   {
+    kind: 'Go, compiled to WebAssembly',
     takes: ({ file, native }) => !native && holdsGo(file),
     async load({ file, checkout }) {
       const module = await (await import('./go/compile.js')).compileGo(file, { checkout });
@@ -69,8 +77,13 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
   return (await loading).guest;
 }
 
+/** What the program is to the simulator. Undefined for a Linux program. */
+export function otherWayOf(program: Program): Pick<Way, 'kind' | 'isJavaScript'> | undefined {
+  return WAYS.find((way) => way.takes(program));
+}
+
 export function isForLinux(program: Program): boolean {
-  return !WAYS.some((way) => way.takes(program));
+  return otherWayOf(program) === undefined;
 }
 
 async function loadNative(program: Program): Promise<GuestProgram> {

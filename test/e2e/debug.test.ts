@@ -67,6 +67,18 @@ describe('assay debug', () => {
     expect(exitCode).toBe(254);
   });
 
+  it.each(['--gdb n3', '--stacks', '--at function:step'])(
+    'refuses %s for Go in WebAssembly before it builds or plays anything, and names the flag for Linux',
+    async (flags) => {
+      const schedule = join(PACKAGE_ROOT, 'src/systems/libraries/finds/joint-left-twice.json');
+      const args = ['debug', schedule, '--source', 'no-such-checkout', ...flags.split(' ')];
+      const { exitCode, stderr } = await quickAssay(temporaryFolder(), args);
+      expect(stderr).toContain('needs a Linux program, and these nodes are Go, compiled to WebAssembly');
+      expect(stderr).toMatch(/assay replay \S+joint-left-twice.json'? --source no-such-checkout --native/);
+      expect(exitCode).toBe(254);
+    },
+  );
+
   inTurn(it)("stops at each step of a hunt's story, also from its schedule", async () => {
     const folder = temporaryFolder();
     const hunt = await quickAssay(folder, 'hunt raft --reads follower --seed 1 --jobs 1 --fail-fast'.split(' '));

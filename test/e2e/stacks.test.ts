@@ -13,7 +13,7 @@ const raftRun = sharedAssay('run raft --nodes 3 --time-limit 1s --seed 1 --nemes
 it.each(['--stacks', '--core'])('debug %s says what a reference protocol has instead', async (flag) => {
   expect(await quickAssay((await raftRun()).folder, ['debug', 'latest', flag])).toMatchObject({
     exitCode: 254,
-    stderr: expect.stringMatching(/only Linux programs .*\n.*--inspect/),
+    stderr: expect.stringMatching(/needs a Linux program, and these nodes are TypeScript.*\n.*--inspect/),
   });
 });
 

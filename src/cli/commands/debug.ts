@@ -3,11 +3,13 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { Look } from '../../run/debug/look.js';
 import { parseMoment } from '../../run/debug/moment.js';
+import type { OtherNodes } from '../../run/debug/other-nodes.js';
+import { flagName } from '../../run/record/replay-command.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { loadReplay } from '../load-replay.js';
 import { nextSteps } from '../output/print-stop.js';
-import { performDebug } from '../perform-debug.js';
+import { performDebug, requireReplayable } from '../perform-debug.js';
 import type { Session } from '../session.js';
 
 interface DebugFlags {
@@ -58,10 +60,14 @@ export function addDebug(program: Command, session: Session): void {
     .action(async (run: string, command: string[], flags: DebugFlags, own: Command) => {
       refuseConflicts(flags, command);
       const asked = parseMoment(flags);
+      const loaded = await loadReplay(run, new ResultsStore(flags.results), session, own);
+      requireReplayable(loaded);
+      const { otherNodesOf } = await import('../../run/debug/other-nodes.js');
+      const others = otherNodesOf({ ...loaded, run });
+      if (others) refuseLinuxFlags(flags, asked.kind === 'function', others);
       const looks = await looksOf(flags, command, session);
       if (looks.length === 0 && flags.gdb === undefined && !flags.inspect)
-        looks.push(await stacksOf(flags, (line) => session.print(line)), nextSteps(session));
-      const loaded = await loadReplay(run, new ResultsStore(flags.results), session, own);
+        looks.push(await stacksOf(flags, (line) => session.print(line), others), nextSteps(session));
       const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;
       if (flags.inspect) {
         const { InspectorLook } = await import('../../run/debug/inspector/inspector-look.js');
@@ -96,6 +102,13 @@ function refuseConflicts({ exec, gdb, inspect, port }: DebugFlags, [word]: reado
   }
 }
 
+function refuseLinuxFlags(flags: DebugFlags, isAtFunction: boolean, { kind, wayOut }: OtherNodes): void {
+  const linuxFlag = (['gdb', 'exec', 'core', 'stacks', 'allStacks'] as const).find((name) => flags[name] !== undefined);
+  const wanted = linuxFlag ? `--${flagName(linuxFlag)}` : isAtFunction && '--at function:';
+  if (wanted)
+    throw new AssayError('unsupported', `${wanted} needs a Linux program, and these nodes are ${kind}`, wayOut);
+}
+
 /** What the flags ask for, in the order in which it happens. */
 async function looksOf(flags: DebugFlags, command: readonly string[], session: Session): Promise<Look[]> {
   const looks: Look[] = [];
@@ -119,9 +132,9 @@ async function looksOf(flags: DebugFlags, command: readonly string[], session: S
   return looks;
 }
 
-async function stacksOf(flags: DebugFlags, print: (line: string) => void): Promise<Look> {
+async function stacksOf(flags: DebugFlags, print: (line: string) => void, others?: OtherNodes): Promise<Look> {
   const { stacksLook } = await import('../../run/debug/stacks-look.js');
-  const { node, stacks = false, allStacks: all = false } = flags;
+  const { node, allStacks: all = false } = flags;
   const mayDump = flags.gdb === undefined && flags.exec === undefined;
-  return stacksLook({ node, all, isAsked: stacks || all, mayDump }, print);
+  return stacksLook({ node, all, others, mayDump }, print);
 }

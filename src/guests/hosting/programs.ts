@@ -22,10 +22,10 @@ export class Programs {
    * @throws AssayError if a program is missing, cannot be built or cannot run in the simulator
    */
   static async load(system: System, versions: readonly unknown[]): Promise<Programs> {
-    const { program: ofLines, guest } = nodeTraitsOf(system);
+    const { guest } = nodeTraitsOf(system);
     const loaded = new Map<string, Loaded>();
     for (const options of versions) {
-      const wanted = ofLines?.program(options) ?? programOfServer(guest as GuestServer, options);
+      const wanted = programOf(system, options);
       const program = await loadGuest(wanted);
       if (guest && program.lacksStreams) {
         const { why, wayOut } = program.lacksStreams;
@@ -55,13 +55,18 @@ export class Programs {
 
 /** True if the nodes are Linux programs, or if the options do not show what they are. */
 export function mayHaveThreads(system: System, options: unknown): boolean {
-  const { program, guest } = nodeTraitsOf(system);
   try {
-    return isForLinux(program?.program(options) ?? programOfServer(guest as GuestServer, options));
+    return isForLinux(programOf(system, options));
   } catch {
     // The options are invalid, so assume threads. The error is reported when the nodes start.
     return true;
   }
+}
+
+/** The program of nodes that are guests, and do not come from an image. */
+export function programOf(system: System, options: unknown): Program {
+  const { program, guest } = nodeTraitsOf(system);
+  return program?.program(options) ?? programOfServer(guest as GuestServer, options);
 }
 
 export function programOfServer({ program, native }: GuestServer, options: unknown): Program {

@@ -12,8 +12,7 @@ export function coreLook(folder: string, only: string | undefined, print: (line:
   return {
     onStart: () => void writing(folder, () => mkdirSync(folder, { recursive: true })),
     atMoment(_stop, replay) {
-      const { inspectors, notes, otherWay } = inspectedNodes(replay, only);
-      if (otherWay) throw new AssayError('unsupported', 'only Linux programs have a core', otherWay);
+      const { inspectors, notes } = inspectedNodes(replay, only);
       const hints = new Set(notes);
       for (const [node, inspector] of inspectors) {
         const programs = programsOf(inspector).filter(({ isAside }) => !isAside);

@@ -1,6 +1,7 @@
+import { RESTART_US } from '../../backends/sim/faults/process-faults.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type Micros, showTime } from '../../core/kernel/units.js';
+import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
 import type { News } from '../../guests/linux/gdb/driver.js';
 import { type GdbOptions, GdbSession } from '../../guests/linux/gdb/session.js';
@@ -53,8 +54,7 @@ export class GdbLook implements Look {
   }
 
   onStart(replay: Replay): void {
-    const node = replay.node(this.id, '--gdb');
-    if (!(node instanceof GuestNode)) throw this.notForGdb(node);
+    replay.node(this.id, '--gdb');
     replay.goOn();
     this.replay = replay;
     this.native = undefined;
@@ -64,7 +64,14 @@ export class GdbLook implements Look {
   onProcess(node: SimNode): void {
     if (node.id !== this.id) return;
     const native = linuxProcessOf(node);
-    if (!native) throw this.notForGdb(node);
+    if (!native) {
+      const message = `--gdb needs a Linux program, and an upgrade gives ${this.id} another kind`;
+      throw new AssayError(
+        'unsupported',
+        message,
+        'Choose another node, or use --stacks or --core before the upgrade.',
+      );
+    }
     this.noticeDeath();
     this.native = native;
     this.ending = undefined;
@@ -149,19 +156,12 @@ export class GdbLook implements Look {
     }
   }
 
-  private notForGdb(node: SimNode): AssayError {
-    const wayOut =
-      node instanceof GuestNode
-        ? 'A node in WebAssembly, in JavaScript or in lock-step has its log, and --files writes its disk.'
-        : "It runs in Assay's own process, where --inspect stops for Node's inspector.";
-    return new AssayError('unsupported', `--gdb needs a Linux program, and ${this.id} is none`, wayOut);
-  }
-
   private notRunning(): AssayError {
     const { id, downUs } = this;
     if (downUs === undefined)
       return new AssayError('bad-argument', `${id} has not started at that moment`, 'Give a later --at.');
-    const wayOut = `To see it a moment before that: --at ${Math.max(0, Math.floor(downUs / 1000) - 1)}ms.`;
+    const before = `To see it a moment before that: --at ${Math.max(0, Math.floor(downUs / 1000) - 1)}ms.`;
+    const wayOut = `${before} Its next process starts ${formatDuration(RESTART_US)} after a restart begins.`;
     return new AssayError('bad-argument', `${id} has been down since ${showTime(downUs)}`, wayOut);
   }
 }

@@ -1,27 +1,25 @@
-import { AssayError } from '../../core/kernel/errors.js';
 import { Inspector } from '../../guests/linux/inspect/inspector.js';
 import { programsOf } from '../../guests/linux/inspect/programs.js';
 import { type Choice, StackReader } from '../../guests/linux/inspect/stacks/reader.js';
 import { describeStacks } from '../../guests/linux/inspect/stacks/text.js';
 import { inspectedNodes } from './inspected-nodes.js';
 import { type Look, linuxProcessOf, type Replay, type Stop } from './look.js';
+import type { OtherNodes } from './other-nodes.js';
 
 export interface StacksOptions extends Choice {
   readonly node: string | undefined;
-  /** False if the stacks are only the default. Nodes that have none are then no error. */
-  readonly isAsked: boolean;
+  readonly others: OtherNodes | undefined;
 }
-
-const ONLY_LINUX = 'only Linux programs have stacks to print';
 
 /** `--stacks`: prints where the threads of the nodes stand. */
 export function stacksLook(options: StacksOptions, print: (line: string) => void): Look {
   return {
     atMoment(stop, replay) {
-      const { inspectors, notes, otherWay } = inspectedNodes(replay, options.node);
+      const { others } = options;
       for (const line of lastWordsOf(stop, replay)) print(line);
-      if (otherWay && options.isAsked) throw new AssayError('unsupported', ONLY_LINUX, otherWay);
-      if (otherWay) return print(`Only Linux programs have stacks to print. ${otherWay}`);
+      if (others)
+        return print(`Only Linux programs have stacks to print, and these nodes are ${others.kind}.\n${others.wayOut}`);
+      const { inspectors, notes } = inspectedNodes(replay, options.node);
       const reader = new StackReader(options);
       const isAbout = (node: string): number => Number(stop.nodes.includes(node));
       const found = [...inspectors]
