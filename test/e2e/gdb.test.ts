@@ -112,7 +112,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
       ['break listen', 'continue', 'print applied', 'break apply', 'reverse-continue', 'print received > 0'],
     );
     expect(output).toMatch(/n2 also runs sleep: --gdb n2:sleep[\s\S]*n2 is killed at [\s\S]*n2 starts again at/);
-    const [, start, delay] = /n2 starts again at ([\d.]+) s, (\d+) ?ms after its restart began/.exec(output) ?? [];
+    const [, start, delay] = /n2 starts again at ([\d.]+) s, (\d+) ms after its restart began/.exec(output) ?? [];
     const history = gunzipSync(readFileSync(join(folder, 'results/latest/history.ndjson.gz'))).toString();
     const heals = history.split('\n').filter((line) => line.includes('"phase":"heal"'));
     // A story tells a restart at this time.

@@ -1,7 +1,7 @@
 import { RESTART_US } from '../../backends/sim/faults/process-faults.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
+import { type Micros, showTime } from '../../core/kernel/units.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
 import type { News } from '../../guests/linux/gdb/driver.js';
 import { type GdbOptions, GdbSession } from '../../guests/linux/gdb/session.js';
@@ -161,7 +161,7 @@ export class GdbLook implements Look {
     if (downUs === undefined)
       return new AssayError('bad-argument', `${id} has not started at that moment`, 'Give a later --at.');
     const before = `To see it a moment before that: --at ${Math.max(0, Math.floor(downUs / 1000) - 1)}ms.`;
-    const wayOut = `${before} Its next process starts ${formatDuration(RESTART_US)} after a restart begins.`;
+    const wayOut = `${before} Its next process starts ${RESTART_US / 1000} ms after a restart begins.`;
     return new AssayError('bad-argument', `${id} has been down since ${showTime(downUs)}`, wayOut);
   }
 }

@@ -1,5 +1,4 @@
 import { RESTART_US } from '../../../backends/sim/faults/process-faults.js';
-import { formatDuration } from '../../../core/kernel/units.js';
 import type { Journey, News } from './driver.js';
 import { HALT, type Halt, haltAtWatchpoint, type Trip } from './halt.js';
 import { numberIn } from './hex.js';
@@ -60,9 +59,7 @@ export function* forward(trip: Trip, wishes: Wishes): Journey<Halt> {
       stepped = undefined;
     } else if (news.kind === 'up') {
       const other = news.native.launch.file === file ? '' : ' It runs another program now, in which gdb does not stop.';
-      trip.say(
-        `${node} starts again at ${trip.time()}, ${formatDuration(RESTART_US)} after its restart began.${other}`,
-      );
+      trip.say(`${node} starts again at ${trip.time()}, ${RESTART_US / 1000} ms after its restart began.${other}`);
     } else if (news.kind === 'end' && driver.isPaused) {
       trip.say(`The run ends here, at ${trip.time()}. You can still look around, or go back.`);
       return HALT.noLater;
