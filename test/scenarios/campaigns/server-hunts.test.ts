@@ -49,12 +49,12 @@ async function hunted([quarry, catalogue]: Server, seed: number, more: Partial<C
 afterEach(() => void vi.unstubAllEnvs());
 
 async function expectRememberedPace(server: Server): Promise<void> {
-  const cold = await hunted(server, 1);
+  const cold = await hunted(server, 1, { runs: 5 });
   expect(cold.record.hunt?.timing).toEqual(PACE);
-  expect(cold.requests.map(({ title }) => title)).toEqual(['run 1', 'run 2', 'run 3', 'run 4']);
+  expect(cold.requests.map(({ title }) => title)).toEqual(['run 1', 'run 2', 'run 3', 'run 4', 'run 5']);
   expect(Math.min(...cold.runs.map(episodesIn))).toBeGreaterThan(0);
   expect(cold.runs.map(episodesIn).at(-1)).toBeGreaterThan(10);
-  expect((await hunted(server, 1)).runs).toEqual(cold.runs);
+  expect((await hunted(server, 1, { runs: 5 })).runs).toEqual(cold.runs);
 
   const shard = await hunted(server, 1, { shard: { index: 2, of: 2 } });
   expect(shard.requests.map(({ title }) => title)).toEqual(['run 2', 'run 4']);

@@ -106,13 +106,13 @@ describe('the runs of a server', () => {
     const systems = new Map([['raft', { ...raft, offers }]]);
     const possible = await new RunDrawer(RAFT, { ...catalogue, systems }).possible();
     const runs = await Promise.all(Array.from({ length: 30 }, (_, at) => tourOfWorkloads(possible, at + 1, 1)));
-    expect(runs[3]).toMatchObject({
+    expect(runs[5]).toMatchObject({
       workload: 'watch',
       rate: 150,
       nemeses: [{ name: 'pause' }, { name: 'partition' }],
     });
     expect(runs.map((run) => run?.workload)).toContain('registry');
-    expect([...runs.slice(0, 3), runs[4], runs.at(-1)]).toEqual(Array(5).fill(undefined));
+    expect([...runs.slice(0, 5), runs[6], runs.at(-1)]).toEqual(Array(7).fill(undefined));
   });
 });
 
