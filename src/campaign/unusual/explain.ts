@@ -5,7 +5,8 @@ import { renderHtml } from '../../results/report/run-html.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import { REPORT_FILE, type ResultsStore, type RunFolder } from '../../results/store/results.js';
-import { readUnusual, UNUSUAL_FILE, type Unusual } from '../../results/store/unusual.js';
+import { UNUSUAL_FILE, type Unusual } from '../../results/store/unusual.js';
+import { readUnusual } from '../../results/store/unusual-file.js';
 import { causesOf } from '../../results/verdict/causes.js';
 import {
   type Failure,

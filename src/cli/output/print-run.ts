@@ -5,7 +5,7 @@ import { renderVerdict } from '../../results/report/terminal.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
 import { REPORT_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { readUnusual } from '../../results/store/unusual.js';
+import { readUnusual } from '../../results/store/unusual-file.js';
 import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';

@@ -1,7 +1,4 @@
-import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { orUndefined } from '../../core/kernel/thrown.js';
-import type { RunFolder } from './results.js';
 import { failureSchema } from './schedule.js';
 
 // A sign is a kind of log line, a function that ran, or the value of an option.
@@ -104,8 +101,3 @@ export type FunctionEntry = z.infer<typeof functionEntrySchema>;
 export type UnusualSign = z.infer<typeof unusualSignSchema>;
 export type UnusualOption = z.infer<typeof unusualOptionSchema>;
 export type Unusual = z.infer<typeof unusualSchema>;
-
-/** Undefined unless a campaign has compared the run, and the file is readable. */
-export function readUnusual(folder: RunFolder): z.infer<typeof unusualFileSchema> | undefined {
-  return orUndefined(() => unusualFileSchema.parse(JSON.parse(readFileSync(folder.file(UNUSUAL_FILE), 'utf8'))));
-}

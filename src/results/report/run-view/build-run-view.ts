@@ -8,7 +8,7 @@ import { runNodes } from '../../../core/kernel/ids.js';
 import { recordedFile } from '../../../core/reading/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { processesOf } from '../../store/run-record.js';
-import { readUnusual } from '../../store/unusual.js';
+import { readUnusual } from '../../store/unusual-file.js';
 import { idleTreasons } from '../fault-effect.js';
 import { readTraffic } from '../messages/read-traffic.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
