@@ -20,7 +20,7 @@ describe('the README', () => {
     const { stdout, exitCode } = await quickAssay(folder, line.split(' ').slice(2));
     expect([exitCode, (await quickAssay(folder, ['check', 'results/latest'])).exitCode]).toEqual([1, 1]);
     const [, shown] = /```\n(INVALID [\s\S]*?)```/.exec(readme) ?? [];
-    const timeless = (text = '') => text.trim().replace(/\d{8}T\d{6}/, 'TIME');
+    const timeless = (text = '') => text.trim().replace(/\d{8}T\d{6}/g, 'TIME');
     const parts = timeless(shown).split('\n…\n');
     expect(parts).toHaveLength(2);
     expect(timeless(stdout).startsWith(`${parts[0]}\n`)).toBe(true);
