@@ -2,6 +2,7 @@ import type { FaultEvent, RunEvent } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 import type { Reached } from './coverage.js';
+import type { MarkReason } from './marks.js';
 
 /** `unknown` means that the evidence proves neither `valid` nor `invalid`. */
 export type Verdict = 'valid' | 'invalid' | 'unknown';
@@ -55,6 +56,8 @@ export interface CheckResult {
   readonly summary: string;
   /** Violations, worst first. Empty unless the verdict is `invalid`. */
   readonly anomalies: readonly Anomaly[];
+  /** Findings that do not count as violations, each with the reason. Reports show them, and campaigns count them. */
+  readonly marked?: readonly MarkedFinding[];
   /** Figures for the report by name: `{ operations: 1650, keys: 5, algorithm: 'search' }`. */
   readonly facts: Readonly<Record<string, number | string>>;
   /** How often the run reached each coverage class, including classes that it never reached, in the report's order. */
@@ -114,6 +117,15 @@ export interface Anomaly {
   readonly late?: { readonly fromUs: Micros; readonly toUs: Micros; readonly byUs: Micros };
   /** The object's states up to the violation. The report draws them. */
   readonly states?: ObjectStates;
+}
+
+/** A finding that is excused, doubted, or the consequence of another. */
+export interface MarkedFinding extends Anomaly {
+  readonly reason: MarkReason;
+  /** What the program said, such as its panic. A campaign counts equal messages together. Default: `kind` and `place`. */
+  readonly message?: string;
+  /** How many alike findings of the run this one stands for. Default: 1. */
+  readonly times?: number;
 }
 
 /** An object's successive states, in an order of its operations that explains every result before the violation. */

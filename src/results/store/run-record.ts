@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
+import { MARK_REASONS } from '../../core/contracts/marks.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { scheduleSchema } from './schedule.js';
@@ -50,6 +51,12 @@ const anomalySchema = z.object({
     .optional(),
 });
 
+const markedFindingSchema = anomalySchema.extend({
+  reason: z.enum(MARK_REASONS),
+  message: z.string().optional(),
+  times: z.number().int().positive().optional(),
+});
+
 const coverageClassSchema = z.object({
   kind: z.enum(['action', 'outcome', 'state']),
   name: z.string(),
@@ -76,6 +83,8 @@ export const checkResultSchema = z.object({
   reason: z.enum(DOUBT_REASONS).optional(),
   summary: z.string(),
   anomalies: z.array(anomalySchema).readonly(),
+  /** Findings that do not count as violations. Absent if there is none, and in runs of older releases. */
+  marked: z.array(markedFindingSchema).readonly().optional(),
   facts: z.record(z.string(), z.union([z.number(), z.string()])),
   coverage: z.array(reachedSchema).readonly().optional(),
 });
