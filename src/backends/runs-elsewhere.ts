@@ -1,6 +1,6 @@
 import { defaultBackendOf, nodeTraitsOf } from '../core/contracts/node-traits.js';
 import type { Abilities, System } from '../core/contracts/system.js';
-import { FAULT_KINDS } from '../core/ports/faults.js';
+import { FAULT_KINDS } from '../core/ports/fault-kinds.js';
 
 /** Explains why a backend cannot run the system: what kind of nodes it has, and which backend can run them. */
 export function runsElsewhere(system: System): { readonly what: string; readonly wayOut: string } {

@@ -1,13 +1,8 @@
 import type { FaultEvent } from '../core/history/events.js';
+import { Timeline } from '../core/history/timeline.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../core/kernel/units.js';
-import type { FaultKind } from '../core/ports/faults.js';
-
-/**
- * Faults after which a node's timers no longer match the run's time. An upgrade counts, because it may change the
- * node's timeouts.
- */
-const SPOILS_TIMERS: ReadonlySet<FaultKind> = new Set(['pause', 'clock-rate', 'upgrade']);
+import { hasTrait } from '../core/ports/fault-kinds.js';
 
 /**
  * A change of clock rate is recorded at most this long after it happens. Findings this close to the end of a trace are
@@ -25,12 +20,6 @@ export interface Span {
   readonly toUs: Micros;
 }
 
-interface Disturbance {
-  readonly nodes: readonly NodeId[];
-  readonly fromUs: Micros;
-  toUs: Micros;
-}
-
 /**
  * Collects timers that seem to have fired early or late, in virtual time. A finding is dropped if a fault paused the
  * node or changed its clock rate during that time. A fault is recorded only after a probe has confirmed it, which may
@@ -39,34 +28,29 @@ interface Disturbance {
 export class TimingFindings<Finding> {
   /** Number of findings that a fault explains. */
   excused = 0;
-  private readonly disturbances = new Map<number, Disturbance>();
+  private readonly timeline = new Timeline();
   private held: { readonly span: Span; readonly finding: Finding }[] = [];
 
-  afterFault({ id, phase, fault, timeUs, beganUs = 0 }: FaultEvent): void {
-    if (!SPOILS_TIMERS.has(fault.kind) || !('nodes' in fault)) return;
-    const disturbance = this.disturbances.get(id) ?? { nodes: fault.nodes, fromUs: beganUs, toUs: Infinity };
-    if (phase === 'heal') disturbance.toUs = timeUs;
-    this.disturbances.set(id, disturbance);
-    const left = this.held.filter(({ span }) => !overlaps(disturbance, span));
+  afterFault(event: FaultEvent): void {
+    if (!hasTrait(event.fault.kind, 'skews-timers')) return;
+    // An older history does not tell when an injection began.
+    this.timeline.observe({ beganUs: 0, ...event });
+    const left = this.held.filter(({ span }) => !this.isSkewed(span));
     this.excused += this.held.length - left.length;
     this.held = left;
   }
 
   add(span: Span, describe: () => Finding): void {
-    for (const disturbance of this.disturbances.values()) {
-      if (!overlaps(disturbance, span)) continue;
-      this.excused++;
-      return;
-    }
-    if (this.held.length < KEPT) this.held.push({ span, finding: describe() });
+    if (this.isSkewed(span)) this.excused++;
+    else if (this.held.length < KEPT) this.held.push({ span, finding: describe() });
   }
 
   /** Removes and returns the findings that no fault explains, in a trace that ends at `endUs`. */
   take(endUs: Micros): Finding[] {
     return this.held.splice(0).flatMap(({ span, finding }) => (span.toUs + PROBE_US <= endUs ? [finding] : []));
   }
-}
 
-function overlaps({ nodes, fromUs, toUs }: Disturbance, span: Span): boolean {
-  return fromUs <= span.toUs && span.fromUs <= toUs && span.nodes.some((node) => nodes.includes(node));
+  private isSkewed({ nodes, fromUs, toUs }: Span): boolean {
+    return nodes.some((node) => this.timeline.had({ node, fromUs, toUs }));
+  }
 }

@@ -110,7 +110,7 @@ class Run {
   private readonly lateCrashes = crashes();
   private readonly sdk = new SdkReports(
     (event) => this.recordAnyTime(event),
-    (machine, atUs) => this.recorder.honest.isTraitor(machine, atUs),
+    (machine, atUs) => this.recorder.timeline.isCopied(machine, atUs),
   );
   /** The logs of nodes that have one. */
   private readonly logs = new Map<NodeId, ServerLog>();
@@ -222,7 +222,7 @@ class Run {
         this.storyteller?.observe(event);
         this.guestStory?.onEvent(event);
         this.scheduleWatch?.listeners.onEvent(event);
-        const isHonest = !this.recorder.honest.isHearsay(event);
+        const isHonest = !this.recorder.timeline.isHearsay(event);
         if (isHonest) this.livelock?.observe(event);
         if (event.kind !== 'trace') this.lateCrashes.observe(event);
         if (event.kind !== 'trace') this.sdk.observe(event);
@@ -313,7 +313,7 @@ class Run {
     // Yield to the event loop, so that a plugin's unhandled rejections are seen before the verdict. Node reports them
     // only between tasks.
     if (this.plan.options.usersPlugins) await setImmediate();
-    checks = this.unserving.addTo(this.circumstances.addTo(checks), this.recorder.honest.onlyTheirs(this.logs));
+    checks = this.unserving.addTo(this.circumstances.addTo(checks), this.recorder.timeline.withoutCopied(this.logs));
     Object.assign(this.facts, this.versions.facts(this.plan.system.name, this.folder ? this.logs.values() : []));
     const tolerated = this.plugins.conclude();
     return causesFirst(tolerated ? [...checks, tolerated] : checks);
@@ -543,8 +543,8 @@ class Run {
     await this.keepingError(() => {
       const { system, systemOptions, options } = this.plan;
       const { memberChanges } = this;
-      const { honest } = this.recorder;
-      const [logs, files] = [honest.onlyTheirs(this.logs), honest.onlyTheirs(this.files)];
+      const { timeline } = this.recorder;
+      const [logs, files] = [timeline.withoutCopied(this.logs), timeline.withoutCopied(this.files)];
       const check = checkServerLogs({ system, systemOptions, nodes: runNodes(options), logs, files, memberChanges });
       if (check) checks.push(check);
     });
@@ -598,7 +598,7 @@ class Run {
   /** Hosted nodes record themselves when they turn. */
   private announceTraitors(fault: Fault, timeUs: Micros): void {
     if (fault.kind !== 'byzantine' || nodeTraitsOf(this.plan.system).hosted) return;
-    const traitors = fault.nodes.filter((node) => !this.recorder.honest.isTraitor(node));
+    const traitors = fault.nodes.filter((node) => !this.recorder.timeline.isCopied(node));
     if (traitors.length === 0) return;
     const text = `${enumerated(traitors)} ${traitors.length > 1 ? 'are traitors' : 'is a traitor'} from now on, and not judged`;
     this.recorder.record({ kind: 'note', timeUs, text, traitors });
@@ -606,7 +606,7 @@ class Run {
 
   /** A traitor's crash is no violation, and excuses nothing that the honest nodes do. */
   private onCrash(event: CrashEvent): void {
-    if (!this.recorder.honest.isTraitor(event.node, event.timeUs)) return void this.recordAnyTime(event);
+    if (!this.recorder.timeline.isCopied(event.node, event.timeUs)) return void this.recordAnyTime(event);
     if (this.recorder.isClosed) return;
     this.note(`the traitor ${describeCrash(event, `at ${showTime(event.timeUs)}`)}`, 'traitor');
     if (!event.hasSurvived) this.phases?.restarts?.onCrash(event.node);

@@ -11,8 +11,9 @@ import type { NodeId } from '../core/kernel/ids.js';
 import type { Random } from '../core/kernel/random.js';
 import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
+import { hasTrait } from '../core/ports/fault-kinds.js';
 import type { Fault, Faults } from '../core/ports/faults.js';
-import { nodesOf, TAKES_AWAY } from '../core/ports/faults.js';
+import { nodesOf } from '../core/ports/faults.js';
 import { processesOf } from '../results/store/run-record.js';
 import { Audit } from './audit/audit.js';
 import type { ClientProgram } from './client-program/client-program.js';
@@ -199,7 +200,7 @@ export class RunPhases {
       faultLoad?.onFault(event);
       this.audit?.onFault(event);
       // A node shows what it has forgotten only until the others correct it, and two reports are needed to be sure.
-      const isRestart = event.phase === 'heal' && TAKES_AWAY[event.fault.kind] && event.fault.kind !== 'pause';
+      const isRestart = event.phase === 'heal' && hasTrait(event.fault.kind, 'may-end');
       if (isRestart) for (const node of nodesOf(event.fault)) this.poller.hurry(node, 2);
       // The leader repairs a short log within a heartbeat.
       if (isRestart && asksAtRestart) for (const node of nodesOf(event.fault)) this.poller.askForLog(node);

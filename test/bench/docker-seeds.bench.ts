@@ -1,6 +1,6 @@
 import { loadCatalogue, type RunOptions, runOptions } from 'assay';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
-import { FAULT_KINDS } from '../../src/core/ports/faults.js';
+import { FAULT_KINDS } from '../../src/core/ports/fault-kinds.js';
 import { find } from '../../src/run/catalogue/catalogue.js';
 import { supportedKinds, unsupportedFaults } from '../../src/run/plan/unsupported-faults.js';
 import { campaign } from './seeds/campaign.js';

@@ -5,7 +5,8 @@ import type { Operation } from '../../src/core/history/events.js';
 import { nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
-import { FAULT_KINDS, type Fault, type FaultKind } from '../../src/core/ports/faults.js';
+import { FAULT_KINDS } from '../../src/core/ports/fault-kinds.js';
+import type { Fault, FaultKind } from '../../src/core/ports/faults.js';
 import { nightly } from '../support/nightly.js';
 import { EXAMPLES } from './examples.js';
 

@@ -5,7 +5,8 @@ import type { Abilities, System } from '../../src/core/contracts/system.js';
 import { type NodeId, nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
-import { allLinks, FAULT_KINDS, type Fault, type FaultKind, type Link, nodesOf } from '../../src/core/ports/faults.js';
+import { FAULT_KINDS } from '../../src/core/ports/fault-kinds.js';
+import { allLinks, type Fault, type FaultKind, type Link, nodesOf } from '../../src/core/ports/faults.js';
 import { EXAMPLES } from './examples.js';
 import type { Testimony } from './witness/testimony.js';
 

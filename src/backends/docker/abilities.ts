@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
+import { hasTrait, kindsWith } from '../../core/ports/fault-kinds.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
 import { byzantineAbility } from '../byzantine.js';
 import { transferAbility } from '../leadership-transfer.js';
@@ -11,8 +12,6 @@ import { DATA_DIR } from './containers/first-files.js';
 import { serverOf } from './server.js';
 
 const ABLE: Ability = { able: true };
-/** Faults for which a server needs a disk of its own. */
-const OF_OWN_DISKS: readonly FaultKind[] = ['power', 'disk-full', 'disk-unreadable', 'bit-flip'];
 /** Faults that a library in the server's process injects. */
 export const OF_LIBRARIES: readonly FaultKind[] = ['clock-jump', 'disk-slow'];
 
@@ -58,14 +57,14 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     const reason = unable(
       `the adapter of ${system.name} names no \`dataFolder\`, so Assay does not know where its data is`,
     );
-    for (const kind of OF_OWN_DISKS) abilities[kind] = reason;
+    for (const kind of kindsWith('needs-own-disk')) abilities[kind] = reason;
   }
   const volume = sharedDataVolume(system);
   if (volume !== undefined) {
     const reason = unable(
       `it needs a file system of the server's own, but other containers may share its data through the volume ${volume}. Try --backend sim`,
     );
-    for (const kind of OF_OWN_DISKS) if (abilities[kind].able) abilities[kind] = reason;
+    for (const kind of kindsWith('needs-own-disk')) if (abilities[kind].able) abilities[kind] = reason;
     if (system.returnsEmpty && abilities['remove-member'].able) abilities['remove-member'] = reason;
   }
   if (!nodeTraitsOf(system).hosted) {
@@ -95,7 +94,7 @@ export function needsOwnDisk(system: System, kind: FaultKind): boolean {
     return system.returnsEmpty === true && !`${dataFolder}/`.startsWith(`${DATA_DIR}/`);
   }
   // Assay's own nodes need no disk for power failures, because they drop their unsynced writes themselves.
-  return OF_OWN_DISKS.includes(kind) && !(kind === 'power' && nodeTraitsOf(system).hosted);
+  return hasTrait(kind, 'needs-own-disk') && !(kind === 'power' && nodeTraitsOf(system).hosted);
 }
 
 /** A volume through which another machine may see a node's data. It would not see a disk that is mounted there. */

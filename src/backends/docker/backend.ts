@@ -1,7 +1,8 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { type Abilities, imageOf, namedImageOf, type System } from '../../core/contracts/system.js';
 import { REAL_TIME_TRAITS } from '../../core/contracts/traits.js';
-import { FAULT_KINDS, type FaultKind } from '../../core/ports/faults.js';
+import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
+import type { FaultKind } from '../../core/ports/faults.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
 import { abilitiesFor, needsOwnDisk, OF_LIBRARIES, unable } from './abilities.js';

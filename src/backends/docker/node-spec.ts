@@ -5,7 +5,7 @@ import { forNode, namedImageOf } from '../../core/contracts/system.js';
 import { ANY_PORT } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { FAULT_KINDS } from '../../core/ports/faults.js';
+import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { sdkVariables } from '../assertions/sdk-files.js';
 import type { ClusterOptions } from '../cluster.js';
 import { versionsOf } from '../upgrades.js';

@@ -1,7 +1,8 @@
 import { areGuests } from '../../core/contracts/node-traits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type Ability, FAULT_KINDS, USUAL_DAMAGES } from '../../core/ports/faults.js';
+import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
+import { type Ability, USUAL_DAMAGES } from '../../core/ports/faults.js';
 import { type Catalogue, find, isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { beyondLimit } from '../../run/plan/most-faulty.js';
 import { byDefault, sparedFaults } from '../../run/plan/unsupported-faults.js';

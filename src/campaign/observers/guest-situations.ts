@@ -2,7 +2,8 @@ import type { RunEvent } from '../../core/history/events.js';
 import { kindOfLine, kindOfMessage, kindOfStep } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { Link } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Link, nodesOf } from '../../core/ports/faults.js';
 
 /** Caps the kinds of log lines, because a guest that logs random words would make every run look new. */
 const MOST_KINDS_OF_LINES = 100;
@@ -44,8 +45,8 @@ export class GuestSituations {
   readonly onEvent = (event: RunEvent): void => {
     if (event.kind !== 'fault' || event.phase !== 'inject') return;
     const { fault, timeUs, beganUs = timeUs } = event;
-    if (fault.kind !== 'kill' && fault.kind !== 'power') return;
-    for (const node of fault.nodes) {
+    if (!hasTrait(fault.kind, 'kills')) return;
+    for (const node of nodesOf(fault)) {
       const latest = this.latest.get(node);
       if (latest && beganUs - latest.timeUs <= SOON_US) this.reached.add(`${latest.sign}, then crashed`);
       this.steps.delete(node);

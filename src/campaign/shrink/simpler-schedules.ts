@@ -1,6 +1,6 @@
 import { type NodeId, runNodes } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
-import type { FaultKind } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { renamedFault } from '../../run/faults/roles.js';
@@ -12,9 +12,6 @@ const MOST_PARTS = 32;
 
 /** Gaps between faults that are shorter than this are not worth a run to shorten further. */
 const SHORTEST_GAP_US = 200_000;
-
-/** Kinds of fault that a correct cluster tolerates only on a limited share of its nodes. */
-const COUNTED: ReadonlySet<FaultKind> = new Set(['byzantine', 'remove-member', 'upgrade']);
 
 /** @param marginMs how much later the violation may come in the next run */
 export function earlierEnd(marginMs: number): Simplification<ScheduledRun> {
@@ -136,7 +133,10 @@ export const fewerNodes: Simplification<ScheduledRun> = {
   name: 'fewer nodes',
   candidates({ options }, { leastNodes }) {
     const nodes = runNodes(options);
-    const isCounted = options.schedule.faults.some(({ fault }) => COUNTED.has(fault.kind));
+    // A correct cluster tolerates these faults only on a limited share of its nodes.
+    const isCounted = options.schedule.faults.some(
+      ({ fault }) => hasTrait(fault.kind, 'counts-as-faulty') || fault.kind === 'upgrade',
+    );
     if (isCounted || options.mostFaulty !== undefined) return [];
     return [2, 1]
       .filter((fewer) => nodes.length - fewer >= leastNodes)

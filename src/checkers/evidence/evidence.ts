@@ -3,6 +3,7 @@ import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { hitNothing, RunCounts } from './run-counts.js';
@@ -91,12 +92,6 @@ export function hasMetFaults(
 ): boolean {
   return okDuringFaults + okAfterOutages >= LEAST_DURING_FAULTS && (leaders.changes > 0 || !expectLeaderChange);
 }
-
-/**
- * Node faults whose probes measure time. A failed probe then only shows that the machine was busy, not that the node is
- * down.
- */
-const MEASURED_IN_TIME: readonly FaultKind[] = ['clock-jump', 'clock-rate', 'disk-slow'];
 
 /**
  * Checks that the run was a real test. The verdict is `unknown` if too few operations succeeded, if a fault did not take
@@ -242,7 +237,7 @@ class EvidenceChecker implements Checker {
   /** The heals after which a node did not return to service. */
   private notBack(): FaultEvent[] {
     return this.unconfirmed.filter(
-      ({ phase, fault }) => phase === 'heal' && 'nodes' in fault && !MEASURED_IN_TIME.includes(fault.kind),
+      ({ phase, fault }) => phase === 'heal' && 'nodes' in fault && !hasTrait(fault.kind, 'timed-probe'),
     );
   }
 

@@ -1,7 +1,8 @@
 import type { FaultEvent, Phase, RunEvent } from '../../core/history/events.js';
 import { Traitors } from '../../core/history/traitors.js';
 import { majority } from '../../core/kernel/ids.js';
-import { type Fault, type FaultKind, nodesOf, stallsThread, TAKES_AWAY } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Fault, type FaultKind, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { BugEffects } from './bug-effects.js';
 import { LeaderChanges } from './leader-changes.js';
 
@@ -50,7 +51,7 @@ export class RunCounts {
   /** Whether a correct cluster may serve nobody under this fault, because it leaves no quorum or has no node to spare. */
   private stopsService(fault: Fault): boolean {
     const { nodes } = this;
-    return nodes < 3 || (TAKES_AWAY[fault.kind] && nodes - nodesOf(fault).length < this.quorum);
+    return nodes < 3 || (hasTrait(fault.kind, 'takes-away') && nodes - nodesOf(fault).length < this.quorum);
   }
 
   observe(event: RunEvent): void {

@@ -2,7 +2,7 @@ import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { strikesOnly } from '../honest-nodes.js';
+import { strikesOnly } from '../../core/ports/faults.js';
 
 /** What the twins and amnesias of one nemesis have shown. */
 interface Rounds {

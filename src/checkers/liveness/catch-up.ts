@@ -3,6 +3,7 @@ import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/event
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Health, leavesOutsiders } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
 
@@ -170,7 +171,7 @@ export class CatchUp implements ProgressRule {
   }
 
   private setGoal(fromUs: Micros): void {
-    const lasting = this.health.inForce().find(({ fault }) => !['upgrade', 'byzantine'].includes(fault.kind));
+    const lasting = this.health.inForce().find(({ fault }) => !hasTrait(fault.kind, 'may-stay'));
     if (lasting) this.excuse ??= `${lasting.fault.kind} was never healed`;
     if (this.health.isBetrayed) this.excuse ??= 'a traitor stayed, and may have kept an honest node in the dark';
     const indexes = [...this.standings.values()].map(({ commitIndex }) => commitIndex);

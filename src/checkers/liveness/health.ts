@@ -1,11 +1,11 @@
 import type { Tolerance } from '../../core/contracts/tolerance.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import type { LagEvent } from '../../core/history/liveness-events.js';
+import { Timeline } from '../../core/history/timeline.js';
 import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { nodesOf } from '../../core/ports/faults.js';
-import { strikesOnly } from '../honest-nodes.js';
-import { RESTARTS } from '../replicas/node-faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { nodesOf, strikesOnly } from '../../core/ports/faults.js';
 
 /**
  * Upper bound on how long a healed fault can still have an effect: Linux's longest TCP retransmission timeout
@@ -21,11 +21,9 @@ export const AFTER_CRASH = 'restart after a crash';
  * rule reads this tracker, which receives each event before the rules do.
  */
 export class Health {
-  /**
-   * Faults that still have an effect, by id: the injection event, or the heal event if it failed to add removed nodes
-   * back.
-   */
-  private readonly lasting = new Map<number, FaultEvent>();
+  readonly timeline = new Timeline();
+  /** The removals whose heal failed to add the nodes back. */
+  private readonly abandoned: FaultEvent[] = [];
   /**
    * For each fault: the start of the disturbance that it belongs to. A fault that begins before the previous one has
    * settled (see {@link settledUs}) continues the same disturbance.
@@ -36,13 +34,11 @@ export class Health {
   /** The kinds of all faults so far, in order of first occurrence. */
   readonly kinds = new Set<FaultEvent['fault']['kind']>();
   /** Nodes that have been made Byzantine at some point. Their status reports cannot be trusted. */
-  readonly traitors = new Set<NodeId>();
+  readonly traitors: ReadonlySet<NodeId> = this.timeline.traitors;
   /** Those of them that have had a twin or amnesia, from the moment that it began. */
-  readonly copied = new Set<NodeId>();
+  readonly copied: ReadonlySet<NodeId> = this.timeline.copied;
   /** The nodes that count as faulty since a restart, because the system is not `durable`. */
   readonly forgetful = new Set<NodeId>();
-  /** The traitors whose first fault has begun, and is not recorded yet. */
-  private readonly turning = new Set<NodeId>();
   /** The reasons for {@link doubt}, oldest first. */
   private readonly doubts = new Set<string>();
   /**
@@ -68,9 +64,7 @@ export class Health {
     if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'lag') this.lags.push(event);
     else if (event.kind === 'crash') this.doubts.add(`${event.node} crashed`);
-    else if (event.kind === 'note')
-      for (const node of event.traitors ?? [])
-        for (const set of [this.traitors, this.copied, this.turning]) set.add(node);
+    else this.timeline.observe(event);
   }
 
   /** How many traitors so many nodes tolerate. An adapter with scripted lies need not promise it. */
@@ -80,8 +74,13 @@ export class Health {
 
   /** Whether a twin or amnesia is in force. A traitor may then keep an honest node in the dark. */
   get isBetrayed(): boolean {
-    const isCopy = ({ fault }: FaultEvent) => fault.kind === 'byzantine';
-    return this.copied.size > 0 && (this.turning.size > 0 || this.inForce().some(isCopy));
+    const { copied, timeline } = this;
+    // A traitor's first fault is recorded only some time after it has begun.
+    const isTurning = (node: NodeId) => !timeline.had({ node, kind: 'byzantine' });
+    return (
+      copied.size > 0 &&
+      (timeline.inForce.some(({ fault }) => fault.kind === 'byzantine') || [...copied].some(isTurning))
+    );
   }
 
   /**
@@ -99,17 +98,17 @@ export class Health {
 
   /** The faults that were injected and not healed. */
   inForce(): FaultEvent[] {
-    return [...this.lasting.values()].filter(({ phase }) => phase === 'inject');
+    return this.timeline.inForce.map(({ inject }) => inject);
   }
 
   /** The faults in force, plus the removals after which the harness gave up adding the nodes back. */
   unhealed(): FaultEvent[] {
-    return [...this.lasting.values()];
+    return [...this.abandoned, ...this.inForce()];
   }
 
   /** Whether every fault so far is healed. */
   get isCalm(): boolean {
-    return this.lasting.size === 0;
+    return this.abandoned.length + this.timeline.inForce.length === 0;
   }
 
   /**
@@ -142,23 +141,19 @@ export class Health {
     this.before = { changedUs: this.changedUs, wasCalm: this.inForce().length === 0, doubt: this.doubt };
     this.changedUs = timeUs;
     this.kinds.add(fault.kind);
-    if (phase === 'inject' || leavesOutsiders(event)) this.lasting.set(id, event);
-    else this.lasting.delete(id);
+    this.timeline.observe(event);
+    if (leavesOutsiders(event)) this.abandoned.push(event);
     if (event.nemesis === AFTER_CRASH && phase === 'inject')
       for (const node of nodesOf(fault)) this.doubts.delete(`${node} crashed`);
-    if ((RESTARTS[fault.kind] || fault.kind === 'upgrade') && this.promise?.durable === false)
+    if ((hasTrait(fault.kind, 'may-crash') || hasTrait(fault.kind, 'restarts')) && this.promise?.durable === false)
       for (const node of nodesOf(fault)) this.forgetful.add(node);
-    if (fault.kind === 'byzantine') {
-      for (const node of fault.nodes) {
-        this.traitors.add(node);
-        this.turning.delete(node);
-      }
-    } else if (phase === 'heal' && !probe.confirmed && !strikesOnly(this.copied, fault)) {
+    // Nobody expects a traitor to come back.
+    if (phase === 'heal' && !probe.confirmed && fault.kind !== 'byzantine' && !strikesOnly(this.copied, fault)) {
       this.doubts.add(`a probe did not confirm the end of ${fault.kind}`);
       this.hasUnhealedLinks ||= 'links' in fault;
       if (fault.kind === 'slow-apply') for (const node of fault.nodes) this.slowMachines.add(node);
     }
-    if (fault.kind === 'kill' || fault.kind === 'power') for (const node of fault.nodes) this.slowMachines.delete(node);
+    if (hasTrait(fault.kind, 'kills')) for (const node of nodesOf(fault)) this.slowMachines.delete(node);
 
     const { fromUs, untilUs } = this.unsettled;
     const sinceUs = Math.min(this.disturbedUs.get(id) ?? beganUs, beganUs < untilUs ? fromUs : beganUs);

@@ -1,11 +1,8 @@
 import { enumerated } from '../../core/kernel/count.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
-import { type Fault, type FaultKind, nodesOf, TAKES_AWAY } from '../../core/ports/faults.js';
-import { strikesOnly } from '../honest-nodes.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Fault, nodesOf, strikesOnly } from '../../core/ports/faults.js';
 import type { Health } from './health.js';
-
-/** Faults that stop a node without any effect on the others. */
-const STOPS: ReadonlySet<FaultKind> = new Set(['kill', 'pause', 'power']);
 
 /** Enough nodes to serve clients. They run, and all links among them work. */
 interface Quorum {
@@ -57,7 +54,7 @@ export function removedBy(faults: readonly Fault[]): NodeId[] {
  */
 export function faultsWithoutQuorum(health: Health, rule: QuorumRule): string | undefined {
   const events = (rule.outsidersStayDown ? health.unhealed() : health.inForce()).filter(
-    ({ fault }) => fault.kind === 'cut' || TAKES_AWAY[fault.kind],
+    ({ fault }) => fault.kind === 'cut' || hasTrait(fault.kind, 'takes-away'),
   );
   const faults = events.map(({ fault }): Fault => ('nodes' in fault ? { kind: 'kill', nodes: fault.nodes } : fault));
   if (events.length === 0 || quorumUnder(faults, { ...rule, faulty: health }) !== undefined) return undefined;
@@ -80,7 +77,7 @@ export function quorumUnder(
     if (nodesOf(fault).some((machine) => !nodes.includes(machine))) return undefined;
     if (fault.kind === 'byzantine' && strikesOnly(traitors, fault)) continue;
     if (fault.kind === 'cut') for (const { from, to } of fault.links) cut.add(`${from} ${to}`);
-    else if (STOPS.has(fault.kind) && 'nodes' in fault) for (const node of fault.nodes) stopped.add(node);
+    else if (hasTrait(fault.kind, 'stops') && 'nodes' in fault) for (const node of fault.nodes) stopped.add(node);
     // A removed node counts as leaving, because the others may not know yet that its removal is committed.
     else if (fault.kind === 'remove-member' && (fault.staysAt || modelsRemovals))
       (fault.staysAt === 'learner' ? learners : leaving).push(...fault.nodes);

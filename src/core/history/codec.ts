@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { AssayError, messageOf } from '../kernel/errors.js';
-import { FAULT_KINDS } from '../ports/faults.js';
+import { FAULT_KINDS } from '../ports/fault-kinds.js';
 import { ASSERTION_OUTCOMES, ASSERTION_TYPES } from './assertions.js';
 import { type CompletionEvent, CRASH_CAUSES, EXCUSES, PHASES, type RunEvent, type Value } from './events.js';
 import { jsonBytes } from './json-bytes.js';

@@ -134,65 +134,6 @@ export type Fault =
 
 export type FaultKind = Fault['kind'];
 
-/** Typed as a `Record`, so that a missing kind does not compile. */
-const EVERY_KIND: Readonly<Record<FaultKind, true>> = {
-  cut: true,
-  kill: true,
-  pause: true,
-  power: true,
-  'disk-full': true,
-  'disk-slow': true,
-  'disk-unreadable': true,
-  'bit-flip': true,
-  'clock-jump': true,
-  'clock-rate': true,
-  'transfer-leadership': true,
-  'remove-member': true,
-  upgrade: true,
-  byzantine: true,
-  delay: true,
-  loss: true,
-  duplicate: true,
-  reorder: true,
-  'late-requests': true,
-  'disk-error': true,
-  'slow-apply': true,
-  reset: true,
-};
-
-export const FAULT_KINDS = Object.keys(EVERY_KIND) as readonly FaultKind[];
-
-/**
- * Whether a fault of this kind takes its nodes out of the cluster: they have no running process, or are not members.
- * Nemeses never inject two such faults into the same node at once.
- */
-export const TAKES_AWAY: Readonly<Record<FaultKind, boolean>> = {
-  cut: false,
-  kill: true,
-  pause: true,
-  power: true,
-  // A node with a full disk stops at its next write.
-  'disk-full': true,
-  'disk-slow': false,
-  'disk-unreadable': true,
-  'bit-flip': true,
-  'clock-jump': false,
-  'clock-rate': false,
-  'transfer-leadership': false,
-  'remove-member': true,
-  upgrade: false,
-  byzantine: false,
-  delay: false,
-  loss: false,
-  duplicate: false,
-  reorder: false,
-  'late-requests': false,
-  // A node may stop when a write fails.
-  'disk-error': true,
-  'slow-apply': false,
-  reset: false,
-};
-
 /** A fault that is currently active. */
 export interface InjectedFault {
   /** The probe after the injection. */
@@ -240,6 +181,11 @@ export function allLinks(nodes: readonly NodeId[]): Link[] {
 
 export function stallsThread(fault: Fault): boolean {
   return fault.kind === 'pause' && fault.oneThread === true;
+}
+
+/** Whether the fault strikes no node but these. */
+export function strikesOnly(nodes: ReadonlySet<NodeId>, fault: Fault): boolean {
+  return 'nodes' in fault && fault.nodes.length > 0 && fault.nodes.every((node) => nodes.has(node));
 }
 
 /** The nodes that a fault affects. */

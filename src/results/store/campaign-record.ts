@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
-import { FAULT_KINDS } from '../../core/ports/faults.js';
+import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { calibrationSchema } from './calibration.js';
 import { functionCoverageSchema } from './function-coverage.js';

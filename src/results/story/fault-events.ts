@@ -3,14 +3,13 @@ import type { FaultEvent } from '../../core/history/events.js';
 import type { TwinLife } from '../../core/history/twins.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
-import { type Fault, type FaultKind, type Link, type PowerDamage, stallsThread } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Fault, type Link, type PowerDamage, stallsThread } from '../../core/ports/faults.js';
 import { lockOf } from '../../core/ports/function-names.js';
 import { describeEntry, shortName } from '../../core/ports/functions.js';
 import { byNumber, sidesOf } from '../words/describe-fault.js';
 import { doing, named, type StoryEvent } from './story-event.js';
 import { twinEvents } from './twin-events.js';
-
-const STRIKES_ONCE: ReadonlySet<FaultKind> = new Set(['disk-error', 'reset']);
 
 /**
  * The story events for the start and end of each fault. A fault that its probe did not confirm is marked as such.
@@ -23,7 +22,7 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
     const { fault, probe, timeUs, beganUs = timeUs } = event;
     if (twins.length > 0 && fault.kind === 'byzantine' && fault.behaviour === 'twin') return probe.hits ?? [];
     // Such a fault is told by what it has hit, unless the run ended before its heal.
-    if (STRIKES_ONCE.has(fault.kind)) {
+    if (hasTrait(fault.kind, 'strikes-once')) {
       if (event.phase === 'heal') return probe.hits ?? [];
       if (faults.some(({ id, phase }) => id === event.id && phase === 'heal')) return [];
     }

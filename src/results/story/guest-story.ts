@@ -9,7 +9,8 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { isStackLine, readLogLine, tellLogLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
-import type { Link } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Link, nodesOf } from '../../core/ports/faults.js';
 import { provenAtUs } from '../verdict/findings.js';
 import { LossWords } from '../words/describe-disk-loss.js';
 import { describeMessage } from '../words/describe-message.js';
@@ -86,8 +87,8 @@ export class GuestStory {
     if (event.kind !== 'fault' || event.phase !== 'inject') return;
     const { fault, timeUs: confirmedUs, beganUs: timeUs = confirmedUs } = event;
     for (const { repetitions } of [this.messages, this.lines]) repetitions.disturb();
-    if (fault.kind !== 'kill' && fault.kind !== 'power') return;
-    for (const node of fault.nodes) {
+    if (!hasTrait(fault.kind, 'kills')) return;
+    for (const node of nodesOf(fault)) {
       const step = this.latestSteps.get(node);
       this.crashes.push({ timeUs, node, ...(step && timeUs - step.timeUs <= SOON_US && { step }) });
     }

@@ -1,4 +1,4 @@
-import { RESTARTING } from '../../core/contracts/triggers.js';
+import { kindsWith } from '../../core/ports/fault-kinds.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { TriggerCounts } from '../store/sightings.js';
 
@@ -13,7 +13,7 @@ export function countTriggers(anomalies: RunRecord['checks'][number]['anomalies'
     anomalies.map(({ circumstances: { triggers = [] } = {} }) => {
       const [first] = triggers;
       const isClosest = (name: string) =>
-        name === first || (name === 'restart' && RESTARTING.some((kind) => kind === first));
+        name === first || (name === 'restart' && kindsWith('restarts').some((kind) => kind === first));
       return { times: 1, triggers: triggers.map((name) => ({ name, near: 1, closest: Number(isClosest(name)) })) };
     }),
   );

@@ -3,6 +3,7 @@ import type { WorkloadRun } from '../../core/contracts/workload.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault } from '../../core/ports/faults.js';
 import type { Cues } from '../faults/cues.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
@@ -91,7 +92,7 @@ export class Audit {
   onFault(event: FaultEvent): void {
     const { phase, fault } = event;
     // A crash may lose writes, which later ones must not hide.
-    if (phase === 'inject' && (fault.kind === 'kill' || fault.kind === 'power')) this.renewKeys();
+    if (phase === 'inject' && hasTrait(fault.kind, 'kills')) this.renewKeys();
     this.baits.onFault(event);
   }
 

@@ -3,7 +3,8 @@ import { TEST_COMMAND } from '../../core/contracts/test-commands.js';
 import type { OperationEvent, Outcome } from '../../core/history/events.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { type Fault, type FaultKind, nodesOf, TAKES_AWAY } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Fault, type FaultKind, nodesOf } from '../../core/ports/faults.js';
 import type { MachineId, ProgramEnd, Programs, RunningProgram } from '../../core/ports/programs.js';
 import { Output } from './output.js';
 import type { Command } from './templates.js';
@@ -35,7 +36,7 @@ interface Running {
 
 /** Whether a fault kills the commands on its nodes, or may make them fail. */
 export function harmsCommands({ kind }: Fault): boolean {
-  return SPOILS_DISK.includes(kind) || (TAKES_AWAY[kind] && kind !== 'pause');
+  return SPOILS_DISK.includes(kind) || hasTrait(kind, 'may-end');
 }
 
 /** Runs commands, and records each as an operation: `ok` for the exit code 0, `fail` for another, `info` if Assay ended it. */

@@ -1,4 +1,5 @@
 import { AssayError } from '../../core/kernel/errors.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, type Faults, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
 
@@ -8,7 +9,7 @@ import type { MachineId } from '../../core/ports/programs.js';
  */
 export function requireFitForCompanions(fault: Fault, companions: readonly MachineId[], who: string): void {
   const companion = nodesOf(fault).find((machine) => companions.includes(machine));
-  const stops = ['kill', 'power', 'pause'].includes(fault.kind) && !stallsThread(fault);
+  const stops = hasTrait(fault.kind, 'stops') && !stallsThread(fault);
   if (companion === undefined || stops || 'links' in fault) return;
   throw new AssayError(
     'unsupported',

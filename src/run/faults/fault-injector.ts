@@ -4,6 +4,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { AimedLosses } from '../../core/ports/disk-loss.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import {
   type Fault,
   type FaultKind,
@@ -11,7 +12,6 @@ import {
   type InjectedFault,
   nodesOf,
   stallsThread,
-  TAKES_AWAY,
 } from '../../core/ports/faults.js';
 import type { Entered, Entry } from '../../core/ports/functions.js';
 import { stageOf } from './change-stages.js';
@@ -281,7 +281,7 @@ function entryOf({ thread: _, release: __, ...entry }: Entered): Entry {
 }
 
 function takenBy(fault: Fault): NodeId[] {
-  return TAKES_AWAY[fault.kind] ? nodesOf(fault) : [];
+  return hasTrait(fault.kind, 'takes-away') ? nodesOf(fault) : [];
 }
 
 /** Names the fault's targets briefly enough for the progress line: "n1 n3", "n2→n1 n2→n3" or "12 links". */

@@ -3,7 +3,8 @@ import { areGuests } from '../../core/contracts/node-traits.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
 import { count } from '../../core/kernel/count.js';
 import { type NodeId, runNodes } from '../../core/kernel/ids.js';
-import { type Fault, type FaultKind, TAKES_AWAY } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import type { Fault, FaultKind } from '../../core/ports/faults.js';
 import { beyondLimit, makesFaulty } from '../plan/most-faulty.js';
 import type { RunPlan } from '../plan/plan-run.js';
 
@@ -77,7 +78,7 @@ export class FaultyNodes {
     if (kind === 'byzantine') this.isReserved = false;
     if (struck.length === fault.nodes.length) return fault;
     this.spared += fault.nodes.length - struck.length;
-    const nodes = struck.length === 0 && TAKES_AWAY[kind] ? this.faulty.filter(isFree).slice(0, 1) : struck;
+    const nodes = struck.length === 0 && hasTrait(kind, 'takes-away') ? this.faulty.filter(isFree).slice(0, 1) : struck;
     return { ...fault, nodes } as Fault;
   }
 

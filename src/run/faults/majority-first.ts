@@ -4,7 +4,8 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { type Fault, type FaultKind, linksBetween, mostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Fault, linksBetween, mostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { ClientLoad } from '../load/client-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import { stageOf } from './change-stages.js';
@@ -12,9 +13,6 @@ import type { ActiveFault, FaultInjector } from './fault-injector.js';
 
 /** The nemesis name of the cut that keeps the minority out. */
 const NAME = 'majority-first';
-
-/** Faults that can stay in force on the minority. */
-const STOPS: readonly FaultKind[] = ['kill', 'power', 'pause'];
 
 const POLL_US = usFromMs(20);
 
@@ -167,7 +165,7 @@ function isChange({ fault }: ActiveFault): boolean {
 }
 
 function isStop(fault: Fault): boolean {
-  return STOPS.includes(fault.kind) && !stallsThread(fault);
+  return hasTrait(fault.kind, 'stops') && !stallsThread(fault);
 }
 
 function cutOff(minority: readonly NodeId[], nodes: readonly NodeId[]): Fault {

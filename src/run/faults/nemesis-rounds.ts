@@ -4,7 +4,8 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { type Fault, type FaultKind, stallsThread, TAKES_AWAY } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type Fault, stallsThread } from '../../core/ports/faults.js';
 import type { Entered } from '../../core/ports/functions.js';
 import type { Rivals } from '../load/rivals.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
@@ -36,9 +37,6 @@ interface RoundsContext {
   /** Undefined unless guests get traitors, and Assay has the clients. */
   readonly meetings?: TwinMeetings | undefined;
 }
-
-/** Faults that a leader carries out. */
-const NEEDS_LEADER: ReadonlySet<FaultKind> = new Set(['transfer-leadership', 'remove-member']);
 
 /** Shortest gap between two rounds. Without it, rounds with a duration of 0 would keep virtual time from advancing. */
 const MIN_PAUSE_MS = 1;
@@ -122,7 +120,7 @@ export class NemesisRounds {
     const waitedBeforeUs = meetings?.waitedUs ?? 0;
     const untilUs = (): Micros => givenEndUs + (meetings?.waitedUs ?? 0) - waitedBeforeUs;
     const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs() - clock.nowUs()));
-    const takesNodes = planned.kinds.some((kind) => TAKES_AWAY[kind]);
+    const takesNodes = planned.kinds.some((kind) => hasTrait(kind, 'takes-away'));
     let cued: Cued | undefined;
     const context = (round: number, isLast: boolean): NemesisContext<Record<string, unknown>> => ({
       options,
@@ -240,7 +238,7 @@ export class NemesisRounds {
           fault,
           fault === episode.faults[0] ? entered : undefined,
         );
-        if (NEEDS_LEADER.has(fault.kind)) await this.healWhileWaiting(injection, injected, holdUs);
+        if (hasTrait(fault.kind, 'needs-leader')) await this.healWhileWaiting(injection, injected, holdUs);
         injected.push(await injection);
       }
       const lastsUs = meets ? Math.max(holdUs, meetings.leastSideUs) : holdUs;

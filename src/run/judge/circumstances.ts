@@ -4,13 +4,14 @@ import { LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import { AFTER_CRASH } from '../../checkers/liveness/health.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
-import { RESTARTING, type Trigger } from '../../core/contracts/triggers.js';
+import type { Trigger } from '../../core/contracts/triggers.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { asAt, type Entry } from '../../core/ports/functions.js';
 import { LossWords } from '../../results/words/describe-disk-loss.js';
@@ -204,7 +205,7 @@ export class Circumstances {
     const restart = over.findLast(
       ({ fault, toUs: endUs }) =>
         endUs >= fromUs - JUST_BEFORE_US &&
-        endsProcess(fault) &&
+        hasTrait(fault.kind, 'kills') &&
         (nodes.length === 0 || nodesOf(fault).some((node) => nodes.includes(node))),
     );
     const last = inForce.length === 0 ? over.slice(-1) : [];
@@ -234,15 +235,11 @@ function byStart(left: Span, right: Span): number {
 /** The most telling comes first. A kill does nothing but restart, which other faults do too. */
 function triggersIn({ fault: { kind }, hasStopped }: Span): Trigger[] {
   if (kind === 'kill') return ['restart', kind];
-  return RESTARTING.includes(kind) || kind === 'remove-member' || hasStopped ? [kind, 'restart'] : [kind];
+  return hasTrait(kind, 'restarts') || kind === 'remove-member' || hasStopped ? [kind, 'restart'] : [kind];
 }
 
 function isInForce({ fromUs, toUs }: Span, timeUs: Micros): boolean {
   return fromUs <= timeUs && timeUs <= toUs;
-}
-
-function endsProcess({ kind }: Fault): boolean {
-  return kind === 'kill' || kind === 'power';
 }
 
 /** "cut n1 | n2 n3 (1.200 s to 5.310 s)" */

@@ -8,7 +8,7 @@ import { areGuests } from '../../core/contracts/node-traits.js';
 import { promiseOf } from '../../core/contracts/system.js';
 import { runsCommands } from '../../core/contracts/test-commands.js';
 import { runNodes } from '../../core/kernel/ids.js';
-import { FAULT_KINDS } from '../../core/ports/faults.js';
+import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { type RunPlan, reportsLeader } from '../plan/plan-run.js';
 
 type Judged = Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' | 'traits'>;

@@ -2,7 +2,8 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
 import { count } from '../../core/kernel/count.js';
-import { type FaultKind, TAKES_AWAY } from '../../core/ports/faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import type { FaultKind } from '../../core/ports/faults.js';
 
 /**
  * Whether a fault of this kind makes its nodes count as faulty. A removal always does: fewer members tolerate fewer traitors.
@@ -10,8 +11,8 @@ import { type FaultKind, TAKES_AWAY } from '../../core/ports/faults.js';
  * @param durable whether a node that restarts with its disk is correct again
  */
 export function makesFaulty(kind: FaultKind, durable = false): boolean {
-  if (kind === 'byzantine' || kind === 'remove-member') return true;
-  return !durable && (kind === 'upgrade' || (TAKES_AWAY[kind] && kind !== 'pause'));
+  if (hasTrait(kind, 'counts-as-faulty')) return true;
+  return !durable && (hasTrait(kind, 'restarts') || hasTrait(kind, 'may-end'));
 }
 
 /** The option `mostFaulty` of a run whose faults Assay has chosen. Undefined if the system needs no limit. */

@@ -5,7 +5,8 @@ import type { Abilities } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { FAULT_KINDS, type FaultKind } from '../../core/ports/faults.js';
+import { FAULT_KINDS, hasTrait } from '../../core/ports/fault-kinds.js';
+import type { FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asWritten, parseOptions } from '../catalogue/parse-options.js';
 import { requireStage } from '../faults/change-stages.js';
@@ -163,7 +164,7 @@ function stepOf(nemesis: Nemesis, options: RoundOptions): Pick<PlannedNemesis, '
 function requireAuditable(nemesis: Nemesis, options: RoundOptions): void {
   const owner = `nemesis ${nemesis.name} with after=episode`;
   if (!episodeOf(nemesis, options)) throw new AssayError('bad-option', `${owner} needs its episode`, 'Add episode=1.');
-  if (nemesis.needs(options).every((kind) => kind === 'kill' || kind === 'power' || kind === 'disk-slow')) return;
+  if (nemesis.needs(options).every((kind) => hasTrait(kind, 'kills') || kind === 'disk-slow')) return;
   throw new AssayError(
     'bad-option',
     `${owner} must crash nodes or slow their disks`,

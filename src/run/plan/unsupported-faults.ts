@@ -2,7 +2,8 @@ import { z } from 'zod';
 import type { Nemesis } from '../../core/contracts/nemesis.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
-import { FAULT_KINDS, type FaultKind } from '../../core/ports/faults.js';
+import { FAULT_KINDS, kindsWith } from '../../core/ports/fault-kinds.js';
+import type { FaultKind } from '../../core/ports/faults.js';
 
 /** A kind of fault that a nemesis needs and the backend cannot inject. */
 export interface UnsupportedFault {
@@ -63,24 +64,16 @@ export function asPromised(abilities: Abilities, system: System, systemOptions: 
   return { ...abilities, byzantine: { able: false, reason: `${system.name} does not promise to tolerate traitors` } };
 }
 
-const BETWEEN_NODES: readonly FaultKind[] = [
-  'cut',
-  'delay',
-  'loss',
-  'duplicate',
-  'reorder',
-  'reset',
-  'transfer-leadership',
-  'upgrade',
-];
-
 /** Removes the faults for which the cluster has too few nodes. */
 export function forSize(abilities: Abilities, nodes: number): Abilities {
   const unable = (least: number, kinds: readonly FaultKind[]) =>
     kinds
       .filter((kind) => nodes < least && abilities[kind].able)
       .map((kind) => [kind, { able: false, reason: `it needs ${least} nodes` }]);
-  return { ...abilities, ...Object.fromEntries([...unable(2, BETWEEN_NODES), ...unable(3, ['remove-member'])]) };
+  return {
+    ...abilities,
+    ...Object.fromEntries([...unable(2, kindsWith('needs-peers')), ...unable(3, ['remove-member'])]),
+  };
 }
 
 /** The faults that {@link byDefault} takes away, each as "kill (the reason)". */

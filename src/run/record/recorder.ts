@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { HonestNodes } from '../../checkers/honest-nodes.js';
 import type { Checker } from '../../core/contracts/checker.js';
 import { eventBytes } from '../../core/history/codec.js';
 import type { RunEvent } from '../../core/history/events.js';
+import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { ByteBatch } from '../../core/kernel/byte-batch.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -38,7 +38,7 @@ export class Recorder {
   private readonly unhashed: ByteBatch | undefined;
   private readonly historyCheckers: readonly Checker[];
   private readonly traceCheckers: readonly Checker[];
-  readonly honest = new HonestNodes();
+  readonly timeline = new Timeline();
   private isHashEnded = false;
   private hasFailed = false;
   isClosed = false;
@@ -60,7 +60,8 @@ export class Recorder {
    */
   record(event: Exclude<RunEvent, TraceEvent>): void {
     if (this.isClosed) return;
-    if (this.honest.admits(event)) this.judge(event);
+    this.timeline.observe(event);
+    if (!this.timeline.isHearsay(event)) this.judge(event);
     this.write(event, this.history);
   }
 

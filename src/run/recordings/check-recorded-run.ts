@@ -4,7 +4,6 @@ import { ASSERTIONS, AssertionChecker } from '../../checkers/assertions/checker.
 import { checkEvents } from '../../checkers/check-events.js';
 import { causesFirst, crashes } from '../../checkers/crashes.js';
 import { EVIDENCE } from '../../checkers/evidence/evidence.js';
-import { HonestNodes } from '../../checkers/honest-nodes.js';
 import { AVAILABILITY } from '../../checkers/liveness/availability.js';
 import { LIVELOCK } from '../../checkers/liveness/checks.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
@@ -15,6 +14,7 @@ import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
+import { Timeline } from '../../core/history/timeline.js';
 import { cutOffNote, notUsed } from '../../core/kernel/notes.js';
 import { Random } from '../../core/kernel/random.js';
 import { recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
@@ -54,11 +54,12 @@ export async function checkRecordedRun(
   }
   let operations = 0;
   const assertions = new AssertionChecker();
-  const honest = new HonestNodes();
+  const timeline = new Timeline();
   async function* recorded(): AsyncGenerator<RunEvent> {
     const onTornTail = (file: string) => (line: number) => notes.push(cutOffNote(file, line));
     for await (const event of readEvents(historyFile, { onTornTail: onTornTail(historyFile) })) {
-      if (!honest.admits(event)) continue;
+      timeline.observe(event);
+      if (timeline.isHearsay(event)) continue;
       if (event.kind === 'invoke') operations++;
       liveness.observe(event);
       assertions.observe(event);
@@ -78,7 +79,7 @@ export async function checkRecordedRun(
   // A run whose harness was killed has stored no checks.
   if (!record.finished && assertions.hasViolation()) checks.push(assertions.conclude());
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
-  const logs = honest.onlyTheirs(recordedLogs(folder, record, nodes));
+  const logs = timeline.withoutCopied(recordedLogs(folder, record, nodes));
   // The stored logs go on through the last phase, which removes one member and adds it again.
   const oneLeft = later.some(({ kind }) => kind === 'change')
     ? { firstUs: record.durationUs, fewestVoters: nodes.length - 1, wipes: [] }
@@ -87,7 +88,7 @@ export async function checkRecordedRun(
   const fromLogs = checkServerLogs({
     ...run,
     logs,
-    files: honest.onlyTheirs(recordedDataFiles(folder, nodes)),
+    files: timeline.withoutCopied(recordedDataFiles(folder, nodes)),
     memberChanges,
   });
   if (fromLogs) checks.push(fromLogs);

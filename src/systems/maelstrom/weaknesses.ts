@@ -1,4 +1,5 @@
 import type { FaultKind, Weakness } from 'assay/plugin';
+import { kindsWith } from '../../core/ports/fault-kinds.js';
 import type { Options } from './options.js';
 
 const FORGETS: Weakness = {
@@ -22,15 +23,7 @@ const WAITS: Weakness = {
   reason: 'clocks jumped, and many such nodes take their timeouts from the wall clock',
 };
 
-const OF_STORAGE: readonly FaultKind[] = [
-  'kill',
-  'power',
-  'disk-full',
-  'disk-slow',
-  'disk-unreadable',
-  'bit-flip',
-  'disk-error',
-];
+const OF_STORAGE: readonly FaultKind[] = [...kindsWith('may-crash'), 'disk-slow'];
 
 function each(kinds: readonly FaultKind[], weakness: Weakness): Partial<Record<FaultKind, Weakness>> {
   return Object.fromEntries(kinds.map((kind) => [kind, weakness]));
@@ -45,6 +38,6 @@ export function weaknessesOf({ durable, availability }: Options): Partial<Record
     'clock-jump': WAITS,
     'clock-rate': { treatment: 'safety-only', reason: 'clocks ran at other rates, which Maelstrom never lets them do' },
     ...(availability && each([...OF_STORAGE, 'pause', 'late-requests'], ANSWERS_NOBODY)),
-    ...(!durable && { ...each(OF_STORAGE, FORGETS), ...each(['kill', 'power'], LOSES_STATE) }),
+    ...(!durable && { ...each(OF_STORAGE, FORGETS), ...each(kindsWith('kills'), LOSES_STATE) }),
   };
 }

@@ -69,10 +69,10 @@ export { majority, mostTraitors, type NodeId, nodeIds } from '../../core/kernel/
 export { Random } from '../../core/kernel/random.js';
 export { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 export { type Clock, sleep } from '../../core/ports/clock.js';
+export { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 export {
   allLinks,
   DISK_ERRORS,
-  FAULT_KINDS,
   type Fault,
   type FaultKind,
   type Link,

@@ -1,6 +1,7 @@
 import { incomplete } from '../../conformance/follow/verdict.js';
 import { type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
+import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { STEPS_VARIABLE } from '../../core/history/written-steps.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
@@ -81,8 +82,7 @@ class TraceEnd {
   private readonly writers = new Map<NodeId, Writer>();
   private readonly invokedUs = new Map<unknown, Micros>();
   private readonly writes: Write[] = [];
-  private readonly faults = new Set<number>();
-  private lastFaultUs: Micros = -1;
+  private readonly timeline = new Timeline();
   /** Nodes that may be silent, because they crashed or left the cluster. */
   private readonly excused = new Set<NodeId>();
   /** When each leader, with its term, first showed in a status. */
@@ -100,12 +100,12 @@ class TraceEnd {
       const leader = `${event.node} ${event.status.term}`;
       if (!this.leaders.has(leader)) this.leaders.set(leader, event.timeUs);
     } else if (event.kind === 'fault') {
-      this.faults[event.phase === 'inject' ? 'add' : 'delete'](event.id);
-      this.lastFaultUs = event.timeUs;
+      this.timeline.observe(event);
       if (event.fault.kind === 'remove-member') for (const node of event.fault.nodes) this.excused.add(node);
     } else if (event.kind === 'ok' && WRITES.includes(event.f)) {
       const fromUs = this.invokedUs.get(event.process) ?? 0;
-      this.writes.push({ fromUs, toUs: event.timeUs, isCalm: this.faults.size === 0 && fromUs > this.lastFaultUs });
+      const { inForce, changedUs = -1 } = this.timeline;
+      this.writes.push({ fromUs, toUs: event.timeUs, isCalm: inForce.length === 0 && fromUs > changedUs });
     }
   }
 
@@ -121,7 +121,7 @@ class TraceEnd {
     };
     if (result.verdict === 'valid') {
       const { caveat: _, ...plain } = result;
-      const reason = lack.sinceUs === undefined && this.lastFaultUs >= 0 ? 'thin-evidence' : 'undecided';
+      const reason = lack.sinceUs === undefined && this.timeline.spans.length > 0 ? 'thin-evidence' : 'undecided';
       return { ...plain, verdict: 'unknown', reason, summary: sentence, facts };
     }
     const { sinceUs = Number.POSITIVE_INFINITY } = lack;

@@ -1,5 +1,6 @@
 import { type Checker, JUDGED_BY } from '../../core/contracts/checker.js';
-import { type Micros, showTime } from '../../core/kernel/units.js';
+import { Timeline } from '../../core/history/timeline.js';
+import { showTime } from '../../core/kernel/units.js';
 import { wrapChecker } from './wrap-checker.js';
 
 /**
@@ -7,25 +8,26 @@ import { wrapChecker } from './wrap-checker.js';
  * twin are not recorded, so the specification could not explain what the honest nodes receive.
  */
 export function untilTreason(checker: Checker): Checker {
-  let sinceUs: Micros = Number.POSITIVE_INFINITY;
+  const timeline = new Timeline();
   let hasServed = false;
   return wrapChecker(checker, {
     observe(event) {
-      if (event.timeUs < sinceUs) checker.observe(event);
+      if (event.timeUs < timeline.firstTraitorUs) checker.observe(event);
     },
     observeHistory(event) {
-      if (event.kind === 'note' && event.traitors) sinceUs = Math.min(sinceUs, event.timeUs);
-      if (event.timeUs >= sinceUs) return;
+      if (event.kind === 'note') timeline.observe(event);
+      if (event.timeUs >= timeline.firstTraitorUs) return;
       hasServed ||= event.kind === 'ok';
       checker.observeHistory?.(event);
     },
     afterFault(event) {
       // A stored trace is judged with the faults alone.
-      if (event.fault.kind === 'byzantine') sinceUs = Math.min(sinceUs, event.beganUs ?? event.timeUs);
-      if (event.timeUs < sinceUs) checker.afterFault?.(event);
+      timeline.observe(event);
+      if (event.timeUs < timeline.firstTraitorUs) checker.afterFault?.(event);
     },
     async conclude(budgetMs) {
       const result = await checker.conclude(budgetMs);
+      const sinceUs = timeline.firstTraitorUs;
       if (sinceUs === Number.POSITIVE_INFINITY || result.verdict === 'invalid') return result;
       const { reason, ...rest } = result;
       // An early traitor explains that there are few steps. Any other doubt stays.

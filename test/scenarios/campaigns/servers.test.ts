@@ -7,7 +7,7 @@ import { certify, resumeCampaign } from '../../../src/campaign/strategies/certif
 import type { CertifyOptions } from '../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import { TAKES_AWAY } from '../../../src/core/ports/faults.js';
+import { hasTrait } from '../../../src/core/ports/fault-kinds.js';
 import { calibrationText } from '../../../src/results/store/calibration.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -139,7 +139,7 @@ describe('a certification of servers', () => {
       [],
     );
     const hitsLeader = spans
-      .filter(({ kind }) => TAKES_AWAY[kind])
+      .filter(({ kind }) => hasTrait(kind, 'takes-away'))
       .map(({ nodes: [node], beganUs }) => {
         const latest = events.findLast(
           (each) => each.kind === 'status' && each.node === node && each.timeUs <= beganUs,

@@ -5,7 +5,8 @@ import { shrinkOptions, shrinkSchedule } from '../../../src/campaign/shrink/shri
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import { FAULT_KINDS, type FaultKind } from '../../../src/core/ports/faults.js';
+import { FAULT_KINDS } from '../../../src/core/ports/fault-kinds.js';
+import type { FaultKind } from '../../../src/core/ports/faults.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../src/checkers/check-events.js';
 import { crashes } from '../../../src/checkers/crashes.js';
 import { type EvidenceOptions, evidence } from '../../../src/checkers/evidence/evidence.js';
-import { HonestNodes } from '../../../src/checkers/honest-nodes.js';
 import { reportedStatus } from '../../../src/checkers/reported-status.js';
 import type { Checker, CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Tolerance } from '../../../src/core/contracts/tolerance.js';
 import { traitsByName } from '../../../src/core/contracts/traits.js';
 import type { NodeStatus, RunEvent } from '../../../src/core/history/events.js';
 import type { LivenessEvent } from '../../../src/core/history/liveness-events.js';
+import { Timeline } from '../../../src/core/history/timeline.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import type { ProbeResult } from '../../../src/core/ports/probe.js';
 import { LikelyCause } from '../../../src/run/judge/likely-cause.js';
@@ -91,11 +91,11 @@ async function judged(
   });
   const run = { system, systemOptions: {}, workload: register, options, traits: traitsByName('sim') };
   const { liveness, checkers } = livenessOf(run, false);
-  const honest = new HonestNodes();
+  const honest = new Timeline();
   function* admitted() {
     for (const event of events
       .toSorted((left, right) => left.timeUs - right.timeUs)
-      .filter((event) => honest.admits(event))) {
+      .filter((event) => admits(honest, event))) {
       liveness.observe(event);
       yield event;
     }
@@ -224,12 +224,12 @@ describe('a traitor', () => {
   });
 
   it('may break its assertions', () => {
-    const honest = new HonestNodes();
-    honest.admits(turns(1, 'n1'));
+    const honest = new Timeline();
+    admits(honest, turns(1, 'n1'));
     const after = (atS: number, node: string) => {
       const reports: SdkReports = new SdkReports(
         (event) => reports.observe(event),
-        (machine, atUs) => honest.isTraitor(machine, atUs),
+        (machine, atUs) => honest.isCopied(machine, atUs),
       );
       reports.receive(atS * 1e6, node, {
         kind: 'assertion',
@@ -323,3 +323,8 @@ describe('the evidence about traitors', () => {
     expect([markOf(await lost('n1')), (await lost('n2'))?.reason]).toEqual(['warning', 'node-not-back']);
   });
 });
+
+function admits(timeline: Timeline, event: RunEvent): boolean {
+  timeline.observe(event);
+  return !timeline.isHearsay(event);
+}

@@ -11,7 +11,7 @@ import { protocolRules } from '../../../src/cli/docs/protocol-rules.js';
 import type { Session } from '../../../src/cli/session.js';
 import { RULES } from '../../../src/conformance/raft/safety/rules.js';
 import { DOUBT_REASONS } from '../../../src/core/contracts/checker.js';
-import { FAULT_KINDS } from '../../../src/core/ports/faults.js';
+import { FAULT_KINDS } from '../../../src/core/ports/fault-kinds.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { flagName } from '../../../src/run/record/replay-command.js';
 import { PACKAGE_ROOT } from '../../support/program.js';

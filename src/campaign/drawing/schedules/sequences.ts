@@ -1,5 +1,6 @@
 import type { Random } from '../../../core/kernel/random.js';
-import { type FaultKind, TAKES_AWAY } from '../../../core/ports/faults.js';
+import { hasTrait } from '../../../core/ports/fault-kinds.js';
+import type { FaultKind } from '../../../core/ports/faults.js';
 import { type Catalogue, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { type DirectedNemesis, type DirectedSchedule, kill, partition, pause, power } from './notation.js';
 
@@ -151,7 +152,7 @@ const BRIEF = { lastsMs: [60, 120], pausesMs: [1, 20] } as const;
 function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
   const cut = kinds.includes('cut') ? [CUT_OFF] : [];
   return kinds
-    .filter((kind) => TAKES_AWAY[kind])
+    .filter((kind) => hasTrait(kind, 'takes-away'))
     .map((kind) =>
       kind === 'pause'
         ? [PAUSED, ...cut]
@@ -194,10 +195,10 @@ function allMeeting(kinds: readonly FaultKind[], isShort = false): DirectedSched
   const onLeader = (kind: FaultKind) => step(kind, { after: 'fault' }, BRIEF);
   const onSameNode = (kind: FaultKind) =>
     step(kind, { after: 'heal', ...(AIMS.get(kind)?.options.target && { target: 'one' }) }, BRIEF);
-  const taking = kinds.filter((kind) => TAKES_AWAY[kind]);
+  const taking = kinds.filter((kind) => hasTrait(kind, 'takes-away'));
   const deposing = [taking.slice(0, 1), kinds.includes('cut') ? ('cut' as const) : []].flat();
   const pile = kinds
-    .filter((kind) => !TAKES_AWAY[kind] && !['cut', 'upgrade', 'disk-slow'].includes(kind))
+    .filter((kind) => !hasTrait(kind, 'takes-away') && !['cut', 'upgrade', 'disk-slow'].includes(kind))
     .map(lasting);
   // The upgrade waits for a heal, because it restarts the node and would end its leadership too early.
   const upgrade = kinds.includes('upgrade') ? [withOptions(lasting('upgrade'), { after: 'heal' })] : [];

@@ -3,7 +3,7 @@ import type { Workload } from '../../../core/contracts/workload.js';
 import { hasOnlyTransactions } from '../../../core/contracts/workload.js';
 import { within } from '../../../core/kernel/bounds.js';
 import type { Random } from '../../../core/kernel/random.js';
-import { FAULT_KINDS } from '../../../core/ports/faults.js';
+import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, originOf } from '../../../run/catalogue/catalogue.js';

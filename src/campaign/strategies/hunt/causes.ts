@@ -1,5 +1,5 @@
-import { RESTARTING } from '../../../core/contracts/triggers.js';
 import { groupBy } from '../../../core/kernel/maps.js';
+import { kindsWith } from '../../../core/ports/fault-kinds.js';
 import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { sumOfCounts, triggerOf, USUALLY } from '../../../results/verdict/triggers.js';
@@ -73,7 +73,10 @@ export async function withoutTrigger(
   possible: PossibleRuns,
 ): Promise<RunOptions | undefined> {
   const { without = [] } = possible.target.quarry;
-  const rest = await possible.tolerable(run, [...without, ...(trigger === 'restart' ? RESTARTING : [trigger])]);
+  const rest = await possible.tolerable(run, [
+    ...without,
+    ...(trigger === 'restart' ? kindsWith('restarts') : [trigger]),
+  ]);
   return rest && nemesesIn(rest) < nemesesIn(run) ? rest : undefined;
 }
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { FAULT_KINDS } from '../../ports/faults.js';
+import { FAULT_KINDS } from '../../ports/fault-kinds.js';
 import { CHANGE_STAGES } from '../../ports/membership.js';
 import type { Companion, Ties, Volume } from '../companions.js';
 import { ISOLATION_LEVELS } from '../isolation.js';

@@ -4,6 +4,8 @@ import { nodeChangeOf } from '../../../core/history/protocols.js';
 import { pluralOf } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
+import { hasTrait } from '../../../core/ports/fault-kinds.js';
+import { nodesOf } from '../../../core/ports/faults.js';
 import { byNumber } from '../../words/describe-fault.js';
 import type { NodeState } from '../../words/describe-node.js';
 import type { NodeSpan, NodeView } from './run-view.js';
@@ -55,9 +57,9 @@ export class NodeTracks {
     } else if (event.kind === 'crash' && event.cause !== 'panic') this.stop(event.node, event.timeUs);
     else if (event.kind === 'fault') {
       const { fault, phase, probe, timeUs, beganUs = timeUs } = event;
-      const endsProcess = fault.kind === 'kill' || fault.kind === 'power';
+      const endsProcess = hasTrait(fault.kind, 'kills');
       if (endsProcess && phase === 'inject' && probe.confirmed)
-        for (const node of fault.nodes) if (this.tracks.has(node)) this.stop(node, beganUs);
+        for (const node of nodesOf(fault)) if (this.tracks.has(node)) this.stop(node, beganUs);
     } else if (event.kind === 'trace') {
       const track = this.track(event.node);
       const change = nodeChangeOf(event, this.nodes);

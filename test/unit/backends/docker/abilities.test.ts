@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { abilitiesFor, needsOwnDisk } from '../../../../src/backends/docker/abilities.js';
-import { FAULT_KINDS } from '../../../../src/core/ports/faults.js';
+import { FAULT_KINDS } from '../../../../src/core/ports/fault-kinds.js';
 import etcd from '../../../../src/systems/etcd.js';
 import pbft from '../../../../src/systems/pbft.js';
 import raft from '../../../../src/systems/raft.js';

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { System } from '../../../../src/core/contracts/system.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
-import { allLinks, FAULT_KINDS, type Fault } from '../../../../src/core/ports/faults.js';
+import { FAULT_KINDS } from '../../../../src/core/ports/fault-kinds.js';
+import { allLinks, type Fault } from '../../../../src/core/ports/faults.js';
 import type { Behaviour } from '../../../../src/core/ports/traitors.js';
 import { simBackend } from '../../../../src/guests/sim-backend.js';
 import pbft from '../../../../src/systems/pbft.js';

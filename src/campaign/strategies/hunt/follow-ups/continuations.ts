@@ -2,7 +2,8 @@ import type { Bounds } from '../../../../core/kernel/bounds.js';
 import { majority, type NodeId } from '../../../../core/kernel/ids.js';
 import { Random } from '../../../../core/kernel/random.js';
 import { type Micros, msFromUs, usFromMs } from '../../../../core/kernel/units.js';
-import { linksBetween, nodesOf, TAKES_AWAY } from '../../../../core/ports/faults.js';
+import { hasTrait } from '../../../../core/ports/fault-kinds.js';
+import { linksBetween, nodesOf } from '../../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
 import { between } from '../../../drawing/option-space.js';
@@ -103,9 +104,7 @@ function hidingStep(warned: Warned, electionMs: number, random: Random): Schedul
 function outvoting(warned: Warned, electionMs: number, random: Random): ScheduledRun {
   const { run, nodes, atUs, node = '' } = warned;
   const earlier = faultsUpTo(run, atUs, atUs + 1);
-  const end = earlier.findLast(
-    ({ fault }) => TAKES_AWAY[fault.kind] && fault.kind !== 'pause' && nodesOf(fault).includes(node),
-  );
+  const end = earlier.findLast(({ fault }) => hasTrait(fault.kind, 'may-end') && nodesOf(fault).includes(node));
   const rest = random.shuffle(nodes.filter((each) => each !== node));
   const behind = rest.splice(0, nodes.length - majority(nodes.length));
   if (!end || behind.length === 0) return chasingLeaders(warned, electionMs, random);
