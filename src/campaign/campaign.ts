@@ -3,12 +3,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { runsServers } from '../core/contracts/traits.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { joinTallies } from '../results/store/assertion-tally.js';
-import type { CampaignRecord, Shard } from '../results/store/campaign-record.js';
+import { type CampaignRecord, type Shard, storedRunsOf } from '../results/store/campaign-record.js';
+import { deleteResult } from '../results/store/clean-results.js';
 import { joinCoverage } from '../results/store/function-coverage.js';
 import type { RunFolder } from '../results/store/results.js';
 import { episodesIn } from '../results/store/run-record.js';
+import { caveatsOf, sumOfCaveats } from '../results/verdict/caveats.js';
 import { decisiveVerdict } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
+import { caveatRows } from '../results/words/describe-caveats.js';
 import { hasGuests, traitsOf } from '../run/catalogue/catalogue.js';
 import { HEADROOM_POLL_MS, Headroom } from '../run/machine/headroom.js';
 import type { Progress } from '../run/record/progress.js';
@@ -284,7 +287,7 @@ class Loop {
         const of = record.progress ? Math.max(number, record.progress.of) : 0;
         if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
       };
-      const prepared = ledger.prepare(request);
+      const prepared = { ...ledger.prepare(request), excused: caveatRows(caveatsOf(record)).marked };
       const onViolation = (violation: Violation): void => {
         begun.hasNewViolation ||= violation.failures.length > 0;
         this.tell(violation, prepared);
@@ -367,6 +370,7 @@ class Loop {
           else this.budget.took(run.options, leastMsOf(run), traitsOf(run.backend, environment.catalogue));
           this.hasViolation ||= run.verdict === 'invalid' && !run.isKnown;
           countKnown(record, run);
+          this.countCaveats(run);
           this.wrongInput.count(run);
           ledger.count(run, replaced?.includes(run));
           if (run.signs && !record.proof) record.signs = addSigns(record.signs, run.signs);
@@ -382,13 +386,20 @@ class Loop {
         const assertions = joinTallies([record.assertions, ...runs.map((run) => run.assertions)]);
         if (assertions) record.assertions = assertions;
         record.wallMs = this.elapsedMs();
-        if (runs.some(({ runId }) => runId !== undefined) || Date.now() >= this.dueMs) this.write();
+        if (runs.some(({ runId, exampleId }) => runId ?? exampleId) || Date.now() >= this.dueMs) this.write();
         this.tellOutlook();
         for (const run of runs) environment.onCounted?.(record, run);
       } catch (error) {
         this.errors.push(error);
       }
     }
+  }
+
+  private countCaveats({ caveats, exampleId }: RunSummary): void {
+    const { record, environment } = this;
+    if (caveats) record.caveats = sumOfCaveats([caveatsOf(record), caveats]);
+    // Runs in progress at the same time may each have been stored for the same finding.
+    if (exampleId && !storedRunsOf(record).includes(exampleId)) deleteResult(environment.store, exampleId);
   }
 
   private tellOutlook(): void {

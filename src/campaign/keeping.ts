@@ -1,6 +1,7 @@
 import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Sighting } from '../results/store/sightings.js';
+import { lacksExample } from '../results/verdict/caveats.js';
 import {
   causeAndHarm,
   type Failure,
@@ -32,6 +33,8 @@ export interface Reading {
   readonly isExcused: boolean;
   /** Whether the run gets a folder. */
   readonly isKept: boolean;
+  /** Whether it gets one all the same, to show a marked finding. */
+  readonly isExample: boolean;
 }
 
 /** @param isInterrupted whether the user has ended the run, so that its error is no failure */
@@ -52,7 +55,8 @@ export function readingOf(record: RunRecord, request: RunRequest, isInterrupted:
       (seen) => !keeps.unless.some((each) => sameFailure(each, seen)),
     );
   };
-  return { news, failures, later, placed, isExcused, isKept: !isExcused && isWanted() };
+  const isExample = request.excused !== undefined && lacksExample(request.excused, news.checks);
+  return { news, failures, later, placed, isExcused, isKept: !isExcused && isWanted(), isExample };
 }
 
 /** What the run would show if its `first` failures were known, then if the next one were known too, and so on. */

@@ -16,8 +16,8 @@ import { knownFailuresText } from '../results/store/known-failures.js';
 import { readCampaign } from '../results/store/open-campaign.js';
 import { asWriteError, type ResultsStore } from '../results/store/results.js';
 import { SCHEDULE_FILE } from '../results/store/schedule-file.js';
-import type { SearchWarning } from '../results/store/strategy-states.js';
 import { sumOfTimes } from '../results/store/time-spent.js';
+import { caveatsOf, sumOfCaveats } from '../results/verdict/caveats.js';
 import { sameFailure } from '../results/verdict/failure.js';
 import { addPlaces, decisiveVerdict } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
@@ -96,6 +96,7 @@ export async function mergeShards(
     ...joinedRuns(parts),
     ...(first.campaign.known && { known: sumOfKnown(parts) }),
     ...rules.merge?.(parts, missing.length === 0),
+    caveats: sumOfCaveats(parts.map(caveatsOf)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
     assertions: joinTallies(parts.map(({ assertions }) => assertions)),
     functions: joinCoverage(parts.map(({ functions }) => functions)),
@@ -166,12 +167,6 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     if (known) known.runs += seen.runs;
     else failures.push(seen);
   }
-  const warnings: SearchWarning[] = [];
-  for (const seen of parts.flatMap((part) => part.search?.warnings ?? [])) {
-    const known = warnings.find(({ checker }) => checker === seen.checker);
-    if (known) known.runs += seen.runs;
-    else warnings.push(seen);
-  }
   const messages = sumOfReadings(parts.map((part) => part.search?.messages));
   const total = (figure: 'operations' | 'faults' | 'twice' | 'laterSchedules' | 'episodes' | 'spared') =>
     parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
@@ -191,7 +186,6 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
       ...(Object.keys(faultKinds).length > 0 && { faultKinds }),
       ...(total('spared') > 0 && { spared: total('spared') }),
       ...(total('twice') > 0 && { twice: total('twice') }),
-      ...(warnings.length > 0 && { warnings }),
       ...(messages && { messages }),
       continues: undefined,
     },

@@ -1,6 +1,9 @@
+import type { Checker } from '../core/contracts/checker.js';
+import type { System } from '../core/contracts/system.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { episodesIn, type RunRecord } from '../results/store/run-record.js';
+import { caveatsOfRun } from '../results/verdict/caveats.js';
 import { findingsOf, leadOf } from '../results/verdict/findings.js';
 import { setAside } from '../results/verdict/known.js';
 import { neverTakenIn } from '../results/verdict/never-taken.js';
@@ -22,7 +25,7 @@ import { situationsObserver } from './observers/situations.js';
 import { calibrationObserver } from './observers/timing.js';
 import { limitsInFull } from './repeats.js';
 import type { RunRequest } from './run-request.js';
-import { type RunSummary, summaryOfRun, type Violation } from './run-summary.js';
+import { isInterrupted, type RunSummary, summaryOfRun, type Violation } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
 import { SignsObserver } from './unusual/observer.js';
 
@@ -37,6 +40,9 @@ const MOST_EVENTS = 250_000;
 
 /** A drawn run plays episodes until they have cost this many times as much as its start. */
 const TIMES_START = 20;
+
+/** An example that took this long is stored from memory, without the logs that a second execution would write. */
+const COSTLY_EXAMPLE_MS = 2000;
 
 export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | 'onProgress' | 'isAmongServers'> & {
   readonly store: ResultsStore;
@@ -66,20 +72,23 @@ export async function performRequest(request: RunRequest, given: RequestEnvironm
   const onUse = request.observes === 'calibration' ? undefined : stopwatch.switchTo;
   let run = await performOnce(request, { ...given, limits, onUse }, stopwatch);
   for (let full = inFull(run, limits); full; full = inFull(run, limits)) {
+    if (run.isStored) deleteResult(given.store, run.record.id);
     limits = full;
     run = await stopwatch.during('repeats', () => performOnce(request, { ...given, limits }, stopwatch));
   }
-  if (run.isStored) run.signs.save(run.record, given.store);
+  if (run.isKept) run.signs.save(run.record, given.store);
   return { ...summaryOf(run, request, given), spentMs: stopwatch.read() };
 }
 
 interface Performed extends TriedRun {
+  /** Whether it is stored for its own sake, and not only as an example. */
+  readonly isKept: boolean;
   readonly observed: Partial<RunSummary>;
   readonly signs: SignsObserver;
 }
 
-function inFull({ record, isStored }: Performed, limits: RunLimits): RunLimits | undefined {
-  return isStored ? undefined : limitsInFull(record, limits);
+function inFull({ record, isKept }: Performed, limits: RunLimits): RunLimits | undefined {
+  return isKept ? undefined : limitsInFull(record, limits);
 }
 
 async function performOnce(
@@ -126,22 +135,31 @@ async function performOnce(
   const environment = comparesForMs === undefined ? once : comparing(once, comparesForMs);
   const { replayable } = traitsOf(options.backend, catalogue);
   if (replayable && (keeps !== 'always' || !judgesService)) {
+    let isKept = false;
     const tellsAndKeeps = (record: RunRecord): boolean => {
-      const { isKept, failures, news } = readingOf(record, request, signal.aborted);
-      if (isKept && record.verdict === 'invalid') onViolation?.(violationOf(news, failures));
-      return isKept;
+      const reading = readingOf(record, request, signal.aborted);
+      if (reading.isKept && record.verdict === 'invalid') onViolation?.(violationOf(reading.news, reading.failures));
+      isKept ||= reading.isKept;
+      return reading.isKept || reading.isExample;
     };
-    const tried = await (request.isOnce ? tryRunOnce : tryRun)(options, { ...environment, keeps: tellsAndKeeps });
-    return { ...tried, observed: observedIn(tried.record), signs };
+    const repeats = ({ wallMs }: RunRecord): boolean => isKept || wallMs < COSTLY_EXAMPLE_MS;
+    const tried = await (request.isOnce ? tryRunOnce : tryRun)(options, {
+      ...environment,
+      keeps: tellsAndKeeps,
+      repeats,
+    });
+    return { ...tried, isKept, observed: observedIn(tried.record), signs };
   }
   const record = await (replayable ? executeRun : performTrial)(options, environment);
-  const isStored = keeps !== 'failed' || readingOf(record, request, signal.aborted).isKept;
+  const reading = readingOf(record, request, signal.aborted);
+  const isKept = keeps !== 'failed' || reading.isKept;
+  const isStored = isKept || reading.isExample;
   if (!isStored) deleteResult(store, record.id);
-  return { record, isStored, observed: observedIn(record), signs };
+  return { record, isStored, isKept, observed: observedIn(record), signs };
 }
 
 function summaryOf(
-  { record, isStored, observed, signs }: Performed,
+  { record, isStored, isKept, observed, signs }: Performed,
   request: RunRequest,
   { signal, leftMs }: RequestEnvironment,
 ): RunSummary {
@@ -151,6 +169,11 @@ function summaryOf(
   const apart = known.length > 0 && !isExcused ? apartFromKnown(record, request) : {};
   const isLate = record.cutOff?.reason === 'time' && record.verdict !== 'invalid' && (leftMs?.() ?? 1) <= 0;
   const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
+  // Replaying a schedule needs its file.
+  const example = { title, ...((isStored || !options.schedule) && { replay: run.replay }), ...(isStored && { runId }) };
+  // That a stopped run left checks out says nothing about the campaign.
+  const isStopped = isLate || isInterrupted(run);
+  const checks = reading.news.checks.filter(({ caveat, marked }) => !isStopped || marked || caveat === 'warning');
   const summary = {
     ...run,
     options: {
@@ -171,10 +194,12 @@ function summaryOf(
     ...apart,
     ...observed,
     ...(!isExcused && observes !== 'moments' && { signs: signs.conclude(record, failures[0]) }),
+    caveats: caveatsOfRun(checks, example),
+    ...(isStored && !isKept && { exampleId: runId }),
     neverTaken: neverTakenIn(record.checks),
     ...(record.assertions && { assertions: record.assertions }),
   };
-  if (isStored) return { ...summary, runId, record };
+  if (isKept) return { ...summary, runId, record };
   if (!isExcused) return summary;
   // The run's only violation is slow service, which this request excuses. Report it as unknown, not valid: a run that
   // ended early has not checked whether its cluster was stuck.
@@ -203,9 +228,18 @@ function apartFromKnown(
   return failure ? { ...had, failure, cause, headline, ...(after && { after }) } : { ...had, isKnown: true };
 }
 
+/** Replaces each checker of the trace with one that says that it judged nothing. */
 export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {
-  const systems = [...catalogue.systems].map(
-    ([name, system]) => [name, { ...system, traceCheckers: () => [] }] as const,
-  );
+  const summary = "Not judged: --without-traces ignores the nodes' steps.";
+  const idle = ({ name }: Checker): Checker => ({
+    name,
+    reads: 'history',
+    observe() {},
+    conclude: () => ({ checker: name, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: {} }),
+  });
+  const systems = [...catalogue.systems].map(([name, system]): [string, System] => [
+    name,
+    { ...system, traceCheckers: (context) => system.traceCheckers(context).map(idle) },
+  ]);
   return { ...catalogue, systems: new Map(systems) };
 }

@@ -1,3 +1,4 @@
+import type { CaveatCount } from '../results/store/caveats.js';
 import type { KnownFailure } from '../results/store/known-failures.js';
 import type { RunOptions } from '../results/store/run-record.js';
 import type { Failure } from '../results/verdict/failure.js';
@@ -20,6 +21,8 @@ export interface RunRequest {
    * A run that cannot be replayed always has a folder while it is in progress, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
+  /** What the campaign has excused so far. A run with another marked finding is stored too, as its example. */
+  readonly excused?: readonly CaveatCount[] | undefined;
   /** Whether a replayable run writes its folder as it goes, so that keeping it takes no second execution. Default: false. */
   readonly isOnce?: boolean | undefined;
   /** Failures that do not end the run. Only its other failures count. */

@@ -5,6 +5,7 @@ import type { Micros } from '../core/kernel/units.js';
 import type { AssertionTally } from '../results/store/assertion-tally.js';
 import type { Calibration } from '../results/store/calibration.js';
 import type { CampaignRun } from '../results/store/campaign-record.js';
+import type { Caveats } from '../results/store/caveats.js';
 import type { FunctionCoverage } from '../results/store/function-coverage.js';
 import { episodesIn, hasSequences, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
@@ -23,6 +24,9 @@ import type { RunRequest } from './run-request.js';
 export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** Present only if the run has a folder. */
   readonly runId?: string | undefined;
+  /** In place of `runId`, if the run has a folder only as the example of a marked finding. */
+  readonly exampleId?: string;
+  readonly caveats?: Caveats;
   readonly number?: number;
   /** Without the episodes that the run left out. */
   readonly options: RunOptions;

@@ -147,13 +147,14 @@ type SearchFile = z.infer<typeof searchFileSchema>;
 
 export function searchFileOf(
   record: CampaignRecord,
-): SearchFile & Pick<CampaignRecord, 'tally' | 'evidence' | 'shard' | 'known'> {
-  const { tally = [], evidence, shard, search, known } = record;
+): SearchFile & Pick<CampaignRecord, 'tally' | 'evidence' | 'shard' | 'known' | 'caveats'> {
+  const { tally = [], evidence, shard, search, known, caveats } = record;
   return {
     ...searchFileSchema.parse({ ...record, ...search, runs: byVerdict(tally) }),
     tally,
     evidence,
     shard,
+    caveats,
     ...(known && { known }),
   };
 }

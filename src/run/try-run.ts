@@ -19,7 +19,12 @@ export interface TriedRun {
   readonly isStored: boolean;
 }
 
-type KeepingEnvironment = TrialEnvironment & { store: ResultsStore; keeps(record: RunRecord): boolean };
+type KeepingEnvironment = TrialEnvironment & {
+  store: ResultsStore;
+  keeps(record: RunRecord): boolean;
+  /** Whether a kept run is worth a second execution. Default: true. */
+  repeats?(record: RunRecord): boolean;
+};
 
 /**
  * Performs a run into a folder, and deletes that unless `keeps` wants it. Nothing confirms the run's failure.
@@ -53,7 +58,7 @@ export async function tryRunOnce(
  */
 export async function tryRun(
   options: RunOptions,
-  { store, keeps, ...environment }: KeepingEnvironment,
+  { store, keeps, repeats, ...environment }: KeepingEnvironment,
 ): Promise<TriedRun> {
   const {
     catalogue,
@@ -82,7 +87,7 @@ export async function tryRun(
       isSameRun(first, second) || (first.verdict !== 'invalid' && second.verdict === 'invalid' && keeps(second));
     // Ignore errors of the second execution: if it cannot even start, the first is still stored.
     const again =
-      signal.aborted || isCutShort(first, signal)
+      signal.aborted || isCutShort(first, signal) || repeats?.(first) === false
         ? undefined
         : await repeating(() =>
             performTrial(first.options, {

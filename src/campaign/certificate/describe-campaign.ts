@@ -1,20 +1,27 @@
 import { count, grouped } from '../../core/kernel/count.js';
-import { sumCounts } from '../../results/report/campaign/sum-counts.js';
+import { judgedRuns, sumByBackend, sumCounts } from '../../results/report/campaign/sum-counts.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
-import { caveatsOf } from '../../results/verdict/marks.js';
+import { caveatsSchema } from '../../results/store/caveats.js';
+import { caveatsOf } from '../../results/verdict/caveats.js';
 import { STATUS_ALONE } from '../../results/verdict/status-alone.js';
 import { byVerdict, countOf, runsIn } from '../../results/verdict/tally.js';
+import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
+import { describeBackend, describeBackends } from '../../results/words/describe-tested.js';
 import type { Certificate } from './schema.js';
 
 /**
  * The parts of a certificate that are derived from the campaign's record alone. Verification compares them with the
  * record.
+ *
+ * @param hasBackends false for a certificate of an older version, which has the operations and faults of the listed runs
  */
-export function factsOf(campaign: CampaignRecord) {
+export function factsOf(campaign: CampaignRecord, hasBackends = true) {
   const { runs, reach, tally } = campaign;
   // If the record has no tally, the certificate counts only the listed runs.
   const counted = tally ?? runs.map((run) => countOf(run, 'required'));
-  const { operations, acknowledged, acknowledgedUnderFaults, faults } = sumCounts(runs);
+  const { operations, acknowledged, acknowledgedUnderFaults, faults } = sumCounts(
+    hasBackends ? judgedRuns(campaign) : runs,
+  );
   const never = reach?.classes.filter(({ times }) => times === 0).map(({ name }) => name) ?? [];
   return {
     system: campaign.system,
@@ -24,7 +31,10 @@ export function factsOf(campaign: CampaignRecord) {
     startedAt: campaign.startedAt,
     totals: { runs: runsIn(counted), ...byVerdict(counted), operations, acknowledged, acknowledgedUnderFaults },
     tally: tally?.map(({ verdict, role, runs, reason, checker }) => ({ verdict, role, runs, reason, checker })),
+    backends: hasBackends ? sumByBackend(campaign) : undefined,
     faults,
+    // Parsing puts the fields in the order that they have when the record is read again.
+    excused: caveatsSchema.optional().parse(campaign.caveats),
     coverage: reach && { reached: reach.classes.length - never.length, of: reach.classes.length, never },
     usersPlugins: campaign.usersPlugins,
     notTested: [...campaign.leftOut, ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? [])],
@@ -34,12 +44,13 @@ export function factsOf(campaign: CampaignRecord) {
 /** The certificate's one-sentence summary of what was found. It claims no more than the runs show. */
 export function statementOf(campaign: CampaignRecord): string {
   const { system, verdict, totals } = factsOf(campaign);
-  const { runs, backends } = campaign;
-  const { operations, confirmed } = sumCounts(runs);
-  const scope = `${count(totals.runs, 'run')} of ${system} on ${backends.join(' and ')}`;
-  const inconclusive = totals.unknown > 0 ? ` (${grouped(totals.unknown)} inconclusive)` : '';
-  const where = runs.length < totals.runs ? ` in the ${count(runs.length, 'listed run')}` : '';
-  const tested = `${scope}${inconclusive}, with ${count(operations, 'operation')} and ${count(confirmed, 'confirmed fault')}${where}`;
+  const shares = describeBackends(campaign).join('; ');
+  const where = shares
+    ? `: ${shares}`
+    : ` ${sumByBackend(campaign)
+        .map((sum) => describeBackend({ ...sum, ...totals }))
+        .join()}`;
+  const tested = `${count(totals.runs, 'run')} of ${system}${where}`;
   if (verdict === 'valid') return `No violation in ${tested}.`;
   if (verdict === 'invalid') return `Violations in ${grouped(totals.invalid)} of ${tested}.`;
   return `No violation in ${tested}, but this is too little evidence.`;
@@ -47,19 +58,16 @@ export function statementOf(campaign: CampaignRecord): string {
 
 /**
  * Lists the caveats that weaken the verdict: violations that only the nodes' status shows or that were not reproduced,
- * warnings, and checks that judged nothing.
+ * excused findings, warnings, and checks that judged nothing.
  */
-export function caveatsOfCampaign({ runs }: Pick<CampaignRecord, 'runs'>): string[] {
+export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
+  const { runs } = campaign;
   const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE)).length;
   const once = runs.filter(({ verdict, reproduced }) => verdict === 'invalid' && reproduced === false).length;
   return [
     ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),
     ...(once > 0 ? [`In ${count(once, 'run')}, the violation did not occur again with the same seed.`] : []),
-    ...caveatsOf(runs).map(({ caveat, checker, share, summary }) =>
-      caveat === 'warning'
-        ? `Warning of ${checker} ${share}. The first: ${summary}`
-        : `Not judged, or only in part: ${checker} ${share}.`,
-    ),
+    ...describeCampaignCaveats(caveatsOf(campaign)),
   ];
 }
 

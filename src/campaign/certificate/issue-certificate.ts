@@ -2,7 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isCertification } from '../../results/report/campaign/kind.js';
-import { CAMPAIGN_FILES, type CampaignRecord } from '../../results/store/campaign-record.js';
+import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../../results/store/campaign-record.js';
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
 import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
@@ -48,8 +48,11 @@ export async function issueCertificate(
   }
   const { system, verdict, ...facts } = factsOf(campaign);
   const replaced: CertifiedFolder[] = [];
-  for (const { runId } of campaign.replaced ?? [])
-    replaced.push({ id: runId, ...(await hashRun(join(results, runId))) });
+  const examples: CertifiedFolder[] = [];
+  for (const id of storedRunsOf(campaign).filter((each) => !runs.some((run) => run.id === each))) {
+    const list = campaign.replaced?.some(({ runId }) => runId === id) ? replaced : examples;
+    list.push({ id, ...(await hashRun(join(results, id))) });
+  }
   const caveats = caveatsOfCampaign(campaign);
   const content: CertificateContent = {
     format: 1,
@@ -62,6 +65,7 @@ export async function issueCertificate(
     versions: Object.fromEntries([...versions].map(([fact, values]) => [fact, [...values]])),
     runs,
     ...(replaced.length > 0 && { replaced }),
+    ...(examples.length > 0 && { examples }),
     files: await hashFiles(folder.path, [...Object.values(CAMPAIGN_FILES), LCOV_FILE]),
   };
   const certificate = seal({ ...content, pages: hashPages(seal(content, privateKey)) }, privateKey);

@@ -1,10 +1,13 @@
 import { count, grouped } from '../../core/kernel/count.js';
+import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
 import { describeUnknownRuns, effectOf, unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { html, type Markup } from '../../results/report/page/markup.js';
 import { renderPage } from '../../results/report/page/shell.js';
 import { VERDICT_WORDS, verdictBadge, verdictSign } from '../../results/report/page/verdict-badge.js';
 import { readableTime } from '../../results/report/page/verdict-banner.js';
+import type { Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
+import { caveatRows, describeShare } from '../../results/words/describe-caveats.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
 
@@ -24,6 +27,7 @@ export function renderCertificateText(certificate: Certificate): string {
     '',
     'Faults',
     ...faults.map((fault) => `  ${describeFault(fault)}`),
+    ...(certificate.excused?.counts.length ? ['', 'Excused or not judged', ...caveatLines(certificate.excused)] : []),
     ...(notTested.length > 0 ? ['', 'Not tested', ...notTested.map((reason) => `  ${reason}`)] : []),
     '',
     runsHeading(certificate),
@@ -32,6 +36,15 @@ export function renderCertificateText(certificate: Certificate): string {
     howToVerify(certificate),
     '',
   ].join('\n');
+}
+
+function caveatLines(caveats: Caveats): string[] {
+  const rows = Object.values(caveatRows(caveats)).flat();
+  const width = Math.max(...rows.map(({ reason }) => reason.length));
+  return rows.map((row) => {
+    const { summary, title, runId = title } = row.example;
+    return `  ${row.reason.padEnd(width)}  ${describeShare(row, caveats)}: ${row.message ?? summary} (${runId})`;
+  });
 }
 
 /** The certificate as one page without a script. */
@@ -56,7 +69,7 @@ export function renderCertificateHtml(certificate: Certificate): string {
         grouped(confirmed),
         grouped(acknowledged),
       ]),
-    )}</section>
+    )}</section>${certificate.excused && caveatsSection(certificate.excused)}
 ${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}
 <section id="runs"><h2>${runsHeading(certificate)}</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
       (run) =>

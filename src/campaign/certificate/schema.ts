@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { REASONS } from '../../results/store/campaign-record.js';
+import { caveatsSchema } from '../../results/store/caveats.js';
 import { usersPluginsSchema } from '../../results/store/users-plugins.js';
 
 /** The files of a certificate, in the campaign's folder. */
@@ -34,7 +35,7 @@ export const certificateSchema = z
       .array(z.string())
       .optional()
       .describe(
-        "What weakens the verdict: violations that only the nodes' status shows or that did not repeat, warnings, and checks that judged nothing.",
+        "What weakens the verdict: violations that only the nodes' status shows or that did not repeat, excused findings, warnings, and checks that judged nothing.",
       ),
     campaign: z.string().describe("Name of the campaign's folder."),
     command: z.string().describe('The command that repeats the campaign, with all options and the seed.'),
@@ -51,7 +52,9 @@ export const certificateSchema = z
       valid: countSchema.describe('Of these, the valid ones.'),
       invalid: countSchema.describe('Those with a violation.'),
       unknown: countSchema.describe('The inconclusive ones. A valid campaign may have some: `tally` says why.'),
-      operations: countSchema.describe('Operations of the runs in `runs`, whatever their outcome.'),
+      operations: countSchema.describe(
+        'Operations of the valid and invalid runs. Without `backends`, of those in `runs`.',
+      ),
       acknowledged: countSchema.describe('Of these, the ones that succeeded.'),
       acknowledgedUnderFaults: countSchema.describe('Those that succeeded while a fault was in force.'),
     }),
@@ -71,10 +74,23 @@ export const certificateSchema = z
       )
       .optional()
       .describe('Every run that was made, by verdict and reason. Absent in certificates of older versions.'),
+    backends: z
+      .array(
+        z.object({
+          backend: z.string(),
+          runs: countSchema,
+          unknown: countSchema,
+          operations: countSchema,
+          faults: countSchema,
+        }),
+      )
+      .optional()
+      .describe("Each backend's share of `totals`, and of the confirmed faults."),
+    excused: caveatsSchema.optional().describe('What all runs excused, warned of or did not judge.'),
     faults: z
       .array(z.object({ kind: z.string(), injected: countSchema, confirmed: countSchema, acknowledged: countSchema }))
       .describe(
-        'For each kind, in the runs in `runs`: how many were injected, how many had a measured effect, and operations under them.',
+        'For each kind, in the same runs as the operations: how many were injected, how many had a measured effect, and operations under them.',
       ),
     coverage: z
       .object({ reached: countSchema, of: countSchema, never: z.array(z.string()) })
@@ -101,6 +117,7 @@ export const certificateSchema = z
       )
       .describe('The runs that have folders, but those that were repeated.'),
     replaced: z.array(runFolderSchema).optional().describe('Inconclusive runs that were repeated.'),
+    examples: z.array(runFolderSchema).optional().describe('Runs that were stored only for `excused`.'),
     files: filesSchema.describe("SHA-256 of the campaign's own files."),
     pages: filesSchema
       .optional()

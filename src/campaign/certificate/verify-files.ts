@@ -43,7 +43,7 @@ export async function checkFiles(certificate: Certificate, folder: string, remar
   if (isFile(join(folder, CAMPAIGN_FILES.json))) compareWithRecord(certificate, folder, remarks);
   const whole: CertifiedRun[] = [];
   for (const run of certificate.runs) if (await files.checkRun(run)) whole.push(run);
-  for (const run of certificate.replaced ?? []) await files.checkRun(run);
+  for (const run of [...(certificate.replaced ?? []), ...(certificate.examples ?? [])]) await files.checkRun(run);
   files.sumUp();
   return whole;
 }
@@ -173,7 +173,7 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
     changes.push(`${messageOf(error)}.`);
     return;
   }
-  const facts = factsOf(campaign);
+  const facts = factsOf(campaign, certificate.backends !== undefined);
   for (const name of Object.keys(facts) as (keyof typeof facts)[]) {
     const [certified, recorded] = [certificate[name], facts[name]].map((value) => JSON.stringify(value));
     if (certified === recorded) continue;

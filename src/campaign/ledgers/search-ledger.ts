@@ -17,7 +17,7 @@ import { DETERMINISM } from '../../run/judge/determinism.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isTooCostlyToRepeat } from '../repeats.js';
 import type { RunRequest } from '../run-request.js';
-import { isInterrupted, type RunSummary, suspicionsOf } from '../run-summary.js';
+import { isInterrupted, type RunSummary } from '../run-summary.js';
 import type { Ledger } from './ledger.js';
 import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
 
@@ -65,7 +65,6 @@ export class SearchLedger implements Ledger {
     if (record.hunt && run.sightings)
       record.sightings = sumOfSightings([...(record.sightings ?? []), ...run.sightings]);
     this.addFailures(run);
-    if (run.verdict !== 'invalid') this.addWarnings(run);
     this.discardUnused(run.runId);
     this.queue.update(run.failures.length > 0);
   }
@@ -114,23 +113,6 @@ export class SearchLedger implements Ledger {
     search.operations += counts.ok + counts.fail + counts.info;
     if (counts.spared) search.spared = (search.spared ?? 0) + counts.spared;
     search.faults += Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);
-  }
-
-  /**
-   * Records a run's warnings. A real-time run cannot be replayed, so the first one with each warning keeps its folder.
-   * A run of guests can be replayed instead.
-   */
-  private addWarnings(run: RunSummary): void {
-    const { search } = this.record;
-    const { title, replay, runId, backend } = run;
-    const { catalogue } = this.environment;
-    const isKept = runId !== undefined && !traitsOf(backend, catalogue).replayable;
-    if (search === undefined || !(isKept || hasGuests(run.options, catalogue))) return;
-    for (const { checker, summary } of suspicionsOf(run)) {
-      const known = search.warnings?.find((each) => each.checker === checker);
-      if (known) known.runs++;
-      else search.warnings = [...(search.warnings ?? []), { checker, runs: 1, title, summary, replay, runId }];
-    }
   }
 
   /**

@@ -21,20 +21,21 @@ import { HUNT_FILE, REPORT_FILE } from '../../results/store/results.js';
 import { describeTimeSpent } from '../../results/store/time-spent.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
+import { caveatsOf } from '../../results/verdict/caveats.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
 import { decisiveVerdict, describeKnown, describeKnownRuns, offeredEntries } from '../../results/verdict/known.js';
-import { caveatsOf } from '../../results/verdict/marks.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
 import { byCause, type CountedFailure } from '../../results/verdict/sightings.js';
 import { byVerdict, describeStop, describeUnknown, runsIn, tallyOf } from '../../results/verdict/tally.js';
 import { describeAlsoFound, describeAvoided, describeSign } from '../../results/words/describe-also-found.js';
 import { describeAssertions } from '../../results/words/describe-assertions.js';
+import { caveatRows, describeShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHunted } from '../../results/words/describe-hunted.js';
 import { byReason } from '../../results/words/describe-left-out.js';
-import { describeTested } from '../../results/words/describe-tested.js';
+import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { ownFlagName, quote, replayFileCommand } from '../../run/record/replay-command.js';
 import { pointerOfCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
@@ -88,6 +89,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} but for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     unknownLine(record),
     !record.search && describeTested(record),
+    ...describeBackends(record).map((text) => `  ${text}`),
     ...(verdict === 'invalid' ? [] : describeHunted(record)),
     !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
     describeKnownRuns(record),
@@ -155,21 +157,17 @@ function isEvidenceNews({ evidence, proof, exploration, hunt, budget }: Campaign
   return evidence?.verdict !== 'valid' || proof !== undefined || exploration !== undefined || isLimited;
 }
 
-/**
- * Lines for warnings, and for checks that judged no run at all. A check that judged only some runs is normal, so only
- * `--verbose` shows it.
- */
-function caveatLines({ runs, search }: CampaignRecord, { results, verbose }: Place): Line[] {
+/** The warnings, a line for what was excused, and one for the checks that did not judge every run. */
+function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
+  const caveats = caveatsOf(record);
+  const { marked, unjudged } = summarizeCaveats(caveats);
   return [
-    ...caveatsOf(runs.filter((run) => !isInterrupted(run))).map(
-      ({ caveat, checker, share, isInAll, summary }) =>
-        (verbose || isInAll || caveat === 'warning') &&
-        `${verdictWord(caveat)}: ${checker} ${share}${caveat === 'warning' ? `. The first: ${summary}` : ''}`,
-    ),
-    ...(search?.warnings ?? []).flatMap(({ checker, runs: warned, summary, runId, replay }) => [
-      `${verdictWord('warning')}: ${checker} in ${count(warned, 'run')}. The first: ${summary}`,
-      runId ? reportLine(results, runId) : replayLine({ replay }, { results, verbose }),
+    ...caveatRows(caveats).warnings.flatMap((row) => [
+      `${verdictWord('warning')}: ${describeShare(row, caveats)}. The first: ${row.example.summary}`,
+      record.search && row.example.runId && reportLine(results, row.example.runId),
     ]),
+    marked !== '' && `${pc.yellow('excused')}: ${marked}`,
+    unjudged !== '' && `${verdictWord('not-judged')}: ${unjudged}`,
   ];
 }
 

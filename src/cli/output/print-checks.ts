@@ -4,6 +4,7 @@ import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import { paintsOf } from '../../results/report/terminal.js';
 import { type Mark, markOf } from '../../results/verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../../results/verdict/status-alone.js';
+import { describeMarked } from '../../results/words/describe-caveats.js';
 import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 
@@ -16,6 +17,7 @@ export function printChecks(checks: readonly CheckResult[], session: Session): v
   for (const check of checks) {
     session.print(`  ${verdictWord(markOf(check))} ${check.checker}: ${check.summary}`);
     printAnomalies(check.anomalies, session);
+    for (const text of describeMarked(check)) session.print(`    ${text}`);
   }
   if (restsOnStatusAlone(checks)) session.print(STATUS_ALONE);
   const pointer = pointerOfChecks(checks);

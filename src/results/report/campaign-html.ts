@@ -2,12 +2,14 @@ import { count, grouped } from '../../core/kernel/count.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
-import { caveatsOf, markOf } from '../verdict/marks.js';
+import { caveatsOf } from '../verdict/caveats.js';
+import { markOf } from '../verdict/marks.js';
 import { runsIn, tallyOf } from '../verdict/tally.js';
 import { byReason } from '../words/describe-left-out.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
+import { caveatsSection } from './campaign/caveats-section.js';
 import { failuresSection } from './campaign/failures-section.js';
 import { foldedCommand } from './campaign/folded-command.js';
 import { functionsSection } from './campaign/functions-section.js';
@@ -37,7 +39,7 @@ ${causesSection(campaign)}
 ${knownSection(campaign)}
 ${testedSection(campaign)}
 ${leftOutSection(campaign)}
-${caveatsSection(campaign)}
+${caveatsSection(caveatsOf(campaign))}
 ${tallySection(campaign)}
 ${reachSection(campaign)}
 ${assertionsSection(campaign)}${functionsSection(campaign)}
@@ -65,24 +67,6 @@ ${causes.map(({ name, shortest }) => unusualPart(shortest.unusual, name))}</sect
 
 function headlineOf(run: CampaignRun): string {
   return [run.headline, ...describeReproduced(run, run.headline)].join(' ');
-}
-
-/** Lists each check that warned or judged nothing, once, with the first run in which that happened. */
-function caveatsSection({ runs, search }: CampaignRecord): Markup | undefined {
-  const ofSearch = (search?.warnings ?? []).map(({ checker, runs: warned, summary, title, runId, replay }) => ({
-    caveat: 'warning' as const,
-    checker,
-    summary,
-    share: `in ${count(warned, 'run')}`,
-    first: { title, runId, replay },
-  }));
-  const rows = [...caveatsOf(runs), ...ofSearch].map(
-    ({ caveat, checker, share, first, summary }) => html`<tr><td class="nowrap">${verdictBadge(caveat)}</td>
-<th scope="row">${first.runId ? html`<a href="${reportOf(first.runId)}">${checker}</a>` : checker} ${share}<div class="checkfacts">${first.title}: ${summary}</div>${first.runId ? undefined : foldedCommand('repeat this run', first.replay)}</th></tr>`,
-  );
-  if (rows.length === 0) return undefined;
-  return html`<section id="caveats"><h2>Warnings, and what was not judged</h2><p class="lede">These do not change a verdict.</p>
-<table class="stack"><thead><tr><th scope="col">Mark</th><th scope="col">Checker, and the first such run</th></tr></thead><tbody>${rows}</tbody></table></section>`;
 }
 
 /** The run's verdict, and beside it whether a check warned. */

@@ -1,6 +1,6 @@
 import { scenarioOf } from '../words/describe-run.js';
 import { appScript } from './app-bundle.js';
-import { anomalySection } from './page/anomaly-section.js';
+import { anomalySection, markedSection } from './page/anomaly-section.js';
 import { checksSection } from './page/checks-section.js';
 import { crashSection } from './page/crash-section.js';
 import { faultsSection } from './page/faults-section.js';
@@ -28,6 +28,7 @@ const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   storySection,
   unusualSection,
   anomalySection,
+  markedSection,
   timelineSection,
   traitorsSection,
   missingTraceSection,

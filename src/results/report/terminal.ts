@@ -4,6 +4,7 @@ import type { RunRecord } from '../store/run-record.js';
 import { describeError, findingsOf, judgesOf } from '../verdict/findings.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { describeBugEffects } from '../words/describe-bug-effects.js';
+import { describeMarked } from '../words/describe-caveats.js';
 import { openingOf } from '../words/describe-reproduced.js';
 import { describeSetting } from '../words/describe-run.js';
 import { describeTraitors } from '../words/describe-traitors.js';
@@ -64,6 +65,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
     const mark = markOf(check);
     const head = `${SIGNS[mark]} ${check.checker.padEnd(width)}  `;
     lines.push(hanging(head, check.summary, columns).replace(SIGNS[mark], paint[mark](SIGNS[mark])));
+    for (const text of describeMarked(check)) lines.push(colors.dim(hanging(' '.repeat(head.length), text, columns)));
   }
   return lines.join('\n');
 }

@@ -3,6 +3,7 @@ import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { calibrationSchema } from './calibration.js';
+import { type Caveats, caveatsSchema } from './caveats.js';
 import { functionCoverageSchema } from './function-coverage.js';
 import { knownStateSchema } from './known-failures.js';
 import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
@@ -284,6 +285,8 @@ export const campaignRecordSchema = z.object({
   /** Only in a hunt: what came with each of these, and with the failures that no run counts for. */
   sightings: z.array(sightingSchema).optional(),
   known: knownStateSchema.optional(),
+  /** Of every run that was made. Absent in records of older versions. */
+  caveats: caveatsSchema.optional(),
   /**
    * Runs that found nothing but tested too little or did not finish. Each was repeated, and the repetition is in
    * `runs`.
@@ -357,6 +360,7 @@ export interface RunOwner {
   readonly failures?: readonly { readonly smallest?: WithFolder; readonly story?: WithFolder }[] | undefined;
   readonly tally?: readonly WithFolders[] | undefined;
   readonly error?: WithFolders | undefined;
+  readonly caveats?: Caveats | undefined;
   readonly search?: { readonly warnings?: readonly WithFolder[] | undefined } | undefined;
 }
 
@@ -364,13 +368,14 @@ export interface RunOwner {
  * The ids of all of a campaign's runs that have folders. It also works on the hunt or exploration file of an older
  * version.
  */
-export function storedRunsOf({ runs, replaced = [], failures = [], tally = [], error, search }: RunOwner): string[] {
+export function storedRunsOf(owner: RunOwner): string[] {
+  const { runs, replaced = [], failures = [], tally = [], error, search, caveats } = owner;
   const shown = failures.flatMap(({ smallest, story }) => [smallest, story]);
   const listed: WithFolder[] = [
     ...(Array.isArray(runs) ? runs : []),
     ...replaced,
     ...shown,
-    ...(search?.warnings ?? []),
+    ...(caveats?.counts.map(({ example }) => example) ?? search?.warnings ?? []),
   ];
   const counted = [...tally, error].flatMap((row) => row?.runIds ?? []);
   return [...new Set([...listed.flatMap((run) => run?.runId ?? []), ...counted])];

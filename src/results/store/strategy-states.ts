@@ -47,7 +47,7 @@ export const searchSchema = z.object({
   /** Runs of guests that gave the same events when they were made twice. */
   twice: natural.optional(),
   spentMs: timeSpentSchema.optional(),
-  /** The checkers' warnings. Collected only for runs that cannot be replayed, and for runs of guests. */
+  /** Only in records of older versions, which have no `caveats`. */
   warnings: z.array(warningSchema).optional(),
   /**
    * `read` counts the runs whose messages could be read as Raft's, and `unread` the others. `lacked` says what the
@@ -171,7 +171,6 @@ export const proofStateSchema = z.object({
 });
 
 export type ChosenWorkload = z.infer<typeof chosenWorkloadSchema>;
-export type SearchWarning = z.infer<typeof warningSchema>;
 export type ClassicsState = z.infer<typeof classicsSchema>;
 export type HuntState = z.infer<typeof huntStateSchema>;
 export type ExplorationState = z.infer<typeof explorationStateSchema>;

@@ -1,5 +1,5 @@
 import type { Caveat, Verdict } from '../../core/contracts/checker.js';
-import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { enumerated } from '../../core/kernel/count.js';
 
 /** The label shown before a check: its verdict, or the caveat of a valid check. */
 export type Mark = Verdict | Caveat;
@@ -30,44 +30,4 @@ export function describeCaveats(checks: readonly Check[]): string[] {
     ...having('warning').map(({ checker, summary }) => `Warning of ${checker}: ${summary}`),
     ...(unjudged.length > 0 ? [`Not judged, or only in part: ${enumerated(unjudged)}.`] : []),
   ];
-}
-
-/** The runs of a campaign in which one checker had the same caveat. */
-export interface SharedCaveat<Run> {
-  readonly checker: string;
-  readonly caveat: Caveat;
-  /** "in 3 of 40 runs", out of the runs that had this checker. */
-  readonly share: string;
-  /** Whether every run that had this checker had the caveat. */
-  readonly isInAll: boolean;
-  readonly first: Run;
-  /** The checker's summary in the first of these runs. */
-  readonly summary: string;
-}
-
-/** Groups the runs' caveats by checker, warnings first. */
-export function caveatsOf<Run extends { readonly checks: readonly Check[] }>(
-  runs: readonly Run[],
-): SharedCaveat<Run>[] {
-  const all = runs.flatMap((run) => run.checks.map((check) => ({ run, check })));
-  const checkers = [...new Set(all.map(({ check }) => check.checker))];
-  return (['warning', 'not-judged'] as const).flatMap((caveat) =>
-    checkers.flatMap((checker): SharedCaveat<Run>[] => {
-      const own = all.filter(({ check }) => check.checker === checker);
-      const marked = own.filter(({ check }) => markOf(check) === caveat);
-      const [first] = marked;
-      if (first === undefined) return [];
-      const share = `in ${grouped(marked.length)} of ${count(own.length, 'run')}`;
-      return [
-        {
-          checker,
-          caveat,
-          share,
-          isInAll: marked.length === own.length,
-          first: first.run,
-          summary: first.check.summary,
-        },
-      ];
-    }),
-  );
 }

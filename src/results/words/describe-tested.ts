@@ -1,6 +1,6 @@
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
-import { count, enumerated } from '../../core/kernel/count.js';
-import { judgedRuns, sumCounts } from '../report/campaign/sum-counts.js';
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { judgedRuns, sumByBackend, sumCounts } from '../report/campaign/sum-counts.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 
 /** Says what the runs of a certification or a proof did. Unknown runs do not count. Undefined if no other is left. */
@@ -17,4 +17,21 @@ export function describeTested(campaign: CampaignRecord): string | undefined {
     ...(leaderChanges > 0 ? [count(leaderChanges, words.change)] : []),
   ];
   return `Tested: ${enumerated(parts)}.${steps > 0 ? ` The specification judged ${count(steps, 'step')} of the nodes.` : ''}`;
+}
+
+/** "on sim (2 inconclusive), with 900 operations and 40 confirmed faults" */
+export function describeBackend({
+  backend,
+  unknown,
+  operations,
+  faults,
+}: ReturnType<typeof sumByBackend>[number]): string {
+  const inconclusive = unknown > 0 ? ` (${grouped(unknown)} inconclusive)` : '';
+  return `on ${backend}${inconclusive}, with ${count(operations, 'operation')} and ${count(faults, 'confirmed fault')}`;
+}
+
+/** Each backend's share of a campaign that has several. */
+export function describeBackends(campaign: CampaignRecord): string[] {
+  if (campaign.backends.length < 2) return [];
+  return sumByBackend(campaign).map((sum) => `${count(sum.runs, 'run')} ${describeBackend(sum)}`);
 }

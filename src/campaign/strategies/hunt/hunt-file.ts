@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { type CampaignRecord, type Count, foundFailureSchema } from '../../../results/store/campaign-record.js';
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { huntStateSchema, searchSchema } from '../../../results/store/strategy-states.js';
+import { caveatsOf } from '../../../results/verdict/caveats.js';
 import { leavesOpen } from '../../../results/verdict/judge.js';
 import { runsIn, sumOf } from '../../../results/verdict/tally.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
@@ -27,7 +28,10 @@ export const huntFileSchema = searchFileSchema.extend({
 
 export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchema> {
   const { tally = [], failures = [], backends, search, hunt } = record;
-  const { operations = 0, faults = 0, workload, warnings } = search ?? {};
+  const { operations = 0, faults = 0, workload } = search ?? {};
+  const warnings = caveatsOf(record).counts.flatMap(({ reason, checker, runs, example }) =>
+    reason === 'warning' ? { checker, runs, ...example, replay: example.replay ?? '' } : [],
+  );
   const { traces, reached = [], leads = [], timing, commands } = hunt ?? {};
   const [error] = sumOf(
     tally.filter(leavesOpen).map((row) => ({ ...row, role: 'required', reason: undefined, checker: undefined })),
@@ -51,7 +55,7 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
     ...(workload && { workload }),
     ...(timing && { timing }),
     ...(commands && { commands }),
-    ...(warnings && { warnings }),
+    ...(warnings.length > 0 && { warnings }),
     ...(backends[0] !== RUN_DEFAULTS.backend && { backend: backends[0] }),
     ...(error && {
       error: {

@@ -5,14 +5,16 @@ import { formatDuration } from '../../../core/kernel/units.js';
 import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
+import { caveatsOf } from '../../verdict/caveats.js';
 import { leavesOpen } from '../../verdict/judge.js';
 import { describeKnownRuns } from '../../verdict/known.js';
-import { caveatsOf } from '../../verdict/marks.js';
 import { describeNeverTaken } from '../../verdict/never-taken.js';
 import { describeReadings } from '../../verdict/read-messages.js';
 import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../../verdict/tally.js';
+import { describeCampaignCaveats } from '../../words/describe-caveats.js';
 import { describeHunted } from '../../words/describe-hunted.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
+import { describeBackends } from '../../words/describe-tested.js';
 import { splitHeadline } from '../../words/headline.js';
 import { html, type Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
@@ -43,7 +45,7 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
 <h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
 ${leadParagraphs(narrative(campaign))}
 <p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
-${describeHunted(campaign).map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+${[...describeBackends(campaign), ...describeHunted(campaign)].map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${foldedCommand(`repeat this ${noun}`, campaign.command)}
 </div></header>`;
 }
@@ -93,7 +95,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
       unknown === 0
         ? `No violation in ${all}, each with enough evidence to find one.`
         : `No violation in ${all}, of which ${grouped(unknown)} ${unknown === 1 ? 'was' : 'were'} inconclusive.`,
-      ...caveatsOf(runs).map(({ caveat, checker, share }) => `${VERDICT_WORDS[caveat]}: ${checker} ${share}.`),
+      ...describeCampaignCaveats(caveatsOf(campaign)),
       evidence?.summary,
       stopped,
     ];

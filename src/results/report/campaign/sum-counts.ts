@@ -10,6 +10,18 @@ export function judgedRuns({
   );
 }
 
+/** For each backend: all its runs, and the operations and confirmed faults of those with a verdict. */
+export function sumByBackend(campaign: CampaignRecord) {
+  return campaign.backends.map((backend) => {
+    const runs = [...campaign.runs, ...(campaign.replaced ?? [])].filter((run) => run.backend === backend);
+    const varied = (campaign.varied ?? []).filter(({ options }) => options.backend === backend);
+    const unknown = [...runs, ...varied].filter(({ verdict }) => verdict === 'unknown').length;
+    const listed = runs.filter((run) => campaign.runs.includes(run));
+    const { operations, confirmed } = sumCounts(judgedRuns({ ...campaign, runs: listed, varied }));
+    return { backend, runs: runs.length + varied.length, unknown, operations, faults: confirmed };
+  });
+}
+
 /** The operations, faults and leader changes of these runs together. */
 export function sumCounts(runs: readonly Pick<CampaignRun, 'counts'>[]) {
   const total = (figure: (counts: CampaignRun['counts']) => number) =>

@@ -1,5 +1,6 @@
 import { count } from '../../../core/kernel/count.js';
 import { type Finding, findingsOf, shownAtUs } from '../../verdict/findings.js';
+import { describeMark } from '../../words/describe-caveats.js';
 import { clientCalls } from '../messages/client-calls.js';
 import { closeUp } from '../messages/close-up.js';
 import { messageColours } from '../messages/message-colours.js';
@@ -50,6 +51,21 @@ ${body(first, isTold)}
 ${more.length > 0 ? html`<h3>What else was found</h3>${more}` : undefined}
 ${unlisted > 0 ? html`<p class="muted">run.json lists ${unlisted} more.</p>` : undefined}
 </section>`;
+}
+
+/** The findings that do not count, each with its reason and its story. */
+export function markedSection({ run }: RunView): Markup | undefined {
+  const all = run.checks.flatMap(({ checker, marked = [] }) =>
+    marked.map(
+      (
+        anomaly,
+      ) => html`<details class="more"><summary>${describeMark(anomaly.reason)}: ${anomaly.title} ${kindOf({ checker, anomaly, others: [], times: anomaly.times ?? 1 })}</summary>
+<ol class="story">${anomaly.story.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>${showButton(anomaly)}</details>`,
+    ),
+  );
+  if (all.length === 0) return undefined;
+  return html`<section id="marked"><h2>What was excused</h2>${all.slice(0, MAX_MORE)}
+${all.length > MAX_MORE ? html`<p class="muted">run.json lists ${all.length - MAX_MORE} more.</p>` : undefined}</section>`;
 }
 
 /** "raft-safety / VoteOnce, 2 times" */

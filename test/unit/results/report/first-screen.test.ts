@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
+import { factsOf, statementOf } from '../../../../src/campaign/certificate/describe-campaign.js';
 import { countKnown } from '../../../../src/campaign/ledgers/known-ledger.js';
 import { summaryOfRun } from '../../../../src/campaign/run-summary.js';
 import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
@@ -12,6 +13,7 @@ import { renderCampaignHtml } from '../../../../src/results/report/campaign-html
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
 import { KNOWN_FILE } from '../../../../src/results/store/known-failures.js';
 import { offeredEntries } from '../../../../src/results/verdict/known.js';
+import { tallyOfLists } from '../../../../src/results/verdict/tally.js';
 import { CUT_OFF } from '../../../../src/run/cut-off.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { sampleCampaign, sampleHunt } from './sample-campaign.js';
@@ -42,11 +44,12 @@ function screenOf(record: CampaignRecord, verbose = false, folder = resolve('res
 }
 
 describe('the end of a campaign on the terminal', () => {
-  it('has only the verdict, what was tested and the report if there is nothing to do', () => {
+  it('has only the verdict, what was tested and not judged, and the report if there is nothing to do', () => {
     writeFileSync(join(root, 'campaign.html'), '');
     expect(screenOf(VALID, false, root)).toEqual([
       'valid: no violation in 2 runs of raft (sim; profile quick, seed 7), in 5.30 s.',
       expect.stringMatching(/^Tested: \d+ operations/),
+      'not judged: idle in 1 of 2 runs',
       expect.stringMatching(/^Report: \S+\/campaign\.html$/),
       '  It lists 2 things that this campaign could not test.',
     ]);
@@ -66,6 +69,22 @@ describe('the end of a campaign on the terminal', () => {
       '1 of them was unknown (1 with too little evidence). The verdict rests on the other 2.',
       'Tested: 2,000 operations, 6 faults of 1 kind and 4 leader changes. The specification judged 10,000 steps of the nodes.',
     ]);
+  });
+
+  it("gives each backend's runs, operations and faults in the words of the certificate", () => {
+    const counts = { ...run.counts, ok: 90, fail: 9, info: 1, faults: { kill: { injected: 4, confirmed: 3 } } };
+    const short = { counts, title: 'varied run', options: runOptions({ system: 'raft' }) };
+    const varied = (['valid', 'valid', 'unknown'] as const).map((verdict) => ({ ...short, verdict }));
+    const listed = { ...VALID, backends: ['sim', 'docker'], runs: [{ ...run, counts, backend: 'docker' }], varied };
+    const record = { ...listed, tally: tallyOfLists(listed) };
+    const shares = [
+      '3 runs on sim (1 inconclusive), with 200 operations and 6 confirmed faults',
+      '1 run on docker, with 100 operations and 3 confirmed faults',
+    ];
+    expect(screenOf(record)[2]).toMatch(/^Tested: 300 operations/);
+    expect(screenOf(record).slice(3, 5)).toEqual(shares.map((text) => `  ${text}`));
+    expect(statementOf(record)).toBe(`No violation in 4 runs of raft: ${shares.join('; ')}.`);
+    expect([factsOf(record).totals.operations, factsOf(record, false).totals.operations]).toEqual([300, 100]);
   });
 
   it('counts the steps that the specification judged, and not what another check consumed', () => {

@@ -1,0 +1,27 @@
+import { z } from 'zod';
+import { MARK_REASONS } from '../../core/contracts/marks.js';
+
+const caveatCountSchema = z.object({
+  reason: z
+    .enum([...MARK_REASONS, 'warning', 'not-judged'])
+    .describe("Why findings do not count, or a check's caveat."),
+  checker: z.string(),
+  message: z
+    .string()
+    .optional()
+    .describe("Without numbers, addresses and nodes. Absent for a caveat, and for a reason's further messages."),
+  times: z.number().int().positive(),
+  runs: z.number().int().positive().describe('In the row of further messages, a run counts once for each.'),
+  example: z
+    .object({ title: z.string(), summary: z.string(), replay: z.string().optional(), runId: z.string().optional() })
+    .describe('The first of these runs that was stored, or else the first.'),
+});
+
+/** What the verdict of some runs leaves out: marked findings, warnings, and checks that judged nothing. */
+export const caveatsSchema = z.object({
+  counts: z.array(caveatCountSchema),
+  checked: z.record(z.string(), z.number().int()).describe('For each check, the number of runs that had it.'),
+});
+
+export type Caveats = z.infer<typeof caveatsSchema>;
+export type CaveatCount = Caveats['counts'][number];

@@ -1,0 +1,73 @@
+import { count, grouped } from '../../core/kernel/count.js';
+import { groupBy } from '../../core/kernel/maps.js';
+import type { CaveatCount, Caveats } from '../store/caveats.js';
+import type { RunRecord } from '../store/run-record.js';
+import { countMarked, sumOfCaveats } from '../verdict/caveats.js';
+import { type Effect, REASONS } from '../verdict/reasons.js';
+
+const EFFECT_WORDS: Readonly<Record<Effect, string>> = {
+  excused: 'Excused',
+  unproven: 'Unproven',
+  doubted: 'Doubted',
+  consequence: 'Not counted',
+};
+
+/** How much of a message the summary quotes. */
+const LONGEST_QUOTE = 60;
+
+/** "Excused because a fault had broken the node's disk" */
+export function describeMark(reason: CaveatCount['reason']): string {
+  if (reason === 'warning') return 'Warning';
+  if (reason === 'not-judged') return 'Not judged';
+  return `${EFFECT_WORDS[REASONS[reason].effect]} because ${REASONS[reason].because}`;
+}
+
+/** A check's marked findings in sentences, those with the same reason and message once. */
+export function describeMarked(check: RunRecord['checks'][number]): string[] {
+  return sumOfCaveats([{ counts: countMarked([check]), checked: {} }]).counts.map(
+    ({ reason, times, example }) =>
+      `${describeMark(reason)}: ${example.summary}${times > 1 ? ` (and ${grouped(times - 1)} more)` : ''}.`,
+  );
+}
+
+/** The rows in the order in which they are shown: findings, warnings, what was not judged; each the most frequent first. */
+export function caveatRows({ counts }: Caveats): Record<'marked' | 'warnings' | 'unjudged', CaveatCount[]> {
+  const byReason = groupBy(
+    counts.toSorted((left, right) => right.times - left.times),
+    ({ reason }) => reason,
+  );
+  const { warning = [], 'not-judged': unjudged = [], ...marked } = Object.fromEntries(byReason);
+  return { marked: Object.values(marked).flat(), warnings: warning, unjudged };
+}
+
+/** "catch-up in 3 of 40 runs", out of the runs that had this check. For findings: "crashes, 5 times in 3 runs". */
+export function describeShare({ reason, checker, message, times, runs }: CaveatCount, { checked }: Caveats): string {
+  if (!(reason in REASONS)) return `${checker} in ${grouped(runs)} of ${count(checked[checker] ?? runs, 'run')}`;
+  return `${checker}, ${count(times, 'time')} ${message === undefined ? 'with other messages' : `in ${count(runs, 'run')}`}`;
+}
+
+/** One line for the marked findings, and one for the checks that did not judge every run. Each is empty if there is none. */
+export function summarizeCaveats(caveats: Caveats): Record<'marked' | 'unjudged', string> {
+  const { marked, unjudged } = caveatRows(caveats);
+  const reasons = [...groupBy(marked, ({ reason }) => reason)].map(([reason, rows]) => {
+    const { message = '', times: quoted = 0 } = rows.find((row) => row.message) ?? {};
+    const quote = `“${message.length > LONGEST_QUOTE ? `${message.slice(0, LONGEST_QUOTE)}…` : message}”`;
+    const times = rows.reduce((sum, row) => sum + row.times, 0);
+    return `${reason} ${count(times, 'time')} (${quoted < times ? `${grouped(quoted)} of them ` : ''}${quote})`;
+  });
+  const shares = groupBy(unjudged, (row) => describeShare(row, caveats).slice(row.checker.length));
+  return {
+    marked: reasons.join('; '),
+    unjudged: [...shares].map(([share, rows]) => rows.map(({ checker }) => checker).join(', ') + share).join('; '),
+  };
+}
+
+/** The same in sentences, with the warnings. */
+export function describeCampaignCaveats(caveats: Caveats): string[] {
+  const { marked, unjudged } = summarizeCaveats(caveats);
+  return [
+    marked && `Excused: ${marked}.`,
+    ...caveatRows(caveats).warnings.map((row) => `Warning of ${describeShare(row, caveats)}.`),
+    unjudged && `Not judged, or only in part: ${unjudged}.`,
+  ].filter(Boolean);
+}
