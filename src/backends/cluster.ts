@@ -6,10 +6,12 @@ import type { OptionValues } from '../core/contracts/upgrades.js';
 import type { CrashEvent, Excuse, NodeStatus } from '../core/history/events.js';
 import type { TraceEvent } from '../core/history/trace.js';
 import type { NodeId } from '../core/kernel/ids.js';
+import { type Optional, withDefaults } from '../core/kernel/optional.js';
 import type { Random } from '../core/kernel/random.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
 import type { DiskLoss } from '../core/ports/disk-loss.js';
+import { FAULT_KINDS } from '../core/ports/fault-kinds.js';
 import type { FaultKind, Faults, Link } from '../core/ports/faults.js';
 import type { Functions } from '../core/ports/functions.js';
 import type { Identities } from '../core/ports/keys.js';
@@ -18,98 +20,139 @@ import type { AddressOf, Requests } from '../core/ports/requests.js';
 import type { SdkListener } from './assertions/messages.js';
 import type { Onlooker } from './sim/onlooker.js';
 
-export interface ClusterOptions {
+/** What to start, and who hears of it. */
+interface ClusterSpec {
   readonly system: System;
-  /**
-   * Whether the system is a user's, not a built-in one. The simulator then also watches for errors thrown in the nodes'
-   * promises and timers.
-   */
-  readonly isUsers?: boolean;
-  /** Whether the run has few operations and few statuses. Default: false. */
-  readonly isLean?: boolean | undefined;
-  /** See the run's option `freeLogs`. Default: true. */
-  readonly hasFreeLogs?: boolean;
-  /** See the run's option `thrifty`. Default: true. */
-  readonly isThrifty?: boolean | undefined;
-  /** See the run's option `tellsMembers`. Default: true. */
-  readonly tellsMembers?: boolean;
-  /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. Default: false. */
-  readonly seesFunctions?: boolean | undefined;
-  /** The functions that faults will wait for, as users type them. They are seen in any library. */
-  readonly awaitedFunctions?: readonly string[] | undefined;
-  /** Whether threads may be held at functions. Default: false. */
-  readonly holdsThreads?: boolean | undefined;
   /** The system's options, parsed by its schema. */
   readonly systemOptions: unknown;
   readonly nodes: readonly NodeId[];
   /** The name of the run's workload. */
   readonly workload?: string;
-  /** Overrides of the system's options that nodes may be restarted with during the run. Default: none. */
-  readonly upgrades?: readonly OptionValues[];
   readonly random: Random;
-  /** Kinds of fault that may be injected. Absent: all that the backend can inject. */
-  readonly kinds?: readonly FaultKind[];
   /** Timeout for starting the servers. The set-up and restart timeouts grow with it. Default: the backend's. */
   readonly startTimeoutMs?: number | undefined;
-  /**
-   * When the latest fault ended or will end, in cluster time. Timeouts count from that moment. Default: the start of
-   * the run.
-   */
-  readonly calmFromUs?: () => Micros;
-  /** Whether to give up on a membership change, first requested at `askedUs`, before it times out. Default: never. */
-  readonly isChangeHopeless?: (askedUs: Micros) => boolean;
-  /** The run's folder, where the backend saves the nodes' logs. Undefined if the run is not saved. */
-  readonly folder?: string;
-  /** Receives the error of a failed write to `folder`, which must not disturb the nodes. Default: it is thrown. */
-  readonly onWriteError?: (error: unknown) => void;
-  /**
-   * Receives the nodes' trace, each node's events in order: during the run or, at the latest, while the cluster stops.
-   */
-  readonly onTrace?: (event: TraceEvent) => void;
-  /**
-   * Called for each message between nodes, whether the nodes record a trace or not. Only backends with the trait
-   * `seesMessages` call it.
-   */
-  readonly onSend?: ((timeUs: Micros, link: Link, message: unknown) => void) | undefined;
-  /** Called when a guest of the simulator writes to a companion's connection. */
-  readonly onAnswer?: ((node: NodeId) => void) | undefined;
-  /** Called for each line that a guest of the simulator logs. */
-  readonly onLogLine?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
-  /** Called when a guest of the simulator has changed or synced a file. */
-  readonly onDiskStep?: ((timeUs: Micros, node: NodeId, step: string, path: string) => void) | undefined;
-  /** Called when a guest of the simulator has lost power. */
-  readonly onDiskLoss?: ((timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]) => void) | undefined;
-  /** Called for each trapped system call of a Linux program in the simulator. Setting it slows the run down. */
-  readonly onCall?: ((timeUs: Micros, node: NodeId, text: string) => void) | undefined;
-  /** Receives the log of each server in a container, while the cluster stops. */
-  readonly onLog?: (node: NodeId, log: ServerLog) => void;
-  /** Receives what a program writes to its stderr, in pieces, during the run. */
-  readonly onStderr?: ((node: NodeId, bytes: Buffer) => void) | undefined;
-  /** Receives each line that a `LineProtocol` saves to a file, during the run. */
-  readonly onSave?: ((file: string, line: string) => void) | undefined;
-  /** Receives the data files that the system's adapter reads, while the cluster stops. */
-  readonly onDataFiles?: (node: NodeId, files: readonly DataFile[]) => void;
-  /**
-   * Called for each node that exited or panicked when no fault had stopped it, at the latest while the cluster stops.
-   */
-  readonly onCrash?: (event: CrashEvent) => void;
-  /**
-   * Receives what the machines write in Antithesis's format, at the latest while the cluster stops. Without it, they get
-   * no files for that.
-   */
-  readonly onSdk?: SdkListener | undefined;
   /** Called with remarks for the run's report: a node left no trace, a log has unreadable lines. */
   readonly onNote: (text: string, excuse?: Excuse) => void;
   /** Called with progress during the start: "building the image". */
   readonly onProgress: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** What a cluster must know of the faults to come. */
+export interface FaultSettings {
+  /** Kinds of fault that may be injected. */
+  readonly kinds: readonly FaultKind[];
+  /** Overrides of the system's options that nodes may be restarted with during the run. */
+  readonly upgrades: readonly OptionValues[];
+  /**
+   * When the latest fault ended or will end, in cluster time. Timeouts count from that moment.
+   */
+  readonly calmFromUs: () => Micros;
+  /** Whether to give up on a membership change, first requested at `askedUs`, before it times out. */
+  readonly isChangeHopeless: (askedUs: Micros) => boolean;
+}
+
+export interface SimulatorSettings {
+  /**
+   * Whether the system is a user's, not a built-in one. The simulator then also watches for errors thrown in the nodes'
+   * promises and timers.
+   */
+  readonly isUsers: boolean;
+  /** Whether the run has few operations and few statuses. */
+  readonly isLean: boolean;
+  /** See the run's option `freeLogs`. */
+  readonly hasFreeLogs: boolean;
+  /** See the run's option `thrifty`. */
+  readonly isThrifty: boolean;
+  /** See the run's option `tellsMembers`. */
+  readonly tellsMembers: boolean;
+  /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. */
+  readonly seesFunctions: boolean;
+  /** The functions that faults will wait for, as users type them. They are seen in any library. */
+  readonly awaitedFunctions: readonly string[];
+  /** Whether threads may be held at functions. */
+  readonly holdsThreads: boolean;
   /**
    * Called every few simulation events. A simulation blocks the event loop, so real timers do not fire; this callback
    * lets the caller do periodic work instead. It may abort `signal`.
    */
-  readonly onBusy?: (() => void) | undefined;
-  /** Only the simulator calls it. */
-  readonly onlooker?: Onlooker | undefined;
-  readonly signal: AbortSignal;
+  readonly onBusy: () => void;
+  readonly onlooker: Onlooker | undefined;
+}
+
+/** What the nodes do during the run. These have no defaults, so that a backend watches only what is wanted. */
+export interface NodeObservers {
+  /**
+   * Called for each message between nodes, whether the nodes record a trace or not. Only backends with the trait
+   * `seesMessages` call it.
+   */
+  readonly onSend: (timeUs: Micros, link: Link, message: unknown) => void;
+  /** Called when a guest of the simulator writes to a companion's connection. */
+  readonly onAnswer: (node: NodeId) => void;
+  /** Called for each line that a guest of the simulator logs. */
+  readonly onLogLine: (timeUs: Micros, node: NodeId, text: string) => void;
+  /** Called when a guest of the simulator has changed or synced a file. */
+  readonly onDiskStep: (timeUs: Micros, node: NodeId, step: string, path: string) => void;
+  /** Called when a guest of the simulator has lost power. */
+  readonly onDiskLoss: (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]) => void;
+  /** Called for each trapped system call of a Linux program in the simulator. Setting it slows the run down. */
+  readonly onCall: (timeUs: Micros, node: NodeId, text: string) => void;
+  /** Receives what a program writes to its stderr, in pieces, during the run. */
+  readonly onStderr: (node: NodeId, bytes: Buffer) => void;
+  /** Receives each line that a `LineProtocol` saves to a file, during the run. */
+  readonly onSave: (file: string, line: string) => void;
+}
+
+/** Where a cluster delivers what is judged and stored. It collects only what has a receiver. */
+export interface ClusterResults {
+  /** The run's folder, where the backend saves the nodes' logs. Undefined if the run is not saved. */
+  readonly folder: string;
+  /** Receives the error of a failed write to `folder`, which must not disturb the nodes. Default: it is thrown. */
+  readonly onWriteError: (error: unknown) => void;
+  /**
+   * Receives the nodes' trace, each node's events in order: during the run or, at the latest, while the cluster stops.
+   */
+  readonly onTrace: (event: TraceEvent) => void;
+  /** Receives the log of each server in a container, while the cluster stops. */
+  readonly onLog: (node: NodeId, log: ServerLog) => void;
+  /** Receives the data files that the system's adapter reads, while the cluster stops. */
+  readonly onDataFiles: (node: NodeId, files: readonly DataFile[]) => void;
+  /**
+   * Called for each node that exited or panicked when no fault had stopped it, at the latest while the cluster stops.
+   */
+  readonly onCrash: (event: CrashEvent) => void;
+  /**
+   * Receives what the machines write in Antithesis's format, at the latest while the cluster stops. Without it, they get
+   * no files for that.
+   */
+  readonly onSdk: SdkListener;
+}
+
+type Settings = FaultSettings & SimulatorSettings;
+
+export interface ClusterOptions extends ClusterSpec, Optional<Settings & NodeObservers & ClusterResults> {}
+
+export interface ResolvedClusterOptions extends ClusterSpec, Settings, Optional<NodeObservers & ClusterResults> {}
+
+const DEFAULTS: Settings = {
+  kinds: FAULT_KINDS,
+  upgrades: [],
+  calmFromUs: () => 0,
+  isChangeHopeless: () => false,
+  isUsers: false,
+  isLean: false,
+  hasFreeLogs: true,
+  isThrifty: true,
+  tellsMembers: true,
+  seesFunctions: false,
+  awaitedFunctions: [],
+  holdsThreads: false,
+  onBusy: () => {},
+  onlooker: undefined,
+};
+
+export function resolveClusterOptions(given: ClusterOptions): ResolvedClusterOptions {
+  return { ...given, ...withDefaults(given, DEFAULTS) };
 }
 
 /** A running cluster under test. The runner, nemeses and clients use it only through this interface. */

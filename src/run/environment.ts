@@ -1,7 +1,9 @@
-import type { ClusterOptions } from '../backends/cluster.js';
+import type { ClusterResults, NodeObservers } from '../backends/cluster.js';
+import type { Onlooker } from '../backends/sim/onlooker.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { Operation, RunEvent } from '../core/history/events.js';
 import type { LivenessEvent } from '../core/history/liveness-events.js';
+import { type Optional, withDefaults } from '../core/kernel/optional.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { Functions } from '../core/ports/functions.js';
 import type { ResultsStore } from '../results/store/results.js';
@@ -20,58 +22,94 @@ export interface Draw {
   simpler(): Iterable<Operation>;
 }
 
-export interface RunEnvironment {
-  readonly catalogue: Catalogue;
-  /** Store that gets the run's folder; if undefined, no files are written and only the record is returned. */
-  readonly store?: ResultsStore;
-  readonly signal: AbortSignal;
-  readonly onProgress: (progress: Progress) => void;
+/** What the caller hears of a run in progress. */
+interface RunObservers {
   /** Called when the run begins to spend its time on something else. */
-  readonly onUse?: ((use: Use) => void) | undefined;
-  /** Default: the run is not cut off. */
-  readonly limits?: RunLimits | undefined;
+  readonly onUse: (use: Use) => void;
   /** Receives every event of the history and the trace. */
-  readonly onEvent?: (event: RunEvent) => void;
+  readonly onEvent: (event: RunEvent) => void;
   /** Receives the operations of a workload that has `simplerThan`. */
-  readonly onDraw?: ((draw: Draw) => void) | undefined;
+  readonly onDraw: (draw: Draw) => void;
   /** Receives the machine's lag and the events of the last phase. */
-  readonly onLivenessEvent?: (event: LivenessEvent) => void;
-  /** Whether the servers of other runs may use the machine meanwhile. */
-  readonly isAmongServers?: boolean | undefined;
-  readonly onSend?: ClusterOptions['onSend'];
-  readonly onLogLine?: ClusterOptions['onLogLine'];
-  readonly onLog?: ClusterOptions['onLog'];
-  readonly onDiskStep?: ClusterOptions['onDiskStep'];
-  readonly onDiskLoss?: ClusterOptions['onDiskLoss'];
-  readonly onCall?: ClusterOptions['onCall'];
-  readonly onStderr?: ClusterOptions['onStderr'];
-  readonly onSave?: ClusterOptions['onSave'];
-  readonly onlooker?: ClusterOptions['onlooker'];
-  /** Functions that the cluster must see, as users type them. That changes no event. */
-  readonly awaitedFunctions?: readonly string[] | undefined;
-  /** Receives, at the end of a run of guests, which of their functions ran. Setting it changes no event. */
-  readonly onFunctions?: ((functions: Functions, firstFaultUs: Micros | undefined) => void) | undefined;
+  readonly onLivenessEvent: (event: LivenessEvent) => void;
   /** Called when the cluster has recovered from an episode and its audit, with the faults so far. */
-  readonly onEpisodeEnd?: (timeUs: Micros, faults: RunRecord['counts']['faults']) => void;
+  readonly onEpisodeEnd: (timeUs: Micros, faults: RunRecord['counts']['faults']) => void;
+}
+
+/** How much a run does and keeps. */
+interface RunSettings {
+  /** Default: the run is not cut off. */
+  readonly limits: RunLimits;
+  /** Whether the servers of other runs may use the machine meanwhile. */
+  readonly isAmongServers: boolean;
+  /**
+   * Whether to skip the long wait that distinguishes a stuck cluster from a slow one, if the run is invalid either way.
+   */
+  readonly needsOnlyVerdict: boolean;
   /** Whether to hash the event stream of a simulated run that is not stored; a stored one is always hashed. */
-  readonly hashed?: boolean;
+  readonly hashed: boolean;
   /**
    * Whether to delete the trace of a simulated run. It is by far the largest file, and a replay restores it. `true`
    * deletes the trace of every valid run; a function decides for each run.
    */
-  readonly dropReplayableTrace?: boolean | ((record: RunRecord) => boolean);
-  /**
-   * Whether to skip the long wait that distinguishes a stuck cluster from a slow one, if the run is invalid either way.
-   */
-  readonly needsOnlyVerdict?: boolean;
+  readonly dropReplayableTrace: boolean | ((record: RunRecord) => boolean);
+}
+
+/** Looks inside the nodes. That costs time, so these have no defaults. */
+interface Inspection extends Omit<NodeObservers, 'onAnswer'>, Pick<ClusterResults, 'onLog'> {
+  readonly onlooker: Onlooker;
+  /** Functions that the cluster must see, as users type them. That changes no event. */
+  readonly awaitedFunctions: readonly string[];
+  /** Receives, at the end of a run of guests, which of their functions ran. Setting it changes no event. */
+  readonly onFunctions: (functions: Functions, firstFaultUs: Micros | undefined) => void;
+}
+
+/** What becomes of the results, in this order. */
+interface ResultHandling {
   /** A hook that may change the checks before the verdict is derived from them. */
-  readonly review?: (
+  readonly review: (
     checks: CheckResult[],
     error: RunRecord['error'],
     played: Pick<RunRecord, 'options' | 'cutOff'>,
   ) => CheckResult[] | Promise<CheckResult[]>;
-  /** If it returns false, the run's folder is left unfinished, for the caller to delete. */
-  readonly needsReport?: (record: RunRecord) => boolean;
   /** Changes the finished record before it is stored. */
-  readonly amend?: (record: RunRecord) => RunRecord;
+  readonly amend: (record: RunRecord) => RunRecord;
+  /** If it returns false, the run's folder is left unfinished, for the caller to delete. */
+  readonly needsReport: (record: RunRecord) => boolean;
+  /** Store that gets the run's folder; if undefined, no files are written and only the record is returned. */
+  readonly store: ResultsStore;
+}
+
+export interface RunEnvironment extends Optional<RunObservers & RunSettings & Inspection & ResultHandling> {
+  readonly catalogue: Catalogue;
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: Progress) => void;
+}
+
+export type ResolvedEnvironment = RunEnvironment & RunObservers & RunSettings;
+
+const DEFAULTS: RunObservers & RunSettings = {
+  onUse: () => {},
+  onEvent: () => {},
+  onDraw: () => {},
+  onLivenessEvent: () => {},
+  onEpisodeEnd: () => {},
+  limits: {},
+  isAmongServers: false,
+  needsOnlyVerdict: false,
+  hashed: false,
+  dropReplayableTrace: false,
+};
+
+/** The result inherits from `given`, because a copy would lose the methods of a class. */
+export function resolveEnvironment(given: RunEnvironment): ResolvedEnvironment {
+  return Object.setPrototypeOf(withDefaults(given, DEFAULTS), given);
+}
+
+/** Whether this run's trace is to be deleted, because the caller can restore it by a replay. */
+export function dropsTrace(
+  { dropReplayableTrace: drop }: Pick<RunEnvironment, 'dropReplayableTrace'>,
+  record: RunRecord,
+): boolean {
+  return typeof drop === 'function' ? drop(record) : drop === true && record.verdict === 'valid';
 }

@@ -7,11 +7,11 @@ import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { STORY_FILE } from '../results/store/schedule-file.js';
 import { findingOf, firstFailureOf } from '../results/verdict/failure.js';
 import { describeError, leadOf } from '../results/verdict/findings.js';
-import { dropsTrace } from './execute-run.js';
+import { dropsTrace } from './environment.js';
 import { ownStepsOf } from './judge/own-steps.js';
 import { HeldEvents } from './record/held-events.js';
 import { unsaved } from './record/recorded-error.js';
-import { createFolder, placeOf } from './record/run-folder.js';
+import { createFolder, folderFields } from './record/run-folder.js';
 import { isCutShort, performTrial, type TrialEnvironment } from './trial.js';
 
 export interface TriedRun {
@@ -95,7 +95,7 @@ export async function tryRun(
               store,
               needsOnlyVerdict,
               signal,
-              ...(review && { review }),
+              review,
               limits: {
                 ...limits,
                 endsAtViolation: false,
@@ -115,7 +115,7 @@ export async function tryRun(
     let writer: RunWriter | undefined;
     try {
       const folder = again ? store.open(again.id) : createFolder(store, first.options, startedAt);
-      record = { ...record, ...placeOf(first.options, startedAt, folder) };
+      record = { ...record, ...folderFields(first.options, startedAt, folder) };
       writer = new RunWriter(folder);
       folder.remove(STORY_FILE);
       held.moveTo(folder);

@@ -1,3 +1,4 @@
+import { resolveClusterOptions } from '../../src/backends/cluster.js';
 import { LinkNetwork } from '../../src/backends/network/network.js';
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
 import { Tcp } from '../../src/backends/sim/streams/tcp.js';
@@ -65,7 +66,12 @@ export class ScriptedGuests {
     };
     const role = { launch, isReady: () => true, checksummedFiles: '/assay/data/*.wal' };
     const node = (id: string) =>
-      new GuestNode({ world, tcp: this.tcp, options, sight: this.sight }, id, random.fork(id), role);
+      new GuestNode(
+        { world, tcp: this.tcp, options: resolveClusterOptions(options), sight: this.sight },
+        id,
+        random.fork(id),
+        role,
+      );
     this.n1 = node('n1');
     this.n2 = node('n2');
   }

@@ -17,7 +17,7 @@ import type { MachineId } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import { AfterStarts } from '../after-starts.js';
 import { SDK_LIBRARY } from '../assertions/sdk-files.js';
-import type { Cluster, ClusterOptions } from '../cluster.js';
+import type { Cluster, ResolvedClusterOptions } from '../cluster.js';
 import { type LogLine, plainText } from '../crashes/log-line.js';
 import { httpRequests } from '../http-requests.js';
 import { RunClock } from '../run-clock.js';
@@ -140,7 +140,7 @@ export class DockerCluster implements Cluster {
   private removal: Promise<void> | undefined;
 
   constructor(
-    private readonly options: ClusterOptions,
+    private readonly options: ResolvedClusterOptions,
     private readonly parts: ClusterParts,
     private readonly cancelRemovalAtExit: () => void,
   ) {
@@ -179,7 +179,7 @@ export class DockerCluster implements Cluster {
     );
     this.direct = httpRequests(this.address, ports);
     this.control = httpRequests((node) => this.container(node).controlAddress);
-    const waiting = { clock: this.clock, calmFromUs: options.calmFromUs ?? (() => 0) };
+    const waiting = { clock: this.clock, calmFromUs: options.calmFromUs };
     this.clocks = new Map(
       [...containers].map(([id, node]) => [id, new NodeClock(node, this.direct, this.control, waiting)]),
     );

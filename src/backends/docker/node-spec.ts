@@ -5,9 +5,8 @@ import { forNode, namedImageOf } from '../../core/contracts/system.js';
 import { ANY_PORT } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { sdkVariables } from '../assertions/sdk-files.js';
-import type { ClusterOptions } from '../cluster.js';
+import type { ResolvedClusterOptions } from '../cluster.js';
 import { versionsOf } from '../upgrades.js';
 import { stepsVariable, writesSteps } from '../written-steps.js';
 import { abilitiesFor, needsOwnDisk, OF_LIBRARIES } from './abilities.js';
@@ -40,10 +39,10 @@ interface NodeParts {
 
 /** What one node's containers run: image, command, environment and ports. */
 export function nodeSpec(
-  options: ClusterOptions,
+  options: ResolvedClusterOptions,
   { id, run, images, labels, keys }: NodeParts,
 ): Omit<NodeSpec, 'publishedPorts'> {
-  const { system, nodes, systemOptions, random, upgrades = [], kinds = FAULT_KINDS } = options;
+  const { system, nodes, systemOptions, random, upgrades, kinds } = options;
   const common = {
     id,
     prefix: run,
@@ -103,7 +102,7 @@ interface CompanionParts extends Omit<NodeParts, 'images' | 'keys'> {
 
 /** What a companion's containers run. */
 export function companionSpec(
-  { nodes, systemOptions, onSdk }: ClusterOptions,
+  { nodes, systemOptions, onSdk }: ResolvedClusterOptions,
   { id, run, labels, companion, index, images }: CompanionParts,
 ): Omit<NodeSpec, 'publishedPorts'> {
   const { command = [], env, ...what } = companion.command?.({ id, nodes, options: systemOptions }) ?? {};

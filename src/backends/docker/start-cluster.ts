@@ -3,7 +3,7 @@ import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import type { ClusterOptions } from '../cluster.js';
+import { type ClusterOptions, resolveClusterOptions } from '../cluster.js';
 import { tiedMachines } from '../ties/machines.js';
 import { requireOrder } from '../ties/start-order.js';
 import { ownedVolumes } from '../ties/volume-owners.js';
@@ -28,7 +28,8 @@ import { companionSpec, nodeSpec } from './node-spec.js';
 import { serverOf } from './server.js';
 
 /** Starts a cluster. If that fails, everything that was started is removed. */
-export async function startCluster(engine: Engine, options: ClusterOptions): Promise<DockerCluster> {
+export async function startCluster(engine: Engine, given: ClusterOptions): Promise<DockerCluster> {
+  const options = resolveClusterOptions(given);
   const { system, signal, onProgress } = options;
   const companions = companionsOf(system, options.systemOptions);
   const machines = tiedMachines(serverOf(system), options.nodes, companions, system.mostNodes);

@@ -11,7 +11,13 @@ import type { Functions } from '../../core/ports/functions.js';
 import type { Identities } from '../../core/ports/keys.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
-import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
+import {
+  type Backend,
+  type Cluster,
+  type ClusterOptions,
+  type ResolvedClusterOptions,
+  resolveClusterOptions,
+} from '../cluster.js';
 import { LinkNetwork } from '../network/network.js';
 import { abilitiesFor } from './abilities.js';
 import { HarnessClock } from './clocks.js';
@@ -62,7 +68,8 @@ export function simulator(guests: GuestSupport): Backend {
       return nodeTraitsOf(options.system).hosted ? undefined : await guests.programHash(options);
     },
 
-    async start(options): Promise<Cluster> {
+    async start(given): Promise<Cluster> {
+      const options = resolveClusterOptions(given);
       const { hosted } = nodeTraitsOf(options.system);
       if (hosted) return new SimCluster(options, (surroundings) => hostedNodes(surroundings, hosted));
       return new SimCluster(options, await guests.load(options));
@@ -104,7 +111,7 @@ class SimCluster implements Cluster {
   private disposed = false;
 
   constructor(
-    private readonly options: ClusterOptions,
+    private readonly options: ResolvedClusterOptions,
     populate: (surroundings: Surroundings) => Population,
   ) {
     const { nodes, random } = options;
@@ -133,7 +140,7 @@ class SimCluster implements Cluster {
       system: options.system,
       nodes,
       clock: this.clock,
-      calmFromUs: options.calmFromUs ?? (() => 0),
+      calmFromUs: options.calmFromUs,
       isChangeHopeless: options.isChangeHopeless,
       requests: this.ownRequests,
       address: this.address,

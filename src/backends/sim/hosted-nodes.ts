@@ -42,7 +42,7 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
   };
   // Use real signatures if there may be traitors. A malformed message is recorded whole, so its signatures affect the
   // stored event hashes.
-  const signing = node.hidesSignatures && options.kinds?.includes('byzantine') === false ? 'simulated' : 'real';
+  const signing = node.hidesSignatures && !options.kinds.includes('byzantine') ? 'simulated' : 'real';
   const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes, signing) : undefined;
   const peers = new Map<NodeId, HostedSimNode>();
   const owners = new Map<Owner, NodeId>();

@@ -7,7 +7,7 @@ import type { Functions } from '../../core/ports/functions.js';
 import type { Identities } from '../../core/ports/keys.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
-import type { ClusterOptions } from '../cluster.js';
+import type { ResolvedClusterOptions } from '../cluster.js';
 import type { LinkNetwork } from '../network/network.js';
 import type { SimNode } from './node.js';
 import type { SimRequests } from './requests.js';
@@ -22,7 +22,7 @@ export interface Surroundings {
   readonly clock: Clock;
   readonly network: LinkNetwork;
   readonly address: AddressOf;
-  readonly options: ClusterOptions;
+  readonly options: ResolvedClusterOptions;
 }
 
 /** The nodes of a simulated cluster: protocols that Assay hosts, or guests. */

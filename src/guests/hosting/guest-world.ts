@@ -1,4 +1,4 @@
-import type { ClusterOptions } from '../../backends/cluster.js';
+import type { ResolvedClusterOptions } from '../../backends/cluster.js';
 import type { Tcp } from '../../backends/sim/streams/tcp.js';
 import type { World } from '../../backends/sim/world.js';
 import type { WrittenSteps } from '../../core/history/written-steps.js';
@@ -9,7 +9,7 @@ import type { Volumes } from '../volumes/volumes.js';
 export interface GuestWorld {
   readonly world: World;
   readonly tcp: Tcp;
-  readonly options: ClusterOptions;
+  readonly options: ResolvedClusterOptions;
   /** Present if the nodes have a file for their steps. */
   readonly steps?: WrittenSteps | undefined;
   readonly sight?: Sight | undefined;
@@ -18,7 +18,12 @@ export interface GuestWorld {
 
 /** Hides a companion or a twin from all that watches the nodes: for crashes, for steps, and for moments at which to strike. */
 export function apart(cluster: GuestWorld): GuestWorld {
-  const { onCrash, onLogLine, onDiskStep, onDiskLoss, onStderr, holdsThreads, onNote, ...options } = cluster.options;
+  const { onCrash, onLogLine, onDiskStep, onDiskLoss, onStderr, onNote, ...options } = cluster.options;
   const notes: typeof onNote = (text, excuse) => (excuse === undefined ? onNote(text) : undefined);
-  return { ...cluster, options: { ...options, onNote: notes }, steps: undefined, sight: undefined };
+  return {
+    ...cluster,
+    options: { ...options, holdsThreads: false, onNote: notes },
+    steps: undefined,
+    sight: undefined,
+  };
 }

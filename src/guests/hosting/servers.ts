@@ -47,7 +47,7 @@ export abstract class Servers implements GuestRole {
       'clientPort' | 'ports' | 'keepsConnections' | 'checksummedFiles' | 'perNode'
     >,
   ) {
-    const { system, nodes, onNote, isThrifty = true, tellsMembers = true } = context.options;
+    const { system, nodes, onNote, isThrifty, tellsMembers } = context.options;
     const keepsConnections = isThrifty && settings.keepsConnections === true;
     this.checksummedFiles = settings.checksummedFiles;
     this.requests = {

@@ -11,8 +11,8 @@ import { drawEpisode } from '../faults/nemesis-rounds.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import { AuditReads, type ReadsContext } from './audit-reads.js';
-import { Baits } from './baits.js';
 import { aimedAtUnsynced, CrashOrder } from './crash-order.js';
+import { TargetedWrites } from './targeted-writes.js';
 
 interface AuditContext extends ReadsContext {
   readonly cluster: Pick<Cluster, 'clock' | 'nodes' | 'hasUnsyncedWrites'>;
@@ -51,7 +51,7 @@ const PATIENCE_SHARE = 1 / 3;
  */
 export class Audit {
   readonly reads: AuditReads;
-  private readonly baits: Baits;
+  private readonly writes: TargetedWrites;
   private readonly order: CrashOrder;
   /** False once a bare quorum has not served. The system may need more nodes, and waiting again would only cost time. */
   private quorumServes = true;
@@ -60,7 +60,7 @@ export class Audit {
   constructor(private readonly context: AuditContext) {
     const { cluster, quorum, random } = context;
     this.reads = new AuditReads(context);
-    this.baits = new Baits({ ...context, renewKeys: () => this.renewKeys() }, this.reads);
+    this.writes = new TargetedWrites({ ...context, renewKeys: () => this.renewKeys() }, this.reads);
     this.order = new CrashOrder(cluster.nodes, quorum, random.fork('order'));
   }
 
@@ -85,7 +85,7 @@ export class Audit {
       await reads.askEach();
     }
     reads.endEpisode(hasCrashed);
-    this.baits.endEpisode();
+    this.writes.endEpisode();
     return true;
   }
 
@@ -93,7 +93,7 @@ export class Audit {
     const { phase, fault } = event;
     // A crash may lose writes, which later ones must not hide.
     if (phase === 'inject' && hasTrait(fault.kind, 'kills')) this.renewKeys();
-    this.baits.onFault(event);
+    this.writes.onFault(event);
   }
 
   /** Returns false if no nemesis crashes the nodes, or another fault is in the way. */

@@ -1,19 +1,12 @@
-import type { FaultEvent } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { Fault, Faults } from '../../core/ports/faults.js';
-import type { ChangedMembers } from '../faults/changed-members.js';
-import { FaultInjector } from '../faults/fault-injector.js';
-import type { FaultyNodes } from '../faults/faulty-nodes.js';
+import type { Fault, Faults, InjectedFault } from '../../core/ports/faults.js';
+import type { FaultInjector } from '../faults/fault-injector.js';
 import { POLL_US } from './command-load.js';
 
 interface PeriodsContext {
   readonly clock: Clock;
-  readonly faults: Faults;
-  readonly faulty: FaultyNodes;
-  readonly members: ChangedMembers;
-  readonly record: (event: FaultEvent) => void;
-  readonly onBegin: ((id: number, fault: Fault, timeUs: Micros) => void) | undefined;
+  readonly injector: FaultInjector;
   readonly beforeFault: (fault: Fault) => void;
   /** Injects and heals faults until the signal is aborted. It need not heal those that are in force then. */
   readonly play: (signal: AbortSignal, period: number) => Promise<void>;
@@ -23,7 +16,6 @@ interface PeriodsContext {
 
 /** The faults of a run whose commands decide when they end, and may ask for a time without any. */
 export class FaultPeriods {
-  readonly injector: FaultInjector;
   private period: AbortController | undefined;
   private periods = 0;
   private quietUntilUs: Micros = 0;
@@ -33,14 +25,13 @@ export class FaultPeriods {
   /** Injections and heals in progress. */
   private steps = 0;
 
-  constructor(private readonly context: PeriodsContext) {
-    const { clock, faults, faulty, members, record, onBegin, beforeFault } = context;
-    const inject: Faults['inject'] = async (fault, losses) => {
-      beforeFault(fault);
-      const injected = await this.counting(faults.inject(fault, losses));
-      return { probe: injected.probe, undo: (onJoining) => this.counting(injected.undo(onJoining)) };
-    };
-    this.injector = new FaultInjector({ clock, faults: { inject }, faulty, record, members, onBegin });
+  constructor(private readonly context: PeriodsContext) {}
+
+  /** Every injection must pass through here, so that a period can wait for it. */
+  async inject(faults: Faults, ...[fault, losses]: Parameters<Faults['inject']>): Promise<InjectedFault> {
+    this.context.beforeFault(fault);
+    const injected = await this.counting(faults.inject(fault, losses));
+    return { probe: injected.probe, undo: (onJoining) => this.counting(injected.undo(onJoining)) };
   }
 
   begin(): void {
@@ -75,13 +66,13 @@ export class FaultPeriods {
 
   /** Heals side by side, as a schedule would: a node may not come back before its links do. */
   private async healAll(): Promise<void> {
-    const { clock, onError } = this.context;
+    const { clock, injector, onError } = this.context;
     this.period?.abort();
     this.period = undefined;
     do {
-      for (const fault of this.injector.faults) this.injector.heal(fault).catch(onError);
+      for (const fault of injector.faults) injector.heal(fault).catch(onError);
       await sleep(clock, POLL_US);
-    } while (this.steps > 0 || this.injector.faults.length > 0);
+    } while (this.steps > 0 || injector.faults.length > 0);
   }
 
   private counting<Result>(step: Promise<Result>): Promise<Result> {

@@ -32,7 +32,7 @@ export interface ActiveFault {
   readonly heldAt?: Entry;
 }
 
-interface InjectorContext {
+export interface InjectorContext {
   readonly clock: Clock;
   readonly faults: Faults;
   readonly faulty: FaultyNodes;
@@ -45,10 +45,12 @@ interface InjectorContext {
   /** Called when a removed node runs again, and begins to join the cluster. */
   readonly onJoining?: (node: NodeId) => void;
   /** Hooks around each `pause` fault. The nodes resume when `beforeResume` has resolved. */
-  readonly pauses?: {
-    beforePause(nodes: readonly NodeId[]): void;
-    beforeResume(nodes: readonly NodeId[]): Promise<void> | undefined;
-  };
+  readonly pauses?:
+    | {
+        beforePause(nodes: readonly NodeId[]): void;
+        beforeResume(nodes: readonly NodeId[]): Promise<void> | undefined;
+      }
+    | undefined;
 }
 
 /** Injects and heals a run's faults, records both, and knows which are in force. */

@@ -7,7 +7,7 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, stallsThread } from '../../core/ports/faults.js';
 import type { Entered } from '../../core/ports/functions.js';
-import type { Rivals } from '../load/rivals.js';
+import type { ConflictingOperations } from '../load/conflicting-operations.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { Aim } from './aim.js';
 import { type Cue, type Cued, type Cues, JOIN_MESSAGES } from './cues.js';
@@ -24,7 +24,7 @@ interface RoundsContext {
   readonly cues: Cues;
   readonly aim: Aim;
   /** Undefined unless a nemesis holds threads at functions. */
-  readonly rivals?: Rivals | undefined;
+  readonly conflicts?: ConflictingOperations | undefined;
   readonly leaderless: boolean;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
@@ -185,7 +185,9 @@ export class NemesisRounds {
       const holdUs = orUntilEnd(holdMsOf(planned, episode, pace));
       const isHold = episode.faults[0] !== undefined && stallsThread(episode.faults[0]);
       const race =
-        entered && isHold ? this.context.rivals?.race(entered, holdUs, isOfEpisode ? undefined : untilUs()) : undefined;
+        entered && isHold
+          ? this.context.conflicts?.race(entered, holdUs, isOfEpisode ? undefined : untilUs())
+          : undefined;
       await this.playRound(planned, episode, holdUs, undefined, race?.entered ?? entered);
       if (race) aim.learnHold(race.entered, race.wentOn());
       const goesOn = !race || (await race.end());

@@ -3,6 +3,7 @@ import { evidence } from '../../checkers/evidence/evidence.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
 import { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
+import type { Checker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
@@ -33,6 +34,7 @@ export function createWorkloadAndCheckers(
 ): {
   workload: WorkloadRun;
   checkers: IsolatedChecker[];
+  crashes: Checker;
   liveness: Liveness;
   commands: CommandCounter | undefined;
 } {
@@ -58,10 +60,11 @@ export function createWorkloadAndCheckers(
   );
   const { liveness, checkers: ofNodes } = livenessOf(plan, plannedKinds(plan).includes('remove-member'), memberChanges);
   const commands = runsCommands(plan) ? new CommandCounter() : undefined;
+  const ofCrashes = crashes();
   const checkers = [
     ...ofWorkload,
     ...traceCheckers,
-    crashes(),
+    ofCrashes,
     ...ofNodes,
     evidence({
       nemeses: dueNemeses(plan).map(({ nemesis, kinds, after, episode }) => ({
@@ -88,6 +91,7 @@ export function createWorkloadAndCheckers(
   return {
     workload: run,
     checkers: checkers.map((checker) => new IsolatedChecker(checker)),
+    crashes: ofCrashes,
     liveness,
     commands,
   };

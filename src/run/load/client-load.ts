@@ -58,7 +58,7 @@ export interface Retries {
   readonly untilUs: Micros;
   readonly pauseUs: Micros;
   /** The pause doubles up to this. Default: it stays the same. */
-  readonly longestPauseUs?: Micros;
+  readonly longestPauseUs?: Micros | undefined;
   /**
    * Whether each client is sticky, that is, asks only one node. Default: a client counts as sticky if the same node
    * repeatedly refuses it at once.
@@ -130,7 +130,7 @@ export class ClientLoad {
   start(options: {
     ratePerSecond: number;
     random: Random;
-    fixed?: FixedArrivals;
+    fixed?: FixedArrivals | undefined;
     nextOperation: () => Operation;
   }): void {
     const { clock } = this.context;

@@ -31,27 +31,27 @@ export interface Progress {
   readonly leader?: { readonly word: string; readonly node: NodeId };
 }
 
-/** What the reporter reads of a run's phases. */
-interface Phases {
-  readonly episodes?: { readonly progress: Progress['steps'] } | undefined;
-  readonly sequences?: Phases['episodes'];
-  readonly meetings?: { readonly waitedUs: Micros } | undefined;
+/** What the reporter reads of a started cluster. */
+interface Testbed {
+  readonly injector: { inForce(): string[] };
   leader(): NodeId | undefined;
   elapsedUs(): Micros;
-  faultsInForce(): string[];
 }
 
 const INTERVAL_MS = 200;
 
 /** Reports the progress of a run whenever its phase or activity changes, and periodically in between. */
 export class ProgressReporter {
+  /** Set once the cluster has started. */
+  testbed: Testbed | undefined;
+  steps: Progress['steps'];
   private step: Pick<Progress, 'phase' | 'text'> = { phase: 'starting' };
-  private phases: Phases | undefined;
   private reportedMs = 0;
 
   constructor(
     private readonly plan: RunPlan,
     private readonly counts: RunCounts,
+    private readonly waitedUs: () => Micros,
     private readonly onProgress: (progress: Progress) => void,
   ) {}
 
@@ -63,11 +63,6 @@ export class ProgressReporter {
   /** Reports if a report is due. A simulation calls this, because it blocks the timer. */
   reportIfDue(): void {
     if (performance.now() - this.reportedMs >= INTERVAL_MS) this.report();
-  }
-
-  /** Adds time, faults and leader to the reports, once the cluster has started. */
-  follow(phases: Phases): void {
-    this.phases = phases;
   }
 
   enter(phase: Progress['phase']): void {
@@ -84,10 +79,10 @@ export class ProgressReporter {
     this.reportedMs = performance.now();
     const { options, system, systemOptions } = this.plan;
     const { ok, fail, info } = this.counts;
-    const leader = this.phases?.leader();
-    const elapsedUs = this.phases?.elapsedUs() ?? 0;
-    const steps = hasSequences(options) ? (this.phases?.episodes ?? this.phases?.sequences)?.progress : undefined;
-    const limitUs = usFromMs(options.timeLimitMs) + (this.phases?.meetings?.waitedUs ?? 0);
+    const leader = this.testbed?.leader();
+    const elapsedUs = this.testbed?.elapsedUs() ?? 0;
+    const steps = hasSequences(options) ? this.steps : undefined;
+    const limitUs = usFromMs(options.timeLimitMs) + this.waitedUs();
     this.onProgress({
       ...this.step,
       elapsedUs,
@@ -97,7 +92,7 @@ export class ProgressReporter {
       fail,
       info,
       nemeses: this.plan.nemeses.map(({ nemesis }) => nemesis.name),
-      faults: this.phases?.faultsInForce() ?? [],
+      faults: this.testbed?.injector.inForce() ?? [],
       ...(leader !== undefined && {
         leader: { word: (wordsOf(system, systemOptions) ?? LEADER_WORDS).leader, node: leader },
       }),

@@ -21,7 +21,11 @@ export function writeSchedule(folder: RunFolder, options: RunOptions): void {
 }
 
 /** The fields of a run's record that depend on its folder. */
-export function placeOf(options: RunOptions, startedAt: Date, folder?: RunFolder): Pick<RunRecord, 'id' | 'replay'> {
+export function folderFields(
+  options: RunOptions,
+  startedAt: Date,
+  folder?: RunFolder,
+): Pick<RunRecord, 'id' | 'replay'> {
   return {
     id: folder?.id ?? runName(options, startedAt),
     replay: options.schedule ? replayFileCommand(folder?.file(SCHEDULE_FILE) ?? SCHEDULE_FILE) : replayCommand(options),

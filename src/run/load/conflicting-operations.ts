@@ -11,7 +11,7 @@ import type { Cues } from '../faults/cues.js';
 import { type Aimed, updateAt } from './aimed.js';
 import type { ClientLoad } from './client-load.js';
 
-interface RivalsContext {
+interface ConflictsContext {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly random: Random;
@@ -63,14 +63,14 @@ const MOST_MUTE_HOLDS = 16;
  * - At the release the load moves on to fresh keys, and the old ones are read.
  * - If the node has stored something meanwhile, a nemesis may crash it, and they are read again.
  */
-export class Rivals {
+export class ConflictingOperations {
   private latest: Operation | undefined;
   /** By place: how often a node has synced while it was stuck there. */
   private readonly halfStored = new Map<string, number>();
   private holds = 0;
   private hasAnswered = false;
 
-  constructor(private readonly context: RivalsContext) {}
+  constructor(private readonly context: ConflictsContext) {}
 
   onOutcome(operation: Operation, { type }: Answer): void {
     if (type === 'ok' && !onlyReads(operation)) this.latest = operation;
@@ -254,10 +254,10 @@ interface Hold {
   readonly node: NodeId;
   readonly holdUs: Micros;
   readonly endUs: Micros;
-  /** The rivals, the latest first, and then the updates that the thread may be working on. */
+  /** The conflicting updates, the latest first, and then the updates that the thread may be working on. */
   readonly updates: Operation[];
   isHeld: boolean;
-  /** Whether a rival has succeeded during the hold. */
+  /** Whether a conflicting update has succeeded during the hold. */
   isRaced: boolean;
   /** Whether the held node has left a request unanswered. */
   isStuck: boolean;

@@ -6,7 +6,7 @@ import { mostHitBy } from '../../core/ports/faults.js';
 import { updateAt } from '../load/aimed.js';
 import type { AuditReads, ReadsContext } from './audit-reads.js';
 
-interface BaitsContext extends ReadsContext {
+interface WritesContext extends ReadsContext {
   readonly leader: () => NodeId | undefined;
   readonly renewKeys: () => void;
 }
@@ -18,11 +18,11 @@ const TAIL = 2;
 const CHASE = { updates: 3, readsPerDelay: 4, mostReads: 24 } as const;
 
 /** Sends the updates without which a fault would seldom do damage that lasts. A sparse load has too few by chance. */
-export class Baits {
+export class TargetedWrites {
   private hasTail = false;
 
   constructor(
-    private readonly context: BaitsContext,
+    private readonly context: WritesContext,
     private readonly reads: AuditReads,
   ) {}
 

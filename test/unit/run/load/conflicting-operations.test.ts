@@ -9,7 +9,7 @@ import type { Entered } from '../../../../src/core/ports/functions.js';
 import { Cues } from '../../../../src/run/faults/cues.js';
 import type { Aimed } from '../../../../src/run/load/aimed.js';
 import type { ClientLoad } from '../../../../src/run/load/client-load.js';
-import { Rivals } from '../../../../src/run/load/rivals.js';
+import { ConflictingOperations } from '../../../../src/run/load/conflicting-operations.js';
 
 /** What a hold of a write of `k1` asks the load for. */
 function rivalOf(maySkip: boolean): Promise<Aimed> {
@@ -18,7 +18,7 @@ function rivalOf(maySkip: boolean): Promise<Aimed> {
     const ask = (request: Aimed) => Promise.resolve(asked(request));
     const load = () => ({ outstandingOperations, ask }) as unknown as ClientLoad;
     const context = { clock: new RealClock(), nodes: ['n1'], random: new Random(1), workload: {}, cues: new Cues() };
-    new Rivals({ ...context, load, maySkip }).race({ node: 'n1' } as Entered, 60e6);
+    new ConflictingOperations({ ...context, load, maySkip }).race({ node: 'n1' } as Entered, 60e6);
   });
 }
 
@@ -42,10 +42,18 @@ it.each([
   const [clock, cues] = [new HarnessClock(world), new Cues()];
   const ask = () => new Promise((answer) => answers && answer({ type: 'ok' }));
   const load = () => ({ outstandingOperations: [], ask, renewKeys: () => {} }) as unknown as ClientLoad;
-  const rivals = new Rivals({ clock, cues, load, nodes: ['n1'], random: new Random(1), workload: {}, maySkip: true });
+  const conflicts = new ConflictingOperations({
+    clock,
+    cues,
+    load,
+    nodes: ['n1'],
+    random: new Random(1),
+    workload: {},
+    maySkip: true,
+  });
   const play = async () => {
     const waiting = cues.next('hold', 0, clock, 200_000);
-    const { entered } = rivals.race({ node: 'n1', release: () => {} } as Entered, 100_000);
+    const { entered } = conflicts.race({ node: 'n1', release: () => {} } as Entered, 100_000);
     cues.countStep('n1', step);
     await sleep(clock, 100_000);
     entered.release();
@@ -62,9 +70,9 @@ it('a hold reads the newest update under way and the latest acknowledged one, no
   const load = () => ({ outstandingOperations: ['lost', 'too', 'new'].map(write), ask }) as unknown as ClientLoad;
   const workload = { readsOf: ({ key = '' }: Operation) => [{ f: 'read', key }] };
   const context = { clock, cues: new Cues(), load, nodes: ['n1'], random: new Random(1), workload, maySkip: true };
-  const rivals = new Rivals(context);
-  rivals.onOutcome(write('acknowledged'), { type: 'ok' });
-  rivals.race({ node: 'n1' } as Entered, 100_000);
+  const conflicts = new ConflictingOperations(context);
+  conflicts.onOutcome(write('acknowledged'), { type: 'ok' });
+  conflicts.race({ node: 'n1' } as Entered, 100_000);
   await world.run(() => sleep(clock, 100_000), new AbortController().signal);
   expect(read).toEqual(new Set(['new', 'acknowledged']));
 });
@@ -87,7 +95,15 @@ function stuckNode(answersReads: (atUs: number) => boolean) {
     readsOf: ({ key = '' }: Operation) => [{ f: 'read', key }],
     renewKeys: () => void afterRelease.push('fresh keys'),
   };
-  const rivals = new Rivals({ clock, cues, load, nodes: ['n1'], random: new Random(1), workload, maySkip: true });
+  const conflicts = new ConflictingOperations({
+    clock,
+    cues,
+    load,
+    nodes: ['n1'],
+    random: new Random(1),
+    workload,
+    maySkip: true,
+  });
   /** Whether the node crashes after each of the holds at these places. */
   const holdAt = (places: readonly string[]) =>
     world.run(async () => {
@@ -95,7 +111,7 @@ function stuckNode(answersReads: (atUs: number) => boolean) {
       for (const place of places) {
         const waiting = cues.next('hold', 0, clock, clock.nowUs() + 101_000);
         isHeld = true;
-        const race = rivals.race({ node: 'n1', function: place, release: () => {} } as Entered, 100_000);
+        const race = conflicts.race({ node: 'n1', function: place, release: () => {} } as Entered, 100_000);
         cues.countStep('n1', 'sync');
         await sleep(clock, 100_000);
         isHeld = false;

@@ -1,0 +1,129 @@
+import type { Cluster, ClusterResults, FaultSettings, NodeObservers, SimulatorSettings } from '../backends/cluster.js';
+import { AssayError, invariant } from '../core/kernel/errors.js';
+import { runNodes } from '../core/kernel/ids.js';
+import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
+import { awaitedFunctions } from './faults/aim.js';
+import { omissionsOf } from './plan/omissions.js';
+import { plannedKinds } from './plan/plan-run.js';
+import { scheduledFaults } from './plan/plan-schedule.js';
+import type { RunContext } from './run-context.js';
+
+/** Starts the run's cluster. In real time, the clock of the result stops when the run is cut off. */
+export async function startCluster(run: RunContext): Promise<Cluster> {
+  const { backend, system, systemOptions, options, traits, workload } = run.plan;
+  if (!traits.virtualTime) run.livenessLog.measure();
+  run.progress.enter('starting');
+  run.environment.onUse('starts');
+  const timing = options.schedule?.timing;
+  const cluster = await backend.start({
+    system,
+    systemOptions,
+    nodes: runNodes(options),
+    workload: workload.name,
+    random: run.random.fork(timing ? `cluster ${timing}` : 'cluster'),
+    startTimeoutMs: options.startTimeoutMs,
+    signal: run.signal,
+    onNote: run.note,
+    onProgress: (text) => run.progress.say(text),
+    ...faultSettings(run),
+    ...simulatorSettings(run),
+    ...nodeObservers(run),
+    ...clusterResults(run),
+  });
+  run.cluster = cluster;
+  if (traits.virtualTime && options.usersPlugins) run.plugins.keepTime(cluster.clock);
+  run.livenessLog.follow(cluster);
+  Object.assign(run.facts, cluster.facts);
+  const stopping = traits.virtualTime ? cluster : run.cutOff.withStoppingClock(cluster);
+  for (const hook of run.hooks.named('afterStart')) await hook(stopping);
+  return stopping;
+}
+
+/** Runs `main` in the cluster's time. Rejects as soon as the user interrupts, even if `main` never settles. */
+export function drive({ cluster, signal }: RunContext, main: () => Promise<void>): Promise<void> {
+  invariant(cluster, () => 'the cluster has not started');
+  const work = cluster.run(main);
+  return new Promise((resolve, reject) => {
+    const abort = (): void =>
+      reject(new AssayError('harness', 'the run was interrupted', 'What was recorded until then is kept.'));
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort, { once: true });
+    work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+}
+
+/** Keeps the cluster's figures as they are at the end of the history. */
+export function takeMeasurements(run: RunContext, cluster: Cluster): void {
+  run.durationUs = run.cutOff.cut?.atUs ?? cluster.clock.nowUs();
+  run.bugEffects = cluster.bugEffects?.();
+  const calls = withoutUndefined({ systemCalls: cluster.systemCalls?.() });
+  Object.assign(run.facts, calls, cluster.caveats?.(), omissionsOf(run.plan, run.faulty.untested));
+}
+
+export async function removeCluster(run: RunContext): Promise<void> {
+  run.livenessLog.stopMeasuring();
+  await run.keepingError(() => run.hooks.emit('beforeRemoval'));
+  await run.keepingError(() => run.cluster?.[Symbol.asyncDispose]());
+  run.hooks.emit('afterRemoval');
+}
+
+function faultSettings({ plan, hooks }: RunContext): FaultSettings {
+  return {
+    kinds: plannedKinds(plan),
+    upgrades: [
+      ...plan.nemeses.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgrade])),
+      ...scheduledFaults(plan.options).flatMap((fault) => (fault.kind === 'upgrade' ? [fault.options] : [])),
+    ],
+    calmFromUs: () => hooks.ask('calmFromUs')[0] ?? 0,
+    isChangeHopeless: (askedUs) => hooks.ask('isChangeHopeless', askedUs).includes(true),
+  };
+}
+
+function simulatorSettings({ plan, environment, cutOff, progress }: RunContext): SimulatorSettings {
+  const { options } = plan;
+  const isAimed = [...plan.nemeses, ...(options.schedule?.faults ?? [])].some(({ at }) => at);
+  return {
+    isUsers: options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
+    isLean: options.lean === true,
+    isThrifty: options.thrifty === true,
+    tellsMembers: options.tellsMembers === true,
+    hasFreeLogs: options.freeLogs === true,
+    holdsThreads: options.holdsThreads === true,
+    seesFunctions: isAimed || (environment.onFunctions ?? environment.awaitedFunctions) !== undefined,
+    awaitedFunctions: [...awaitedFunctions(plan), ...(environment.awaitedFunctions ?? [])],
+    onlooker: environment.onlooker,
+    onBusy: () => {
+      cutOff.look();
+      progress.reportIfDue();
+    },
+  };
+}
+
+function nodeObservers({ hooks, recorder }: RunContext): Optional<NodeObservers> {
+  const isRecording = (): boolean => !recorder.isClosed;
+  return {
+    onSend: hooks.listener('onSend', isRecording),
+    onLogLine: hooks.listener('onLogLine', isRecording),
+    onDiskStep: hooks.listener('onDiskStep', isRecording),
+    onDiskLoss: hooks.listener('onDiskLoss', isRecording),
+    onCall: hooks.listener('onCall', isRecording),
+    onAnswer: hooks.listener('onAnswer'),
+    onStderr: hooks.listener('onStderr'),
+    onSave: hooks.listener('onSave'),
+  };
+}
+
+function clusterResults(run: RunContext): Optional<ClusterResults> {
+  return {
+    folder: run.folder?.path,
+    onWriteError: run.keepWriteError,
+    onTrace: run.recorder.recordTrace,
+    onLog: (node, log) => {
+      run.logs.set(node, log);
+      run.environment.onLog?.(node, log);
+    },
+    onDataFiles: run.plan.system.dataFiles && ((node, files) => run.dataFiles.set(node, files)),
+    onCrash: run.hooks.listener('onCrash'),
+    onSdk: run.hooks.listener('onSdk'),
+  };
+}

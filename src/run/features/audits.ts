@@ -1,0 +1,39 @@
+import { Audit } from '../audit/audit.js';
+import type { Clients } from '../load/clients.js';
+import type { FaultLoad } from '../load/fault-load.js';
+import type { Replicas } from '../load/replicas.js';
+import type { Testbed } from '../testbed.js';
+
+/** Ends each episode by doing what would show a loss. A schedule has no episodes, and only repeats their reads. */
+export function addAudit(
+  testbed: Testbed,
+  { load }: Clients,
+  replicas: Replicas,
+  faultLoad: FaultLoad | undefined,
+): Audit | undefined {
+  const { plan, hooks, workload, liveness, random } = testbed.run;
+  if (!plan.options.audits) return undefined;
+  const audit =
+    faultLoad &&
+    new Audit({
+      ...testbed.faultContext,
+      cluster: testbed.cluster,
+      workload,
+      faultLoad,
+      load,
+      random: random.fork('audit'),
+      suspects: () => liveness.status.returnedWithLess(),
+      quorum: liveness.quorumRule.quorum,
+      recoveryMs: plan.options.recoveryMs,
+      awaitsVerdict: () => liveness.healedMajority?.awaits(testbed.clock.nowUs()) === 'service',
+    });
+  hooks.add({
+    onFault: (event) => audit?.onFault(event),
+    onOutcome: (operation, answer) => {
+      audit?.reads.onOutcome(operation, answer);
+      if (answer.type === 'ok' && operation.node) replicas.afterRead(operation.node);
+    },
+    onLoadEnd: () => audit?.reads.stop(),
+  });
+  return audit;
+}

@@ -1,0 +1,23 @@
+import type { Cluster } from '../../backends/cluster.js';
+import type { RunContext } from '../run-context.js';
+
+/** Runs the program of an adapter's `client: { program }` for as long as the cluster, and judges it. */
+export function addClientProgram({ plan, hooks, commands, folder, note, keepWriteError }: RunContext): void {
+  if (!plan.system.programOfClient || commands) return;
+  const afterStart = async (cluster: Cluster): Promise<void> => {
+    const { ClientProgram } = await import('../client-program/client-program.js');
+    const program = new ClientProgram(plan, cluster, ({ kind, what }) => {
+      if (kind !== 'late') note(`the client program ${what}, and is started again`);
+    });
+    hooks.add({
+      beforeClients: () => program.start(),
+      clientContext: () => ({ inProgram: program.client }),
+      onPhase: (phase) => phase === 'heal' && program.endLoad(),
+      whyNoQuiescence: () => (program.isMostlyBroken ? 'the client program did not work' : undefined),
+      beforeRemoval: () => program.stop(),
+      afterRemoval: () => folder && program.saveLog({ folder: folder.path, onWriteError: keepWriteError }),
+      checks: () => [program.conclude() ?? []].flat(),
+    });
+  };
+  hooks.add({ afterStart });
+}

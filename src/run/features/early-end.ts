@@ -1,0 +1,64 @@
+import { LIVELOCK, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
+import { DeadCluster } from '../judge/dead-cluster.js';
+import { LivelockWatch } from '../judge/livelock-watch.js';
+import type { SdkReports } from '../judge/sdk-reports.js';
+import { ViolationWatch } from '../judge/violation-watch.js';
+import type { RunContext } from '../run-context.js';
+
+/** Ends a run of guests whose nodes exchange the same messages for ever. */
+export function addLivelockWatch(run: RunContext): void {
+  const { options } = run.plan;
+  // A schedule that is meant to show another violation must be left to reach it.
+  if (!run.hasGuests || run.commands || (options.schedule?.shows?.checker ?? LIVELOCK) !== LIVELOCK) return;
+  const watch = new LivelockWatch(options, run.liveness, (what) => {
+    // The note is an event, so that a repeat which ends after as many events gets this far too.
+    run.note(what);
+    endAtViolation(run);
+  });
+  run.hooks.add({
+    onEvent: (event) => run.recorder.timeline.isHearsay(event) || watch.observe(event),
+    onSend: watch.onSend,
+    checks: () => (watch.check ? [watch.check] : []),
+  });
+}
+
+/** Cuts the run off at its limits, and when a crashed cluster serves nobody. */
+export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
+  const { plan, cutOff, recorder } = run;
+  const { endsAtViolation } = run.environment.limits;
+  const awaitsSilence = endsAtViolation === 'if-silent';
+  const watch =
+    endsAtViolation &&
+    new ViolationWatch({
+      plan,
+      checkers: [...run.checkers, sdk.checker],
+      awaitsSilence,
+      memberChanges: () => run.members.changes,
+      onViolation: () => endAtViolation(run),
+    });
+  const onSilence = (isHealed: boolean): void => {
+    const hasCrashed = run.crashes.hasViolation?.() || sdk.checker.hasPanic();
+    if (isHealed && hasCrashed) cutOff.end('standstill');
+    else if (watch && awaitsSilence) watch.onSilence();
+  };
+  const endsInSilence = (plan.options.thrifty && !plan.options.schedule?.shows) || awaitsSilence;
+  const dead = endsInSilence ? new DeadCluster(plan.options, run.liveness, onSilence) : undefined;
+  run.hooks.add({
+    onEvent: (event) => {
+      cutOff.observe(event);
+      if (watch && !recorder.timeline.isHearsay(event)) watch.observe(event);
+      dead?.observe(event);
+    },
+  });
+}
+
+/** Whether the run waits no more for its cluster. Minutes of stuck guests cost much, and would show the same again. */
+export function endsAtStandstill({ plan, hasGuests, liveness }: RunContext): boolean {
+  const wanted = plan.options.schedule?.shows?.checker;
+  return hasGuests && (wanted === undefined || STANDSTILL_CHECKS.includes(wanted)) && liveness.hasStoodStill();
+}
+
+/** Acts only on a run in progress. Before its first phase, a cluster that fails to start should end with its own error. */
+function endAtViolation({ counts: { phase = 'end' }, cutOff }: RunContext): void {
+  if (phase !== 'end') cutOff.end('violation');
+}

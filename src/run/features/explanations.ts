@@ -1,0 +1,26 @@
+import { wordsOf } from '../../core/contracts/node-words.js';
+import { Circumstances } from '../judge/circumstances.js';
+import { LikelyCause } from '../judge/likely-cause.js';
+import { UnservingNodes } from '../judge/unserving-nodes.js';
+import { ServerVersions } from '../record/server-version.js';
+import type { RunContext } from '../run-context.js';
+
+/** Gives each finding its likely cause and its circumstances, and the run the versions of its servers. */
+export function addExplanations({ plan, hooks, recorder, logs, facts, folder }: RunContext): void {
+  const { timeline } = recorder;
+  const likelyCause = new LikelyCause(plan);
+  const circumstances = new Circumstances(wordsOf(plan.system, plan.systemOptions));
+  const unserving = new UnservingNodes();
+  const versions = new ServerVersions();
+  hooks.add({
+    onEvent: (event) => {
+      if (event.kind !== 'trace') likelyCause.observe(event);
+      if (!timeline.isHearsay(event)) circumstances.observe(event);
+      unserving.observe(event);
+      versions.observe(event);
+    },
+    onDiskLoss: circumstances.onDiskLoss,
+    afterRemoval: () => Object.assign(facts, versions.facts(plan.system.name, folder ? logs.values() : [])),
+    explain: (checks) => unserving.addTo(circumstances.addTo(likelyCause.addTo(checks)), timeline.withoutCopied(logs)),
+  });
+}

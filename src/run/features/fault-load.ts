@@ -1,0 +1,26 @@
+import type { Clients } from '../load/clients.js';
+import { FaultLoad } from '../load/fault-load.js';
+import type { Testbed } from '../testbed.js';
+
+/** In a run with episodes, adds operations around each fault and for each new leader. */
+export function addFaultLoad(testbed: Testbed, clients: Clients): FaultLoad | undefined {
+  const { plan, hooks } = testbed.run;
+  if (!plan.nemeses.some(({ episode }) => episode)) return undefined;
+  const load = newFaultLoad(testbed, clients);
+  hooks.add({
+    onNewLeader: () => clients.started && load.onNewLeader(),
+    onFault: (event) => load.onFault(event),
+    onOutcome: (_, { type }) => type === 'ok' && load.onSuccess(),
+    prolongsLoad: () => true,
+  });
+  return load;
+}
+
+/** A source of further operations, which ends with the load. */
+export function newFaultLoad({ run, clock }: Testbed, clients: Clients): FaultLoad {
+  const load = new FaultLoad(clock, run.random.fork('fault load'), (node) =>
+    node === undefined ? clients.started?.addOperation() : void clients.started?.ask({ node, takes: () => true }),
+  );
+  run.hooks.add({ onLoadEnd: () => load.stop() });
+  return load;
+}

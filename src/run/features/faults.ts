@@ -1,0 +1,135 @@
+import { hasMetFaults } from '../../checkers/evidence/evidence.js';
+import type { Micros } from '../../core/kernel/units.js';
+import type { Audit } from '../audit/audit.js';
+import { episodeLimit } from '../faults/episode-limit.js';
+import { Episodes } from '../faults/episodes.js';
+import { FaultSequences } from '../faults/fault-sequences.js';
+import { MajorityFirst } from '../faults/majority-first.js';
+import { NemesisRounds } from '../faults/nemesis-rounds.js';
+import { playFaults } from '../faults/play-schedule.js';
+import type { ScheduleWatch } from '../faults/schedule-watch.js';
+import type { TwinMeetings } from '../faults/twin-meetings.js';
+import { awaitsLeaderChange } from '../judge/run-checkers.js';
+import type { Clients } from '../load/clients.js';
+import type { FaultLoad } from '../load/fault-load.js';
+import type { PlannedNemesis } from '../plan/plan-nemesis.js';
+import type { Testbed } from '../testbed.js';
+import { endsAtStandstill } from './early-end.js';
+import type { Holds } from './holds.js';
+
+/** The features that take part in faults. Each is undefined in a run without it. */
+interface Partners extends Holds {
+  readonly faultLoad: FaultLoad | undefined;
+  readonly audit: Audit | undefined;
+  readonly meetings: TwinMeetings | undefined;
+  readonly watch: ScheduleWatch | undefined;
+}
+
+/** Starts the rounds and the sequences of these nemeses. Steps with `after=rounds` also wait for `episodes`. */
+type Play = (nemeses: readonly PlannedNemesis[], untilUs: Micros, episodes?: Promise<void>) => Promise<unknown>[];
+
+/** Returns the function that starts the run's schedule, or else its nemeses. */
+export function addFaults(testbed: Testbed, clients: Clients, partners: Partners): () => Promise<unknown>[] {
+  const { run, clock, injector, faultContext } = testbed;
+  const { schedule } = run.plan.options;
+  run.hooks.add({
+    isChangeHopeless: (askedUs) => {
+      const nowUs = clock.nowUs();
+      const calmUs = injector.inForce().length > 0 ? nowUs : injector.calmFromUs;
+      return run.liveness.membership?.isHopeless(Math.max(askedUs, calmUs), nowUs) ?? false;
+    },
+  });
+  if (schedule)
+    return () => [playFaults(schedule.faults, { ...faultContext, endUs: testbed.loadEndUs, watch: partners.watch })];
+  const play = addNemeses(testbed, clients, partners);
+  const throughout = run.plan.nemeses.filter(({ episode }) => episode === undefined);
+  return () =>
+    play(throughout, testbed.loadEndUs, partners.faultLoad && playEpisodes(testbed, clients, partners, play));
+}
+
+function addNemeses(
+  { run, clock, injector, poller, faultContext }: Testbed,
+  clients: Clients,
+  partners: Partners,
+): Play {
+  const { plan, liveness, random } = run;
+  const { faultLoad, audit } = partners;
+  const context = { ...faultContext, hasEvidence: () => hasMetFaults(run.counts, awaitsLeaderChange(plan)) };
+  const majorityFirst =
+    liveness.healedMajority &&
+    new MajorityFirst({
+      ...context,
+      random: random.fork('majority'),
+      judge: liveness.healedMajority,
+      cluster: liveness.quorumRule,
+      load: clients.load,
+      leader: () => poller.leader() ?? poller.lastLeader,
+    });
+  const rounds = new NemesisRounds(
+    {
+      ...context,
+      ...partners,
+      majorityFirst,
+      random: random.fork('nemesis'),
+      beforeFault: faultLoad && (() => faultLoad.beforeFault()),
+      beforeHeal: audit && ((healed) => audit.reads.beforeHeal(healed)),
+    },
+    injector,
+  );
+  const sequences = new FaultSequences(
+    {
+      ...context,
+      random: random.fork('sequences'),
+      recoveryMs: plan.options.recoveryMs,
+      startTimeoutMs: plan.options.startTimeoutMs,
+      awaitsVerdict: () => liveness.healedMajority?.awaits(clock.nowUs()) === 'service',
+      renewKeys: () => run.workload.renewKeys?.(),
+      leaders: () => poller.leaders(),
+      electionsMs: clients.electionsMs,
+      probing: faultLoad && ((waiting) => faultLoad.probing(waiting)),
+    },
+    injector,
+    rounds,
+  );
+  run.progress.steps = sequences.progress;
+  run.hooks.add({
+    onOutcome: (operation, answer, invokedUs) => sequences.onOutcome(operation, answer, invokedUs),
+    prolongsLoad: () => majorityFirst !== undefined,
+  });
+  return (nemeses, untilUs, episodes) => {
+    majorityFirst?.expect(nemeses);
+    const repeating = nemeses.filter(({ after }) => after === undefined);
+    const steps = nemeses.filter(({ after }) => after !== undefined);
+    const own = rounds.run(repeating, untilUs);
+    const all = episodes ? Promise.all([own, episodes]) : own;
+    return [all, sequences.run(steps, all)];
+  };
+}
+
+function playEpisodes(testbed: Testbed, clients: Clients, { faultLoad, audit }: Partners, play: Play): Promise<void> {
+  const { run, cluster, clock, injector, poller } = testbed;
+  const { plan, environment, signal } = run;
+  const systemCalls = (): number => Number.parseInt(cluster.systemCalls?.() ?? '0', 10);
+  const isWithinLimits = episodeLimit(environment.limits.episodes, systemCalls);
+  const hasLeader = poller.leader() !== undefined;
+  const episodes = new Episodes(plan.nemeses, {
+    clock,
+    audit,
+    recovery: clients.recovery,
+    recoveryMs: plan.options.recoveryMs,
+    play: (nemeses, untilUs) => Promise.all(play(nemeses, untilUs)),
+    isInOrder: (sinceUs) => !hasLeader || poller.hasLeaderSince(sinceUs),
+    addOperation: () => faultLoad?.add(1),
+    mayGoOn: (played) => {
+      environment.onEpisodeEnd(clock.nowUs(), Object.fromEntries(run.counts.faults));
+      return !signal.aborted && !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits(played);
+    },
+  });
+  run.progress.steps = episodes.progress;
+  run.hooks.add({
+    playedOptions: () => ({
+      nemeses: plan.options.nemeses.filter((each) => !episodes.leftOut.some(({ spec }) => spec === each)),
+    }),
+  });
+  return episodes.run();
+}

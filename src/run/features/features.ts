@@ -1,0 +1,60 @@
+import type { ScheduleWatch } from '../faults/schedule-watch.js';
+import type { Contacts } from '../faults/twin-meetings.js';
+import type { SdkReports } from '../judge/sdk-reports.js';
+import type { Clients } from '../load/clients.js';
+import type { RunContext } from '../run-context.js';
+import type { Testbed } from '../testbed.js';
+import { addAssertions } from './assertions.js';
+import { addAudit } from './audits.js';
+import { addCallersNodeObservers, addCallersRunObservers } from './caller.js';
+import { addClientProgram } from './client-program.js';
+import { addCrashes } from './crashes.js';
+import { addClientCues, addNodeCues } from './cues.js';
+import { addEarlyEnd, addLivelockWatch } from './early-end.js';
+import { addExplanations } from './explanations.js';
+import { addFaultLoad } from './fault-load.js';
+import { addFaults } from './faults.js';
+import { addHolds } from './holds.js';
+import { addStatusProbes, replicasOf } from './status-probes.js';
+import { addScheduleWatch, addStory } from './stories.js';
+import { addTraitors, addTwins } from './twins.js';
+
+/** What a run's phases need of the features that began before the cluster. */
+export interface Observers {
+  readonly scheduleWatch: ScheduleWatch | undefined;
+  readonly sdk: SdkReports;
+  readonly contacts: Contacts | undefined;
+}
+
+/** Adds the features that must listen from the cluster's start. Another order may change the events of a seed. */
+export function addObservers(run: RunContext): Observers {
+  addCallersNodeObservers(run);
+  addStory(run);
+  const scheduleWatch = addScheduleWatch(run);
+  addLivelockWatch(run);
+  addCrashes(run);
+  const sdk = addAssertions(run);
+  addExplanations(run);
+  addNodeCues(run);
+  const contacts = addTraitors(run);
+  addClientProgram(run);
+  addCallersRunObservers(run);
+  addEarlyEnd(run, sdk);
+  return { scheduleWatch, sdk, contacts };
+}
+
+/**
+ * Adds the features that steer clients and faults. Another order may change the events of a seed.
+ *
+ * @returns the function that starts the faults. Its promises resolve when these have been played.
+ */
+export function addLoadFeatures(testbed: Testbed, clients: Clients, observers: Observers): () => Promise<unknown>[] {
+  const replicas = replicasOf(testbed, (event) => testbed.isOver || testbed.run.recorder.record(event));
+  const faultLoad = addFaultLoad(testbed, clients);
+  addClientCues(testbed.run);
+  const meetings = addTwins(testbed, clients, replicas, observers.contacts);
+  const audit = addAudit(testbed, clients, replicas, faultLoad);
+  addStatusProbes(testbed, replicas);
+  const holds = addHolds(testbed, clients, faultLoad);
+  return addFaults(testbed, clients, { faultLoad, meetings, audit, watch: observers.scheduleWatch, ...holds });
+}

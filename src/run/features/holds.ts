@@ -1,0 +1,29 @@
+import { Aim } from '../faults/aim.js';
+import type { Clients } from '../load/clients.js';
+import { ConflictingOperations } from '../load/conflicting-operations.js';
+import type { FaultLoad } from '../load/fault-load.js';
+import type { Testbed } from '../testbed.js';
+import { newFaultLoad } from './fault-load.js';
+
+export interface Holds {
+  readonly aim: Aim;
+  readonly conflicts?: ConflictingOperations;
+}
+
+/** Brings threads to the code sites that faults wait for, and races other operations against those that are held. */
+export function addHolds(testbed: Testbed, clients: Clients, faultLoad: FaultLoad | undefined): Holds {
+  const { plan, hooks, workload, random } = testbed.run;
+  const drawsSites = plan.nemeses.some(({ at }) => at?.name === 'any');
+  const load = faultLoad ?? (drawsSites ? newFaultLoad(testbed, clients) : undefined);
+  const aim = new Aim({ ...testbed.faultContext, load });
+  if (!plan.nemeses.some(({ at }) => at)) return { aim };
+  const conflicts = new ConflictingOperations({
+    ...testbed.faultContext,
+    workload,
+    random: random.fork('rivals'),
+    load: clients.load,
+    maySkip: workload.readsOf !== undefined || !plan.options.usersPlugins?.some(({ kind }) => kind === 'workload'),
+  });
+  hooks.add({ onOutcome: (operation, answer) => conflicts.onOutcome(operation, answer) });
+  return { aim, conflicts };
+}

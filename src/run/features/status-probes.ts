@@ -1,0 +1,32 @@
+import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { DigestEvent } from '../../core/history/events.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { nodesOf } from '../../core/ports/faults.js';
+import { Replicas } from '../load/replicas.js';
+import type { Testbed } from '../testbed.js';
+
+/** Asks the nodes for their status and their digests at the moments when damage would show. */
+export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Replicas): void {
+  const { plan, hooks, liveness } = run;
+  // Other simulated runs keep the events of their seeds.
+  const asksAtRestart = plan.options.audits || !plan.traits.virtualTime || nodeTraitsOf(plan.system).program;
+  hooks.add({
+    onStatus: ({ applied }) => applied && replicas.afterStatus(),
+    onFault: (event) => {
+      // A node shows what it has forgotten only until the others correct it, and two reports are needed to be sure.
+      const isRestart = event.phase === 'heal' && hasTrait(event.fault.kind, 'may-end');
+      if (isRestart) for (const node of nodesOf(event.fault)) poller.hurry(node, 2);
+      // The leader repairs a short log within a heartbeat.
+      if (isRestart && asksAtRestart) for (const node of nodesOf(event.fault)) poller.askForLog(node);
+      replicas.afterFault(event);
+      // The run waits for these reports.
+      if (event.phase === 'heal' && liveness.healedMajority) for (const node of cluster.nodes) poller.hurry(node, 2);
+    },
+    onStop: () => replicas.stop(),
+  });
+}
+
+export function replicasOf({ run, cluster }: Testbed, record: (event: DigestEvent) => void): Replicas {
+  const { status, health } = run.liveness;
+  return new Replicas({ system: run.plan.system, cluster, judge: status, traitors: health.copied, record });
+}

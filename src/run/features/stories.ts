@@ -1,0 +1,46 @@
+import { ownNamesOf } from '../../core/contracts/system.js';
+import { runNodes } from '../../core/kernel/ids.js';
+import { GuestStory } from '../../results/story/guest-story.js';
+import { Storyteller } from '../../results/story/storyteller.js';
+import { ScheduleWatch } from '../faults/schedule-watch.js';
+import { joinListeners } from '../record/listeners.js';
+import { writeSchedule } from '../record/run-folder.js';
+import type { RunContext } from '../run-context.js';
+
+/** Tells how a schedule led to the violation that it shows. */
+export function addStory({ plan, hooks, hasGuests, ownSteps }: RunContext): void {
+  const { options, system, systemOptions } = plan;
+  const shows = options.schedule?.shows;
+  if (!shows) return;
+  const ofSteps = ownSteps?.teller(runNodes(options));
+  const teller = new Storyteller(
+    shows,
+    system.words,
+    ofSteps,
+    system.guessesRoles?.(systemOptions),
+    ownNamesOf(system),
+  );
+  const ofGuests = hasGuests ? new GuestStory() : undefined;
+  hooks.add({
+    onEvent: (event) => teller.observe(event),
+    recordFields: ({ checks }) => ({ story: teller.tell(checks, ofGuests) }),
+  });
+  hooks.add(joinListeners(ofGuests));
+}
+
+/** Aims a schedule's faults, and stores with them what they followed, met and lost. */
+export function addScheduleWatch({ plan, hooks, hasGuests, folder }: RunContext): ScheduleWatch | undefined {
+  const { schedule } = plan.options;
+  if (!schedule || !plan.traits.replayable) return undefined;
+  // The shrinker's tries are not stored, but it needs to know what their power failures lost.
+  const losesFiles = hasGuests && schedule.faults.some(({ fault }) => fault.kind === 'power');
+  const isWatched = (schedule.shows && (folder || losesFiles)) || schedule.faults.some(({ after }) => after);
+  if (!isWatched) return undefined;
+  const watch = new ScheduleWatch(schedule, hasGuests);
+  hooks.add({
+    ...watch.listeners,
+    recordFields: ({ options, checks }) => ({ options: { ...options, schedule: watch.annotated(checks) ?? schedule } }),
+    onStore: ({ options }) => folder && writeSchedule(folder, options),
+  });
+  return watch;
+}

@@ -1,0 +1,68 @@
+import type { CheckResult } from '../../core/contracts/checker.js';
+import type { Operation } from '../../core/history/events.js';
+import type { RestStep } from '../../core/history/liveness-events.js';
+import { invariant } from '../../core/kernel/errors.js';
+import { verdictOf } from '../../results/verdict/run-verdict.js';
+import { isOnlySlow } from '../../results/verdict/slow-service.js';
+import { replicasOf } from '../features/status-probes.js';
+import { createWorkload } from '../judge/run-checkers.js';
+import type { Clients } from '../load/clients.js';
+import { reportsLeader } from '../plan/plan-run.js';
+import type { RunContext } from '../run-context.js';
+import type { Testbed } from '../testbed.js';
+import { converge } from './converge.js';
+import { examine } from './examine.js';
+import { ObservedCluster } from './observed-cluster.js';
+
+/**
+ * The last phase: without load, one client issues the pending requests until the cluster has converged. In virtual time,
+ * a cluster that promises to serve lone requests is then examined.
+ */
+export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: Operation[]): Promise<void> {
+  const { cluster } = testbed;
+  const { plan, liveness, random, livenessLog } = testbed.run;
+  const { system, options, traits } = plan;
+  const record = (step: RestStep): void => livenessLog.record({ ...step, timeUs: cluster.clock.nowUs() });
+  record({ kind: 'rest' });
+  const { lastPhase, limits, asksEachNode } = liveness;
+  invariant(lastPhase, () => 'the last phase has not begun');
+  const { convergence, statuses, settled, loneRequests } = lastPhase;
+  const common = { system, observed: new ObservedCluster(cluster, statuses, record), newClient: clients.newUnrecorded };
+  await converge(convergence, {
+    ...common,
+    asksEachNode,
+    pollsAfterFailure: lastPhase.watchesStandstill,
+    virtualTime: traits.virtualTime,
+    operationTimeoutMs: options.operationTimeoutMs,
+    isOver: () => cluster.clock.nowUs() >= lastPhase.deadlineUs,
+    newWorkload: () => createWorkload(plan, random.fork('second look')),
+  });
+  const hasConverged = !convergence.pending() && !convergence.failure;
+  // Before the examination, whose updates could overwrite a difference.
+  if (hasConverged) await replicasOf(testbed, livenessLog.record).compareAtRest();
+  // Skip the examination when replaying a run from before the check of membership changes, so that the run keeps its
+  // verdict.
+  const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;
+  // A traitor need not answer a lone request, nor hand over its leadership.
+  const isHonest = liveness.health.copied.size === 0;
+  if (electionMs !== undefined && reportsLeader(plan) && settled && hasConverged && isHonest) {
+    await examine(loneRequests, { ...common, electionMs, reads, operations: clients.firstOperations });
+  }
+  record({ kind: 'rested' });
+}
+
+/** Why the last phase could add nothing to `checks`, if so. */
+export function whyNoQuiescence(run: RunContext, checks: CheckResult[]): string | undefined {
+  const { limits, needsOnlyVerdict } = run.environment;
+  const verdict = verdictOf(checks, undefined);
+  if (run.error || run.cutOff.cut) return 'the run did not finish';
+  if (run.commands) return 'Assay has no client in a run of test commands';
+  if (limits.afterLoadUs !== undefined) return 'the run was meant to end early';
+  const [ofFeature] = run.hooks.ask('whyNoQuiescence');
+  if (ofFeature) return ofFeature;
+  if (run.plugins.hasThrownIn('status')) return 'the adapter threw in `status`';
+  if (verdict === 'invalid' && (needsOnlyVerdict || !isOnlySlow({ verdict, checks })))
+    return 'the run was invalid already';
+  const unhealed = run.liveness.unhealed();
+  return unhealed && `the harness never healed ${unhealed}`;
+}

@@ -1,0 +1,145 @@
+import type { Cluster } from '../backends/cluster.js';
+import { messageOf } from '../core/kernel/errors.js';
+import type { NodeId } from '../core/kernel/ids.js';
+import { type Micros, usFromMs } from '../core/kernel/units.js';
+import { type Clock, sleep } from '../core/ports/clock.js';
+import type { Faults } from '../core/ports/faults.js';
+import { sparingCompanions } from './faults/companion-faults.js';
+import { CrashRestarts } from './faults/crash-restarts.js';
+import { FaultInjector, type InjectorContext } from './faults/fault-injector.js';
+import { refusingDamage } from './faults/file-damage.js';
+import { SyncWatch } from './faults/sync-watch.js';
+import { StatusPoller } from './load/status-poller.js';
+import { isLeaderless, type RunPlan, reportsLeader } from './plan/plan-run.js';
+import type { RunContext } from './run-context.js';
+
+/** Longest wait for a first leader; after it, load and faults start without one. */
+const LEADER_TIMEOUT_MS = 10_000;
+
+/** What a run asks of its phases, whether it has clients or test commands. */
+export interface Phases {
+  readonly testbed: Testbed;
+  /** Takes the cluster from `setup` to `end`. */
+  perform(): Promise<void>;
+  /** The last phase, which is not part of the history. */
+  settle?(): Promise<void>;
+}
+
+interface TestbedOptions extends Pick<InjectorContext, 'clock' | 'traitors' | 'onJoining' | 'pauses'> {
+  readonly leanIntervalUs?: Micros | undefined;
+  readonly wrapFaults?: (faults: Faults) => Faults;
+}
+
+/** A started cluster with what any load needs: its status is polled, and its faults are injected and recorded. */
+export class Testbed {
+  readonly clock: Clock;
+  readonly poller: StatusPoller;
+  readonly syncs: SyncWatch;
+  readonly injector: FaultInjector;
+  /** Undefined before the load, and unless the run restarts crashed nodes. */
+  restarts: CrashRestarts | undefined;
+  isOver = false;
+
+  constructor(
+    readonly run: RunContext,
+    readonly cluster: Cluster,
+    options: TestbedOptions,
+  ) {
+    const { plan, hooks, recorder } = run;
+    const { clock, leanIntervalUs, wrapFaults = (faults) => faults } = options;
+    this.clock = clock;
+    this.syncs = new SyncWatch(clock);
+    this.poller = new StatusPoller({
+      clock,
+      leanIntervalUs,
+      nodes: cluster.nodes,
+      traitors: run.liveness.health.copied,
+      status: (node) => cluster.status(node),
+      onNewLeader: () => hooks.emit('onNewLeader'),
+      onStatus: (node, status) => {
+        const event = { kind: 'status', timeUs: clock.nowUs(), node, status } as const;
+        const syncUs = this.syncs.latestUs();
+        recorder.record(syncUs === undefined ? event : { ...event, syncUs });
+        hooks.emit('onStatus', status);
+      },
+    });
+    const possible = plan.traits.virtualTime ? cluster.faults : refusingDamage(cluster.faults);
+    this.injector = new FaultInjector({
+      ...options,
+      faults: wrapFaults(sparingCompanions(possible, cluster.programs?.companions)),
+      faulty: run.faulty,
+      members: run.members,
+      onBegin: (...begun) => hooks.emit('onFaultBegun', ...begun),
+      record: (event) => {
+        recorder.record(event);
+        hooks.emit('onFault', event);
+      },
+    });
+    hooks.add({ calmFromUs: () => this.injector.calmFromUs });
+    run.progress.testbed = this;
+  }
+
+  readonly leader = (): NodeId | undefined => this.poller.leader();
+
+  /** Time since the load began; 0 before that. */
+  elapsedUs(): Micros {
+    const nowUs = this.clock.nowUs();
+    return nowUs - (this.run.loadStartUs ?? nowUs);
+  }
+
+  /** When the load reaches its time limit. */
+  get loadEndUs(): Micros {
+    return (this.run.loadStartUs ?? 0) + usFromMs(this.run.plan.options.timeLimitMs);
+  }
+
+  /** What all that plays faults needs of the run. */
+  get faultContext() {
+    const { clock, injector, leader } = this;
+    const { nodes, functions } = this.cluster;
+    const { plan, cues, note, signal } = this.run;
+    return { clock, injector, leader, nodes, functions, cues, note, signal, leaderless: isLeaderless(plan) };
+  }
+
+  enterSetup(): void {
+    this.run.enter('setup');
+    this.poller.watch().catch((error) => this.run.note(`the nodes' status is no longer polled: ${messageOf(error)}`));
+  }
+
+  async untilLeader(): Promise<void> {
+    const { run, clock, leader } = this;
+    if (!reportsLeader(run.plan)) return;
+    const deadlineUs = clock.nowUs() + usFromMs(LEADER_TIMEOUT_MS);
+    while (leader() === undefined && clock.nowUs() < deadlineUs) await sleep(clock, usFromMs(50));
+    if (leader() === undefined) run.note(`no node led within ${LEADER_TIMEOUT_MS / 1000} s of the start`);
+  }
+
+  enterLoad(): void {
+    const { run, clock } = this;
+    run.enter('load');
+    run.loadStartUs = clock.nowUs();
+    if (!restartsCrashed(run.plan)) return;
+    const restarts = new CrashRestarts(clock, this.injector);
+    this.restarts = restarts;
+    run.hooks.add({
+      onNodeDown: (node) => restarts.onCrash(node),
+      prolongsLoad: () => restarts.wasUsed,
+      playedOptions: () => ({ restartsCrashed: restarts.wasUsed || undefined }),
+    });
+  }
+
+  /** Stops the load, the polls and the timers. Idempotent. */
+  stop(): void {
+    if (this.isOver) return;
+    this.isOver = true;
+    this.run.hooks.emit('onStop');
+    this.poller.stop();
+    this.syncs.stop();
+  }
+}
+
+/** Nodes that may lose their state in a restart stay down, because they could then break any promise. */
+function restartsCrashed({ options, system, systemOptions }: RunPlan): boolean {
+  if (!options.restartsCrashed || options.schedule || system.mayFailUnder?.(systemOptions).kill) return false;
+  const intolerable = system.intolerable?.(systemOptions) ?? [];
+  return intolerable === 'any' || !intolerable.includes('kill');
+}
