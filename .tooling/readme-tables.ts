@@ -9,6 +9,7 @@ import { EXIT, MEANINGS } from '../src/cli/exit-codes.js';
 import { CLASSES } from '../src/conformance/raft/reach/classes.js';
 import type { CoverageClass } from '../src/core/contracts/coverage.js';
 import type { OptionsSchema } from '../src/core/contracts/options.js';
+import { REASONS } from '../src/results/verdict/reasons.js';
 import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
 import { MODELS } from '../src/run/recordings/history-models.js';
 
@@ -32,6 +33,7 @@ export async function readmeTables(): Promise<ReadonlyMap<string, string>> {
     ['required', required()],
     ['commands', commands()],
     ['exit-codes', exitCodes()],
+    ['reasons', reasons()],
   ]);
 }
 
@@ -74,6 +76,11 @@ function commands(): string {
 function exitCodes(): string {
   const rows = (Object.keys(EXIT) as (keyof typeof EXIT)[]).map((name) => `| ${EXIT[name]} | ${MEANINGS[name]} |`);
   return ['| code | meaning |', '| --- | --- |', ...rows].join('\n');
+}
+
+function reasons(): string {
+  const rows = Object.entries(REASONS).map(([name, { effect, because }]) => `| \`${name}\` | ${effect} | ${because} |`);
+  return ['| reason | the finding is | because |', '| --- | --- | --- |', ...rows].join('\n');
 }
 
 /** What each profile requires in addition to those before it. */

@@ -11,7 +11,7 @@ import {
   sameFailure,
 } from '../results/verdict/failure.js';
 import { inTime, leadOf } from '../results/verdict/findings.js';
-import { setAside, WAKE_US } from '../results/verdict/known.js';
+import { setAside, WAKE_US } from '../results/verdict/known-findings.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { countTriggers } from '../results/verdict/triggers.js';
 import type { RunRequest } from './run-request.js';
@@ -23,7 +23,7 @@ const MOST_LATER = 24;
 
 /** What the record of a run means to the campaign that asked for it. */
 export interface Reading {
-  /** The record without the known failures. */
+  /** The record, with the known failures and what the request excuses marked. */
   readonly news: RunRecord;
   readonly failures: Failure[];
   readonly later: LaterFailure[];
@@ -40,8 +40,7 @@ export interface Reading {
 /** @param isInterrupted whether the user has ended the run, so that its error is no failure */
 export function readingOf(record: RunRecord, request: RunRequest, isInterrupted: boolean): Reading {
   const { keeps, judgesService = true, observes, known = [] } = request;
-  const news =
-    known.length === 0 ? record : { ...record, checks: setAside(record.checks, known, judgesService).checks };
+  const news = { ...record, checks: setAside(record.checks, known, judgesService).checks };
   // An exploration injects faults to expose the harm that a broken rule does, so it counts both the broken rule and the
   // harm as failures, once for all places. Other runs count only their first failure.
   const placed = observes === 'moments' ? causeAndHarm(news) : [firstFailureOf(news) ?? []].flat();

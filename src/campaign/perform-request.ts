@@ -1,11 +1,11 @@
-import type { Checker } from '../core/contracts/checker.js';
+import { type Checker, idleChecker } from '../core/contracts/checker.js';
 import type { System } from '../core/contracts/system.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { episodesIn, type RunRecord } from '../results/store/run-record.js';
 import { caveatsOfRun } from '../results/verdict/caveats.js';
 import { findingsOf, leadOf } from '../results/verdict/findings.js';
-import { setAside } from '../results/verdict/known.js';
+import { setAside } from '../results/verdict/known-findings.js';
 import { neverTakenIn } from '../results/verdict/never-taken.js';
 import { countTriggers } from '../results/verdict/triggers.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
@@ -230,13 +230,7 @@ function apartFromKnown(
 
 /** Replaces each checker of the trace with one that says that it judged nothing. */
 export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {
-  const summary = "Not judged: --without-traces ignores the nodes' steps.";
-  const idle = ({ name }: Checker): Checker => ({
-    name,
-    reads: 'history',
-    observe() {},
-    conclude: () => ({ checker: name, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: {} }),
-  });
+  const idle = ({ name }: Checker): Checker => idleChecker(name, "--without-traces ignores the nodes' steps");
   const systems = [...catalogue.systems].map(([name, system]): [string, System] => [
     name,
     { ...system, traceCheckers: (context) => system.traceCheckers(context).map(idle) },

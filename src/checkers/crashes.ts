@@ -79,7 +79,7 @@ export function hasOwnPlaces(checker: string): boolean {
 class CrashChecker implements Checker {
   readonly name = CRASHES;
   readonly reads = 'history';
-  readonly isSafety = true;
+  readonly class = 'safety';
   /** Crashes that are bugs of the nodes. */
   private own: CrashEvent[] = [];
   /** Nodes ended by something else, such as a lack of memory. */

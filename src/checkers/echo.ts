@@ -15,7 +15,7 @@ export function echoes(): Checker {
 class Echoes implements Checker {
   readonly name = 'echo';
   readonly reads = 'history';
-  readonly isSafety = true;
+  readonly class = 'safety';
   private readonly pairing = new Pairing();
   private readonly anomalies: Anomaly[] = [];
   private asked = 0;

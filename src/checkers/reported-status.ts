@@ -151,22 +151,10 @@ export function reportedStatus(
   return new StatusChecker(words, reportedTerm === 'current', memberChanges, replication);
 }
 
-/** Says what is not checked of a system whose adapter has no `status`. */
-export function unreportedStatus(system: string): Checker {
-  const checker = 'reported-status';
-  const summary = `Not judged: the adapter of ${system} has no \`status\`. Leaders, terms and whether nodes catch up are not checked, and no fault aims at a leader.`;
-  return {
-    name: checker,
-    reads: 'history',
-    observe: () => {},
-    conclude: async () => ({ checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: {} }),
-  };
-}
-
 class StatusChecker implements StatusJudge {
   readonly name = 'reported-status';
   readonly reads = 'history';
-  readonly isSafety = true;
+  readonly class = 'safety';
   private readonly nodes = new Map<NodeId, Reports>();
   /** Nodes with scripted lies. None of their reports counts. */
   private readonly traitors = new Set<NodeId>();

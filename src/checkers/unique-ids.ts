@@ -14,6 +14,7 @@ const MAX_ANOMALIES = 3;
 class UniqueIds implements Checker {
   readonly name = 'unique-ids';
   readonly reads = 'history';
+  readonly class = 'safety';
   readonly isSafety = true;
   private readonly running = new Map<ProcessId, InvokeEvent>();
   private readonly first = new Map<string, Operation>();

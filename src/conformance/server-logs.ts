@@ -1,4 +1,4 @@
-import type { CheckResult, Verdict } from '../core/contracts/checker.js';
+import { type CheckResult, markedIn, type Verdict } from '../core/contracts/checker.js';
 import type { MemberChanges } from '../core/contracts/member-changes.js';
 import type { DataFile, LogStep, LogSteps } from '../core/contracts/server-logs.js';
 import { type ServerLog, savedDataFile } from '../core/contracts/server-logs.js';
@@ -68,7 +68,7 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   const facts = { ...sumOf(results), ...(cutOff.length > 0 && { [CUT_OFF]: cutOff.join(', ') }) };
   const missing = cutOff.length > 0 ? ` The beginning of the log is missing on ${cutOff.join(', ')}.` : '';
   const anomalies = decisive.flatMap((result) => result.anomalies);
-  const common = { checker: SERVER_LOGS, anomalies };
+  const common = { checker: SERVER_LOGS, anomalies, ...markedIn(results) };
   if (verdict === 'invalid') {
     const rules = [...new Set(anomalies.map(({ kind }) => kind))].join(', ');
     const summary = `The servers' logs show a violation of Raft (${rules}): ${anomalies[0]?.title}.${missing}`;

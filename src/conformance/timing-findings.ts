@@ -1,3 +1,4 @@
+import type { Anomaly, MarkedFinding } from '../core/contracts/checker.js';
 import type { FaultEvent } from '../core/history/events.js';
 import { Timeline } from '../core/history/timeline.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -21,33 +22,42 @@ export interface Span {
 }
 
 /**
- * Collects timers that seem to have fired early or late, in virtual time. A finding is dropped if a fault paused the
+ * Collects timers that seem to have fired early or late, in virtual time. A finding is excused if a fault paused the
  * node or changed its clock rate during that time. A fault is recorded only after a probe has confirmed it, which may
  * be after the finding, so findings are held until the trace ends.
  */
-export class TimingFindings<Finding> {
+export class TimingFindings<Finding extends Pick<Anomaly, 'title' | 'story'>> {
   /** Number of findings that a fault explains. */
   excused = 0;
+  private firstExcused: Anomaly | undefined;
   private readonly timeline = new Timeline();
-  private held: { readonly span: Span; readonly finding: Finding }[] = [];
+  private readonly held: { readonly span: Span; readonly finding: Finding }[] = [];
 
   afterFault(event: FaultEvent): void {
     if (!hasTrait(event.fault.kind, 'skews-timers')) return;
     // An older history does not tell when an injection began.
     this.timeline.observe({ beganUs: 0, ...event });
-    const left = this.held.filter(({ span }) => !this.isSkewed(span));
-    this.excused += this.held.length - left.length;
-    this.held = left;
+    for (const { span, finding } of this.held.splice(0)) this.add(span, () => finding);
   }
 
   add(span: Span, describe: () => Finding): void {
-    if (this.isSkewed(span)) this.excused++;
+    if (this.isSkewed(span)) this.excuse(span, describe);
     else if (this.held.length < KEPT) this.held.push({ span, finding: describe() });
   }
 
   /** Removes and returns the findings that no fault explains, in a trace that ends at `endUs`. */
   take(endUs: Micros): Finding[] {
     return this.held.splice(0).flatMap(({ span, finding }) => (span.toUs + PROBE_US <= endUs ? [finding] : []));
+  }
+
+  get marked(): MarkedFinding[] {
+    return this.firstExcused ? [{ ...this.firstExcused, reason: 'timer-fault', times: this.excused }] : [];
+  }
+
+  private excuse(span: Span, describe: () => Finding): void {
+    if (this.excused++ > 0) return;
+    const { title, story } = describe();
+    this.firstExcused = { kind: 'early-or-late-timer', title, story, operations: [], ...span };
   }
 
   private isSkewed({ nodes, fromUs, toUs }: Span): boolean {

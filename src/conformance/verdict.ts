@@ -1,4 +1,4 @@
-import type { CheckResult } from '../core/contracts/checker.js';
+import { type CheckResult, type MarkedFinding, markedIn } from '../core/contracts/checker.js';
 import type { Reached } from '../core/contracts/coverage.js';
 import { count, grouped } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -10,6 +10,7 @@ interface Findings {
   readonly facts: CheckResult['facts'];
   readonly coverage?: readonly Reached[];
   readonly violations: Violations;
+  readonly marked?: readonly MarkedFinding[];
   /** How the summary of an invalid trace begins: "Not steps of Raft". */
   readonly ifInvalid: string;
   /**
@@ -31,7 +32,7 @@ interface Findings {
  */
 export function verdictOnTrace(findings: Findings): CheckResult {
   const { checker, facts, coverage, violations, ifInvalid, doubts, tooLittle, ifValid, remark = '' } = findings;
-  const base = { checker, facts, ...(coverage && { coverage }) };
+  const base = { checker, facts, ...(coverage && { coverage }), ...markedIn([findings]) };
   if (violations.total > 0) {
     const anomalies = violations.anomalies();
     const summary = `${ifInvalid} (${violations.rules().join(', ')}): ${anomalies[0]?.title}.${remark}`;

@@ -1,14 +1,10 @@
 import type { Cluster } from '../backends/cluster.js';
-import { STANDSTILL_CHECKS } from '../checkers/liveness/checks.js';
-import type { Checker, CheckResult } from '../core/contracts/checker.js';
+import type { CheckResult } from '../core/contracts/checker.js';
 import type { RunEvent } from '../core/history/events.js';
-import { count } from '../core/kernel/count.js';
-import { type Micros, showTime } from '../core/kernel/units.js';
+import type { Micros } from '../core/kernel/units.js';
 import type { Cut } from '../results/store/run-record.js';
 import type { EpisodeLimits } from './faults/episode-limit.js';
 import { StoppingClock } from './stopping-clock.js';
-
-export const CUT_OFF = 'cut-off';
 
 /** Limits that end a run early. */
 export interface RunLimits {
@@ -36,13 +32,6 @@ const LAST_CHECK_MS = 500;
 
 /** How often the clock is polled while a run waits. */
 const LOOK_MS = 100;
-
-const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
-  violation: 'it had broken a rule',
-  standstill: 'its cluster was stuck',
-  events: 'it had reached its limit on events',
-  time: 'it had reached its limit on real time',
-};
 
 /** Ends a run at one of its limits. Such a run is judged for safety alone, and is never valid. */
 export class CutOff {
@@ -130,43 +119,16 @@ export class CutOff {
     return Math.min(wantedMs, Math.max(LAST_CHECK_MS, this.limits.leftMs?.() ?? wantedMs));
   }
 
-  /**
-   * The checks that still apply if the run was cut off; otherwise undefined. A run also counts as cut off if a check is
-   * undecided because time ran out.
-   */
-  judged(checks: CheckResult[], checkers: readonly Checker[]): CheckResult[] | undefined {
+  /** The cut, once the checks are done. A run also counts as cut off if a check is undecided because time ran out. */
+  after(checks: readonly CheckResult[]): Cut | undefined {
     const isUndecided = ({ verdict, reason = 'undecided' }: CheckResult) =>
       verdict === 'unknown' && reason === 'undecided';
     if (checks.some(isUndecided) && !checks.some(({ verdict }) => verdict === 'invalid')) this.look();
-    return this.cut && judgedForSafety(checks, checkers, this.cut);
+    return this.cut;
   }
 
   private isLate(): boolean {
     const { leftMs, patienceMs = Number.POSITIVE_INFINITY } = this.limits;
     return (leftMs?.() ?? 1) <= 0 || performance.now() - this.startedMs >= patienceMs;
   }
-}
-
-/**
- * The checks of a run that was cut off: its safety checks, plus a `cut-off` check that says why the others are missing.
- */
-export function judgedForSafety(
-  checks: readonly CheckResult[],
-  checkers: readonly Checker[],
-  { reason, events, atUs }: Cut,
-): CheckResult[] {
-  const isStuck = reason === 'standstill';
-  // Such a run has finished its load, which is all that these checks judge.
-  const stands = ({ checker, verdict }: CheckResult) =>
-    isStuck && verdict === 'invalid' && [...STANDSTILL_CHECKS, 'steady-service'].includes(checker);
-  const needsEnd = (check: CheckResult) =>
-    !stands(check) && checkers.some(({ name, isSafety }) => name === check.checker && !isSafety);
-  const suspicions = checks
-    .filter((check) => needsEnd(check) && check.verdict === 'invalid' && !isStuck)
-    .map(({ summary }) => ` Only the whole run can confirm this: ${summary}`);
-  const summary = `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}. ${isStuck ? 'Apart from that, it' : 'It'} was judged for safety alone.${suspicions.join('')}`;
-  return [
-    { checker: CUT_OFF, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } },
-    ...checks.filter((check) => !needsEnd(check)),
-  ];
 }

@@ -1,8 +1,8 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { type KnownFailures, type KnownState, knownFailuresText } from '../../results/store/known-failures.js';
+import { CUT_OFF } from '../../results/verdict/cut-off-checks.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
-import { CUT_OFF } from '../../run/cut-off.js';
 import { ownFlagName, quote } from '../../run/record/replay-command.js';
 import type { RunSummary } from '../run-summary.js';
 

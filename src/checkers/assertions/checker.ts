@@ -20,7 +20,7 @@ const BRIEF = { lines: 12, length: 200 } as const;
 export class AssertionChecker implements Checker {
   readonly name = ASSERTIONS;
   readonly reads = 'history';
-  readonly isSafety = true;
+  readonly class = 'safety';
   private readonly held = new Set<string>();
   private readonly broken: AssertionEvent[] = [];
   private readonly excused = new Set<string>();

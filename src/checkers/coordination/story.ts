@@ -16,6 +16,7 @@ const MAX_ANOMALIES = 3;
 export abstract class StepChecker implements Checker {
   abstract readonly name: string;
   readonly reads = 'history';
+  readonly class = 'safety';
   private readonly pairing = new Pairing();
   private readonly anomalies: Anomaly[] = [];
   private violations = 0;

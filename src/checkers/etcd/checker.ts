@@ -32,6 +32,7 @@ export function etcdChecker(search: LinearizabilityChecker): LinearizabilityChec
 class ReportChecker implements LinearizabilityChecker {
   readonly name = 'linearizability';
   readonly reads = 'history';
+  readonly class = 'safety';
   private readonly report = new ReportReader();
   private readonly events: OperationEvent[] = [];
   private found: LinearizabilityDetails | undefined;

@@ -104,6 +104,7 @@ export function evidence(options: EvidenceOptions): Checker {
 class EvidenceChecker implements Checker {
   readonly name = EVIDENCE;
   readonly reads = 'history';
+  readonly class = 'needs-end';
   private readonly counts: RunCounts;
   private readonly underFaults = new UnderFaults();
   private readonly treasons = new Treasons();

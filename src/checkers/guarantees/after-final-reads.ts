@@ -1,8 +1,8 @@
-import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import { allMarked, type Checker, type CheckResult } from '../../core/contracts/checker.js';
 import { stepsOf } from './steps.js';
 
 /**
- * Wraps a checker so that it reports a violation only if the final read of every key succeeded. Otherwise, for example
+ * Wraps a checker so that it reports missing updates only if the final read of every key succeeded. Otherwise, for example
  * after an interrupted run, the missing updates might still have appeared, so the verdict is `unknown`.
  */
 export function afterFinalReads(checker: Checker): Checker {
@@ -10,13 +10,20 @@ export function afterFinalReads(checker: Checker): Checker {
   let isFinal = false;
   const judged = (result: CheckResult): CheckResult => {
     if (result.verdict !== 'invalid' || unread.size === 0) return result;
+    const proven = result.anomalies.filter(({ isSafety }) => isSafety);
+    const findings = allMarked(
+      { ...result, anomalies: result.anomalies.filter(({ isSafety }) => !isSafety) },
+      'incomplete-record',
+    );
+    if (proven[0]) return { ...result, ...findings, summary: `${proven[0].title}.`, anomalies: proven };
     const summary =
       'Updates are missing, but they might still have appeared: not every key was read at the end of the run.';
-    return { ...result, verdict: 'unknown', summary, anomalies: [] };
+    return { ...result, verdict: 'unknown', summary, ...findings };
   };
   return {
     name: checker.name,
     reads: checker.reads,
+    class: 'needs-end',
     observe(event) {
       if (event.kind === 'phase') isFinal ||= event.phase === 'final';
       if (event.kind === 'invoke' && !isFinal) for (const { key } of stepsOf(event)) unread.add(key);

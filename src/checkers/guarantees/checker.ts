@@ -1,4 +1,10 @@
-import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
+import {
+  type Checker,
+  type CheckerClass,
+  type CheckResult,
+  markedIn,
+  worstVerdict,
+} from '../../core/contracts/checker.js';
 import { isOperation, type RunEvent, type Value } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
@@ -51,6 +57,7 @@ export function guarantee(name: GuaranteeName, options: GuaranteeOptions = {}): 
 
 class GuaranteeChecker implements Checker {
   readonly reads = 'history';
+  readonly class: CheckerClass;
   readonly isSafety: boolean;
   private readonly pairing = new Pairing();
   private readonly answers = new AnsweredSteps();
@@ -65,6 +72,7 @@ class GuaranteeChecker implements Checker {
     private readonly kind: GuaranteeKind,
     private readonly options: GuaranteeOptions,
   ) {
+    this.class = kind.needsEnd ? 'needs-end' : 'safety';
     this.isSafety = !kind.needsEnd;
   }
 
@@ -106,7 +114,8 @@ class GuaranteeChecker implements Checker {
       idle.length > 0
         ? ` ${count(idle.length, 'key')} of ${all.length} had nothing to judge: ${names.join(', ')}${idle.length > MAX_NAMED ? ', …' : ''}.`
         : '';
-    const excused = verdict === 'valid' ? found.reduce((sum, each) => sum + (each.excused ?? 0), 0) : 0;
+    const { marked = [] } = markedIn(found);
+    const excused = verdict === 'valid' ? marked.reduce((sum, { times = 1 }) => sum + times, 0) : 0;
     const warning =
       excused > 0
         ? ` Tolerated: ${count(excused, 'acknowledged value')} never came out of the queue, but at least as many dequeues have an unknown outcome.`
@@ -116,6 +125,7 @@ class GuaranteeChecker implements Checker {
       ...result,
       ...(idle.length > 0 && { facts: { ...result.facts, keysNotJudged: idle.length } }),
       verdict,
+      ...markedIn(found),
       ...(excused > 0 && { caveat: 'warning' }),
       ...(!isJudged && { caveat: 'not-judged' }),
       anomalies: worthListing(

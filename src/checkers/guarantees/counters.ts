@@ -133,5 +133,6 @@ function sums(numbers: readonly number[]): number[] {
 }
 
 function outOfBounds(title: string, read: Operation): KeyResult {
-  return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly('impossible-sum', title, [read])] };
+  const anomalies = [{ ...anomaly('impossible-sum', title, [read]), isSafety: true }];
+  return { verdict: 'invalid', summary: `${title}.`, anomalies };
 }

@@ -16,6 +16,7 @@ export function drainedQueue(): Checker {
   return {
     name: checker.name,
     reads: 'history',
+    class: 'needs-end',
     observe(event) {
       if (event.kind === 'phase') isFinal ||= event.phase === 'final';
       if (isFinal) final.push(event);

@@ -28,6 +28,7 @@ export function lostElements(): Checker {
   return {
     name: 'lost-elements',
     reads: 'history',
+    class: 'needs-end',
     observe(event) {
       if (event.kind === 'phase') isFinal ||= event.phase === 'final';
       if (event.kind === 'invoke') running.set(event.process, event);
@@ -71,6 +72,7 @@ function story(lost: readonly Addition[], finalRead: InvokeEvent | undefined): A
   const times = lost.map(({ completion }) => completion.timeUs);
   return {
     kind: 'lost-elements',
+    isSafety: true,
     title: `${count(lost.length, 'acknowledged element')} of ${nodes.map(([node]) => node).join(', ')} ${lost.length === 1 ? 'was' : 'were'} lost`,
     story: nodes.map(([node, additions]) => {
       const listed = additions.slice(0, MAX_LISTED).map(({ value }) => JSON.stringify(value));

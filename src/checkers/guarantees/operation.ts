@@ -1,4 +1,4 @@
-import type { Anomaly, Verdict } from '../../core/contracts/checker.js';
+import type { Anomaly, MarkedFinding, Verdict } from '../../core/contracts/checker.js';
 import type { Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
@@ -55,8 +55,8 @@ export interface KeyResult {
   /** Set if the verdict is `unknown` only because the object had no operations that the guarantee applies to. */
   readonly idle?: true;
   readonly caveat?: 'not-judged';
-  /** For a valid object: the number of missing values that operations with an unknown outcome may have removed. */
-  readonly excused?: number;
+  /** Missing values that operations with an unknown outcome may have removed. */
+  readonly marked?: readonly MarkedFinding[];
 }
 
 /** The result for an object with too few operations to break the guarantee. */

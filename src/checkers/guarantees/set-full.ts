@@ -38,7 +38,8 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
         const when = element ? 'before any client began to add it' : 'which no client added';
         const title = `process ${read.process} read ${set} with ${showShort(value)}, ${when}`;
         const shown = element ? [element.add, read] : [read];
-        return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly('impossible-element', title, shown)] };
+        const anomalies = [{ ...anomaly('impossible-element', title, shown), isSafety: true }];
+        return { verdict: 'invalid', summary: `${title}.`, anomalies };
       }
       if (element.seen === undefined || returnOf(element.seen) < returnOf(read)) element.seen = read;
       if (element.firstSeen === undefined || returnOf(read) < returnOf(element.firstSeen)) element.firstSeen = read;

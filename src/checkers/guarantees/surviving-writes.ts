@@ -19,6 +19,7 @@ export function survivingWrites(): Checker {
   return {
     name: 'surviving-writes',
     reads: 'history',
+    class: 'needs-end',
     observe(event) {
       if (event.kind === 'phase') isFinal ||= event.phase === 'final';
       if (event.kind === 'invoke') running.set(event.process, event);
@@ -32,7 +33,8 @@ export function survivingWrites(): Checker {
         reads++;
         if (value !== null) continue;
         const title = `the final read of ${key || 'the register'} found nothing, but writes had been acknowledged`;
-        lost.push(anomaly('lost-value', title, [operationOf(write), operationOf({ invoke, completion: event })]));
+        const operations = [operationOf(write), operationOf({ invoke, completion: event })];
+        lost.push({ ...anomaly('lost-value', title, operations), isSafety: true });
       }
     },
     conclude: () => ({

@@ -43,7 +43,7 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemova
     if (first && returnOf(first) < begun) {
       const when = enqueues.length === 0 ? 'which no client had enqueued' : 'before any client began to enqueue it';
       const title = `process ${first.process} dequeued ${showShort(value)} from ${queue}, ${when}`;
-      return invalid(anomaly('impossible-dequeue', title, [...enqueues.slice(0, 1), first]));
+      return invalid({ ...anomaly('impossible-dequeue', title, [...enqueues.slice(0, 1), first]), isSafety: true });
     }
     const sure = enqueues.filter(({ end }) => end === 'ok');
     acknowledged += sure.length;
@@ -53,17 +53,18 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemova
   const lost = missing.filter((enqueue) => returnOf(enqueue) < lastDrain);
   const unknownRemovals = operations.filter(({ f, end }) => f !== 'enqueue' && end === 'unknown');
   const unknownDrain = unknownRemovals.some(({ f }) => f === 'drain');
-  const [worst] = lost;
-  if (worst && !unknownDrain && lost.length > unknownRemovals.length) {
+  const [loss] = lost.slice(0, 1).map((worst) => {
     const others = lost.length > 1 ? ` (and ${count(lost.length - 1, 'more value')})` : '';
     const title = `${queue} lost ${showShort(worst.asked)}, which was enqueued and acknowledged but never dequeued${others}`;
     const drain = drains.find(({ call }) => call > returnOf(worst)) as Operation;
-    return invalid(anomaly('lost-value', title, [worst, drain], ['The queue was drained after that.']));
-  }
+    return anomaly('lost-value', title, [worst, drain], ['The queue was drained after that.']);
+  });
+  if (loss && !unknownDrain && lost.length > unknownRemovals.length) return invalid(loss);
+  const marked = loss ? [{ ...loss, reason: 'unrecorded' as const, times: lost.length }] : [];
   const repeated = twice > 0 ? `; it returned ${count(twice, 'value')} more often than enqueued, which is allowed` : '';
   if (excusesRemovals && lost.length > 0 && lost.length === missing.length && !unknownDrain) {
     const summary = `The queue returned ${acknowledged - lost.length} of ${count(acknowledged, 'acknowledged value')} and nothing else${repeated}.`;
-    return { verdict: 'valid', summary, anomalies: [], excused: lost.length };
+    return { verdict: 'valid', summary, anomalies: [], marked };
   }
   if (missing.length > 0) {
     const why =
@@ -72,6 +73,7 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemova
       verdict: 'unknown',
       summary: `The queue never returned ${count(missing.length, 'acknowledged value')}, but ${why}${repeated}.`,
       anomalies: [],
+      marked,
     };
   }
   if (acknowledged === 0) return idle('No enqueue was acknowledged, so no value can be lost.');

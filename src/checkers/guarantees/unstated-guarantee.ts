@@ -32,6 +32,7 @@ interface GuaranteeChecker extends Checker {
 export class UnstatedGuarantee<Name extends string> implements Checker {
   readonly name = 'promise';
   readonly reads = 'history';
+  readonly class = 'needs-end';
   /** After `conclude`: the guarantee on which the verdict is based. */
   judgedAs: Name;
   private decisive: GuaranteeChecker | undefined;

@@ -21,6 +21,7 @@ export function kafkaLogs(): Checker {
   return {
     name: NAME,
     reads: 'history',
+    class: 'needs-end',
     observe(event: RunEvent) {
       if (!isOperation(event)) return;
       if (event.kind === 'invoke') observations.invoked(event);

@@ -18,6 +18,8 @@ export function anomalyOf(violation: Violation): Anomaly {
   return {
     kind,
     title,
+    // A later poll may still return a missing message.
+    isSafety: kind !== 'lost-write' && kind !== 'unseen',
     story: inOrder.map(
       (step) => `${sentence(step, violation)}${step === steps.at(-1) ? ' This is the violation.' : ''}`,
     ),

@@ -112,6 +112,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
 {
   readonly name = 'linearizability';
   readonly reads = 'history';
+  readonly class = 'safety';
   readonly isSafety = true;
   private readonly pairing = new Pairing();
   private recorded: ClientOperation<Input, Output>[] = [];

@@ -1,4 +1,10 @@
-import type { Anomaly, Checker, CheckResult, OperationRef } from '../../core/contracts/checker.js';
+import {
+  type Anomaly,
+  allMarked,
+  type Checker,
+  type CheckResult,
+  type OperationRef,
+} from '../../core/contracts/checker.js';
 import type { CompletionEvent, InvokeEvent, Phase, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
@@ -35,6 +41,7 @@ export function availability(options: AvailabilityOptions): Checker {
   return {
     name: rule.name,
     reads: rule.reads,
+    class: 'liveness',
     conclude: () => rule.conclude(),
     observe(event) {
       health.observe(event);
@@ -45,10 +52,14 @@ export function availability(options: AvailabilityOptions): Checker {
 
 export const AVAILABILITY = 'availability';
 
+/** A key of its facts: the nodes that crashed, and that the run did not start again. */
+export const STILL_CRASHED = 'stillCrashed';
+
 /** See {@link availability}. */
 export class Availability implements ProgressRule {
   readonly name = AVAILABILITY;
   readonly reads = 'history';
+  readonly class = 'liveness';
   private readonly outstanding = new Map<ProcessId, InvokeEvent>();
   /** Time at which each phase began. */
   private readonly phases = new Map<Phase, Micros>();
@@ -171,16 +182,16 @@ export class Availability implements ProgressRule {
     if (anomalies.length > 0 && (hasUnhealedLinks || slowMachines.size > 0)) {
       const what = hasUnhealedLinks ? 'its network' : 'a slow state machine';
       const summary = `The cluster did not recover, but no probe confirmed that ${what} was healed.`;
-      return { ...base, verdict: 'unknown', reason: 'probe-failed', summary, anomalies: [] };
+      return { ...base, verdict: 'unknown', reason: 'probe-failed', summary, ...allMarked({ anomalies }, 'unhealed') };
     }
     const unhealed = anomalies.length > 0 ? this.unhealed() : undefined;
     if (unhealed !== undefined) {
       const summary = `The cluster did not recover, but it had no quorum: the harness never healed ${unhealed}.`;
-      return { ...base, verdict: 'unknown', summary, anomalies: [] };
+      return { ...base, verdict: 'unknown', summary, ...allMarked({ anomalies }, 'unhealed') };
     }
     if (anomalies.length > 0 && this.excuse !== undefined) {
       const summary = `The cluster was slow to recover: ${anomalies[0]?.title}. That is not a violation here: ${this.excuse}.`;
-      return { ...base, verdict: 'valid', caveat: 'warning', summary, anomalies: [] };
+      return { ...base, verdict: 'valid', caveat: 'warning', summary, ...allMarked({ anomalies }, 'lasting-fault') };
     }
     if (anomalies.length > 0) {
       return { ...base, verdict: 'invalid', summary: `${anomalies[0]?.title}.`, anomalies };
@@ -302,6 +313,7 @@ export class Availability implements ProgressRule {
     if (outageUs > 0) facts.longestOutage = `${showTime(outageEndUs - outageUs)} to ${showTime(outageEndUs)}`;
     const unhealed = this.unhealed();
     if (unhealed !== undefined) facts.unhealed = unhealed;
+    if (this.health.crashed.size > 0) facts[STILL_CRASHED] = [...this.health.crashed].join(', ');
     if (ended > 0) facts.okShare = Number((ok / ended).toFixed(4));
     if (recoveryAt !== undefined && this.servedUs.size > 0) {
       facts.recoveryMs = msFromUs(this.recoveredAfterUs(recoveryAt));

@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -45,6 +45,7 @@ interface Goal {
 export class CatchUp implements ProgressRule {
   readonly name = CATCH_UP;
   readonly reads = 'history';
+  readonly class = 'liveness';
   private readonly patienceUs: Micros;
   private readonly standings = new Map<NodeId, Standing>();
   /** Removed nodes that the leader did not add again. */
@@ -101,18 +102,12 @@ export class CatchUp implements ProgressRule {
 
   conclude(): CheckResult {
     const { name: checker, goal } = this;
-    if (this.reportsCounter()) {
-      const summary = "Not judged: the adapter's `commitIndex` restarts with each term.";
-      return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: {} };
-    }
+    if (this.reportsCounter()) return notJudged(checker, "the adapter's `commitIndex` restarts with each term");
     const anomalies = [...this.outsiders, ...this.overdue().map((laggard) => this.anomalyOf(laggard))];
     const [first] = anomalies;
     if (first) return { checker, verdict: 'invalid', summary: `${first.title}.`, anomalies, facts: {} };
     const reason = this.whyNotJudged();
-    if (goal === undefined || reason !== undefined) {
-      const summary = `Not judged: ${reason ?? 'the run ended too early'}.`;
-      return { checker, verdict: 'valid', caveat: 'not-judged', summary, anomalies, facts: {} };
-    }
+    if (goal === undefined || reason !== undefined) return notJudged(checker, reason ?? 'the run ended too early');
     const summary = `After ${this.health.kinds.size > 0 ? 'all faults' : 'the load'}, every ${this.health.traitors.size > 0 ? 'honest node' : 'node'} reached commit index ${goal.commitIndex}.`;
     return { checker, verdict: 'valid', summary, anomalies, facts: { commitIndex: goal.commitIndex } };
   }
@@ -226,6 +221,7 @@ export class CatchUp implements ProgressRule {
       // its cause.
       fromUs: this.lastUs,
       toUs: this.lastUs,
+      waited: { fromUs: standing.sinceUs, toUs: this.lastUs },
     };
   }
 }
@@ -250,5 +246,6 @@ function notAdded(node: NodeId, sinceUs: Micros, { timeUs, probe }: FaultEvent):
     nodes: [node],
     fromUs: timeUs,
     toUs: timeUs,
+    waited: { fromUs: sinceUs, toUs: timeUs },
   };
 }

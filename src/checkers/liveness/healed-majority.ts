@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, allMarked, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -59,6 +59,7 @@ interface Period {
 export class HealedMajority implements ProgressRule {
   readonly name = HEALED_MAJORITY;
   readonly reads = 'history';
+  readonly class = 'liveness';
   private readonly commitIndexes = new Map<NodeId, number>();
   private readonly invokedUs = new Map<ProcessId, Micros>();
   /** The services that the workload uses. */
@@ -132,19 +133,16 @@ export class HealedMajority implements ProgressRule {
     if (first && !this.hasEnded) {
       const summary =
         'The run was interrupted, so it is not known whether a fault had begun when the nodes stood still.';
-      return { ...base, verdict: 'unknown', summary, anomalies: [] };
+      return { ...base, verdict: 'unknown', summary, ...allMarked(base, 'cut-off') };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     if (converged.majorities + converged.clusters === 0)
-      return {
-        ...base,
-        verdict: 'valid',
-        caveat: 'not-judged',
-        summary: 'Not judged: no heal left a quorum in peace.',
-      };
+      return notJudged(checker, 'no heal left a quorum in peace', base.facts);
     const times = (number: number) => count(number, 'time');
     const summary = `Without further help, a healed majority converged ${times(converged.majorities)}, and the whole cluster ${times(converged.clusters)}.`;
-    return { ...base, verdict: 'valid', summary };
+    if (!this.options.isExcused()) return { ...base, verdict: 'valid', summary };
+    const rest = 'Not judged: the heals after a crash, or after a fault whose effect may last.';
+    return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `${summary} ${rest}` };
   }
 
   private periodAfter({ timeUs }: FaultEvent): Period | undefined {
@@ -259,5 +257,5 @@ function anomalyOf(
     `From ${showTime(fromUs)} on, ${enumerated(quorum)} were healthy and connected, and no fault began or ended.`,
     `${showTime(nowUs)}: ${said}. The limit is ${formatDuration(limitUs)}.`,
   ];
-  return { kind, title, story, operations: [], nodes, fromUs: nowUs, toUs: nowUs };
+  return { kind, title, story, operations: [], nodes, fromUs: nowUs, toUs: nowUs, waited: { fromUs, toUs: nowUs } };
 }

@@ -39,8 +39,9 @@ export class Health {
   readonly copied: ReadonlySet<NodeId> = this.timeline.copied;
   /** The nodes that count as faulty since a restart, because the system is not `durable`. */
   readonly forgetful = new Set<NodeId>();
-  /** The reasons for {@link doubt}, oldest first. */
-  private readonly doubts = new Set<string>();
+  /** The nodes that have crashed, and that the run has not started again. */
+  readonly crashed = new Set<NodeId>();
+  private unconfirmed: string | undefined;
   /**
    * Whether a probe failed to confirm that a network fault was healed. That is always the harness's failure, never the
    * system's.
@@ -63,7 +64,7 @@ export class Health {
   observe(event: RunEvent | LagEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'lag') this.lags.push(event);
-    else if (event.kind === 'crash') this.doubts.add(`${event.node} crashed`);
+    else if (event.kind === 'crash') this.crashed.add(event.node);
     else this.timeline.observe(event);
   }
 
@@ -93,7 +94,8 @@ export class Health {
 
   /** Why the cluster may be unhealthy although no fault is in force: "n2 crashed". */
   get doubt(): string | undefined {
-    return this.doubts.values().next().value;
+    const [node] = this.crashed;
+    return node === undefined ? this.unconfirmed : `${node} crashed`;
   }
 
   /** The faults that were injected and not healed. */
@@ -144,12 +146,12 @@ export class Health {
     this.timeline.observe(event);
     if (leavesOutsiders(event)) this.abandoned.push(event);
     if (event.nemesis === AFTER_CRASH && phase === 'inject')
-      for (const node of nodesOf(fault)) this.doubts.delete(`${node} crashed`);
+      for (const node of nodesOf(fault)) this.crashed.delete(node);
     if ((hasTrait(fault.kind, 'may-crash') || hasTrait(fault.kind, 'restarts')) && this.promise?.durable === false)
       for (const node of nodesOf(fault)) this.forgetful.add(node);
     // Nobody expects a traitor to come back.
     if (phase === 'heal' && !probe.confirmed && fault.kind !== 'byzantine' && !strikesOnly(this.copied, fault)) {
-      this.doubts.add(`a probe did not confirm the end of ${fault.kind}`);
+      this.unconfirmed ??= `a probe did not confirm the end of ${fault.kind}`;
       this.hasUnhealedLinks ||= 'links' in fault;
       if (fault.kind === 'slow-apply') for (const node of fault.nodes) this.slowMachines.add(node);
     }

@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../core/contracts/checker.js';
+import { allMarked, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
 import type { System } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
@@ -9,7 +9,6 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { StatusJudge } from '../reported-status.js';
 import { AVAILABILITY, Availability } from './availability.js';
 import { CatchUp, LEFT_BEHIND } from './catch-up.js';
-import { excusedByLag } from './excuses.js';
 import { HEALED_MAJORITY, HealedMajority } from './healed-majority.js';
 import { Health } from './health.js';
 import { Leaderships } from './leaderships.js';
@@ -182,14 +181,12 @@ export class Liveness {
     return this.options.system.stickyClients === true || this.unserved.areRefusedAtHome;
   }
 
-  /**
-   * Completes the results of a run's checks with the findings of the last phase. Violations that an overloaded machine
-   * explains become `unknown`.
-   */
-  conclude(checks: readonly CheckResult[]): CheckResult[] {
-    const { lastPhase, health, skipped, status } = this;
+  /** Completes the results of a run's checks with the findings of the last phase. Only digests count after a cut. */
+  conclude(checks: readonly CheckResult[], isCutOff = false): CheckResult[] {
+    const { lastPhase, skipped, status } = this;
     const withDigests = (check: CheckResult) =>
       check.checker === status.name && status.hasDigests() ? status.conclude() : check;
+    if (isCutOff) return withoutLastPhase(checks.map(withDigests), 'the run was cut off before its end');
     const judged = [...checks.map(withDigests), ...this.lateCatchUpResult(), ...this.unjudgedMajority()];
     const all = skipped === undefined ? withLastPhase(judged, lastPhase) : withoutLastPhase(judged, skipped);
     // Move the added checks next to the other liveness checks.
@@ -198,7 +195,7 @@ export class Liveness {
       0,
       ...all.splice(checks.length),
     );
-    return all.map((check) => excusedByLag(this.servedElsewhere(check) ?? check, health));
+    return all.map((check) => this.servedElsewhere(check) ?? check);
   }
 
   /** What a quorum is for `healed-majority`. */
@@ -276,9 +273,8 @@ export class Liveness {
 
   private unjudgedMajority(): CheckResult[] {
     if (!this.options.healsMajorityFirst || this.healedMajority) return [];
-    const summary =
-      'Not judged: the system does not promise that a majority serves. Declare `electionMs` in the adapter.';
-    return [{ checker: HEALED_MAJORITY, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: {} }];
+    const why = 'the system does not promise that a majority serves. Declare `electionMs` in the adapter';
+    return [notJudged(HEALED_MAJORITY, why)];
   }
 
   /** The result of {@link lateCatchUp}. Empty unless the nodes report a commit index. */
@@ -290,7 +286,7 @@ export class Liveness {
     // If a traitor stays, the result itself says why it is not judged.
     if (isProven || (result.verdict === 'valid' && (lastPhase?.settled || this.health.isBetrayed))) return [result];
     const summary = 'Not judged: the run never reached the point of waiting for its nodes while updates succeeded.';
-    return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [] }];
+    return [{ ...result, verdict: 'valid', caveat: 'not-judged', summary, ...allMarked(result, 'no-promise') }];
   }
 
   /**
@@ -308,6 +304,6 @@ export class Liveness {
     const unasked = [...lastPhase.serving].filter((node) => !failed.has(node));
     if (unasked.length === 0 || failed.size === 0 || failed.has(undefined)) return undefined;
     const summary = `After the faults, the load's clients reached only nodes that do not serve. ${enumerated(unasked)} served a new client.`;
-    return { ...check, verdict: 'valid', caveat: 'warning', summary, anomalies: [] };
+    return { ...check, verdict: 'valid', caveat: 'warning', summary, ...allMarked(check, 'other-node-served') };
   }
 }

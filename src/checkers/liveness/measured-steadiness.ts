@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../core/contracts/checker.js';
+import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { formatDuration, msFromUs } from '../../core/kernel/units.js';
 import type { Health } from './health.js';
@@ -24,6 +24,7 @@ export function measuredSteadiness(
   return {
     name: judging.rule.name,
     reads: 'history',
+    class: 'liveness',
     observe(event: RunEvent) {
       if (event.kind === 'phase' && event.phase === 'load') judging = create();
       judging.rule.observe(event);
@@ -36,7 +37,7 @@ export function measuredSteadiness(
       const summary = `Suspicious: ${found}. ${measured}. Declare \`electionMs\` in the adapter to make this a violation.`;
       const said =
         found === undefined ? ({ caveat: 'not-judged' } as const) : ({ caveat: 'warning', summary } as const);
-      return { ...result, verdict: 'valid', anomalies: [], ...said };
+      return { ...result, verdict: 'valid', ...allMarked(result, 'no-promise'), ...said };
     },
   };
 }

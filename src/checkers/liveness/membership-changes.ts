@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -54,6 +54,7 @@ interface Standstill {
 export class MembershipChanges implements ProgressRule {
   readonly name = MEMBERSHIP;
   readonly reads = 'history';
+  readonly class = 'liveness';
   private readonly limitUs: Micros;
   /** Each node's last log index, and the number of consecutive status reports in which it was behind the leader. */
   private readonly logs = new Map<NodeId, { readonly index: number; readonly behind: number }>();
@@ -112,8 +113,7 @@ export class MembershipChanges implements ProgressRule {
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     const done = `The cluster carried out ${count(finished, 'change')} of its membership.`;
     if (finished > 0 && unfinished === 0) return { ...base, verdict: 'valid', summary: done };
-    const why = this.excuse ?? 'the membership was never changed';
-    return { ...base, verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${why}.` };
+    return notJudged(checker, this.excuse ?? 'the membership was never changed', base.facts);
   }
 
   private observeStatus({ node, timeUs, status }: StatusEvent): void {
@@ -210,6 +210,7 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
     // explain it.
     fromUs,
     toUs: fromUs,
+    waited: { fromUs, toUs: timeUs },
   };
 }
 

@@ -142,6 +142,7 @@ export function longestOutageMs(
 class SteadyServiceChecker implements ProgressRule {
   readonly name = 'steady-service';
   readonly reads = 'history';
+  readonly class = 'liveness';
   private readonly rule: QuorumRule;
   private readonly toleratedStallUs: Micros;
   private readonly leaders = new LeaderChanges();
@@ -482,6 +483,7 @@ class SteadyServiceChecker implements ProgressRule {
       nodes: period.quorum,
       fromUs: sinceUs,
       toUs: Math.min(untilUs, sinceUs + outageUs),
+      waited: { fromUs: sinceUs, toUs: untilUs },
       ...(this.machine && { late: { fromUs: sinceUs, toUs: untilUs, byUs: waitUs - outageUs } }),
     });
   }

@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../core/contracts/checker.js';
+import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent, Value } from '../../core/history/events.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count } from '../../core/kernel/count.js';
@@ -85,7 +85,7 @@ export class RepeatedRequests {
       ) ?? [];
     if (result.verdict !== 'invalid' || f === undefined) return result;
     const summary = `Undecided: the history does not say what each "${f}" without a value wrote. Record the value in the request. Unless one of those operations explains it, this is a violation: ${result.summary}`;
-    return { ...result, verdict: 'unknown', summary, anomalies: [] };
+    return { ...result, verdict: 'unknown', summary, ...allMarked(result, 'incomplete-record') };
   }
 
   /**

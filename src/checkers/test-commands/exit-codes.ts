@@ -72,7 +72,7 @@ export function exitCodes(): Checker {
   return {
     name: TEST_COMMANDS,
     reads: 'history',
-    isSafety: true,
+    class: 'safety',
     hasViolation: () => unexplained().length > 0,
     observe,
     conclude,

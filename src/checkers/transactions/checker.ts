@@ -29,6 +29,7 @@ export function transactions(options: TransactionsOptions): Checker {
 class TransactionsChecker implements Checker {
   readonly name = 'transactions';
   readonly reads = 'history';
+  readonly class = 'safety';
   readonly isSafety = true;
   private readonly pairing = new Pairing();
   private readonly answers: AnsweredSteps;

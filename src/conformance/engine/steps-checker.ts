@@ -38,6 +38,7 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
   return {
     name: options.name,
     reads: 'trace',
+    class: 'safety',
     isSafety: true,
     hasViolation: () => engine.refusals.total > 0 || engine.invariants.violations.total > 0,
     observe: (event) => engine.observe(event),
@@ -69,7 +70,16 @@ export function withSecondOpinion(
   const hasViolation = safety.hasViolation?.bind(safety);
   const afterFault: Checker['afterFault'] = (event) => safety.afterFault?.(event);
   return [
-    { name, reads, isSafety, hasViolation, observe: safety.observe.bind(safety), afterFault, conclude },
+    {
+      name,
+      reads,
+      class: safety.class,
+      isSafety,
+      hasViolation,
+      observe: safety.observe.bind(safety),
+      afterFault,
+      conclude,
+    },
     steps(conclude),
   ];
 }
@@ -119,6 +129,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     facts,
     coverage,
     violations,
+    marked: suspect ? found.anomalies().map((each) => ({ ...each, reason: 'incomplete-record' })) : [],
     tooLittle,
     ifInvalid: refusals.total > 0 ? `Not steps of ${title}` : `Violations of the invariants of ${title}`,
     remark: suspect ? ` That may be why it seems to break ${suspect.kind}: ${suspect.title}.` : '',

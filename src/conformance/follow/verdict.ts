@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../core/contracts/checker.js';
+import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { type Followed, isSearched } from './orders.js';
 import { type Stories, stepInWords, type ToldStep, type ToldStop } from './stories.js';
@@ -89,5 +89,11 @@ export function incomplete(check: CheckResult, lack: string): CheckResult {
   const [first] = check.anomalies;
   if (check.anomalies.some(({ kind }) => !['not-enabled', 'other-state'].includes(kind))) return check;
   const rest = first ? `That may be why ${first.title}. ${first.story[0]}` : check.summary;
-  return { ...check, verdict: 'unknown', reason: 'undecided', summary: `${lack} ${rest}`, anomalies: [] };
+  return {
+    ...check,
+    verdict: 'unknown',
+    reason: 'undecided',
+    summary: `${lack} ${rest}`,
+    ...allMarked(check, 'incomplete-record'),
+  };
 }

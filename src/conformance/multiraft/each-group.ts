@@ -1,4 +1,4 @@
-import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, markedIn } from '../../core/contracts/checker.js';
 import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
@@ -24,6 +24,7 @@ export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Che
   return kinds.map(({ name, ifValid }, place) => ({
     name,
     reads: 'trace',
+    class: 'safety',
     isSafety: true,
     hasViolation: () => [...groups.values()].some((checkers) => checkers[place]?.hasViolation?.()),
     observe(event) {
@@ -40,7 +41,7 @@ export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Che
       const results: (readonly [GroupId, CheckResult])[] = [];
       for (const [group, checkers] of groups)
         results.push([group, await (checkers[place] as Checker).conclude(budgetMs)]);
-      return together(name, ifValid, results);
+      return { ...together(name, ifValid, results), ...markedIn(results.map(([, result]) => result)) };
     },
   }));
 }

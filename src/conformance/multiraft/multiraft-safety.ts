@@ -51,6 +51,7 @@ export function multiRaftSafety(inOrder: boolean): Checker {
 class MultiRaftSafety implements Checker {
   readonly name = 'multiraft-safety';
   readonly reads = 'trace';
+  readonly class = 'safety';
   readonly isSafety = true;
   readonly hasViolation = () => this.violations.total > 0;
   private readonly replicas = new Map<string, Replica>();

@@ -5,7 +5,7 @@ import { type PbftSpecification, pbft } from '../../../spec/pbft/pbft.js';
 import type { Replica } from '../../../spec/pbft/replica.js';
 import { type PbftBounds, settingOf } from '../../../spec/pbft/setting.js';
 import type { Specification } from '../../../spec/specification.js';
-import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, markedIn } from '../../core/contracts/checker.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { stepsChecker } from '../engine/steps-checker.js';
@@ -151,7 +151,10 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
       steps.afterFault?.(event);
       duties.timing.afterFault(event);
     },
-    conclude: (budgetMs) => then(steps.conclude(budgetMs), (result) => withDuties(result, duties)),
+    conclude: (budgetMs) =>
+      then(steps.conclude(budgetMs), (result) =>
+        withDuties({ ...result, ...markedIn([result, duties.timing]) }, duties),
+      ),
   };
 }
 

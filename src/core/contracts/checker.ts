@@ -115,8 +115,49 @@ export interface Anomaly {
    * instead if the machine itself stalled for at least `byUs` between `fromUs` and `toUs`.
    */
   readonly late?: { readonly fromUs: Micros; readonly toUs: Micros; readonly byUs: Micros };
+  /** For a lack of progress: the whole time without it, if `fromUs` and `toUs` mark less. */
+  readonly waited?: Period;
+  /** True if no later event can undo this violation, although its checker needs the end of the run for others. */
+  readonly isSafety?: boolean;
   /** The object's states up to the violation. The report draws them. */
   readonly states?: ObjectStates;
+}
+
+interface Period {
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+}
+
+/** When a violation took place. One without times may have been at any time. */
+export function periodOf({ waited, fromUs, toUs }: Anomaly): Period {
+  return waited ?? { fromUs: fromUs ?? 0, toUs: toUs ?? fromUs ?? Number.POSITIVE_INFINITY };
+}
+
+/** A check's violations. A user's checker may list none, and then has one under its own name. */
+export function findingsIn({ checker, verdict, summary, anomalies }: CheckResult): readonly Anomaly[] {
+  if (verdict !== 'invalid') return [];
+  return anomalies.length > 0
+    ? anomalies
+    : [{ kind: checker, title: summary.replace(/\.$/, ''), story: [], operations: [] }];
+}
+
+/** The result's findings, with all its violations marked. For a reason that only the checker can know. */
+export function allMarked(
+  { anomalies, marked = [] }: Pick<CheckResult, 'anomalies' | 'marked'>,
+  reason: MarkReason,
+): Pick<CheckResult, 'anomalies' | 'marked'> {
+  return { anomalies: [], ...markedIn([{ marked }, { marked: anomalies.map((each) => ({ ...each, reason })) }]) };
+}
+
+/** The marked findings of all parts, for the result that joins them. */
+export function markedIn(parts: readonly Pick<CheckResult, 'marked'>[]): Pick<CheckResult, 'marked'> {
+  const marked = parts.flatMap((part) => part.marked ?? []);
+  return marked.length > 0 ? { marked } : {};
+}
+
+/** @param why continues "Not judged: " */
+export function notJudged(checker: string, why: string, facts: CheckResult['facts'] = {}): CheckResult {
+  return { checker, verdict: 'valid', caveat: 'not-judged', summary: `Not judged: ${why}.`, anomalies: [], facts };
 }
 
 /** A finding that is excused, doubted, or the consequence of another. */
@@ -164,6 +205,7 @@ export interface OperationRef {
  *   return {
  *     name: 'no-failures',
  *     reads: 'history',
+ *     class: 'safety',
  *     observe: (event) => {
  *       if (event.kind === 'fail') failed++;
  *     },
@@ -181,14 +223,12 @@ export interface Checker {
   readonly name: string;
   /** `history`: operations, faults, phases and the nodes' status. `trace`: the protocol steps that the nodes recorded. */
   readonly reads: 'history' | 'trace';
-  /**
-   * True for a safety property: a violation in a prefix of the run stays a violation whatever follows. If a run is cut
-   * off, only safety checkers can make it invalid. A hunt may create extra instances of a safety checker to judge a run
-   * in progress.
-   */
+  /** Without a class, the checker is left out of a run that is cut off, and the run says so. */
+  readonly class?: CheckerClass | undefined;
+  /** The older way to say `class: 'safety'`. Checkers that a plugin can wrap have both. */
   readonly isSafety?: boolean | undefined;
   observe(event: RunEvent): void;
-  /** With `isSafety`: whether the checker has found a violation so far. A hunt polls it often, to end the run early. */
+  /** For safety: whether the checker has found a violation so far. A hunt polls it often, to end the run early. */
   readonly hasViolation?: (() => boolean) | undefined;
   /**
    * For a checker that reads the trace: called when a fault was injected or healed. These calls are not synchronized
@@ -203,6 +243,25 @@ export interface Checker {
    * @param budgetMs time that the checker may take, in milliseconds. If it does not suffice, return `unknown`.
    */
   conclude(budgetMs: number): CheckResult | Promise<CheckResult>;
+}
+
+/**
+ * - `safety`: no later event can undo a violation, so it counts in a run that is cut off. A hunt may create further
+ *   instances of the checker, to judge a run in progress.
+ * - `liveness`: a violation is a lack of progress. A client program that fails at that time casts doubt on it.
+ * - `needs-end`: only the whole run shows a violation, such as an element that the final read lacks.
+ */
+export const CHECKER_CLASSES = ['safety', 'liveness', 'needs-end'] as const;
+export type CheckerClass = (typeof CHECKER_CLASSES)[number];
+
+/** Takes the place of a checker that cannot judge the run, so that the result names it. */
+export function idleChecker(name: string, why: string): Checker {
+  const conclude = (): CheckResult => notJudged(name, why);
+  return { name, reads: 'history', class: 'safety', observe: () => {}, hasViolation: () => false, conclude };
+}
+
+export function classOf(checker: Checker): CheckerClass | undefined {
+  return checker.class ?? (checker.isSafety ? 'safety' : undefined);
 }
 
 const SEVERITY = { valid: 0, unknown: 1, invalid: 2 } as const satisfies Readonly<Record<Verdict, number>>;

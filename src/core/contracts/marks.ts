@@ -10,12 +10,25 @@ export const MARK_REASONS = [
   // Replicas
 
   // Traces and histories
+  'unrecorded',
+  'incomplete-record',
+  'timer-fault',
 
   // Liveness
+  'unhealed',
+  'lasting-fault',
+  'no-promise',
+  'other-node-served',
 
   // Whole runs and campaigns
   'cut-off',
+  'overloaded',
+  'real-timers',
+  'of-client',
+  'client-failed',
   'known',
+  'after-known',
+  'heavy-load',
 ] as const;
 
 export type MarkReason = (typeof MARK_REASONS)[number];

@@ -41,6 +41,8 @@ const anomalySchema = z.object({
   fromUs: z.number().optional(),
   toUs: z.number().optional(),
   late: z.object({ fromUs: z.number(), toUs: z.number(), byUs: z.number() }).optional(),
+  waited: z.object({ fromUs: z.number(), toUs: z.number() }).optional(),
+  isSafety: z.boolean().optional(),
   states: z
     .object({
       object: z.string(),

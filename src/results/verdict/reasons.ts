@@ -1,5 +1,15 @@
-// Every reason for which a finding does not count as a violation.
+// Every reason for which a finding does not count as a violation. `applyReasons` applies them.
+
+import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import type { Health } from '../../checkers/liveness/health.js';
+import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
+import type { Anomaly, CheckResult, DoubtReason } from '../../core/contracts/checker.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
+import { REAL_TIMERS } from '../../core/contracts/protocol.js';
+import { formatDuration } from '../../core/kernel/units.js';
+import { CLIENT_CHECK, explainsAnswers, explainsOutage } from './client-failures.js';
+import { type Ending, isLeftOut } from './cut-off-checks.js';
+import { isOnlySlow } from './slow-service.js';
 
 /**
  * - `excused`: a correct system may do this. The check can be valid.
@@ -13,6 +23,26 @@ export interface Reason {
   readonly effect: Effect;
   /** Continues "Excused because …". */
   readonly because: string;
+  /** Why a doubted check is unknown. Default: `undecided`. */
+  readonly doubt?: DoubtReason;
+  /**
+   * Whether the reason covers a finding; a text means yes, and gives the evidence. Absent if only the checker can know
+   * that, and marks the finding itself.
+   */
+  readonly covers?: (
+    finding: { readonly check: CheckResult; readonly anomaly: Anomaly },
+    run: RunFacts & { readonly checks: CheckResult[] },
+  ) => string | boolean;
+}
+
+/** What a run or its campaign knows besides the checks. */
+export interface RunFacts extends Ending {
+  /** How much time an overloaded machine has lost in a period. */
+  readonly machine?: Pick<Health, 'lostUs'>;
+  readonly isKnown?: (check: CheckResult, anomaly: Anomaly) => boolean;
+  /** The findings that follow from known failures. */
+  readonly consequences?: ReadonlySet<Anomaly>;
+  readonly hasHeavyLoad?: boolean;
 }
 
 export const REASONS: Readonly<Record<MarkReason, Reason>> = {
@@ -26,10 +56,66 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   // Replicas
 
   // Traces and histories
+  unrecorded: { effect: 'unproven', because: 'something that the run did not record could explain it' },
+  'incomplete-record': { effect: 'doubted', because: 'the history or trace lacks what the check needs' },
+  'timer-fault': { effect: 'excused', because: 'a fault had paused the node, or changed its clock or timeouts' },
 
   // Liveness
+  unhealed: { effect: 'doubted', because: 'a fault may not have been healed' },
+  'lasting-fault': { effect: 'unproven', because: 'an earlier fault or crash may still have had an effect' },
+  'no-promise': { effect: 'unproven', because: 'the system promises no such time limit' },
+  'other-node-served': { effect: 'unproven', because: 'a node that the clients had not asked did serve' },
 
   // Whole runs and campaigns
-  'cut-off': { effect: 'doubted', because: 'the run was cut off before its end' },
-  known: { effect: 'excused', because: 'it is listed as a known failure' },
+  'cut-off': {
+    effect: 'doubted',
+    doubt: 'cut-off',
+    because: 'the run was cut off before its end',
+    covers: ({ check, anomaly }, run) => !anomaly.isSafety && isLeftOut(check, run),
+  },
+  overloaded: {
+    effect: 'doubted',
+    doubt: 'overloaded',
+    because: 'the machine was overloaded',
+    covers({ anomaly: { late } }, { machine }) {
+      if (!late || !machine) return false;
+      const { fromUs, toUs, byUs } = late;
+      const lostUs = machine.lostUs(fromUs, toUs);
+      return lostUs >= Math.max(1, byUs) && `it lost ${formatDuration(lostUs)} of ${formatDuration(toUs - fromUs)}`;
+    },
+  },
+  'real-timers': {
+    effect: 'doubted',
+    because: 'the nodes waited for real timers in virtual time',
+    covers: ({ check }, { checks }) =>
+      SERVICE_CHECKS.includes(check.checker) && checks.some(({ checker }) => checker === REAL_TIMERS),
+  },
+  'of-client': { effect: 'excused', because: 'it is a failure of the client program, not of the system' },
+  'client-failed': {
+    effect: 'doubted',
+    because: 'the client program failed',
+    covers({ check: { checker }, anomaly }, { checks, checkers = [] }) {
+      const client = checks.find((check) => check.checker === CLIENT_CHECK);
+      if (!client) return false;
+      const isOutage =
+        LIVENESS_CHECKS.includes(checker) ||
+        checkers.some((each) => each.name === checker && each.class === 'liveness');
+      return isOutage ? explainsOutage(client, checker, anomaly) : explainsAnswers(client, anomaly);
+    },
+  },
+  known: {
+    effect: 'excused',
+    because: 'it is listed as a known failure',
+    covers: ({ check, anomaly }, { isKnown }) => isKnown?.(check, anomaly) === true,
+  },
+  'after-known': {
+    effect: 'consequence',
+    because: 'it followed a known failure',
+    covers: ({ anomaly }, { consequences }) => consequences?.has(anomaly) === true,
+  },
+  'heavy-load': {
+    effect: 'doubted',
+    because: "the load may have exceeded the system's capacity",
+    covers: (_, { hasHeavyLoad = false, checks }) => hasHeavyLoad && isOnlySlow({ verdict: 'invalid', checks }),
+  },
 };

@@ -1,11 +1,9 @@
-import { overloaded } from '../../checkers/liveness/excuses.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import { NEVER_SUCCEEDED, STUCK } from '../../checkers/liveness/rest/service-goals.js';
 
 export { STUCK };
 
 import type { CheckResult } from '../../core/contracts/checker.js';
-import { REAL_TIMERS } from '../../core/contracts/protocol.js';
 import type { RunRecord } from '../store/run-record.js';
 
 /** The code of the error with which a run ends if a node does not start in time. */
@@ -39,26 +37,14 @@ export function withLateStartsExcused(
   { checks, error }: { readonly checks: readonly CheckResult[]; readonly error?: RunRecord['error'] },
   sign: string,
 ): CheckResult[] {
-  const start =
-    error?.code === NOT_READY ? [overloaded({ checker: 'start', summary: error.message, facts: {} }, sign)] : [];
-  return [...start, ...checks.map((check) => (check.reason === 'node-not-back' ? overloaded(check, sign) : check))];
-}
-
-/**
- * Turns violations of service into unknown verdicts if the nodes wait for real timers. Such nodes cannot serve in
- * virtual time, so their lack of service proves nothing.
- */
-export function withRealTimersBlamed(checks: readonly CheckResult[]): CheckResult[] {
-  const cause = checks.find(({ checker }) => checker === REAL_TIMERS);
-  return checks.map((check) => {
-    const { checker, verdict, summary, facts } = check;
-    if (!cause || verdict !== 'invalid' || !SERVICE_CHECKS.includes(checker)) return check;
-    return {
-      checker,
-      verdict: 'unknown',
-      anomalies: [],
-      facts,
-      summary: `${cause.summary} That may explain this: ${summary}`,
-    };
+  const blamed = (check: CheckResult): CheckResult => ({
+    ...check,
+    reason: 'overloaded',
+    summary: `The machine was overloaded (${sign}), which may explain this: ${check.summary}`,
   });
+  const start = { checker: 'start', verdict: 'unknown', anomalies: [], facts: {} } as const;
+  return [
+    ...(error?.code === NOT_READY ? [blamed({ ...start, summary: error.message })] : []),
+    ...checks.map((check) => (check.reason === 'node-not-back' ? blamed(check) : check)),
+  ];
 }

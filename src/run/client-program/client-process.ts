@@ -48,7 +48,7 @@ export class ClientProcess {
   private readonly startTimer: TimerHandle;
   private readonly waiting = new Map<number, Waiting>();
   /** The latest answers that were certain, by their ids. */
-  private readonly answers = new Map<number, Outcome>();
+  private readonly answers = new Map<number, { readonly outcome: Outcome; readonly sentUs: Micros }>();
   private readonly startUs: Micros;
   /** The lines whose newline is missing. */
   private readonly unfinished: () => string[];
@@ -121,14 +121,14 @@ export class ClientProcess {
     else this.complete(waiting, outcome, node);
   }
 
-  private complete({ request, timer, done }: Waiting, outcome: Outcome, node: string | undefined): void {
+  private complete({ request, sentUs, timer, done }: Waiting, outcome: Outcome, node: string | undefined): void {
     const { clock } = this.context;
     const { id } = request;
     this.waiting.delete(id);
     clock.clearTimer(timer);
     this.hasAnswered = true;
     this.answeredUs = clock.nowUs();
-    if (done && outcome.type !== 'info') this.answers.set(id, outcome);
+    if (done && outcome.type !== 'info') this.answers.set(id, { outcome, sentUs });
     this.answers.delete(id - KEPT.answers);
     done?.(outcome, { node });
   }
@@ -138,7 +138,8 @@ export class ClientProcess {
     const first = this.answers.get(id);
     if (!first || outcome.type === 'info') return;
     const gist = (each: Outcome): string => JSON.stringify(each.type === 'ok' ? each : { type: each.type });
-    if (gist(first) !== gist(outcome)) this.end('contradiction', `answered ${cut(gist(first))}, and then ${cut(line)}`);
+    const said = gist(first.outcome);
+    if (said !== gist(outcome)) this.end('contradiction', `answered ${cut(said)}, and then ${cut(line)}`, first.sentUs);
   }
 
   private refuse(line: string, why: string): void {
@@ -152,24 +153,25 @@ export class ClientProcess {
       `did not answer a ${request.f} within ${formatDuration(clock.nowUs() - sentUs)}, although its timeout was ${formatDuration(usFromMs(request.timeoutMs))}`;
     waiting.done = undefined;
     waiting.timer = clock.setTimer(usFromMs(HUNG_MS), () => this.end('hung', what()));
-    onLapse(this.lapse('late', what()));
+    onLapse(this.lapse('late', what(), sentUs));
     done?.({ type: 'info', error: 'the client program did not answer in time' }, { isLost: true });
   }
 
-  private end(kind: Lapse['kind'], what: string): void {
+  private end(kind: Lapse['kind'], what: string, sinceUs?: Micros): void {
     if (this.isOver) return;
-    const lapse = this.lapse(kind, what);
-    for (const line of this.unfinished()) this.keep(line);
     const waiting = [...this.waiting.values()];
+    const askedUs = waiting[0]?.sentUs ?? this.context.clock.nowUs();
+    const lapse = this.lapse(kind, what, sinceUs ?? askedUs);
+    for (const line of this.unfinished()) this.keep(line);
     this.stop();
-    this.context.onLapse(lapse, Math.max(this.answeredUs, waiting[0]?.sentUs ?? lapse.timeUs));
+    this.context.onLapse(lapse, Math.max(this.answeredUs, askedUs));
     for (const { done } of waiting) done?.({ type: 'info', error: `the client program ${what}` }, { isLost: true });
   }
 
-  private lapse(kind: Lapse['kind'], what: string): Lapse {
+  private lapse(kind: Lapse['kind'], what: string, sinceUs: Micros): Lapse {
     const { clock, log } = this.context;
     const output = [...log.tail(KEPT.lines, this.startUs).map(cut), ...this.unfinished()];
-    return { kind, what, timeUs: clock.nowUs(), output };
+    return { kind, what, sinceUs, timeUs: clock.nowUs(), output };
   }
 
   private keep(line: string): void {

@@ -32,7 +32,7 @@ interface Session {
 
 /** The program of an adapter's `client: { program }`, for one cluster. One process at a time serves all clients. */
 export class ClientProgram {
-  private readonly lapses = new Lapses();
+  private readonly lapses: Lapses;
   private readonly lines = new Lines();
   private readonly log = new GuestLog();
   private readonly silent = new SilentNodes();
@@ -51,6 +51,7 @@ export class ClientProgram {
     private readonly cluster: Pick<Cluster, 'clock' | 'nodes' | 'programs'>,
     private readonly onLapse: (lapse: Lapse) => void,
   ) {
+    this.lapses = new Lapses(plan.options.concurrency);
     this.addresses = new Map(cluster.nodes.map((node) => [node, addressOf(plan.system, node)]));
   }
 
@@ -83,10 +84,6 @@ export class ClientProgram {
       },
     };
   };
-
-  endLoad(): void {
-    this.lapses.endLoad();
-  }
 
   get isMostlyBroken(): boolean {
     return this.lapses.isMostlyBroken(this.nowUs);

@@ -1,12 +1,14 @@
-import type { CheckResult } from '../../core/contracts/checker.js';
+import type { CheckResult, MarkedFinding } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
-import { CLIENT_CHECK, type ClientFacts } from './blame.js';
+import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
 
 /** A failure of the client program itself. */
 export interface Lapse {
   readonly kind: 'ended' | 'unready' | 'late' | 'hung' | 'nonsense' | 'contradiction';
   readonly timeUs: Micros;
+  /** From when on it may have changed the history: when the first request that it concerns was sent. */
+  readonly sinceUs: Micros;
   /** What the program did: "exited with the code 1". */
   readonly what: string;
   /** The last lines of its stderr, and of what else it has printed. */
@@ -28,6 +30,9 @@ export const WAYS_OUT: Readonly<Record<Lapse['kind'], string>> = {
 
 const LINES_SHOWN = 12;
 
+/** A further failure only prolongs the last one of its kind. */
+const MOST_LISTED = 50;
+
 /** "the client program exited with the code 1", and the end of its output on further lines. */
 export function describeLapse({ what, output }: Lapse): string {
   return [`the client program ${what}`, ...output.slice(-LINES_SHOWN)].join('\n');
@@ -40,17 +45,26 @@ export class Lapses {
   /** The operations that are unknown because of a lapse. */
   lost = 0;
   restarts = 0;
-  private readonly counts = { lapses: 0, lapsesAfterLoad: 0, contradictions: 0 };
-  private isAfterLoad = false;
+  /** Each lasts until the program is ready again. */
+  private readonly listed: MarkedFinding[] = [];
+  private total = 0;
   private startUs: Micros | undefined;
   private downUs: Micros = 0;
   private downSinceUs: Micros | undefined;
 
+  constructor(private readonly clients: number) {}
+
   add(lapse: Lapse): void {
+    const { kind, what, sinceUs, timeUs } = lapse;
+    this.prolong(timeUs);
     this.first ??= lapse;
-    this.counts.lapses++;
-    if (this.isAfterLoad) this.counts.lapsesAfterLoad++;
-    if (lapse.kind === 'contradiction') this.counts.contradictions++;
+    this.total++;
+    const at = this.listed.findLastIndex((each) => each.kind === kind);
+    const isJoined = at >= 0 && (this.listed.length >= MOST_LISTED || sinceUs <= (this.listed[at]?.toUs ?? 0));
+    const [earlier] = isJoined ? this.listed.splice(at, 1) : [];
+    const { fromUs = sinceUs, times = 0, title = `the client program ${what}` } = earlier ?? {};
+    const period = { fromUs: Math.min(fromUs, sinceUs), toUs: timeUs };
+    this.listed.push({ reason: 'of-client', kind, title, story: [], operations: [], ...period, times: times + 1 });
   }
 
   /** @param sinceUs when it last worked */
@@ -60,13 +74,9 @@ export class Lapses {
 
   onReady(nowUs: Micros): void {
     this.startUs ??= nowUs;
+    this.prolong(nowUs);
     this.downUs += nowUs - (this.downSinceUs ?? nowUs);
     this.downSinceUs = undefined;
-  }
-
-  endLoad(): void {
-    this.isAfterLoad = true;
-    if (this.downSinceUs !== undefined) this.counts.lapsesAfterLoad++;
   }
 
   /** Whether the program has lost most operations, or most of the time. */
@@ -78,7 +88,8 @@ export class Lapses {
   conclude(nowUs: Micros): CheckResult | undefined {
     const { first, operations, lost, restarts, startUs } = this;
     if (startUs === undefined) return undefined;
-    const facts = { ...(this.counts satisfies ClientFacts), operations, lost, restarts };
+    this.prolong(nowUs);
+    const facts = { lapses: this.total, clients: this.clients, operations, lost, restarts };
     const base = { checker: CLIENT_CHECK, anomalies: [], facts };
     if (!first) return { ...base, verdict: 'valid', summary: 'The client program answered in time, and never failed.' };
     const downUs = this.downUntil(nowUs);
@@ -94,10 +105,20 @@ export class Lapses {
       `At ${showTime(first.timeUs)} it ${first.what}.`,
       ...(line === undefined ? [] : [`It had printed: ${line.replace(/\.$/, '')}.`]),
     ].join(' ');
-    const told = { ...base, summary, facts: { ...facts, output: first.output.slice(-LINES_SHOWN).join('\n') } };
-    return this.isMostlyBroken(nowUs) || facts.contradictions > 0
+    const told = {
+      ...base,
+      summary,
+      marked: [...this.listed],
+      facts: { ...facts, output: first.output.slice(-LINES_SHOWN).join('\n') },
+    };
+    return this.isMostlyBroken(nowUs) || this.listed.some(({ kind }) => kind === 'contradiction')
       ? { ...told, verdict: 'unknown', reason: 'harness' }
       : { ...told, verdict: 'valid', caveat: 'warning' };
+  }
+
+  private prolong(nowUs: Micros): void {
+    const last = this.downSinceUs !== undefined && this.listed.pop();
+    if (last) this.listed.push({ ...last, toUs: nowUs });
   }
 
   private downUntil(nowUs: Micros): Micros {

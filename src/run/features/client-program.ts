@@ -12,7 +12,6 @@ export function addClientProgram({ plan, hooks, commands, folder, note, keepWrit
     hooks.add({
       beforeClients: () => program.start(),
       clientContext: () => ({ inProgram: program.client }),
-      onPhase: (phase) => phase === 'heal' && program.endLoad(),
       whyNoQuiescence: () => (program.isMostlyBroken ? 'the client program did not work' : undefined),
       beforeRemoval: () => program.stop(),
       afterRemoval: () => folder && program.saveLog({ folder: folder.path, onWriteError: keepWriteError }),

@@ -3,8 +3,9 @@ import { CRASHES, causesFirst } from '../../checkers/crashes.js';
 import { checkServerLogs } from '../../conformance/server-logs.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { runNodes } from '../../core/kernel/ids.js';
-import { withClientBlamed } from '../client-program/blame.js';
+import { applyReasons } from '../../results/verdict/apply-reasons.js';
 import type { RunContext } from '../run-context.js';
+
 /** Ends the history, and judges it with the trace, the logs and what only the backend saw. */
 export async function checkHistory(run: RunContext): Promise<CheckResult[]> {
   const { system, systemOptions, options } = run.plan;
@@ -30,7 +31,7 @@ export async function checkHistory(run: RunContext): Promise<CheckResult[]> {
 
 /** The results of a run whose cluster has been removed. */
 export async function conclude(run: RunContext, ofHistory: CheckResult[]): Promise<CheckResult[]> {
-  return explain(run, excuse(run, await gather(run, ofHistory)));
+  return explain(run, judge(run, await gather(run, ofHistory)));
 }
 
 async function gather(run: RunContext, ofHistory: CheckResult[]): Promise<CheckResult[]> {
@@ -43,8 +44,10 @@ async function gather(run: RunContext, ofHistory: CheckResult[]): Promise<CheckR
   return [...checks, ...run.hooks.ask('checks'), run.plugins.conclude() ?? []].flat();
 }
 
-function excuse(run: RunContext, checks: CheckResult[]): CheckResult[] {
-  return withClientBlamed(run.cutOff.judged(checks, run.checkers) ?? run.livenessLog.conclude(checks, run.error));
+function judge(run: RunContext, checks: CheckResult[]): CheckResult[] {
+  const cut = run.cutOff.after(checks);
+  const whole = run.livenessLog.conclude(checks, run.error, cut !== undefined);
+  return applyReasons(whole, { cut, checkers: run.checkers, machine: run.liveness.health });
 }
 
 function explain({ hooks }: RunContext, checks: CheckResult[]): CheckResult[] {

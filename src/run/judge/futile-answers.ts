@@ -86,7 +86,7 @@ export class FutileAnswers {
     const { fromUs, commitIndex, operations } = lag;
     const forUs = timeUs - fromUs;
     const least = Math.max(LEAST.repeats, this.leastPerUs * forUs, LEAST.perOperation * operations);
-    const isLoop = forUs >= this.limitUs && repeats >= least && !this.liveness.isExcused;
+    const isLoop = forUs >= this.limitUs && repeats >= least;
     return isLoop ? { fromUs, commitIndex, repeats } : undefined;
   }
 

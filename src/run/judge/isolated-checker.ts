@@ -1,7 +1,7 @@
 import { outOfMemory } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
-import type { Checker, CheckResult } from '../../core/contracts/checker.js';
+import { CHECKER_CLASSES, type Checker, type CheckResult, classOf } from '../../core/contracts/checker.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError, BrokenInvariant, messageOf } from '../../core/kernel/errors.js';
@@ -20,7 +20,7 @@ const HEAP_LOOK = 0xfff;
 export class IsolatedChecker implements Checker {
   readonly name: string;
   readonly reads: Checker['reads'];
-  readonly isSafety: Checker['isSafety'];
+  readonly class: Checker['class'];
   readonly hasViolation: Checker['hasViolation'];
   readonly observeHistory: Checker['observeHistory'];
   private failure: unknown;
@@ -34,7 +34,13 @@ export class IsolatedChecker implements Checker {
     this.forward = checker.observe.bind(checker);
     this.name = checker.name;
     this.reads = checker.reads;
-    this.isSafety = checker.isSafety;
+    this.class = classOf(checker);
+    if (this.class !== undefined && !CHECKER_CLASSES.includes(this.class))
+      throw new AssayError(
+        'plugin',
+        `the checker ${this.name} has the unknown class ${JSON.stringify(this.class)}`,
+        `Choose from: ${CHECKER_CLASSES.join(', ')}.`,
+      );
     this.hasViolation = checker.hasViolation?.bind(checker);
     this.observeHistory = checker.observeHistory?.bind(checker);
   }

@@ -2,7 +2,7 @@ import { CATCH_UP, LEFT_BEHIND } from '../../checkers/liveness/catch-up.js';
 import { LIVELOCK } from '../../checkers/liveness/checks.js';
 import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
-import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, allMarked, type CheckResult, markedIn } from '../../core/contracts/checker.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
 import { messageType } from '../../core/history/message-type.js';
 import { kindOfMessage } from '../../core/history/signs.js';
@@ -106,7 +106,8 @@ export class LivelockWatch {
 
   readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
     const { health } = this.liveness;
-    if (this.check || health.copied.has(originalOf(from)) || health.copied.has(originalOf(to))) return;
+    const isTold = this.check && (this.check.verdict === 'invalid' || this.liveness.isExcused);
+    if (isTold || health.copied.has(originalOf(from)) || health.copied.has(originalOf(to))) return;
     const futile = this.answers.onSend(timeUs, { from, to }, () => contentOf(message));
     if (futile) this.foundFutile(futile, { from, to }, message, timeUs);
     if (futile || !health.isCalm || health.isBetrayed) return;
@@ -141,8 +142,7 @@ export class LivelockWatch {
     return (
       (isUnusual || forUs >= this.limitUs.routine) &&
       new Set(sent.map(({ from }) => from)).size === 2 &&
-      this.failedUs.filter((invokedUs) => invokedUs >= fromUs).length >= LEAST.operations &&
-      !this.liveness.isExcused
+      this.failedUs.filter((invokedUs) => invokedUs >= fromUs).length >= LEAST.operations
     );
   }
 
@@ -169,8 +169,18 @@ export class LivelockWatch {
 
   private report(what: string, anomaly: Omit<Anomaly, 'kind' | 'operations'>, messages: number): void {
     const anomalies = [{ ...anomaly, kind: LIVELOCK, operations: [] }];
-    this.check = { checker: LIVELOCK, verdict: 'invalid', summary: `${what}.`, anomalies, facts: { messages } };
-    this.onFound(what);
+    const found = {
+      checker: LIVELOCK,
+      summary: `${what}.`,
+      anomalies,
+      facts: { messages },
+      ...markedIn([this.check ?? {}]),
+    };
+    const { isExcused } = this.liveness;
+    this.check = isExcused
+      ? { ...found, verdict: 'valid', caveat: 'warning', ...allMarked(found, 'lasting-fault') }
+      : { ...found, verdict: 'invalid' };
+    if (!isExcused) this.onFound(what);
   }
 }
 

@@ -1,15 +1,16 @@
+import { AVAILABILITY } from '../../checkers/liveness/availability.js';
 import { progressLimitsOf } from '../../checkers/liveness/limits.js';
 import { Liveness } from '../../checkers/liveness/liveness.js';
 import type { Losses } from '../../checkers/replicas/node-faults.js';
-import { reportedStatus, unreportedStatus } from '../../checkers/reported-status.js';
-import type { Checker } from '../../core/contracts/checker.js';
+import { reportedStatus } from '../../checkers/reported-status.js';
+import { type Checker, idleChecker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import { promiseOf } from '../../core/contracts/system.js';
 import { runsCommands } from '../../core/contracts/test-commands.js';
 import { runNodes } from '../../core/kernel/ids.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
-import { type RunPlan, reportsLeader } from '../plan/plan-run.js';
+import { isLeaderless, type RunPlan, reportsLeader } from '../plan/plan-run.js';
 
 type Judged = Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' | 'traits'>;
 
@@ -42,7 +43,6 @@ export function livenessOf(
     mayForget: byzantine?.durable === false,
     losses: lossesOf(run),
   });
-  const ofStatus = system.lacksStatus ? unreportedStatus(system.name) : status;
   const liveness = new Liveness({
     system,
     systemOptions,
@@ -59,9 +59,16 @@ export function livenessOf(
     hasUsersWorkload: options.usersPlugins?.some(({ kind }) => kind === 'workload') === true,
     status,
   });
-  // These rules judge by the clients' operations.
-  const rules = runsCommands(run) ? [] : liveness.rules;
-  return { liveness, checkers: [...(system.guessesRoles?.(systemOptions) ? [] : [ofStatus]), ...rules] };
+  const rules = runsCommands(run)
+    ? [idleChecker(AVAILABILITY, 'Assay has no client in a run of test commands')]
+    : liveness.rules;
+  const guesses = system.guessesRoles?.(systemOptions);
+  if (guesses && isLeaderless(run)) return { liveness, checkers: [...rules] };
+  const lack = guesses
+    ? 'the nodes report no status. Leaders, terms, outages under faults and whether nodes catch up are not checked'
+    : system.lacksStatus &&
+      `the adapter of ${system.name} has no \`status\`. Leaders, terms and whether nodes catch up are not checked, and no fault aims at a leader`;
+  return { liveness, checkers: [lack ? idleChecker(status.name, lack) : status, ...rules] };
 }
 
 /** What the adapter says of the faults that its system was not designed for. */

@@ -41,7 +41,7 @@ export function narrate(
     ...(namesakes.length > 0 ? [`The run used your ${describePlugins(namesakes)}.`] : []),
     ...(counts.treasons ? [describeTraitors(counts.treasons)] : []),
     ...(counts.bugEffects ? [describeBugEffects(counts.bugEffects)] : []),
-    ...rest.filter((sentence) => !lead.some((said) => said.endsWith(withoutJson(sentence)))),
+    ...[...new Set(rest)].filter((sentence) => !lead.some((said) => said.endsWith(withoutJson(sentence)))),
   ];
 }
 

@@ -46,7 +46,7 @@ export class ViolationWatch {
 
   constructor(private readonly context: WatchContext) {
     const { plan, checkers } = context;
-    this.prompt = checkers.filter(({ isSafety, hasViolation }) => isSafety && hasViolation);
+    this.prompt = checkers.filter((checker) => checker.class === 'safety' && checker.hasViolation);
     this.holdsTrace = checkers.some((checker) => checker.reads === 'trace' && needsLook(checker));
     const areCheap = plan.traits.virtualTime && !areGuests(plan.system, plan.traits);
     this.dueEvents = areCheap ? LOOKS.ofCheapNodes : LOOKS.ofCostlyNodes;
@@ -92,6 +92,6 @@ export class ViolationWatch {
   }
 }
 
-function needsLook({ isSafety, hasViolation }: Checker): boolean {
-  return isSafety === true && hasViolation === undefined;
+function needsLook(checker: Checker): boolean {
+  return checker.class === 'safety' && checker.hasViolation === undefined;
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { blamingFile, loadProtocol } from '../../conformance/model-checker/protocol-file.js';
 import { HOW_TO_WRITE, WrittenEvents } from '../../conformance/spec/written-events.js';
-import type { CheckResult } from '../../core/contracts/checker.js';
+import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import { firstRounded, parseExactly } from '../../core/history/exact-json.js';
 import { Ignored } from '../../core/history/ignored.js';
 import { TRACE_LIMITS } from '../../core/history/trace-limits.js';
@@ -76,7 +76,7 @@ function roundedIn(text: string, place: string): string | undefined {
 function withRounded(check: CheckResult, rounded: string): CheckResult {
   const [first] = check.anomalies;
   const summary = `${rounded} With that rounding: ${first ? `${first.title}.` : check.summary}`;
-  return { ...check, verdict: 'unknown', reason: 'undecided', summary, anomalies: [] };
+  return { ...check, verdict: 'unknown', reason: 'undecided', summary, ...allMarked(check, 'incomplete-record') };
 }
 
 /** Reads the files once. Returns the nodes that their headers list. */

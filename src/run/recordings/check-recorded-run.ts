@@ -12,6 +12,7 @@ import { checkServerLogs } from '../../conformance/server-logs.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { REAL_TIMERS } from '../../core/contracts/protocol.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
@@ -21,10 +22,11 @@ import { recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
 import { readEvents } from '../../results/store/event-reader.js';
 import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import type { RunRecord } from '../../results/store/run-record.js';
+import { applyReasons } from '../../results/verdict/apply-reasons.js';
+import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
+import { CUT_OFF } from '../../results/verdict/cut-off-checks.js';
 import { findWorkload } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
-import { CLIENT_CHECK, withClientBlamed } from '../client-program/blame.js';
-import { judgedForSafety } from '../cut-off.js';
 import { DETERMINISM } from '../judge/determinism.js';
 import { livenessOf } from '../judge/liveness-of.js';
 import { type CheckOptions, knownLevel } from './check-options.js';
@@ -73,9 +75,11 @@ export async function checkRecordedRun(
   const judged = await checkEvents(recorded(), judging, budgetMs);
   for (const event of later) liveness.observeLater(event);
   const hasLastPhase = later.length > 0 || record.checks.some(({ facts }) => RESTED_MS in facts);
-  const ofWhole = () =>
-    hasLastPhase ? liveness.conclude(judged) : judged.map((check) => violationAfterHistory(record, check) ?? check);
-  const checks = record.cutOff ? judgedForSafety(judged, checkers, record.cutOff) : ofWhole();
+  const { cutOff: cut } = record;
+  const checks =
+    hasLastPhase || cut
+      ? liveness.conclude(judged, cut !== undefined)
+      : judged.map((check) => violationAfterHistory(record, check) ?? check);
   // A run whose harness was killed has stored no checks.
   if (!record.finished && assertions.hasViolation()) checks.push(assertions.conclude());
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
@@ -94,14 +98,15 @@ export async function checkRecordedRun(
   if (fromLogs) checks.push(fromLogs);
   notes.push(...notJudgedAgain(record, checks));
   checks.push(...findingsOutsideHistory(run, checks));
-  const ofClient = record.checks.filter(({ checker }) => checker === CLIENT_CHECK) as CheckResult[];
-  const all = withClientBlamed([...checks, ...ofClient]);
+  const all = applyReasons(checks, { cut, checkers, machine: liveness.health });
   const verdict = worstVerdict(all.map((check) => check.verdict));
   return { file: historyFile, verdict, format: 'assay', checks: causesFirst(all), operations, notes };
 }
 
 function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): string[] {
-  const others = checks.filter(({ checker }) => !judged.some((check) => check.checker === checker));
+  const others = checks.filter(
+    ({ checker }) => checker !== CUT_OFF && !judged.some((check) => check.checker === checker),
+  );
   if (others.length === 0) return [];
   return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
 }
@@ -128,18 +133,20 @@ function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]):
 }
 
 /**
- * The stored checks that are not valid and that the history cannot reproduce, so that their verdicts stand. They come
- * from the output of programs, from the nodes' messages, from the determinism check or, in an older release, from the last phase.
+ * The stored checks with findings that the history cannot reproduce, so that they stand. They come from the output of
+ * programs, from the nodes' messages, from the determinism check or, in an older release, from the last phase. The
+ * checks of the client program and of real timers may explain the findings of others.
  */
 function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
-  const isJudged = (name: string) => name === EVIDENCE || judged.some(({ checker }) => checker === name);
-  if (!nodeTraitsOf(system).program) {
-    return record.checks.filter(
-      ({ checker, verdict }) =>
-        [DETERMINISM, LIVELOCK, AT_REST, ASSERTIONS].includes(checker) && verdict !== 'valid' && !isJudged(checker),
-    ) as CheckResult[];
-  }
-  return record.checks.filter(({ checker, verdict }) => verdict !== 'valid' && !isJudged(checker)) as CheckResult[];
+  const isOutside = (name: string): boolean =>
+    nodeTraitsOf(system).program
+      ? ![EVIDENCE, CUT_OFF].includes(name)
+      : [DETERMINISM, LIVELOCK, AT_REST, ASSERTIONS].includes(name);
+  return (record.checks as CheckResult[]).filter(
+    ({ checker, verdict, marked }) =>
+      !judged.some((check) => check.checker === checker) &&
+      ([CLIENT_CHECK, REAL_TIMERS].includes(checker) || (isOutside(checker) && (verdict !== 'valid' || marked))),
+  );
 }
 
 /** @param isolation replaces the level that the run's system promises */

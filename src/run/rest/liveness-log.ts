@@ -4,7 +4,7 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import type { LivenessEvent } from '../../core/history/liveness-events.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { withLateStartsExcused, withRealTimersBlamed } from '../../results/verdict/slow-service.js';
+import { withLateStartsExcused } from '../../results/verdict/slow-service.js';
 import type { RunEnvironment } from '../environment.js';
 import { LostTime } from '../machine/lost-time.js';
 
@@ -47,8 +47,8 @@ export class LivenessLog {
    * Updates the run's checks with the results of the last phase. If the machine was overloaded, that is named as the
    * likely reason why a node did not start or come back in time.
    */
-  conclude(judged: readonly CheckResult[], error: RunRecord['error']): CheckResult[] {
-    const checks = withRealTimersBlamed(this.liveness.conclude(judged));
+  conclude(judged: readonly CheckResult[], error: RunRecord['error'], isCutOff: boolean): CheckResult[] {
+    const checks = this.liveness.conclude(judged, isCutOff);
     const overload = this.lostTime?.overload;
     return overload === undefined ? checks : withLateStartsExcused({ checks, error }, overload);
   }

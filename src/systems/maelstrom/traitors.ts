@@ -100,6 +100,11 @@ export class Traitors {
     if (!first) return result;
     const [node, timeUs] = first;
     const stop = `Checked only until ${showTime(timeUs)}, when ${node} became a traitor: the rules assume none.`;
-    return result.verdict === 'invalid' ? result : { ...result, summary: `${stop} ${result.summary}` };
+    if (result.verdict === 'invalid') return result;
+    return {
+      ...(result.verdict === 'valid' && { caveat: 'not-judged' }),
+      ...result,
+      summary: `${stop} ${result.summary}`,
+    };
   }
 }

@@ -23,6 +23,7 @@ export interface Violation {
 export class Violations {
   /** How many violations were those of traitors, and do not count. */
   excused = 0;
+  private firstExcused: Anomaly | undefined;
   private readonly listed = new Map<string, Violation>();
   private readonly times = { 'malformed-line': 0, 'malformed-answer': 0 };
 
@@ -31,6 +32,7 @@ export class Violations {
   add(violation: Violation): void {
     if (this.isTraitor(violation.node)) {
       this.excused++;
+      this.firstExcused ??= anomalyOf({ ...violation, text: quoted(violation.text) });
       return;
     }
     this.times[violation.kind]++;
@@ -50,7 +52,13 @@ export class Violations {
   conclude(lines: number): CheckResult {
     const { 'malformed-line': malformedLines, 'malformed-answer': malformedAnswers } = this.times;
     const anomalies = [...this.listed.values()].map(anomalyOf);
-    const common = { checker: PROTOCOL, anomalies, facts: { lines, malformedLines, malformedAnswers } };
+    const marked = this.firstExcused && [{ ...this.firstExcused, reason: 'traitor' as const, times: this.excused }];
+    const common = {
+      checker: PROTOCOL,
+      anomalies,
+      ...(marked && { marked }),
+      facts: { lines, malformedLines, malformedAnswers },
+    };
     const [first] = anomalies;
     if (first) {
       const others = malformedLines + malformedAnswers - 1;

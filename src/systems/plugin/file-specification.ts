@@ -86,6 +86,7 @@ export function fileChecker(
   return {
     name: checker,
     reads: 'trace',
+    class: 'safety',
     isSafety: true,
     // Never stops a run early: checking the partial run again and again would cost more than finishing it.
     hasViolation: () => false,

@@ -1,4 +1,4 @@
-import { type Checker, type CheckResult, JUDGED_BY, worstVerdict } from '../../core/contracts/checker.js';
+import { type Checker, type CheckResult, JUDGED_BY, markedIn, worstVerdict } from '../../core/contracts/checker.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import { Ignored } from '../../core/history/ignored.js';
 import type { TraceEvent } from '../../core/history/trace.js';
@@ -89,6 +89,7 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
   return {
     name,
     reads: 'trace',
+    class: 'safety',
     isSafety: true,
     observe(event) {
       if (event.kind !== 'trace') return;
@@ -137,6 +138,7 @@ async function checkComplete(
     ...(caveat && { caveat }),
     summary: [...new Set(worst.map(({ summary }) => summary))].join(' '),
     anomalies: worst.flatMap(({ anomalies }) => anomalies),
+    ...markedIn(results),
     facts: Object.assign({}, ...results.map(({ facts }) => facts)),
     // Drop the rarity, so that certification does not require snapshots or leadership transfers from an implementation
     // that has none.

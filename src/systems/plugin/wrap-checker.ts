@@ -5,6 +5,7 @@ export function wrapChecker(checker: Checker, changes: Partial<Checker> & Pick<C
   return {
     name: checker.name,
     reads: checker.reads,
+    class: checker.class,
     isSafety: checker.isSafety,
     hasViolation: checker.hasViolation?.bind(checker),
     afterFault: (event) => checker.afterFault?.(event),

@@ -9,6 +9,7 @@ import { createWorkloadAndCheckers } from '../../../src/run/judge/run-checkers.j
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { PLANTED_BUGS } from '../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../support/coordination/simulated-run.js';
+import { expectToSurvive } from '../../support/later-trouble.js';
 import { sized } from '../../support/nightly.js';
 import { inTurn, restInTurn } from '../../support/turns.js';
 
@@ -123,7 +124,7 @@ const MUTANTS: Readonly<Record<string, Mutation>> = {
 
 /**
  * Expects that the checker accepts the first run and rejects the second, and that no mutant of the checker gets both
- * right.
+ * right. A violation of safety must survive all later trouble.
  */
 async function expectToTellApart(
   create: () => Checker,
@@ -145,6 +146,7 @@ async function expectToTellApart(
   for (const [mutant, mutate] of Object.entries(MUTANTS)) {
     expect(await verdicts(mutate), `${name}, ${mutant}`).not.toEqual(['valid', 'invalid']);
   }
+  if (create().class !== 'liveness') await expectToSurvive(create(), runs[1] ?? []);
   // A workload's checker that has seen no events must say unknown, which makes the run unknown.
   if (isOfWorkload) expect.soft(await verdicts(MUTANTS.deaf), `${name}, deaf`).toEqual(['unknown', 'unknown']);
 }

@@ -11,7 +11,7 @@ import { ResultsStore, RunFolder } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { failureIn } from '../../../src/results/verdict/failure.js';
 import { findingsOf, leadOf } from '../../../src/results/verdict/findings.js';
-import { setAside } from '../../../src/results/verdict/known.js';
+import { setAside } from '../../../src/results/verdict/known-findings.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { withNewerDefaults } from '../../../src/run/plan/newer-defaults.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';

@@ -49,7 +49,7 @@ describe('a run that is cut off', () => {
         });
         expect(record.error).toBeUndefined();
         expect(doubtOf(record)?.reason).toBe('cut-off');
-        expect(record.checks.map(({ checker }) => checker)).not.toContain('availability');
+        expect(record.checks.find(({ checker }) => checker === 'availability')?.summary).toContain('was cut off');
       }
     },
   );
@@ -93,7 +93,9 @@ describe('a run that is cut off', () => {
         { catalogue: { ...catalogue, workloads: new Map([['register', mine]]) } },
       );
     };
-    expect(doubtOf(await judged(false))?.summary).toContain('Only the whole run can confirm this: A write is missing.');
+    expect(doubtOf(await judged(false))?.summary).toContain(
+      'no `class` is declared: mine. Only the whole run can confirm this: A write is missing.',
+    );
     expect((await judged(true)).verdict).toBe('invalid');
   });
 

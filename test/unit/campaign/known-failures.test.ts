@@ -19,7 +19,7 @@ import type { HostedNode, System } from '../../../src/core/contracts/system.js';
 import { KNOWN_FILE, type KnownFailures, readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { findingOf, sameFailure } from '../../../src/results/verdict/failure.js';
-import { setAside } from '../../../src/results/verdict/known.js';
+import { setAside } from '../../../src/results/verdict/known-findings.js';
 import { find } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { type Ending, imaginaryPool } from '../../support/campaign-runs.js';

@@ -9,7 +9,8 @@ import type { Fault } from '../../../src/core/ports/faults.js';
 import type { CampaignRecord, FoundFailure } from '../../../src/results/store/campaign-record.js';
 import { readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
-import { offeredEntries, setAside } from '../../../src/results/verdict/known.js';
+import { offeredEntries } from '../../../src/results/verdict/known.js';
+import { setAside } from '../../../src/results/verdict/known-findings.js';
 import { byCause, sumOfSightings } from '../../../src/results/verdict/sightings.js';
 import { describeAlsoFound } from '../../../src/results/words/describe-also-found.js';
 import { Circumstances } from '../../../src/run/judge/circumstances.js';
@@ -114,7 +115,9 @@ describe('rules that a hunt has seen broken', () => {
 
 describe('the known failures that a hunt offers', () => {
   const newIn = (run: RunRecord, record: CampaignRecord) =>
-    setAside(run.checks, offeredEntries(record)).checks.map(({ checker }) => checker);
+    setAside(run.checks, offeredEntries(record))
+      .checks.filter(({ verdict }) => verdict === 'invalid')
+      .map(({ checker }) => checker);
 
   it('name the trigger, and need a reason only for the cause', () => {
     const follows = { after: 'TermFell', reason: 'It seems to follow from TermFell.' };

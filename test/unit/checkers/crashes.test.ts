@@ -3,7 +3,7 @@ import { checkEvents } from '../../../src/checkers/check-events.js';
 import { crashes } from '../../../src/checkers/crashes.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { CrashEvent, Excuse, RunEvent } from '../../../src/core/history/events.js';
-import { setAside } from '../../../src/results/verdict/known.js';
+import { setAside } from '../../../src/results/verdict/known-findings.js';
 import { kill } from './events.js';
 
 async function judge(...events: RunEvent[]): Promise<CheckResult> {
@@ -95,7 +95,7 @@ describe('the checker of crashes', () => {
       expect(anomalies).toMatchObject([{ kind: 'panic', place: 'SIGSEGV' }]);
     expect(setAside([real], [{ rule: 'unexpected-exit', checker: 'crashes' }])).toMatchObject({
       known: [0],
-      checks: [],
+      checks: [{ verdict: 'valid', marked: [{ reason: 'known' }] }],
     });
   });
 

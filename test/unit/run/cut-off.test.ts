@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Checker, CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Cut } from '../../../src/results/store/run-record.js';
-import { judgedForSafety } from '../../../src/run/cut-off.js';
+import { applyReasons } from '../../../src/results/verdict/apply-reasons.js';
 
 const NAMES = ['steady-service', 'healed-majority', 'availability'];
 
@@ -13,7 +13,9 @@ it('a run that ends at a standstill keeps the violations of the checks that judg
     (check): Checker => ({ name: check.checker, reads: 'history', observe() {}, conclude: () => check }),
   );
   const kept = (reason: Cut['reason']) =>
-    judgedForSafety(checks, checkers, { reason, events: 1, atUs: 0 }).map(({ checker }) => checker);
+    applyReasons(checks, { checkers, cut: { reason, events: 1, atUs: 0 } })
+      .filter(({ marked }) => !marked)
+      .map(({ checker }) => checker);
   expect(kept('standstill')).toEqual(['cut-off', 'steady-service', 'healed-majority']);
   expect(kept('violation')).toEqual(['cut-off']);
 });

@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult } from '../../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, markedIn, notJudged } from '../../../core/contracts/checker.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../../core/kernel/units.js';
 import { AVAILABILITY } from '../availability.js';
 import { CATCH_UP, LEFT_BEHIND } from '../catch-up.js';
@@ -20,7 +20,7 @@ const NO_LONE_REQUESTS = ' Lone requests were not tried, because a traitor need 
 
 /** For a run without a last phase: appends an `at-rest` result that says why it was not judged. */
 export function withoutLastPhase(checks: readonly CheckResult[], reason: string): CheckResult[] {
-  return [...checks, notJudged(reason, 0)];
+  return [...checks, restNotJudged(reason, 0)];
 }
 
 /** Revises the results of a run's checks by what its last phase showed, and appends the result of `at-rest`. */
@@ -39,7 +39,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
   if (phase.run.wasSlow) {
     const told = checks.find(({ checker, verdict }) => verdict === 'invalid' && SERVICE_CHECKS.includes(checker));
     const revised = checks.map((check) => (check === told ? stuckOrSlow(check, phase, tookUs) : check));
-    return [...revised, notJudged('the cluster was only asked for the operations that it had not served', tookUs)];
+    return [...revised, restNotJudged('the cluster was only asked for the operations that it had not served', tookUs)];
   }
   const owner = failure?.weight === 'invalid' ? OWNERS[failure.rule] : undefined;
   if (!failure || owner === undefined) return [...checks, atRest(phase, tookUs)];
@@ -51,9 +51,11 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
     const { checker, facts } = check;
     if (checker !== owner) return check;
     // Leave a check alone if it is already invalid: it has its own story, as `catch-up` does.
-    return check.verdict === 'invalid' ? check : { checker, verdict: 'invalid', summary, anomalies, facts };
+    return check.verdict === 'invalid'
+      ? check
+      : { checker, verdict: 'invalid', summary, anomalies, facts, ...markedIn([check]) };
   });
-  return [...revised, notJudged(`${owner} failed first`, tookUs)];
+  return [...revised, restNotJudged(`${owner} failed first`, tookUs)];
 }
 
 /** For each of these rules, the check that reports its violation. `at-rest` reports all other rules. */
@@ -130,29 +132,27 @@ function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
   if (warnings.length > 0) {
     return { ...base, verdict: 'valid', caveat: 'warning', summary: `Without load, ${warnings.join('; ')}.` };
   }
-  if (!settled) return notJudged(run.excuse ?? 'the nodes were not asked', tookUs);
+  if (!settled) return restNotJudged(run.excuse ?? 'the nodes were not asked', tookUs);
   const spared = run.promisesLoneRequests && run.health.copied.size > 0 ? NO_LONE_REQUESTS : '';
   const lone = loneRequests.passed.size > 0 ? ` ${loneRequests.held}` : spared;
-  return { ...base, verdict: 'valid', summary: `Without load, ${settled.held}.${lone}` };
+  return {
+    ...base,
+    verdict: 'valid',
+    ...(spared && { caveat: 'not-judged' }),
+    summary: `Without load, ${settled.held}.${lone}`,
+  };
 }
 
-function notJudged(reason: string, tookUs: Micros): CheckResult {
-  const facts = { [RESTED_MS]: msFromUs(tookUs) };
-  return {
-    checker: AT_REST,
-    verdict: 'valid',
-    caveat: 'not-judged',
-    summary: `Not judged: ${reason}.`,
-    anomalies: [],
-    facts,
-  };
+function restNotJudged(reason: string, tookUs: Micros): CheckResult {
+  return notJudged(AT_REST, reason, { [RESTED_MS]: msFromUs(tookUs) });
 }
 
 /**
  * Builds an anomaly of the last phase. It is dated at the end of the history, so that the report's story presents
  * earlier failures as its cause.
  */
-function anomalyOf(kind: string, title: string, story: readonly string[], { startUs }: LastPhase): Anomaly {
+function anomalyOf(kind: string, title: string, story: readonly string[], { startUs, end }: LastPhase): Anomaly {
+  const waited = { fromUs: startUs, toUs: end?.timeUs ?? startUs };
   const ended = `${showTime(startUs)}: all faults were healed, and the load had ended. liveness.ndjson has what followed.`;
-  return { kind, title, story: [ended, ...story], operations: [], fromUs: startUs, toUs: startUs };
+  return { kind, title, story: [ended, ...story], operations: [], fromUs: startUs, toUs: startUs, waited };
 }

@@ -42,6 +42,7 @@ export function parallelRaftSafety(nodes: readonly NodeId[], reader = new Parall
 class ParallelRaftSafety implements Checker {
   readonly name = 'parallel-raft-safety';
   readonly reads = 'trace';
+  readonly class = 'safety';
   readonly isSafety = true;
   readonly hasViolation = () => this.violations.total > 0;
   private readonly nodes: readonly SafetyNode[];

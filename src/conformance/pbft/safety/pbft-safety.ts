@@ -41,6 +41,7 @@ export function pbftSafety(context: PbftSafetyContext, reader = new PbftReader(c
 class PbftSafety implements Checker {
   readonly name = 'pbft-safety';
   readonly reads = 'trace';
+  readonly class = 'safety';
   readonly isSafety = true;
   readonly hasViolation = () => this.cluster.findings.violations.total > 0;
   private readonly cluster: PbftCluster;

@@ -1,3 +1,4 @@
+import type { MarkedFinding } from '../../../core/contracts/checker.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
@@ -118,6 +119,11 @@ export class Findings {
   excused(): Map<string, string> {
     const more = (times: number) => (times > 1 ? ` (and ${count(times - 1, 'more step')})` : '');
     return new Map([...this.excuses].map(([{ name }, { times, first }]) => [name, `${first}${more(times)}`]));
+  }
+
+  marked(): MarkedFinding[] {
+    const common = { reason: 'unrecorded', story: [], operations: [] } as const;
+    return [...this.excuses].map(([{ name }, { times, first }]) => ({ ...common, kind: name, title: first, times }));
   }
 
   /** Whether any rule was checked. */

@@ -286,6 +286,7 @@ export class RaftPartial {
       checker: 'raft-partial',
       facts,
       violations: findings.violations,
+      marked: findings.marked(),
       ifInvalid: 'Not steps of Raft',
       doubts: [
         events === 0 && 'The trace is empty, so no step was checked.',

@@ -74,6 +74,7 @@ export function raftSafety(context: RaftSafetyContext, reader = new RaftReader(c
 class RaftSafety implements Checker {
   readonly name = 'raft-safety';
   readonly reads = 'trace';
+  readonly class = 'safety';
   readonly isSafety = true;
   readonly hasViolation = () => this.cluster.violations.total > 0;
   private readonly cluster: Cluster;
@@ -240,6 +241,7 @@ class RaftSafety implements Checker {
       checker: this.name,
       facts,
       violations,
+      marked: this.timers?.findings.marked ?? [],
       ifInvalid: 'Not Raft',
       doubts: [
         this.events === 0 && 'The trace is empty, so no rule was checked.',

@@ -1,5 +1,6 @@
 import type { Anomaly, CheckResult, NodeId } from 'assay/plugin';
 import { count, enumerated, grouped, RAFT_MESSAGES } from 'assay/plugin';
+import { allMarked } from '../../../core/contracts/checker.js';
 import { KINDS, type Kind, type Mapping } from './mapping.js';
 import type { Tally } from './tally.js';
 import type { TraceFile } from './trace-file.js';
@@ -33,7 +34,7 @@ interface Evidence {
 export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   const { mapping, workload, tally, translator, checked } = evidence;
   const isAsked = mapping !== 'auto';
-  const base = { checker: RAFT_MESSAGES, anomalies: [], facts: factsOf(evidence) };
+  const base = { checker: RAFT_MESSAGES, ...allMarked(checked, 'unrecorded'), facts: factsOf(evidence) };
   const remarks = remarksOf(evidence);
   const say = (...sentences: string[]) => [...sentences, ...remarks].join(' ');
   const notJudged = (summary: string, reason: 'undecided' | 'thin-evidence'): CheckResult =>
@@ -69,7 +70,11 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
       ? ['Nodes had been killed, without --durable. Raft is safe only if they keep term, vote and log.']
       : [];
     const summary = say(`The messages show a violation of Raft (${rules}): ${worst.title}.`, ...cause);
-    return { ...base, verdict: 'invalid', summary, anomalies };
+    const unproven = allMarked(
+      { ...checked, anomalies: checked.anomalies.filter((each) => !isShown(each)) },
+      'unrecorded',
+    );
+    return { checker: RAFT_MESSAGES, facts: base.facts, verdict: 'invalid', summary, ...unproven, anomalies };
   }
 
   const suspect = checked.anomalies.filter(({ kind }, at, all) => all.findIndex((other) => other.kind === kind) === at);

@@ -51,6 +51,7 @@ export function converging(
 class OnEveryNode implements Checker {
   readonly name: string;
   readonly reads = 'history';
+  readonly class = 'needs-end';
   private isFinal = false;
   /** The actual quiet period: from the last request of the load to the final reads. */
   private readonly rest = { fromUs: 0, toUs: 0 };

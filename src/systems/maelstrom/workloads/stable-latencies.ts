@@ -17,6 +17,7 @@ export function withStableLatencies(checker: Checker, limits: LatencyLimits): Ch
   return {
     name: checker.name,
     reads: checker.reads,
+    class: 'needs-end',
     observe(event) {
       timelines.observe(event);
       checker.observe(event);

@@ -3,7 +3,7 @@ import { linearizability } from '../../../../src/checkers/linearizability/checke
 import { type CheckResult, LIKELY_CAUSE } from '../../../../src/core/contracts/checker.js';
 import type { Value } from '../../../../src/core/history/events.js';
 import { findingOf } from '../../../../src/results/verdict/failure.js';
-import { setAside } from '../../../../src/results/verdict/known.js';
+import { setAside } from '../../../../src/results/verdict/known-findings.js';
 
 /**
  * An operation: its start in milliseconds, the node that answered, its function, and the value that was written or

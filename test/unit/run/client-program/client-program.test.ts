@@ -8,7 +8,7 @@ import { Random } from '../../../../src/core/kernel/random.js';
 import type { Clock } from '../../../../src/core/ports/clock.js';
 import type { ProgramStart, Programs } from '../../../../src/core/ports/programs.js';
 import { opensConnections } from '../../../../src/guests/clients/opens-connections.js';
-import { withClientBlamed } from '../../../../src/run/client-program/blame.js';
+import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { ClientProgram } from '../../../../src/run/client-program/client-program.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
@@ -219,7 +219,7 @@ describe('a client program', () => {
     await stage.exit(1);
     await stage.pass(100);
     stage.print('{"type":"ready"}\n');
-    stage.program.endLoad();
+    await stage.pass(200);
     expect(stage.program.conclude()).toMatchObject({ caveat: 'warning', summary: expect.stringMatching(/Oops\.$/) });
     const checks = ['steady-service', 'availability', 'linearizability'];
     expect(verdictsBeside(stage, ...checks)).toEqual(['unknown', 'invalid', 'invalid', 'valid']);
@@ -251,7 +251,19 @@ describe("an adapter's `client: { program }`", () => {
 
 /** The verdicts of violated checks, and then that of the client. */
 function verdictsBeside(stage: Stage, ...checkers: string[]): string[] {
-  const anomalies = [{ kind: 'any', title: '', story: [], operations: [{}] }];
-  const checks = checkers.map((checker) => ({ checker, verdict: 'invalid', summary: '', anomalies, facts: {} }));
-  return withClientBlamed([...checks, stage.program.conclude()] as CheckResult[]).map(({ verdict }) => verdict);
+  // The load ends at 1.2 s.
+  const checks = checkers.map((checker) => {
+    const anomalies = [
+      {
+        kind: 'any',
+        title: '',
+        story: [],
+        operations: [{}],
+        fromUs: checker === 'availability' ? 1.2e6 : 0,
+        toUs: 9e6,
+      },
+    ];
+    return { checker, verdict: 'invalid', summary: '', anomalies, facts: {} };
+  });
+  return applyReasons([...checks, stage.program.conclude()] as CheckResult[], {}).map(({ verdict }) => verdict);
 }

@@ -1,10 +1,10 @@
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { afterEach, expect, it, vi } from 'vitest';
-import { excusedByLag } from '../../../../src/checkers/liveness/excuses.js';
 import { Health } from '../../../../src/checkers/liveness/health.js';
 import type { Anomaly, CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { Clock } from '../../../../src/core/ports/clock.js';
+import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { doubtOf } from '../../../../src/results/verdict/doubt.js';
 import { withLateStartsExcused } from '../../../../src/results/verdict/slow-service.js';
 import { LostTime } from '../../../../src/run/machine/lost-time.js';
@@ -46,6 +46,8 @@ function violated(...lates: Anomaly['late'][]): CheckResult {
   const anomalies = lates.map((late) => ({ kind: 'x', title: 'x', story: [], operations: [], ...(late && { late }) }));
   return { checker: 'steady-service', verdict: 'invalid', summary: 'No.', anomalies, facts: {} };
 }
+
+const excusedByLag = (check: CheckResult, machine: Health) => applyReasons([check], { machine })[0] as CheckResult;
 
 /** An outage of this length, where the limit is 22 s. */
 const outage = (seconds: number) => ({ fromUs: 0, toUs: seconds * 1e6, byUs: (seconds - 22) * 1e6 });

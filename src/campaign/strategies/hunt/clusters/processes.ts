@@ -1,4 +1,4 @@
-import { CUT_OFF } from '../../../../run/cut-off.js';
+import { CUT_OFF } from '../../../../results/verdict/cut-off-checks.js';
 import { measuringRun, timingOf } from '../../../drawing/measure-guests.js';
 import { electionMsOf } from '../../../drawing/scales.js';
 import { followSuspect, suspectsAfter } from '../follow-ups/suspects.js';

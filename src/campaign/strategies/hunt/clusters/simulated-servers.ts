@@ -1,8 +1,8 @@
 import { areGuests, nodeTraitsOf } from '../../../../core/contracts/node-traits.js';
 import { episodesIn } from '../../../../results/store/run-record.js';
+import { CUT_OFF } from '../../../../results/verdict/cut-off-checks.js';
 import { type Catalogue, find } from '../../../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../../../run/catalogue/parse-options.js';
-import { CUT_OFF } from '../../../../run/cut-off.js';
 import { hasThreads } from '../../../../run/plan/unsupported-faults.js';
 import { RememberedCalibration } from '../../../calibration/remembered.js';
 import { TWINNED_LEADER } from '../../../drawing/classics.js';

@@ -18,7 +18,7 @@ import { Voter } from './voter.js';
  * another step, so a node that is down misses no deadline.
  */
 export class Timers {
-  private readonly findings = new TimingFindings<Lapse & { readonly nodes: readonly NodeId[] }>();
+  readonly findings = new TimingFindings<Lapse & { readonly nodes: readonly NodeId[] }>();
   readonly nodes: readonly NodeTimers[];
 
   constructor(

@@ -16,6 +16,7 @@ export default defineWorkload({
         {
           name: 'agreement',
           reads: 'history',
+          class: 'safety',
           observe(event) {
             if (event.kind === 'ok') learned.add(event.value);
           },

@@ -1,0 +1,60 @@
+import {
+  type Anomaly,
+  type CheckResult,
+  findingsIn,
+  LIKELY_CAUSE,
+  type MarkedFinding,
+} from '../../core/contracts/checker.js';
+import { MARK_REASONS, type MarkReason } from '../../core/contracts/marks.js';
+import type { RunRecord } from '../store/run-record.js';
+import { cutOffCheck, isLeftOut, leftOut } from './cut-off-checks.js';
+import { REASONS, type RunFacts } from './reasons.js';
+
+/**
+ * Applies the table of {@link REASONS} to a run's checks, in the order of `MARK_REASONS`. A finding that a reason covers
+ * moves from `anomalies` to `marked`. No finding and no check is removed.
+ */
+export function applyReasons(given: Readonly<RunRecord['checks']>, facts: RunFacts): CheckResult[] {
+  const found = given as readonly CheckResult[];
+  let checks = found.map((check) => (check.verdict !== 'invalid' && isLeftOut(check, facts) ? leftOut(check) : check));
+  for (const reason of MARK_REASONS) {
+    const { covers } = REASONS[reason];
+    const run = { ...facts, checks };
+    if (covers) checks = checks.map((check) => mark(check, reason, (anomaly) => covers({ check, anomaly }, run)));
+  }
+  return [...cutOffCheck(found, facts), ...checks.map(withEffects)];
+}
+
+function mark(check: CheckResult, reason: MarkReason, covers: (anomaly: Anomaly) => string | boolean): CheckResult {
+  const anomalies: Anomaly[] = [];
+  const covered: MarkedFinding[] = [];
+  let evidence = '';
+  for (const anomaly of findingsIn(check)) {
+    const answer = covers(anomaly);
+    if (answer === false) anomalies.push(anomaly);
+    else covered.push({ ...anomaly, reason });
+    if (typeof answer === 'string') evidence ||= ` (${answer})`;
+  }
+  if (covered.length === 0) return check;
+  const marked = [...(check.marked ?? []), ...covered];
+  const [worst] = anomalies;
+  if (worst)
+    return { ...check, anomalies, marked, ...(worst !== check.anomalies[0] && { summary: `${worst.title}.` }) };
+  const { effect, because } = REASONS[reason];
+  const lead =
+    effect === 'doubted'
+      ? `${because.charAt(0).toUpperCase()}${because.slice(1)}${evidence}, which may explain this`
+      : `Not counted, because ${because}`;
+  const { [LIKELY_CAUSE]: _, ...facts } = check.facts;
+  return { ...check, verdict: 'valid', summary: `${lead}: ${check.summary}`, anomalies, marked, facts };
+}
+
+/** Gives a check without violations the verdict that its marked findings leave it. */
+function withEffects(check: CheckResult): CheckResult {
+  if (check.verdict !== 'valid' || !check.marked) return check;
+  const reasons = check.marked.map(({ reason }) => REASONS[reason]);
+  const doubted = reasons.find(({ effect }) => effect === 'doubted');
+  const { caveat = 'warning', ...plain } = check;
+  if (doubted) return { ...plain, verdict: 'unknown', ...(doubted.doubt && { reason: doubted.doubt }) };
+  return reasons.some(({ effect }) => effect === 'unproven') ? { ...plain, caveat } : check;
+}

@@ -1,0 +1,55 @@
+// What the checkers can still say of a run that was cut off.
+import { STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
+import { type Checker, type CheckResult, classOf, notJudged } from '../../core/contracts/checker.js';
+import { count, enumerated } from '../../core/kernel/count.js';
+import { showTime } from '../../core/kernel/units.js';
+import type { Cut } from '../store/run-record.js';
+
+export const CUT_OFF = 'cut-off';
+
+export interface Ending {
+  /** Undefined if the run reached its end. */
+  readonly cut?: Cut | undefined;
+  /** A check without a checker, such as that of the servers' logs, holds for any part of a run. */
+  readonly checkers?: readonly Checker[];
+}
+
+const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
+  violation: 'it had broken a rule',
+  standstill: 'its cluster was stuck',
+  events: 'it had reached its limit on events',
+  time: 'it had reached its limit on real time',
+};
+
+/** A run that ends at a standstill has finished its load, which is all that these checks judge. */
+const OF_LOAD: readonly string[] = [...STANDSTILL_CHECKS, 'steady-service'];
+
+/** Whether the check needs the end that the run lacks. */
+export function isLeftOut({ checker, verdict }: CheckResult, { cut, checkers = [] }: Ending): boolean {
+  if (!cut || (cut.reason === 'standstill' && verdict === 'invalid' && OF_LOAD.includes(checker))) return false;
+  return checkers.some((each) => each.name === checker && classOf(each) !== 'safety');
+}
+
+export function leftOut({ checker, marked }: CheckResult): CheckResult {
+  return { ...notJudged(checker, 'the run was cut off before its end'), ...(marked && { marked }) };
+}
+
+/** The check that keeps a run from being valid if it was cut off. Empty if it was not. */
+export function cutOffCheck(checks: readonly CheckResult[], ending: Ending): CheckResult[] {
+  const { cut, checkers = [] } = ending;
+  if (!cut) return [];
+  const { reason, events, atUs } = cut;
+  const isStuck = reason === 'standstill';
+  const unconfirmed = checks.filter(
+    (check) =>
+      check.verdict === 'invalid' && isLeftOut(check, ending) && !check.anomalies.some((each) => each.isSafety),
+  );
+  const undeclared = checkers.filter((checker) => classOf(checker) === undefined).map(({ name }) => name);
+  const summary = [
+    `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}.`,
+    `${isStuck ? 'Apart from that, it' : 'It'} was judged for safety alone.`,
+    ...(undeclared.length > 0 ? [`Left out, because no \`class\` is declared: ${enumerated(undeclared)}.`] : []),
+    ...(isStuck ? [] : unconfirmed.map(({ summary }) => `Only the whole run can confirm this: ${summary}`)),
+  ].join(' ');
+  return [{ checker: CUT_OFF, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } }];
+}

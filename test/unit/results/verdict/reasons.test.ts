@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { checkEvents } from '../../../../src/checkers/check-events.js';
+import { crashes } from '../../../../src/checkers/crashes.js';
+import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
+import type { MarkReason } from '../../../../src/core/contracts/marks.js';
+import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
+import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
+import { setAside } from '../../../../src/results/verdict/known-findings.js';
+import { REASONS } from '../../../../src/results/verdict/reasons.js';
+import { huntChecks } from '../../../support/hunt-checks.js';
+import { failedClient, panic } from '../../../support/later-trouble.js';
+import type { ReasonCase } from '../../../support/reason-case.js';
+import { done } from '../../checkers/events.js';
+import { KNOWN_PANIC, OF_RUNS, outage } from './reasons/runs.js';
+
+const CASES: Record<keyof typeof OF_RUNS, ReasonCase> = { ...OF_RUNS };
+
+describe.each(Object.keys(CASES) as (keyof typeof OF_RUNS & MarkReason)[])('the reason %s', (reason) => {
+  const isMarked = ({ marked = [] }: { marked?: readonly { reason: string }[] }) =>
+    marked.some((finding) => finding.reason === reason);
+
+  it("has its effect, and reaches a hunt's summary", async () => {
+    const checks = applyReasons(await CASES[reason].hit(), {});
+    const { effect } = REASONS[reason];
+    expect(checks.find(isMarked), JSON.stringify(checks.map(({ summary }) => summary))).toMatchObject({
+      verdict: effect === 'doubted' ? 'unknown' : 'valid',
+      ...(effect === 'unproven' && { caveat: 'warning' }),
+    });
+    const { record, lines } = await huntChecks([
+      checks.filter(isMarked).map((check) => ({ ...check, checker: 'mine' })),
+    ]);
+    expect(record.caveats?.counts).toContainEqual(
+      expect.objectContaining({ reason, example: expect.objectContaining({ runId: expect.any(String) }) }),
+    );
+    expect(lines.find((line) => line.startsWith('excused:'))).toContain(reason);
+  });
+
+  it('does not cover its near miss', async () => {
+    const checks = applyReasons(await CASES[reason].nearMiss(), {});
+    expect(checks.filter(isMarked)).toEqual([]);
+    expect(checks.map(({ verdict }) => verdict)).toContain('invalid');
+  });
+});
+
+describe('an outage at 200 s', () => {
+  it.each([1000, 199_000])('is no consequence of a known stale read at %i ms', async (atMs) => {
+    const events = [1, 2].flatMap((value) => done(10 * value, 10 * value + 1, 0, 'write', { value }));
+    const stale = done(atMs, atMs + 1, 0, 'read', { value: 1 });
+    const checks = await checkEvents([...events, ...stale], [linearizability({ model: 'cas-register' })], 10_000);
+    const judged = setAside([...checks, ...(await outage())], [firstFailureOf({ checks }) ?? []].flat());
+    expect(judged.checks.map(({ verdict }) => verdict)).toEqual(['valid', 'invalid']);
+  });
+
+  it('is a consequence of an early known crash if that node is still down', async () => {
+    const checks = [...(await checkEvents([panic(1)], [crashes()], 0)), ...(await outage([panic(1)]))];
+    expect(setAside(checks, [KNOWN_PANIC]).checks[1]?.marked).toMatchObject([{ reason: 'after-known' }]);
+  });
+
+  it.each([
+    [1, 'invalid'],
+    [5, 'unknown'],
+  ])('with late answers to %i of ten clients is %s', async (times, verdict) => {
+    const client = failedClient('late', ...Array<number>(times).fill(205e6));
+    expect(applyReasons([...(await outage()), client], {})[0]?.verdict).toBe(verdict);
+  });
+
+  it.each([
+    [0, 'invalid'],
+    [1, 'unknown'],
+  ])('in a run of an older release, with %i failures of the client after the load, is %s', async (after, verdict) => {
+    const client = { ...failedClient('late'), facts: { lapses: 1, lapsesAfterLoad: after, contradictions: 0 } };
+    expect(applyReasons([...(await outage()), client], {})[0]?.verdict).toBe(verdict);
+  });
+});
