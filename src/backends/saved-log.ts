@@ -1,7 +1,8 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type DataFile, type ServerLogLine, savedDataFile } from '../core/contracts/server-logs.js';
 import type { NodeId } from '../core/kernel/ids.js';
+import { makeFolder } from '../core/reading/files.js';
 import type { ClusterOptions } from './cluster.js';
 
 /** Where a backend saves files, if the run is saved. */
@@ -29,7 +30,7 @@ export function saveFile(
   if (folder === undefined) return;
   const path = join(folder, name);
   try {
-    mkdirSync(dirname(path), { recursive: true });
+    makeFolder(dirname(path));
     writeFileSync(path, content, { flag });
   } catch (error) {
     if (!onWriteError) throw error;

@@ -1,6 +1,7 @@
 import pc from 'picocolors';
 import { AssayError } from '../core/kernel/errors.js';
 import { notUsed } from '../core/kernel/notes.js';
+import { printable } from '../core/kernel/printable.js';
 import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
 import { pointerOfError } from './docs/pointers.js';
 import { EXIT, exitCodeOfError } from './exit-codes.js';
@@ -44,20 +45,20 @@ export class Session {
 
   /** Prints a line of the result. Prints nothing with `--json`, where the result is one document. */
   print(text = ''): void {
-    if (!this.json) process.stdout.write(`${text}\n`);
+    if (!this.json) process.stdout.write(lineOf(text));
   }
 
   /** Prints the result as one JSON document, only with `--json`. Later calls print nothing. */
   printJson(document: unknown): void {
     if (!this.json || this.wroteJson) return;
     this.wroteJson = true;
-    process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
+    process.stdout.write(`${printable(JSON.stringify(document, null, 2), 'json')}\n`);
   }
 
   /** Prints a remark to stderr. */
   note(text: string): void {
     this.hasNoted = true;
-    process.stderr.write(`${text}\n`);
+    process.stderr.write(lineOf(text));
   }
 
   /** Prints a remark while a progress line may be shown. */
@@ -137,6 +138,10 @@ export class Session {
     if (error.code === 'ENOSPC' || error.code === 'EDQUOT') this.hasLostOutput = true;
     else if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
   }
+}
+
+function lineOf(text: string): string {
+  return printable(`${text}\n`, pc.isColorSupported ? 'styled' : 'plain');
 }
 
 function stackOf(error: unknown): string {

@@ -1,7 +1,7 @@
-import { closeSync, lstatSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AssayError, messageOf } from '../core/kernel/errors.js';
-import { orUndefined } from '../core/kernel/thrown.js';
+import { isTaken, makeFolder } from '../core/reading/files.js';
 
 export interface NewFile {
   /** Relative to the working folder. */
@@ -34,14 +34,9 @@ export function writeNewFiles(folder: string, files: readonly NewFile[]): void {
   }
 }
 
-/** Whether anything exists at the path. A symbolic link counts, even a dangling one. */
-function isTaken(path: string): boolean {
-  return orUndefined(() => lstatSync(path)) !== undefined;
-}
-
 /** @param made collects each folder and file as soon as it is created */
 function write(path: string, { text, executable }: NewFile, made: string[]): void {
-  const newFolder = mkdirSync(dirname(path), { recursive: true });
+  const newFolder = makeFolder(dirname(path));
   if (newFolder !== undefined) made.push(newFolder);
   const descriptor = openSync(path, 'wx', executable ? 0o777 : 0o666);
   made.push(path);

@@ -6,7 +6,7 @@ import { asWriteError, type ResultsStore } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { STORY_FILE } from '../results/store/schedule-file.js';
 import { findingOf, firstFailureOf } from '../results/verdict/failure.js';
-import { describeError, leadOf } from '../results/verdict/findings.js';
+import { describeError, leadOfRun } from '../results/verdict/findings.js';
 import { dropsTrace } from './environment.js';
 import { ownStepsOf } from './judge/own-steps.js';
 import { HeldEvents } from './record/held-events.js';
@@ -145,8 +145,8 @@ function comparedWith(record: RunRecord, other: RunRecord): RunRecord {
   const told = isSameRun(record, other) ? record : unhashed;
   const reproduced = hasFailureOf(record, other);
   if (reproduced === undefined) return told;
-  const rest = record.narrative.slice(leadOf(record).length);
-  return { ...told, reproduced, narrative: [...leadOf({ ...record, reproduced }), ...rest] };
+  const rest = record.narrative.slice(leadOfRun(record).length);
+  return { ...told, reproduced, narrative: [...leadOfRun({ ...record, reproduced }), ...rest] };
 }
 
 /** Whether the other run has the same failure as `record`. Undefined if `record` has no failure. */

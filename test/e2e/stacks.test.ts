@@ -67,6 +67,7 @@ describe.skipIf(isUnsupervised || lacksTool('gdb'))('at the crash of a Linux pro
     const opened = await execa('sh', ['-c', `${/^ +(gdb .*)/m.exec(stdout)?.[1]} -batch -nx -ex backtrace`]);
     expect(opened.stdout).toMatch(/terminated with signal SIGSEGV.* fail .* keep /s);
     writeFileSync(join(results, 'file'), '');
+    expect((await assay('debug', 'latest', '--core', folder)).stderr).toContain('--core would overwrite');
     expect(await assay('debug', 'latest', '--core', join(results, 'file'))).toMatchObject({
       exitCode: 254,
       stderr: expect.stringMatching(/--core cannot write .*file/),

@@ -1,10 +1,11 @@
-import { closeSync, mkdirSync } from 'node:fs';
+import { closeSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
 import { execa, type Options } from 'execa';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
+import { makeFolder } from '../../core/reading/files.js';
 import type { SdkListener } from '../assertions/messages.js';
 import type { Finding } from '../lines/findings.js';
 import type { Limits } from '../lines/limits.js';
@@ -60,7 +61,7 @@ export class NodeProcess {
   static async start(ports: ProcessPorts): Promise<NodeProcess> {
     const { command, files, log } = ports;
     // Create the data folder again, in case the node has deleted it.
-    mkdirSync(files.data, { recursive: true });
+    makeFolder(files.data);
     const sdk = ports.onSdk && new SdkFolder(files.sdk, ports.node, ports.clock, ports.onSdk);
     const fifo = new Fifo(files.stdin);
     const [stdin, stderr] = [fifo.open('read'), log.fifo.open('write')];

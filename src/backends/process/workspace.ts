@@ -1,10 +1,11 @@
-import { mkdirSync, mkdtempSync, realpathSync } from 'node:fs';
+import { mkdtempSync, realpathSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { makeFolder } from '../../core/reading/files.js';
 import { Guard } from './tree/guard.js';
 
 /** The files of one node. */
@@ -35,7 +36,7 @@ export class Workspace {
     try {
       workspace = new Workspace(realpathSync(mkdtempSync(join(tmpdir(), 'assay-nodes-'))));
       const files = nodes.map(workspace.filesOf, workspace);
-      for (const path of files.flatMap(({ data, tmp }) => [data, tmp])) mkdirSync(path, { recursive: true });
+      for (const path of files.flatMap(({ data, tmp }) => [data, tmp])) makeFolder(path);
       await execa(
         'mkfifo',
         files.flatMap(({ stdin, stderr }) => [stdin, stderr]),

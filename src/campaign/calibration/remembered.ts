@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { cacheFolder } from '../../backends/cache-folder.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { makeFolder } from '../../core/reading/files.js';
 import { type Calibration, calibrationSchema } from '../../results/store/calibration.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, find } from '../../run/catalogue/catalogue.js';
@@ -39,7 +40,7 @@ export class RememberedCalibration {
     const { file } = this;
     if (file === undefined) return;
     try {
-      mkdirSync(dirname(file), { recursive: true });
+      makeFolder(dirname(file));
       writeFileSync(`${file}.${process.pid}`, JSON.stringify(calibration));
       renameSync(`${file}.${process.pid}`, file);
     } catch {}

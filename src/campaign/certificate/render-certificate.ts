@@ -1,4 +1,5 @@
 import { count, grouped } from '../../core/kernel/count.js';
+import { printable } from '../../core/kernel/printable.js';
 import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
 import { describeUnknownRuns, effectOf, unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { html, type Markup } from '../../results/report/page/markup.js';
@@ -16,7 +17,7 @@ export function renderCertificateText(certificate: Certificate): string {
   const { caveats = [], faults, notTested, runs } = certificate;
   const rows = rowsOf(certificate);
   const width = Math.max(...rows.map(([name]) => name.length));
-  return [
+  const lines = [
     `CERTIFICATE: ${VERDICT_WORDS[certificate.verdict].toUpperCase()}`,
     '',
     certificate.statement,
@@ -35,7 +36,8 @@ export function renderCertificateText(certificate: Certificate): string {
     '',
     howToVerify(certificate),
     '',
-  ].join('\n');
+  ];
+  return certificate.pages ? printable(lines.join('\n')) : lines.join('\n');
 }
 
 function caveatLines(caveats: Caveats): string[] {

@@ -2,7 +2,8 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
-import { isFolder } from '../../core/reading/files.js';
+import { isFolder, makeFolder } from '../../core/reading/files.js';
+import { writing } from '../../core/reading/output-file.js';
 import { compileGo } from '../../guests/go/compile.js';
 import { showingProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -28,6 +29,7 @@ export function addBuild(program: Command, session: Session): void {
       requireSources(path, folder);
       requireFlags(flags);
       requireModuleName(out);
+      writing('--out', out, () => makeFolder(dirname(out)));
       await showingProgress(session, `building ${path}`, () =>
         compileGo(folder, { flags, out, signal: session.signal }),
       );

@@ -1,7 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { showTime, usFromMs } from '../../core/kernel/units.js';
+import { isFile, readPart } from '../../core/reading/files.js';
+import { requireNewFile, writing } from '../../core/reading/output-file.js';
 import { runJunit } from '../../results/report/junit.js';
 import { renderHtml } from '../../results/report/run-html.js';
 import { REPORT_FILE, ResultsStore, type RunFolder } from '../../results/store/results.js';
@@ -32,7 +34,7 @@ export function addReport(program: Command, session: Session): void {
       const folder = openRun(store, run);
       const record = await folder.readRecord();
       folder.write(REPORT_FILE, await renderHtml(folder.path, limitsOf(flags)));
-      if (flags.junit !== undefined) writeFile(flags.junit, runJunit(record, RUN_DEFAULTS));
+      if (flags.junit !== undefined) writeJunit(flags.junit, runJunit(record, RUN_DEFAULTS));
       printRun(record, folder, session);
       if (flags.around !== undefined && usFromMs(flags.around) > record.durationUs) {
         session.noteUnused('--around', `the run ended at ${showTime(record.durationUs)}`);
@@ -61,17 +63,11 @@ function limitsOf({ around }: ReportFlags): { aroundUs?: number } {
   return around === undefined ? {} : { aroundUs: usFromMs(around) };
 }
 
-function writeFile(path: string, text: string): void {
-  try {
+/** Replaces only an earlier JUnit report, as a job in CI expects. */
+function writeJunit(path: string, text: string): void {
+  writing('--junit', path, () => {
+    if (isFile(path) && !path.startsWith('/dev/') && !readPart(path, 0, 200).includes('<testsuite'))
+      requireNewFile('--junit', path);
     writeFileSync(path, text);
-  } catch (error) {
-    throw new AssayError(
-      'bad-argument',
-      `cannot write ${path}: ${messageOf(error)}`,
-      'Name a file that you can write.',
-      {
-        cause: error,
-      },
-    );
-  }
+  });
 }

@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import pc from 'picocolors';
 import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import { paintsOf } from '../../results/report/terminal.js';
+import { harmFirst, isWrongAnswer } from '../../results/verdict/findings.js';
 import { type Mark, markOf } from '../../results/verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../../results/verdict/status-alone.js';
 import { describeMarked } from '../../results/words/describe-caveats.js';
@@ -14,7 +15,8 @@ export function verdictWord(mark: Mark): string {
 }
 
 export function printChecks(checks: readonly CheckResult[], session: Session): void {
-  for (const check of checks) {
+  const harm = harmFirst({ checks: [...checks] }).find(isWrongAnswer);
+  for (const check of new Set([...checks.filter(({ checker }) => checker === harm?.checker), ...checks])) {
     session.print(`  ${verdictWord(markOf(check))} ${check.checker}: ${check.summary}`);
     printAnomalies(check.anomalies, session);
     for (const text of describeMarked(check)) session.print(`    ${text}`);

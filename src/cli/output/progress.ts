@@ -1,5 +1,6 @@
 import pc from 'picocolors';
 import type { Outlook } from '../../campaign/outlook.js';
+import { printable } from '../../core/kernel/printable.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import type { Progress } from '../../run/record/progress.js';
 
@@ -71,7 +72,7 @@ function plainLines(stream: ProgressStream, time: ProgressTime): ProgressView {
   const write = (text: () => string) => {
     if (time.nowMs() - writtenMs < PLAIN_LINE_MS) return;
     writtenMs = time.nowMs();
-    stream.write(`${start()}${text()}\n`);
+    stream.write(printable(`${start()}${text()}\n`));
   };
   return {
     update: (progress, label = '') => write(() => `${label}${describe(progress)}`),
@@ -144,6 +145,6 @@ function seconds(micros: Micros): string {
 }
 
 function cut(text: string, width: number): string {
-  const oneLine = text.replaceAll(/\s+/g, ' ');
+  const oneLine = printable(text.replaceAll(/\s+/g, ' '));
   return oneLine.length <= width ? oneLine : `${oneLine.slice(0, Math.max(0, width - 1))}…`;
 }

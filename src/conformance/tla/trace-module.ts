@@ -1,9 +1,10 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isObject } from '../../core/kernel/is-object.js';
+import { makeFolder } from '../../core/reading/files.js';
 import { bigIntegerOf, type Recorded } from '../follow/events.js';
 import { DEFAULT_MAX_STATES } from '../follow/orders.js';
 import { Stories, stepInWords, type ToldStep } from '../follow/stories.js';
@@ -72,7 +73,7 @@ export function checkWithTraceModule(
     async (bridge) => {
       const file = kind === 'path' ? join(bridge.folder, name) : bridge.traceFile;
       const lines = records.map(({ json }) => JSON.stringify(json));
-      mkdirSync(dirname(file), { recursive: true });
+      makeFolder(dirname(file));
       writeFileSync(file, sources.mentions('ndJsonDeserialize') ? `${lines.join('\n')}\n` : `[${lines}]`);
       const path = kind === 'constant' && { [name]: `"${file.replaceAll('\\', '/')}"` };
       const constants = { ...options.constants, ...path };

@@ -1,4 +1,5 @@
-import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
+import { closeSync, lstatSync, mkdirSync, openSync, readSync, type Stats, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { orUndefined } from '../kernel/thrown.js';
 
 /** Undefined if the path cannot be examined, for any reason. `throwIfNoEntry` covers only a missing one. */
@@ -13,6 +14,27 @@ export function isFile(path: string): boolean {
 
 export function isFolder(path: string): boolean {
   return statOf(path)?.isDirectory() === true;
+}
+
+/** Whether anything exists at the path. A symbolic link counts, even a dangling one. */
+export function isTaken(path: string): boolean {
+  return orUndefined(() => lstatSync(path)) !== undefined;
+}
+
+/**
+ * `mkdir -p`. Returns the first folder that it made. Node's own never returns where a folder exists but refuses new
+ * entries with `ENOENT`, as /proc does.
+ */
+export function makeFolder(path: string, mode?: number): string | undefined {
+  const parent = dirname(path);
+  const first = parent === path || statOf(parent) ? undefined : makeFolder(parent, mode);
+  try {
+    mkdirSync(path, mode);
+    return first ?? path;
+  } catch (error) {
+    if (isFolder(path)) return first;
+    throw error;
+  }
 }
 
 /** At most `length` bytes of a file, from `at` on. */

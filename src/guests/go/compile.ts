@@ -1,9 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { thisArchitecture } from '../../backends/architecture.js';
 import type { Checkout } from '../../core/contracts/program.js';
+import { makeFolder } from '../../core/reading/files.js';
 import { stage } from './checkout.js';
 import { failureOf, notMain } from './failures.js';
 import { findLibraries } from './libraries.js';
@@ -77,7 +78,7 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
       );
     if (out === undefined && existsSync(module)) return module;
     const unfinished = `${module}.${randomUUID()}`;
-    mkdirSync(dirname(module), { recursive: true });
+    makeFolder(dirname(module));
     try {
       await go(['build', `-overlay=${writeOverlay(overlay, toolchain.root, scratch)}`, '-o', unfinished, ...program]);
       renameSync(unfinished, module);

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
+import { makeFolder } from '../../core/reading/files.js';
 
 const DEBIAN_GOPATH = '/usr/share/gocode';
 
@@ -45,7 +46,7 @@ export async function findLibraries(folder: string, scratch: string): Promise<Lo
   }));
   for (const { name, path } of [{ name: main, path: '.' }, ...replaced]) {
     const link = join(scratch, 'src', name);
-    mkdirSync(dirname(link), { recursive: true });
+    makeFolder(dirname(link));
     symlinkSync(resolve(folder, path), link);
   }
   const env = { GO111MODULE: 'off', GOFLAGS: '', GOPATH: [scratch, DEBIAN_GOPATH].join(delimiter) };

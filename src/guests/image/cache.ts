@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheFolder } from '../../backends/cache-folder.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
+import { makeFolder } from '../../core/reading/files.js';
 
 /** What an image says about its program and its folders. */
 export interface ImageSettings {
@@ -68,7 +69,7 @@ export function markUsed({ digest }: CachedImage): boolean {
 export async function cacheImage(digest: string, fill: (root: string) => Promise<ImageSettings>): Promise<CachedImage> {
   // Fill a temporary folder and rename it, because other runs may be doing the same concurrently.
   const draft = join(imagesFolder(), `${digest}.${randomUUID()}`);
-  mkdirSync(draft, { recursive: true });
+  makeFolder(draft);
   writeFileSync(join(draft, `used-by-${process.pid}`), '');
   try {
     writeFileSync(join(draft, SETTINGS), JSON.stringify(await fill(join(draft, 'root'))));

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -7,6 +7,7 @@ import { ARCHITECTURES } from '../../backends/architecture.js';
 import { cacheFolder } from '../../backends/cache-folder.js';
 import { findInPath } from '../../backends/process/command.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { makeFolder } from '../../core/reading/files.js';
 
 /** The paths of the compiled supervisor and its vDSO. */
 export interface Build {
@@ -41,7 +42,7 @@ export async function buildSupervisor(processor: string = process.arch): Promise
   const drafts = `${folder}.${randomUUID()}`;
   const draft = buildIn(drafts);
   try {
-    for (const each of [drafts, folder]) mkdirSync(each, { recursive: true });
+    for (const each of [drafts, folder]) makeFolder(each);
     await compile([...VDSO_FLAGS, `@${processor}/vdso.flags`, '-I', processor, '-o', draft.vdso, 'vdso/vdso.c']);
     const units = files.filter((name) => /(?<!vdso)\.c$/.test(name));
     await compile([...flags, '-I', processor, '-o', draft.supervisor, ...units]);

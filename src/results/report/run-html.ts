@@ -1,3 +1,4 @@
+import { harmFirst, isWrongAnswer } from '../verdict/findings.js';
 import { scenarioOf } from '../words/describe-run.js';
 import { appScript } from './app-bundle.js';
 import { anomalySection, markedSection } from './page/anomaly-section.js';
@@ -24,10 +25,11 @@ import type { RunView } from './run-view/run-view.js';
 
 /** The sections of a report, from top to bottom. A section that has nothing to say of a run returns undefined. */
 const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
-  crashSection,
+  (view) => (isAboutAnswer(view) ? undefined : crashSection(view)),
   storySection,
   unusualSection,
   anomalySection,
+  (view) => (isAboutAnswer(view) ? crashSection(view) : undefined),
   markedSection,
   timelineSection,
   traitorsSection,
@@ -40,6 +42,10 @@ const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   faultsSection,
   runFactsSection,
 ];
+
+function isAboutAnswer({ run }: RunView): boolean {
+  return run.story === undefined && harmFirst(run).slice(0, 1).some(isWrongAnswer);
+}
 
 /**
  * The report of the run in `folder` as one HTML file that loads nothing. Only the zoomable timeline needs the page's

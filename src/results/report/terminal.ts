@@ -1,7 +1,9 @@
 import pc from 'picocolors';
 import { count } from '../../core/kernel/count.js';
+import { withoutJson } from '../../core/kernel/log-lines.js';
+import { printable } from '../../core/kernel/printable.js';
 import type { RunRecord } from '../store/run-record.js';
-import { describeError, findingsOf, judgesOf } from '../verdict/findings.js';
+import { describeError, describeFinding, type Finding, harmFirst, judgesOf } from '../verdict/findings.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { describeBugEffects } from '../words/describe-bug-effects.js';
 import { describeMarked } from '../words/describe-caveats.js';
@@ -28,7 +30,7 @@ const SIGNS: Readonly<Record<Mark, string>> = {
 };
 
 /**
- * What the terminal shows at the end of a run: the cause of the verdict and what it led to, the story of the cause, the
+ * What the terminal shows at the end of a run: the worst finding with its story, the other findings, the
  * figures, and each check. The caller adds the path of the report and the replay command.
  */
 export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string {
@@ -40,12 +42,16 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   const headline = hanging(`${word}  `, lead.join('\n'), columns);
   const lines = [headline.replace(word, colors.bold(paint[run.verdict](word)))];
 
-  const [cause] = findingsOf(run.checks);
+  const findings = harmFirst(run);
+  const [cause] = findings;
   if (cause) {
     const { brief, story } = cause.anomaly;
     lines.push('', renderStory(run.story ?? brief ?? story, columns));
-    const others = run.checks.reduce((sum, { anomalies }) => sum + anomalies.length, 0) - 1;
-    if (others > 0) lines.push(colors.dim(`     The report shows ${count(others, 'more anomaly', 'more anomalies')}.`));
+    const others = untold(findings, lead.join(' '));
+    if (others.length > 0) lines.push('', 'Also found:');
+    for (const text of others.slice(0, MOST_OTHERS)) lines.push(hanging('   - ', text, columns));
+    const more = others.length - MOST_OTHERS;
+    if (more > 0) lines.push(colors.dim(`     The report shows ${count(more, 'more anomaly', 'more anomalies')}.`));
     if (run.error) lines.push('', wrap(describeError(run.error), columns));
   } else {
     // Show the log that the harness quoted when it gave up, such as that of a server that did not start.
@@ -68,6 +74,19 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
     for (const text of describeMarked(check)) lines.push(colors.dim(hanging(' '.repeat(head.length), text, columns)));
   }
   return lines.join('\n');
+}
+
+const MOST_OTHERS = 5;
+
+/** Each occurrence that the lead does not tell: the first of each kind, then the second of each, and so on. */
+function untold(findings: readonly Finding[], lead: string): string[] {
+  return findings
+    .flatMap(({ checker, anomaly, others }) =>
+      [anomaly, ...others].map((each, rank) => ({ checker, anomaly: each, rank })),
+    )
+    .filter(({ anomaly, rank }) => rank > 0 || !lead.includes(withoutJson(anomaly.title).slice(1)))
+    .sort((left, right) => left.rank - right.rank)
+    .map((each) => withoutJson(describeFinding(each)));
 }
 
 /** The colour of each mark on a terminal. */
@@ -115,7 +134,7 @@ export function hanging(head: string, text: string, columns: number): string {
 function wrap(text: string, columns: number): string {
   return text
     .split(/\r?\n/)
-    .map((line) => wrapLine(visible(line.trimEnd().replaceAll('\t', '    ')), columns))
+    .map((line) => wrapLine(printable(line.trimEnd().replaceAll('\t', '    ')), columns))
     .join('\n');
 }
 
@@ -132,14 +151,4 @@ function wrapLine(text: string, columns: number): string {
     }
   }
   return [...lines, line].map((each) => indent + each).join('\n');
-}
-
-/**
- * Escapes control characters and bidirectional overrides, so that the system under test cannot manipulate the terminal.
- */
-function visible(text: string): string {
-  return text.replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, (c) => {
-    const code = c.charCodeAt(0).toString(16);
-    return code.length > 2 ? `\\u${code}` : `\\x${code.padStart(2, '0')}`;
-  });
 }

@@ -15,6 +15,7 @@ export function copyRun(results: string, runId: string, store: ResultsStore): vo
   if (!existsSync(to)) {
     // Copy to a temporary name and rename at the end, so that an interrupted copy is not mistaken for the run.
     const aside = `${to}.tmp`;
+    store.prepare();
     rmSync(aside, { recursive: true, force: true });
     cpSync(from, aside, { recursive: true });
     renameSync(aside, to);

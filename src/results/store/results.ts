@@ -16,6 +16,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { ByteBatch } from '../../core/kernel/byte-batch.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
+import { isFile, makeFolder } from '../../core/reading/files.js';
 import { COMPRESSED, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
 import { parseRecord } from './parse-record.js';
 import { type RunRecord, runRecordSchema } from './run-record.js';
@@ -112,13 +113,18 @@ export class ResultsStore {
     this.path = resolve(path);
   }
 
+  /** Creates the results folder, unless it exists. */
+  prepare(): void {
+    guardSpace(this.path, () => makeFolder(this.path));
+  }
+
   /**
    * Creates the folder of a new run. If the name is taken, it adds a number, so that two harnesses never share a
    * folder.
    */
   create(name: string): RunFolder {
+    this.prepare();
     return guardSpace(this.path, () => {
-      mkdirSync(this.path, { recursive: true });
       for (let attempt = 1; ; attempt++) {
         const path = join(this.path, attempt === 1 ? name : `${name}-${attempt}`);
         try {
@@ -183,16 +189,15 @@ export class ResultsStore {
 
   /** Points `latest` to the newest folder, after its target was deleted. */
   relinkLatest(): void {
-    const newest = this.names().findLast((name) => /^\d{8}T\d{6}-/.test(name));
-    if (newest === undefined) rmSync(join(this.path, 'latest'), { force: true });
-    else this.linkLatest(join(this.path, newest));
+    this.linkLatest(this.names().findLast((name) => /^\d{8}T\d{6}-/.test(name)));
   }
 
-  private linkLatest(path: string): void {
+  private linkLatest(path: string | undefined): void {
     const link = join(this.path, 'latest');
     try {
-      rmSync(link, { force: true });
-      symlinkSync(basename(path), link);
+      // A file with this name is the user's.
+      if (!isFile(link)) rmSync(link, { force: true });
+      if (path !== undefined) symlinkSync(basename(path), link);
     } catch {
       // Ignore the error: some file systems have no symbolic links, and the link is only a convenience.
     }
@@ -263,7 +268,8 @@ export function asWriteError(path: string, error: unknown): unknown {
     const wayOut = 'Free some space, or name another folder with --results.';
     return new AssayError('no-space', `the disk is full: cannot write ${path}`, wayOut, { cause: error });
   }
-  if (isCode(error, 'EACCES') || isCode(error, 'EROFS') || isCode(error, 'ENOTDIR') || isCode(error, 'EEXIST')) {
+  const isNoFolder = error instanceof Error && 'syscall' in error && error.syscall === 'mkdir';
+  if (isNoFolder || ['EACCES', 'EROFS', 'ENOTDIR', 'EEXIST'].some((code) => isCode(error, code))) {
     const wayOut = 'Name a folder that you can write to with --results.';
     return new AssayError('bad-argument', `cannot write ${path}: ${messageOf(error)}`, wayOut, { cause: error });
   }

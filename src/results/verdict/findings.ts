@@ -41,15 +41,39 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
   return inTime(findings, ({ anomaly }) => anomaly);
 }
 
+type Judged = Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'> & Partial<Pick<RunRecord, 'options'>>;
+
 /**
- * The sentences with which a report opens: the cause of the verdict, and then what it led to or what is missing. The
- * terminal, the page, the JSON and the campaign all use them.
+ * The findings in the order in which a run tells them: the worst harm to clients, and then the others by time. Lost
+ * data is worse than any other wrong answer. A shrunk run is about one failure, so it keeps the order of its story.
  */
-export function leadOf(record: Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'>): string[] {
+export function harmFirst({ checks, options }: Pick<Judged, 'checks' | 'options'>): Finding[] {
+  const findings = findingsOf(checks);
+  const harms = options?.schedule?.shows ? [] : findings.filter(isWrongAnswer);
+  const worst = harms.find(({ anomaly }) => anomaly.kind.startsWith('lost')) ?? harms[0];
+  return worst ? [worst, ...findings.filter((each) => each !== worst)] : findings;
+}
+
+export function isWrongAnswer({ checker, anomaly }: Finding): boolean {
+  return anomaly.operations.length > 0 && !LIVENESS_CHECKS.includes(checker) && !hasOwnPlaces(checker);
+}
+
+/** The sentences with which a run opens, in the terminal, the page and the JSON. */
+export function leadOfRun(record: Judged): string[] {
+  return leadOf(record, harmFirst(record));
+}
+
+/**
+ * The reason for a verdict in sentences: the first of the findings and what came with it, or what is missing. By default
+ * that is the earliest, after which a campaign names the failure.
+ */
+export function leadOf(record: Judged, findings: readonly Finding[] = findingsOf(record.checks)): string[] {
   // Add the checks' likely causes, unless the run is valid or its error already explains why it is unknown.
   const isExplained = record.verdict === 'valid' || (record.verdict === 'unknown' && record.error !== undefined);
   const causes = isExplained ? [] : record.checks.flatMap(({ facts }) => facts[LIKELY_CAUSE] ?? []).map(String);
-  return [...reasonsOf(record), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])].map(withoutJson);
+  return [...reasonsOf(record, findings), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])].map(
+    withoutJson,
+  );
 }
 
 export const NOT_REPRODUCED =
@@ -58,7 +82,7 @@ export const NOT_REPRODUCED =
 /** Marks a check that had too little evidence, in a run that may pass without it. */
 export const THIN_BUT_EXCUSED = 'thinEvidence';
 
-function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string[] {
+function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Finding[]): string[] {
   const decisive = checks.filter((check) => check.verdict === verdict).map(({ summary }) => summary);
   switch (verdict) {
     case 'valid': {
@@ -72,10 +96,10 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
         ? ['The run did not finish.', describeError(error)]
         : ['No violation was found, but there is too little evidence to call the run valid.', ...decisive.slice(0, 1)];
     case 'invalid': {
-      const [cause, ...later] = findingsOf(checks);
+      const [cause, ...later] = findings;
       if (cause === undefined) return decisive.slice(0, 1);
       const effect = effectOf(cause, later, checks);
-      const sentences = [`${dated(cause)}${brokenRule(cause.anomaly)}.`];
+      const sentences = [describeFinding(cause)];
       const { answers, faults } = cause.anomaly.circumstances ?? {};
       // Add `answers` first: it says "The answer", so it must directly follow the anomaly that it refers to.
       if (answers) sentences.push(answers);
@@ -85,6 +109,13 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
       if (cause.anomaly.operations.length === 0) sentences.push(...testimonyOf(cause.anomaly));
       if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
       if (faults) sentences.splice(answers ? 2 : sentences.length, 0, faults);
+      if (isWrongAnswer(cause)) {
+        // What came first may have caused it, and a crash is a bug of its own.
+        const [earliest] = inTime([...later, cause], ({ anomaly }) => anomaly);
+        const crash = later.find(({ checker }) => hasOwnPlaces(checker));
+        const untold = later.filter((each) => (each === earliest || each === crash) && each.anomaly !== effect);
+        sentences.push(...untold.map(describeFinding));
+      }
       // Append the summary of the check of streams. A flood of output or unread input may be the cause, and only that
       // check names the node.
       return [
@@ -101,11 +132,7 @@ function reasonsOf({ verdict, checks, error }: Pick<RunRecord, 'verdict' | 'chec
 export const STOPPED = 'the harness stopped';
 
 /** A short name for the cause of a verdict that is not valid: the kind of the first anomaly, or the undecided checker. */
-export function causeNameOf({
-  verdict,
-  checks,
-  error,
-}: Pick<RunRecord, 'verdict' | 'checks' | 'error'>): string | undefined {
+export function causeNameOf({ verdict, checks, error }: Judged): string | undefined {
   if (error && verdict === 'unknown') return STOPPED;
   const [cause] = verdict === 'invalid' ? findingsOf(checks) : [];
   return cause?.anomaly.kind ?? checks.find((check) => verdict !== 'valid' && check.verdict === verdict)?.checker;
@@ -133,12 +160,11 @@ export function brokenRule({ kind }: Anomaly): string {
   return isRule(kind) ? `, which breaks ${kind}` : '';
 }
 
-/** The anomaly's title, prefixed with its time. Titles of anomalies that clients saw already contain times. */
-function dated({ checker, anomaly }: Finding): string {
+/** The anomaly in a sentence, with its time. Titles of anomalies that clients saw already contain times. */
+export function describeFinding({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>): string {
   const { title, operations, fromUs } = anomaly;
-  return operations.length > 0 || fromUs === undefined || / at [\d.]+ s\b/.test(title)
-    ? capital(title)
-    : `At ${showTime(toldAtUs(anomaly, checker))}, ${title}`;
+  const isDated = operations.length > 0 || fromUs === undefined || / at [\d.]+ s\b/.test(title);
+  return `${isDated ? capital(title) : `At ${showTime(toldAtUs(anomaly, checker))}, ${title}`}${brokenRule(anomaly)}.`;
 }
 
 /** A standstill is dated by its start. A contradiction is dated by its second half: until then, nothing was wrong. */

@@ -1,6 +1,7 @@
-import { mkdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { AssayError } from '../../core/kernel/errors.js';
+import { makeFolder } from '../../core/reading/files.js';
+import { requireNewFile, writing } from '../../core/reading/output-file.js';
 import { dumpCore } from '../../guests/linux/inspect/core.js';
 import { type Program, programsOf } from '../../guests/linux/inspect/programs.js';
 import { quote } from '../record/replay-command.js';
@@ -10,7 +11,7 @@ import type { Look } from './look.js';
 /** `--core`: writes a core of each node's program, or of that of `only`, and prints the commands that open it. */
 export function coreLook(folder: string, only: string | undefined, print: (line: string) => void): Look {
   return {
-    onStart: () => void writing(folder, () => mkdirSync(folder, { recursive: true })),
+    onStart: () => void writing('--core', folder, () => makeFolder(folder)),
     atMoment(_stop, replay) {
       const { inspectors, notes } = inspectedNodes(replay, only);
       const hints = new Set(notes);
@@ -18,7 +19,8 @@ export function coreLook(folder: string, only: string | undefined, print: (line:
         const programs = programsOf(inspector).filter(({ isAside }) => !isAside);
         for (const program of programs) {
           const path = join(folder, `${node}${programs.length > 1 ? `-${program.id}` : ''}.core`);
-          const { gdb, delve } = writing(path, () => dumpCore(program, path));
+          for (const file of [path, `${path}.exe`]) requireNewFile('--core', file);
+          const { gdb, delve } = writing('--core', path, () => dumpCore(program, path));
           const megabytes = Math.ceil((statSync(path).blocks * 512) / 1e6);
           print(`${node}: ${path} has ${nameOf(program)} (${megabytes} MB). Open it with:`);
           if (delve?.hasInformation) print(`    dlv ${delve.args.map(quote).join(' ')}`);
@@ -37,18 +39,4 @@ function nameOf({ executable, id }: Program): string {
 
 function lacksInformation({ executable }: Program): string {
   return `${executable?.path} has no debug information, which Delve needs. Build it without -ldflags='-s -w', or use --stacks.`;
-}
-
-function writing<Result>(path: string, write: () => Result): Result {
-  try {
-    return write();
-  } catch (error) {
-    const { code, syscall } = error as NodeJS.ErrnoException;
-    if (syscall === undefined) throw error;
-    throw new AssayError(
-      'bad-argument',
-      `--core cannot write ${path} (${code})`,
-      'Name another folder: --core FOLDER.',
-    );
-  }
 }

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { PassThrough, type Writable } from 'node:stream';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
-import { isFile, isFolder } from '../../../core/reading/files.js';
+import { isFile, isFolder, makeFolder } from '../../../core/reading/files.js';
 import { thisArchitecture } from '../../architecture.js';
 import { packageFolder } from '../../package-files.js';
 import { harnessContainer } from '../containers/harness-container.js';
@@ -153,7 +153,7 @@ export class Relaunch {
 /** False if the folder cannot be created. The command then says so itself. */
 function create(folder: string): boolean {
   try {
-    mkdirSync(folder, { recursive: true });
+    makeFolder(folder);
     return true;
   } catch {
     return false;

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { AssayError, invariant, messageOf } from '../../../core/kernel/errors.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { bytesOf, type Disk, type Write } from '../../../core/ports/disk.js';
+import { makeFolder } from '../../../core/reading/files.js';
 import type { Log } from '../log.js';
 import {
   applyPowerLoss,
@@ -42,7 +43,7 @@ export class FileDisk implements Disk {
     private readonly folder: string,
     private readonly options: FileDiskOptions,
   ) {
-    fs.mkdirSync(folder, { recursive: true });
+    makeFolder(folder);
     applyPowerLoss(folder, options.log);
   }
 

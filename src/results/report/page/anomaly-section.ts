@@ -1,5 +1,5 @@
 import { count } from '../../../core/kernel/count.js';
-import { type Finding, findingsOf, shownAtUs } from '../../verdict/findings.js';
+import { type Finding, findingsOf, harmFirst, shownAtUs } from '../../verdict/findings.js';
 import { describeMark } from '../../words/describe-caveats.js';
 import { clientCalls } from '../messages/client-calls.js';
 import { closeUp } from '../messages/close-up.js';
@@ -19,7 +19,7 @@ const CLOSE_US = 40_000;
 type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
 
 /**
- * Shows the cause in full, and then its consequences collapsed, in time order. Undefined for a run without anomalies.
+ * Shows the leading finding in full, and then the others collapsed, in time order. Undefined for a run without anomalies.
  */
 export function anomalySection(view: RunView): Markup | undefined {
   const { checks } = view.run;
@@ -37,7 +37,7 @@ export function anomalySection(view: RunView): Markup | undefined {
   ) => html`${anomalyBody(view, anomaly, rowsOf.get(anomaly) ?? [], isTold)}
 ${messagesAround(view, anomaly, rowsOf.get(anomaly) ?? [])}
 ${othersOf(others, times - 1)}`;
-  const [first, ...later] = findingsOf(checks);
+  const [first, ...later] = harmFirst(view.run);
   if (!first) return undefined;
   const more = later.slice(0, MAX_MORE).map(
     (finding) => html`<details class="more"><summary>${finding.anomaly.title} ${kindOf(finding)}</summary>
@@ -46,7 +46,7 @@ ${body(finding)}</details>`,
   const isTold = view.run.story !== undefined || (view.crashLog && mainCrashOf(view.run)?.anomaly === first.anomaly);
   const unlisted = later.length - more.length;
   return html`<section id="anomaly" aria-labelledby="anomaly-heading">
-<h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : 'The first anomaly'} ${kindOf(first)}</h2>
+<h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : `The ${first.anomaly === findingsOf(checks)[0]?.anomaly ? 'first' : 'worst'} anomaly`} ${kindOf(first)}</h2>
 ${body(first, isTold)}
 ${more.length > 0 ? html`<h3>What else was found</h3>${more}` : undefined}
 ${unlisted > 0 ? html`<p class="muted">run.json lists ${unlisted} more.</p>` : undefined}

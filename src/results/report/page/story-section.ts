@@ -1,7 +1,7 @@
 import { traitsByName } from '../../../core/contracts/traits.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { titleInStory } from '../../story/storyteller.js';
-import { findingsOf } from '../../verdict/findings.js';
+import { harmFirst } from '../../verdict/findings.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
 
@@ -9,7 +9,7 @@ import { html, type Markup } from './markup.js';
 export function storySection({ run }: RunView): Markup | undefined {
   const { story } = run;
   if (story === undefined) return undefined;
-  const [cause] = findingsOf(run.checks);
+  const [cause] = harmFirst(run);
   const title = cause && titleInStory(cause.anomaly);
   const headlined = story.findLastIndex((step) => title && step.includes(title));
   const debug = debugCommand(run);

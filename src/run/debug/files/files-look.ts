@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { printable } from '../../../core/kernel/printable.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { DiskLoss, NameStep } from '../../../core/ports/disk-loss.js';
 import type { Look } from '../look.js';
@@ -89,7 +90,7 @@ function describe(disks: ReadonlyMap<NodeId, DiskCopy>, failures: readonly Power
   const section = (heading: string, lines: readonly string[]): string[] => {
     const shown = isWhole || lines.length <= MOST_SHOWN.lines + 1 ? lines : lines.slice(0, MOST_SHOWN.lines);
     const more = shown === lines ? [] : [`and ${lines.length - shown.length} more`];
-    return [`  ${heading}`, ...[...shown, ...more].map((line) => `    ${printable(line)}`)];
+    return [`  ${heading}`, ...[...shown, ...more].map((line) => `    ${printable(line).replaceAll('\n', '\\n')}`)];
   };
   const ofDisks = [...disks].flatMap(([id, disk]) => {
     const unsynced = describeUnsynced(disk, isWhole);
@@ -178,8 +179,4 @@ function describeCut(writes: readonly CutWrite[]): string[] {
 /** The offsets of its first and its last byte. */
 function showRange({ from, to }: Range): string {
   return to - from === 1 ? String(from) : `${from}-${to - 1}`;
-}
-
-function printable(line: string): string {
-  return line.replace(/\p{Cc}/gu, '?');
 }

@@ -1,7 +1,6 @@
 import {
   closeSync,
   ftruncateSync,
-  lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -13,13 +12,12 @@ import {
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
-import { isFolder } from '../../../core/reading/files.js';
+import { isFolder, isTaken, makeFolder } from '../../../core/reading/files.js';
 import type { Copied } from './disk-copy.js';
 
 /** @throws AssayError `bad-argument` unless there is nothing at the path, or an empty folder */
 export function requireUnused(folder: string): void {
-  const isTaken = orUndefined(() => lstatSync(folder)) !== undefined;
-  if (folder !== '' && (!isTaken || orUndefined(() => readdirSync(folder).length) === 0)) return;
+  if (folder !== '' && (!isTaken(folder) || orUndefined(() => readdirSync(folder).length) === 0)) return;
   throw new AssayError('bad-argument', `--files would overwrite "${folder}"`, 'Name a new or an empty folder.');
 }
 
@@ -36,7 +34,7 @@ export function fillNewFolder(folder: string, write: (hidden: string) => void): 
   const hidden = join(exists ? path : dirname(path), `.${basename(path)}.${process.pid}.partial`);
   let made: string | undefined;
   try {
-    made = mkdirSync(hidden, { recursive: true });
+    made = makeFolder(hidden);
     write(hidden);
     if (!exists) renameSync(hidden, path);
     else for (const name of readdirSync(hidden)) renameSync(join(hidden, name), join(path, name));
@@ -55,7 +53,7 @@ export function fillNewFolder(folder: string, write: (hidden: string) => void): 
  * follows a link.
  */
 export function writeTree(root: string, entries: readonly Copied[]): void {
-  mkdirSync(root, { recursive: true });
+  makeFolder(root);
   for (const entry of entries) {
     // On Windows, a backslash in a name would separate folders.
     const path = join(root, process.platform === 'win32' ? entry.path.replaceAll('\\', '%5C') : entry.path);

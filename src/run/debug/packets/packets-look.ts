@@ -1,7 +1,7 @@
 import { Traitors } from '../../../core/history/traitors.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
-import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { showTime } from '../../../core/kernel/units.js';
+import { requireNewFile, writing } from '../../../core/reading/output-file.js';
 import { describeFault } from '../../../results/words/describe-fault.js';
 import { quote } from '../../record/replay-command.js';
 import type { Look } from '../look.js';
@@ -15,9 +15,10 @@ const NOUNS = [
 
 /** `--pcap FILE`: captures the traffic from the start of the run up to the moment. */
 export function packetsLook(path: string, print: (line: string) => void): Look {
+  requireNewFile('--pcap', path);
   let capture: Capture | undefined;
   const traitors = new Traitors();
-  const close = (): void => writing(path, () => capture?.close());
+  const close = (): void => writing('--pcap', path, () => capture?.close());
   return {
     listeners: {
       onEvent(event) {
@@ -30,7 +31,7 @@ export function packetsLook(path: string, print: (line: string) => void): Look {
       },
     },
     onStart(replay) {
-      capture = writing(path, () => new Capture(path, [...replay.nodes.keys()], replay, replay.companions));
+      capture = writing('--pcap', path, () => new Capture(path, [...replay.nodes.keys()], replay, replay.companions));
       replay.tap(capture.wiretap);
     },
     atMoment() {
@@ -49,13 +50,4 @@ function describeCapture(path: string, { counts }: Capture): string[] {
     `Wrote ${kinds.length > 0 ? enumerated(kinds) : 'no packets'} to ${path}. Open it with: wireshark -N n ${quote(path)}`,
     ...(counts.message > 0 ? [ofMessages] : []),
   ];
-}
-
-function writing<Result>(path: string, work: () => Result): Result {
-  try {
-    return work();
-  } catch (error) {
-    const wayOut = 'Name a file in a folder that exists, on a disk with room.';
-    throw new AssayError('bad-file', `--pcap cannot write ${path}: ${messageOf(error)}`, wayOut);
-  }
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, CheckResult, Verdict } from '../../../../src/core/contracts/checker.js';
-import { findingsOf, leadOf } from '../../../../src/results/verdict/findings.js';
+import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
+import { findingsOf, leadOf, leadOfRun } from '../../../../src/results/verdict/findings.js';
 
 const check = (checker: string, verdict: Verdict, anomalies: readonly Anomaly[] = []): CheckResult => ({
   checker,
@@ -32,6 +33,26 @@ const read = (title: string, fromUs: number, toUs: number): Anomaly => ({
 
 const stale = read('process 3 read k4 = 1, but 2 had been acknowledged', 500_000, 50_000_000);
 const commit = step('CommitQuorum', 'n3 committed index 1 with 2 of the 3 copies that it needs', 1_000_000);
+
+describe('a run', () => {
+  const crash = (atUs: number) => check('crashes', 'invalid', [step('panic', 'n2 panicked', atUs)]);
+  const lost = { ...read('the write of 7 was lost', 0, 60e6), kind: 'lost-write' };
+
+  it.each([1, 70])('leads with lost data, and also tells a crash at %i s', (seconds) => {
+    const checks = [crash(seconds * 1e6), check('linearizability', 'invalid', [stale, lost])];
+    expect(leadOfRun({ verdict: 'invalid', checks })).toEqual([
+      'The write of 7 was lost.',
+      `Also: ${stale.title}.`,
+      `At ${seconds}.000 s, n2 panicked.`,
+    ]);
+    expect(firstFailureOf({ checks })?.rule).toBe(seconds === 1 ? 'panic' : 'stale-read');
+  });
+
+  it('leads with a wrong answer, and then tells the rule that was broken before it', () => {
+    const checks = [check('raft-safety', 'invalid', [commit]), check('linearizability', 'invalid', [stale])];
+    expect(leadOfRun({ verdict: 'invalid', checks }).join(' ')).toMatch(/^Process 3 read .* breaks CommitQuorum\.$/);
+  });
+});
 
 describe('the first sentences of a report', () => {
   it('name the cause and what clients saw of it, although the proof begins with earlier operations', () => {

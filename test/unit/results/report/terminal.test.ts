@@ -38,6 +38,25 @@ describe('the verdict on a terminal', () => {
     expect(renderVerdict(record({ verdict: 'invalid' }), { color: true })).toContain('\u001b[31mINVALID');
   });
 
+  it('tells each occurrence, and a frequent kind does not crowd out another', () => {
+    const at = (kind: string, seconds: number) => ({
+      kind,
+      title: kind,
+      story: [],
+      operations: [],
+      fromUs: seconds * 1e6,
+    });
+    const anomalies = [
+      ...[1, 2, 3, 4, 5, 6].map((seconds) => at('differs', seconds)),
+      at('shrank', 8),
+      at('shrank', 9),
+    ];
+    const checks = [{ checker: 'replicas', verdict: 'invalid' as const, summary: '', facts: {}, anomalies }];
+    const text = renderVerdict({ ...record({ verdict: 'invalid' }), checks }, { color: false });
+    expect(text.match(/(?<=At )\d/g)?.join('')).toBe('182934');
+    expect(text).toContain('The report shows 2 more anomalies.');
+  });
+
   it('tells the first anomaly step by step', () => {
     const text = renderVerdict(record({ verdict: 'invalid' }), { color: false });
     expect(text).toContain('n5 answered a read of k9 with 41, but 42 had been acknowledged');
