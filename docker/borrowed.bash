@@ -93,11 +93,15 @@ kill_program() {
     kill KILL => keys %found' "$@"
 }
 
-# executables FOLDER: prints the paths of the executable files below it, each followed by a zero byte.
-executables() {
+# list_files FOLDER: prints the path of each file below it, then a tab, 1 if it is executable or else 0, and a zero byte.
+list_files() {
   local path
   shopt -s globstar dotglob nullglob
   for path in "${1%/}"/**; do
-    [[ ! -f $path || ! -x $path ]] || printf '%s\0' "$path"
+    if [[ -f $path && -x $path ]]; then
+      printf '%s\t1\0' "$path"
+    elif [[ -f $path || (-L $path && ! -e $path) ]]; then
+      printf '%s\t0\0' "$path"
+    fi
   done
 }

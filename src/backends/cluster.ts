@@ -32,7 +32,7 @@ interface ClusterSpec {
   /** Timeout for starting the servers. The set-up and restart timeouts grow with it. Default: the backend's. */
   readonly startTimeoutMs?: number | undefined;
   /** Called with remarks for the run's report: a node left no trace, a log has unreadable lines. */
-  readonly onNote: (text: string, excuse?: Excuse) => void;
+  readonly onNote: (text: string, excuse?: Excuse, crash?: CrashEvent) => void;
   /** Called with progress during the start: "building the image". */
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;

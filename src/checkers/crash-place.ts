@@ -1,4 +1,4 @@
-import { lineBeforeAbort, signalIn, signalOf } from '../core/history/crash-words.js';
+import { FAILED_CHECK, lastWordsIn, lineBeforeAbort, signalIn, signalOf } from '../core/history/crash-words.js';
 import type { CrashEvent } from '../core/history/events.js';
 import { kindOfLine } from '../core/history/signs.js';
 import { ownFrameIn } from '../core/history/stack-frames.js';
@@ -39,9 +39,14 @@ export function placeOfCrash(given: Crash): string | undefined {
   const { reason, log } = crash;
   const signal = signalOf(crash);
   const complains =
-    signal === 'SIGABRT' && COMPLAINT.test((reason === undefined ? log.at(-1) : lineBeforeAbort(crash)) ?? '');
+    signal === 'SIGABRT' && COMPLAINT.test((reason === undefined ? lastWordsIn(log) : lineBeforeAbort(crash)) ?? '');
   const isOnlySignal = signal !== undefined && !complains && (reason === undefined || signalIn(reason) !== undefined);
   const frame = reason === undefined && !isOnlySignal ? undefined : ownFrameIn(log);
+  const check = FAILED_CHECK.exec(reason ?? '')?.groups;
+  if (check) {
+    const where = frame?.includes('+0x') === false ? frame : /([\w.-]+)[:(]\d/.exec(reason ?? '')?.[1];
+    return `${where ?? 'CHECK'}: ${check.condition} ${firstWords(check.message ?? '')}`.trim();
+  }
   const condition = CONDITION_IN_REDIS.exec(reason ?? '')?.[1];
   if (frame === undefined && isOnlySignal && lineBeforeAbort(crash) === undefined) return signal;
   // An offset changes with each build, so it is used only if there are no words.
@@ -56,7 +61,11 @@ export function messageOf(crash: Crash): string {
   const last = lineBeforeAbort(crash) ?? '';
   const said = (COMPLAINT.test(last) ? last : reason).replace(UNCAUGHT_IN_CPP, '').replace(NO_MESSAGE, '');
   const [, ofGlibc, ofMusl] = CONDITION.exec(reason) ?? [];
-  return ofGlibc ?? ofMusl ?? kindOfLine(said).split(' ').slice(0, MESSAGE_WORDS).join(' ');
+  return ofGlibc ?? ofMusl ?? firstWords(said);
+}
+
+function firstWords(message: string): string {
+  return kindOfLine(message).split(' ').slice(0, MESSAGE_WORDS).join(' ');
 }
 
 /** The words of the reason, or else those of the node's last complaint. */
@@ -64,6 +73,6 @@ export function wordsOf(crash: Crash): string | undefined {
   const { log, reason } = crash;
   if (reason !== undefined)
     return kindOfLine(lineBeforeAbort(crash) ?? reason.replace(UNCAUGHT_IN_CPP, '')) || undefined;
-  const last = log.at(-1) ?? '';
+  const last = lastWordsIn(log) ?? '';
   return (COMPLAINT.test(last) && kindOfLine(last)) || undefined;
 }

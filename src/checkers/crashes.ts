@@ -1,15 +1,25 @@
-import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
+import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../core/contracts/checker.js';
+import type { MarkReason } from '../core/contracts/marks.js';
 import { STREAMS } from '../core/contracts/program.js';
 import { TEST_COMMANDS } from '../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../core/history/assertions.js';
-import { describeCrash, signalOf } from '../core/history/crash-words.js';
-import type { CrashCause, CrashEvent, Excuse, FaultEvent, RunEvent } from '../core/history/events.js';
+import { describeCrash, lastWordsIn, lineBeforeAbort, signalOf } from '../core/history/crash-words.js';
+import {
+  type CrashCause,
+  type CrashEvent,
+  crashIn,
+  type Excuse,
+  type NoteEvent,
+  type RunEvent,
+} from '../core/history/events.js';
+import { type FaultSpan, Timeline } from '../core/history/timeline.js';
 import { count } from '../core/kernel/count.js';
-import type { NodeId } from '../core/kernel/ids.js';
-import { type Micros, showTime } from '../core/kernel/units.js';
+import { tellLogLine } from '../core/kernel/log-lines.js';
+import { showTime } from '../core/kernel/units.js';
 import { asAt } from '../core/ports/functions.js';
+import { markedOnce } from './alike-marks.js';
 import { ASSERTIONS } from './assertions/checker.js';
-import { assertionBehind } from './assertions/panics.js';
+import { markByAssertion } from './assertions/panics.js';
 import { placeOfCrash } from './crash-place.js';
 import { formerPlacesOf } from './former-crash-places.js';
 
@@ -27,15 +37,12 @@ const MAX_LISTED = 20;
  */
 const NEAR_US = 2_000_000;
 
-/** Whether a crash with this cause is a bug of the node. */
-const IS_BUG: Readonly<Record<CrashCause, boolean>> = {
-  exit: true,
-  panic: true,
-  crash: true,
-  'never-ready': false,
-  killed: false,
-  'no-memory': false,
-  'no-space': false,
+/** The causes of a crash that are no bug of the node. */
+const DOUBTS: Readonly<Partial<Record<CrashCause, MarkReason>>> = {
+  'never-ready': 'never-ready',
+  killed: 'ended-from-outside',
+  'no-memory': 'ended-from-outside',
+  'no-space': 'ended-from-outside',
 };
 
 /** Each continues "2 stops or panics". */
@@ -45,16 +52,16 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   'lost-connection': 'of a thread that had lost a connection',
   shutdown: 'while the run stopped the nodes',
   traitor: 'of a traitor',
+  'companion-exit': "of a companion's command",
 };
 
-/** A fault, from its injection at `timeUs` until its heal. */
-interface FaultSpan extends FaultEvent {
-  /** Infinite if it was not healed. */
-  toUs: Micros;
+interface Seen {
+  readonly crash: CrashEvent;
+  readonly excuse: Excuse | undefined;
 }
 
 /**
- * Checks that no node exited or panicked unless a fault caused it. Such a crash is a bug of the node, even if no client
+ * Checks that no node exited or panicked, and no companion crashed, unless a fault caused it. Such a crash is a bug of the node, even if no client
  * noticed it. If something else ended the node, for example a lack of memory, the verdict is `unknown`.
  */
 export function crashes(): Checker {
@@ -80,103 +87,82 @@ class CrashChecker implements Checker {
   readonly name = CRASHES;
   readonly reads = 'history';
   readonly class = 'safety';
-  /** Crashes that are bugs of the nodes. */
-  private own: CrashEvent[] = [];
-  /** Nodes ended by something else, such as a lack of memory. */
-  private readonly foreign: CrashEvent[] = [];
+  private readonly seen: Seen[] = [];
   private readonly broken: AssertionEvent[] = [];
-  private readonly faults = new Map<number, FaultSpan>();
-  /** Nodes that have been Byzantine. Their crashes are not violations. */
-  private readonly traitors = new Set<NodeId>();
-  private readonly excused = new Map<Excuse, number>();
+  private readonly timeline = new Timeline();
   /** Whether a node has answered anything. */
   private wasUp = false;
 
   observe(event: RunEvent): void {
     this.wasUp ||= event.kind === 'ok' || (event.kind === 'status' && event.status.up);
-    if (event.kind === 'fault') this.observeFault(event);
-    if (event.kind === 'note' && event.excuse) this.excuse(event.excuse);
+    this.timeline.observe(event);
     if (event.kind === 'assertion' && isBroken(event)) this.broken.push(event);
-    if (event.kind !== 'crash') return;
-    if (this.traitors.has(event.node)) this.excuse('traitor');
-    else if (IS_BUG[event.cause]) this.own.push(event);
-    else this.foreign.push(event);
+    const note = event.kind === 'note' ? event : undefined;
+    const crash = crashIn(event) ?? (note?.excuse && crashOfOlder(note));
+    if (crash) this.seen.push({ crash, excuse: note?.excuse });
   }
 
   hasViolation(): boolean {
-    return this.own.some((crash) => !assertionBehind(crash, this.broken));
+    return this.seen.some((each) => this.markOf(each) === undefined);
   }
 
   conclude(): CheckResult {
-    const judged = this.judge();
-    const asserted = this.own.length - Number(judged.facts.crashes);
-    const left = `${count(asserted, 'stop or panic', 'stops or panics')} came from a broken assertion: see ${ASSERTIONS}.`;
-    const result = asserted > 0 ? { ...judged, summary: `${judged.summary} ${left}` } : judged;
-    if (this.excused.size === 0) return result;
-    const each = [...this.excused].map(
-      ([why, times]) => `${count(times, 'stop or panic', 'stops or panics')} ${EXCUSED[why]}`,
-    );
-    const excused = [...this.excused.values()].reduce((sum, times) => sum + times);
+    const own = this.seen.filter((each) => this.markOf(each) === undefined).map(({ crash }) => crash);
+    const marked = this.seen.flatMap((each): MarkedFinding[] => {
+      const reason = this.markOf(each);
+      return reason ? [{ ...this.anomalyOf(each.crash, true), reason, message: messageOf(each.crash) }] : [];
+    });
+    const having = (...reasons: string[]) => marked.filter(({ reason }) => reasons.includes(reason));
+    const stops = (reason: string, what: string) => {
+      const { length } = having(reason);
+      return length > 0 ? [`${count(length, 'stop or panic', 'stops or panics')} ${what}`] : [];
+    };
+    const [doubted, excused] = [having(...Object.values(DOUBTS)), having(...Object.keys(EXCUSED)).length];
+    const excuses = Object.entries(EXCUSED).flatMap(([reason, what]) => stops(reason, what));
+    const judged = this.judge(own, doubted[0], (reason) => having(reason)[0]);
     return {
-      ...result,
-      summary: `${result.summary} Excused: ${each.join(', ')}.`,
-      facts: { ...result.facts, excused },
+      checker: this.name,
+      ...judged,
+      summary: [
+        judged.summary,
+        ...stops('broken-assertion', `came from a broken assertion: see ${ASSERTIONS}.`),
+        ...(excused > 0 ? [`Excused: ${excuses.join(', ')}.`] : []),
+      ].join(' '),
+      anomalies: listed(own).map((crash) => this.anomalyOf(crash)),
+      ...markedOnce(marked),
+      facts: { crashes: own.length, endedFromOutside: doubted.length, ...(excused > 0 && { excused }) },
     };
   }
 
-  private excuse(why: Excuse): void {
-    this.excused.set(why, (this.excused.get(why) ?? 0) + 1);
+  /** Undefined for a violation. A treason or an assertion may be recorded after the crash that it explains. */
+  private markOf({ crash, excuse }: Seen): MarkReason | undefined {
+    if (this.timeline.isTraitor(crash.node, crash.timeUs)) return 'traitor';
+    return excuse ?? DOUBTS[crash.cause] ?? markByAssertion(crash, this.broken);
   }
 
-  private judge(): CheckResult {
-    const { foreign } = this;
-    const own = this.own.filter((crash) => !assertionBehind(crash, this.broken));
-    const base = { checker: this.name, facts: { crashes: own.length, endedFromOutside: foreign.length } };
-    const [first] = own;
-    if (first !== undefined) {
-      const more = own.length > 1 ? ` (and ${count(own.length - 1, 'more crash', 'more crashes')})` : '';
-      const anomalies = listed(own).map((crash) => this.anomalyOf(crash));
-      return { ...base, verdict: 'invalid', summary: `${titleOf(first)}${more}.`, anomalies };
-    }
-    const [outside] = foreign;
-    if (outside !== undefined) {
-      const summary = `Inconclusive: ${titleOf(outside)}, and no fault of the run caused this.`;
-      return { ...base, verdict: 'unknown', summary, anomalies: [] };
-    }
-    const summary = `No ${this.own.length > 0 ? 'other ' : ''}${this.excused.has('traitor') ? 'honest ' : ''}node crashed by itself.`;
-    if (this.wasUp) return { ...base, verdict: 'valid', summary, anomalies: [] };
-    return {
-      ...base,
-      verdict: 'valid',
-      caveat: 'not-judged',
-      summary: `${summary} However, no node ever answered.`,
-      anomalies: [],
-    };
+  private judge(
+    [first, ...others]: readonly CrashEvent[],
+    doubted: Anomaly | undefined,
+    firstWith: (reason: MarkReason) => Anomaly | undefined,
+  ): Pick<CheckResult, 'verdict' | 'caveat' | 'summary'> {
+    const more = others.length > 0 ? ` (and ${count(others.length, 'more crash', 'more crashes')})` : '';
+    if (first) return { verdict: 'invalid', summary: `${titleOf(first)}${more}.` };
+    if (doubted)
+      return { verdict: 'unknown', summary: `Inconclusive: ${doubted.title}, and no fault of the run caused this.` };
+    const summary = `No ${firstWith('broken-assertion') ? 'other ' : ''}${firstWith('traitor') ? 'honest ' : ''}node crashed by itself.`;
+    const exit = firstWith('companion-exit');
+    if (exit) return { verdict: 'valid', caveat: 'warning', summary: `${summary} The companion ${exit.title}.` };
+    if (this.wasUp) return { verdict: 'valid', summary };
+    return { verdict: 'valid', caveat: 'not-judged', summary: `${summary} However, no node ever answered.` };
   }
 
-  private observeFault(event: FaultEvent): void {
-    const { phase, id, fault, timeUs } = event;
-    if (phase === 'inject') this.faults.set(id, { ...event, toUs: Number.POSITIVE_INFINITY });
-    const span = this.faults.get(id);
-    if (phase === 'heal' && span) span.toUs = timeUs;
-    if (fault.kind !== 'byzantine') return;
-    for (const node of fault.nodes) this.traitors.add(node);
-    const { beganUs = timeUs } = event;
-    const isOfTraitor = (crash: CrashEvent) => fault.nodes.includes(crash.node) && crash.timeUs >= beganUs;
-    for (const crash of this.own) if (isOfTraitor(crash)) this.excuse('traitor');
-    this.own = this.own.filter((crash) => !isOfTraitor(crash));
-  }
-
-  private anomalyOf(crash: CrashEvent): Anomaly {
+  private anomalyOf(crash: CrashEvent, isMarked = false): Anomaly {
     const { node, timeUs } = crash;
     const log = [...crash.log, ...(crash.sampledStack ?? [])];
-    const faults = [...this.faults.values()].filter(
-      (fault) => fault.timeUs <= timeUs + NEAR_US && fault.toUs >= timeUs - NEAR_US,
-    );
+    const near = { fromUs: timeUs - NEAR_US, toUs: timeUs + NEAR_US };
+    const faults = this.timeline.faults(near);
     const [kind, place, formerPlaces] = [kindOf(crash), placeOfCrash(crash), formerPlacesOf(crash)];
-    const hasBadDisk = faults.some(
-      ({ fault }) => /^disk-(full|error)$/.test(fault.kind) && 'nodes' in fault && fault.nodes.includes(node),
-    );
+    const hasBadDisk = !isMarked && this.timeline.had({ ...near, node, trait: 'breaks-disk' });
     return {
       ...(place !== undefined && { place }),
       ...(formerPlaces.length > 0 && { formerPlaces }),
@@ -191,7 +177,9 @@ class CrashChecker implements Checker {
           ? [`Just before, the simulator had refused ${node}: ${crash.refused.join(', ')}. Rule that out as the cause.`]
           : []),
         ...(hasBadDisk && signalOf(crash) !== 'SIGSEGV'
-          ? [`A stop on a failing disk is excused if its last words tell of the failed call. Those of ${node} do not.`]
+          ? [
+              "A stop on a bad disk is excused only if the node has met the fault, and says so. A runtime's own error never is.",
+            ]
           : []),
         log.length > 0 ? `Log of ${node}:\n${log.join('\n')}` : `${node} logged nothing.`,
       ],
@@ -201,6 +189,24 @@ class CrashChecker implements Checker {
       toUs: timeUs,
     };
   }
+}
+
+/** Older histories have only the text of an excused crash: "n1 stopped on a bad disk: REASON". */
+function crashOfOlder({ timeUs, text }: NoteEvent): CrashEvent {
+  const [, node = '', reason = text] = /^(?:the traitor )?(\S+)(?:.*?: (.*))?/.exec(text) ?? [];
+  return {
+    kind: 'crash',
+    timeUs,
+    node,
+    cause: text.includes(`${node} panicked`) ? 'panic' : 'exit',
+    reason,
+    log: [text],
+  };
+}
+
+function messageOf(crash: CrashEvent): string {
+  const last = crash.reason === undefined ? lastWordsIn(crash.log) : lineBeforeAbort(crash);
+  return last === undefined ? (crash.reason ?? `exit code ${crash.exitCode}`) : tellLogLine(last);
 }
 
 function listed(all: readonly CrashEvent[]): CrashEvent[] {
@@ -224,7 +230,7 @@ function titleOf(crash: CrashEvent): string {
   return describeCrash(crash, `at ${showTime(crash.timeUs)}`).replace(/(?<!\.)\.$/, '');
 }
 
-function describeFault({ nemesis, fault, at, timeUs, toUs }: FaultSpan): string {
+function describeFault({ inject: { nemesis, fault, at, timeUs }, toUs }: FaultSpan): string {
   const where = 'nodes' in fault ? ` of ${fault.nodes.join(', ')}` : '';
   const until = toUs === Number.POSITIVE_INFINITY ? ' on' : ` to ${showTime(toUs)}`;
   return `${fault.kind}${where} by ${nemesis}${asAt(at)} from ${showTime(timeUs)}${until}`;

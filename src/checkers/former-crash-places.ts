@@ -1,5 +1,5 @@
 // How earlier releases named crashes. Stored schedules and known failures use these names, so the patterns must not change.
-import { signalOf } from '../core/history/crash-words.js';
+import { FAILED_CHECK, signalOf } from '../core/history/crash-words.js';
 import { ownFrameIn } from '../core/history/stack-frames.js';
 import { type Crash, messageOf, placeOfCrash, wordsOf } from './crash-place.js';
 
@@ -29,6 +29,9 @@ export function formerPlacesOf(crash: Crash): string[] {
   const hasFunction = frame !== undefined && !frame.includes('+0x');
   const isOnlySignal = !/^(SIGABRT)?$/.test(signalOf(crash) ?? '') || crash.reason?.startsWith('it trapped: ') === true;
   const isShared = ofReport === undefined ? isOnlySignal || brief === 'it was killed by SIGABRT' : ofReport !== frame;
+  if (hasFunction && FAILED_CHECK.test(crash.reason ?? '')) full.push(`${frame}: ${messageOf(crash)}`);
+  // A fatal line of glog went unnoticed if its date had a year.
+  if (hasFunction && /^F\d{8} /.test(crash.log[0] ?? '')) full.push(`${frame}: SIGABRT`);
   const place = placeOfCrash(crash) ?? '';
   return [...new Set(hasFunction && isShared ? full : [...full, brief ?? ''])].filter((each) => each !== place);
 }

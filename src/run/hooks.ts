@@ -2,7 +2,15 @@ import type { Cluster, ClusterResults, FaultSettings, NodeObservers } from '../b
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { Answer, ClientContext } from '../core/contracts/system.js';
 import type { AssertionEvent } from '../core/history/assertions.js';
-import type { CrashEvent, FaultEvent, NodeStatus, Operation, Phase, RunEvent } from '../core/history/events.js';
+import type {
+  CrashEvent,
+  FaultEvent,
+  NodeStatus,
+  NoteEvent,
+  Operation,
+  Phase,
+  RunEvent,
+} from '../core/history/events.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Optional } from '../core/kernel/optional.js';
 import type { Micros } from '../core/kernel/units.js';
@@ -30,7 +38,7 @@ interface Moments extends NodeObservers, Pick<ClusterResults, 'onCrash' | 'onSdk
   /** Called when the history ends, also after an interruption. */
   onStop(): void;
   /** Receives what still counts after the history has ended. */
-  onLateEvent(event: CrashEvent | AssertionEvent): void;
+  onLateEvent(event: CrashEvent | NoteEvent | AssertionEvent): void;
   beforeRemoval(): void;
   afterRemoval(): void;
   onStore(record: RunRecord): void;

@@ -9,7 +9,7 @@ import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
 import { ownNamesOf } from '../core/contracts/system.js';
 import type { WorkloadRun } from '../core/contracts/workload.js';
 import type { AssertionEvent } from '../core/history/assertions.js';
-import type { CrashEvent, Excuse, Phase } from '../core/history/events.js';
+import type { CrashEvent, Excuse, NoteEvent, Phase } from '../core/history/events.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { Random } from '../core/kernel/random.js';
 import type { Micros } from '../core/kernel/units.js';
@@ -153,13 +153,15 @@ export class RunContext {
     this.hooks.emit('onPhase', phase);
   }
 
-  readonly note = (text: string, excuse?: Excuse): void => {
+  readonly note = (text: string, excuse?: Excuse, crash?: CrashEvent): void => {
     this.lastNotes = [...this.lastNotes.slice(-4), text];
-    this.recorder.record({ kind: 'note', timeUs: this.cluster?.clock.nowUs() ?? 0, text, ...(excuse && { excuse }) });
+    const note = { kind: 'note', timeUs: this.cluster?.clock.nowUs() ?? 0, text, ...(excuse && { excuse }) } as const;
+    if (crash) this.recordAnyTime({ ...note, crash });
+    else this.recorder.record(note);
   };
 
   /** Records an event that counts even if it comes after the history has ended. */
-  readonly recordAnyTime = (event: CrashEvent | AssertionEvent): void => {
+  readonly recordAnyTime = (event: CrashEvent | NoteEvent | AssertionEvent): void => {
     if (!this.recorder.isClosed) return void this.recorder.record(event);
     this.hooks.emit('onLateEvent', event);
     this.livenessLog.record(event);

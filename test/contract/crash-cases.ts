@@ -25,7 +25,7 @@ const python = (error: string) => [
 const HANDLER = ['http: panic serving 10.0.0.9:4711: no such key', 'goroutine 7 [running]:', 'main.serve()'];
 const HANDLED = ['ERROR cannot reach n2', 'java.net.ConnectException: refused', 'Traceback (most recent call last):'];
 
-/** Every backend must judge these alike. One node goes through them in this order. */
+/** Every backend must judge these alike. One node goes through them in this order. It uses its disk first, unless it logs `idle`. */
 // biome-ignore format: a table
 export const CRASH_CASES: readonly CrashCase[] = [
   ['an exit', 'none', ['bye'], 'exit 0', 'crash'],
@@ -42,6 +42,8 @@ export const CRASH_CASES: readonly CrashCase[] = [
   ['a panic of a thread that names the error', 'full', rust('sync: No space left on device'), 'lives', 'bad-disk'],
   ['a SIGSEGV', 'full', ['write: No space left on device'], 'segv', 'crash'],
   ['a SIGSEGV that a handler turns into an abort', 'full', ['Segmentation fault', '  addr: (nil)'], 'abort', 'crash'],
+  ['an exit before any call has failed', 'full', ['idle'], 'exit 1', 'crash'],
+  ['a null in the handler of the error', 'full', java('java.lang.NullPointerException: Cannot invoke "Log.append()"'), 'lives', 'crash'],
   ['a nil pointer', 'full', go('runtime error: invalid memory address or nil pointer dereference'), 'exit 2', 'crash'],
   ['an assertion about something else', 'full', asserts('commit <= last'), 'abort', 'crash'],
 
@@ -52,6 +54,8 @@ export const CRASH_CASES: readonly CrashCase[] = [
   ['a SIGSEGV', 'failed-call', [], 'segv', 'crash'],
 
   ['a panic', 'unreadable', go('walpb: crc mismatch'), 'exit 2', 'bad-disk'],
+  ['a panic before any read', 'unreadable', ['idle', ...go('no leader')], 'exit 2', 'crash'],
+  ['an index out of range', 'unreadable', go('runtime error: index out of range [9] with length 0'), 'exit 2', 'crash'],
   ['a SIGSEGV', 'unreadable', [], 'segv', 'crash'],
 
   ['an exit after a fatal line', 'removed', fatal('the member has been permanently removed'), 'exit 1', 'no-member'],

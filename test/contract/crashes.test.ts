@@ -27,7 +27,7 @@ describeCrashes(
   'a program in lock-step',
   simBackend,
   puppetOf(() => ({ file: process.execPath, args: [PUPPET_SCRIPT, 'lock-step'], lockStep: true })),
-  ([, trouble]) => (/failed-call|unreadable|empty/.test(trouble) ? 'it has no files of its own' : undefined),
+  ([, trouble]) => (/full|failed-call|unreadable|empty/.test(trouble) ? 'it has no files of its own' : undefined),
 );
 
 describe.skipIf(await lacksSupervisor())('with the supervisor', () => {

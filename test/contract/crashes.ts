@@ -103,7 +103,8 @@ export function describeCrashes(
       for (const each of CRASH_CASES) {
         const kind = FAULTS[each[1]]?.kind;
         const ability = kind && abilities[kind];
-        const reason = ability && !ability.able ? ability.reason : whyNot(each);
+        const isBlind = each[2][0] === 'idle' && backend.name !== 'sim';
+        const reason = ability && !ability.able ? ability.reason : isBlind ? 'it does not see the calls' : whyNot(each);
         if (reason !== undefined) skipped.set(each, reason);
       }
       const played = CRASH_CASES.filter((each) => !skipped.has(each));

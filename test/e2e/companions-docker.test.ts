@@ -94,8 +94,12 @@ describe.skipIf(await lacksDocker())('companions in Docker', () => {
           heard.push(`${machine} ${message.kind === 'assertion' ? message.evaluation.message : message.kind}`),
       });
       expect(await answerOf(cluster, '/before')).toBe('from the job');
-      expect(await cluster.programs?.executablesIn('bare', '/tools')).toEqual(['/tools/cat', '/tools/deep/tee']);
-      expect(await cluster.programs?.executablesIn('bare', '/none')).toEqual([]);
+      const files = await cluster.programs?.filesIn('bare', '/tools');
+      expect(files?.flatMap(({ path, isExecutable }) => (isExecutable ? path : []))).toEqual([
+        '/tools/cat',
+        '/tools/deep/tee',
+      ]);
+      expect(await cluster.programs?.filesIn('bare', '/none')).toEqual([]);
 
       const cat = start(cluster, 'bare', ['/tools/cat']);
       cat.write(Buffer.from('early\n'));

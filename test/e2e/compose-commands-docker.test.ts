@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -55,6 +55,40 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
     const record = await repeatIfUnlucky(async (seed) => (await run(folder, [...flags, String(seed)])).record);
     expect([record.verdict, record.counts.ok], record.narrative.join(' ')).toEqual(['valid', 2]);
     expect(readdirSync(join(folder, 'data'))).toEqual(['mine']);
+  });
+
+  inTurn(it).each(['sim', 'docker'])(
+    'finds the crash of a companion, and an assertion that it would keep to itself: %s',
+    async (backend) => {
+      const folder = project();
+      const line = JSON.stringify({ antithesis_assert: { display_type: 'Unreachable', message: 'lost' } });
+      const gateway = {
+        image: 'shell-commands',
+        environment: { ANTITHESIS_SDK_LOCAL_OUTPUT: '/tmp/own' },
+        command: ['sh', '-c', `echo '${line}' >> $$ANTITHESIS_SDK_LOCAL_OUTPUT; kill -SEGV $$$$`],
+      };
+      appendFileSync(join(folder, 'compose.yml'), `  gateway: ${JSON.stringify(gateway)}\n`);
+      const { record } = await run(folder, ['--backend', backend, '--nemesis', 'none', '--seed', '1']);
+      expect(record.checks.flatMap(({ anomalies }) => anomalies.map(({ place }) => place)).sort()).toEqual([
+        'SIGSEGV',
+        'lost',
+      ]);
+    },
+  );
+
+  inTurn(it)('refuses a command that is not executable in Docker', async () => {
+    const folder = project();
+    chmodSync(join(folder, 'tests/finally_compare'), 0o644);
+    const { all } = await assay(folder, [
+      'run',
+      '--compose',
+      'compose.yml',
+      '--backend',
+      'docker',
+      '--nemesis',
+      'none',
+    ]);
+    expect(all).toMatch(/finally_compare\s+on\s+client\s+is\s+not\s+executable/);
   });
 
   inTurn(it)('replays from another folder, and says when the compose file has changed', async () => {

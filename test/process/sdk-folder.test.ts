@@ -29,7 +29,5 @@ it('an SDK whose lines have stayed in its buffer gives a warning', () => {
   const folder = new SdkFolder(join(temporaryFolder(), 'sdk'), 'n1', { nowUs: () => 0 }, reports.receive);
   writeFileSync(folder.env.ANTITHESIS_SDK_LOCAL_OUTPUT ?? '', '');
   folder.close();
-  expect(reports.addTo([])).toMatchObject([
-    { caveat: 'warning', summary: expect.stringContaining('n1 wrote nothing') },
-  ]);
+  expect(reports.checks()).toMatchObject([{ caveat: 'warning', summary: expect.stringContaining('n1 wrote nothing') }]);
 });

@@ -1,20 +1,9 @@
 // The rule for assertions that only report an injected error of the disk. README.md gives its reasons.
 import type { Evaluation } from '../../core/history/assertions.js';
-import type { Micros } from '../../core/kernel/units.js';
-import type { Fault, FaultKind } from '../../core/ports/faults.js';
-import type { MachineId } from '../../core/ports/programs.js';
+import { isRuntimeError } from '../../core/history/runtime-errors.js';
+import type { DiskTrouble } from '../../core/ports/programs.js';
 import { namesDiskError } from '../crashes/last-words.js';
 import { SHUTDOWN_US } from '../crashes/rule.js';
-
-/** A fault from the start of its injection to the end of its heal. */
-export interface FaultSpan {
-  readonly fault: Fault;
-  readonly fromUs: Micros;
-  readonly toUs: Micros;
-}
-
-/** Faults that make calls fail. */
-const FAILS_CALLS: readonly FaultKind[] = ['disk-full', 'disk-error', 'disk-unreadable'];
 
 /** A message that says that the state is wrong. No error of the disk excuses that. */
 const OF_STATE =
@@ -40,27 +29,20 @@ const EARLIER_FIELD = /^(last|prev|earlier|old|first)/i;
 /** The numbers of EIO and ENOSPC. */
 const ERRNOS: readonly unknown[] = [5, 28];
 
-/** Whether a broken assertion says no more than that a fault has made a call fail, or has damaged a file. */
+/** Whether a broken assertion says no more than that a fault has made a call of its machine fail, or has damaged a file. */
 export function onlyReportsDiskError(
   { type, message, details }: Evaluation,
-  machine: MachineId,
-  timeUs: Micros,
-  faults: readonly FaultSpan[],
+  { disk, sinceFailedCallUs }: DiskTrouble,
 ): boolean {
-  const begun = faults.filter(({ fromUs }) => fromUs <= timeUs);
-  const isStruckBy = (kinds: readonly FaultKind[]) =>
-    begun.some(
-      ({ fault, toUs }) =>
-        kinds.includes(fault.kind) && 'nodes' in fault && fault.nodes.includes(machine) && timeUs <= toUs + SHUTDOWN_US,
-    );
+  if (disk === undefined && sinceFailedCallUs === undefined) return false;
   const words = [message, ...errorsIn(JSON.parse(details ?? '{}'))];
+  if (words.some(isRuntimeError)) return false;
   // A checksum that does not match is what damage looks like.
-  if (isStruckBy(['bit-flip']) && words.some((each) => OF_DAMAGE.test(each))) return true;
+  if (disk === 'damaged' && words.some((each) => OF_DAMAGE.test(each))) return true;
   if (OF_STATE.test(message)) return false;
   if (type !== 'Unreachable' && PREMISES.some((premise) => premise.test(message))) return false;
-  // A program may keep the error for long, and hand it to a client on another machine.
-  if (begun.some(({ fault }) => FAILS_CALLS.includes(fault.kind)) && words.some(namesDiskError)) return true;
-  return isStruckBy(FAILS_CALLS) && OF_CALL.test(message) && OF_OUTCOME.test(message);
+  if (words.some(namesDiskError)) return true;
+  return (sinceFailedCallUs ?? 0) <= SHUTDOWN_US && OF_CALL.test(message) && OF_OUTCOME.test(message);
 }
 
 /** The texts of the errors among the details, at any depth. */

@@ -1,7 +1,7 @@
 import { ASSERTION_TYPES, type AssertionType, type Evaluation, isBroken } from '../../core/history/assertions.js';
 import { isObject } from '../../core/kernel/is-object.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { MachineId } from '../../core/ports/programs.js';
+import type { DiskTrouble, MachineId } from '../../core/ports/programs.js';
 
 /** What a run learns about a machine's lines in Antithesis's format. */
 export type SdkMessage =
@@ -23,7 +23,7 @@ export type SdkMessage =
   /** The machine has the library to which SDKs give their lines instead. `isOfHost`: it is not in an image. */
   | { readonly kind: 'has-library'; readonly isOfHost?: boolean };
 
-export type SdkListener = (timeUs: Micros, machine: MachineId, message: SdkMessage) => void;
+export type SdkListener = (timeUs: Micros, machine: MachineId, message: SdkMessage, trouble?: DiskTrouble) => void;
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -9,7 +9,7 @@ export const SDK_FILES = { local: 'local.jsonl', appended: 'sdk.jsonl' } as cons
 
 /** It names the file `local`. */
 export const LOCAL_VARIABLE = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
-const FOLDER_VARIABLE = 'ANTITHESIS_OUTPUT_DIR';
+export const FOLDER_VARIABLE = 'ANTITHESIS_OUTPUT_DIR';
 
 /** If this file exists, an SDK gives its lines to it. Report that with the message `has-library`. */
 export const SDK_LIBRARY = '/usr/lib/libvoidstar.so';

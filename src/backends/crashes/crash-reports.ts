@@ -1,4 +1,4 @@
-import { signalOf } from '../../core/history/crash-words.js';
+import { describeCrash, signalOf } from '../../core/history/crash-words.js';
 import type { Excuse } from '../../core/history/events.js';
 import { kindOfLine } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -21,6 +21,7 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   'lost-connection': 'in a thread that had lost a connection',
   shutdown: 'while the run stopped it',
   traitor: 'as a traitor',
+  'companion-exit': 'as a companion',
 };
 
 interface Line {
@@ -32,6 +33,19 @@ export interface Finding extends Judgement {
   readonly timeUs: Micros;
 }
 
+type Listeners = Pick<ClusterOptions, 'onCrash' | 'onNote'>;
+
+/** Reports a companion's crashes as notes, so that nothing takes it for a node. */
+export function ofCompanion({ onNote }: Listeners): Listeners {
+  const note: typeof onNote = (text, excuse, crash) =>
+    onNote(
+      crash?.exitCode ? `the command of ${crash.node} ended with exit code ${crash.exitCode}` : text,
+      excuse,
+      crash,
+    );
+  return { onNote: note, onCrash: (crash) => note(describeCrash(crash), undefined, crash) };
+}
+
 /** Finds the ends and panics of one node, and has {@link judgeCrash} judge each of them once. */
 export class CrashReports {
   private readonly judged = new Set<string>();
@@ -39,7 +53,7 @@ export class CrashReports {
 
   constructor(
     private readonly node: NodeId,
-    private readonly listeners: Pick<ClusterOptions, 'onCrash' | 'onNote'>,
+    private readonly listeners: Listeners,
   ) {}
 
   /**
@@ -94,13 +108,16 @@ export class CrashReports {
   /** Records a crash, or a note that the checker of crashes counts. */
   report({ timeUs, crash, excuse }: Finding, refused: readonly string[] = []): void {
     const { node, listeners } = this;
-    if (excuse === undefined) {
-      const event = { kind: 'crash', timeUs: Math.max(0, timeUs), node, ...crash } as const;
-      listeners.onCrash?.(refused.length > 0 ? { ...event, refused } : event);
-      return;
-    }
+    const event = {
+      kind: 'crash',
+      timeUs: Math.max(0, timeUs),
+      node,
+      ...crash,
+      ...(refused.length > 0 && { refused }),
+    } as const;
+    if (excuse === undefined) return void listeners.onCrash?.(event);
     const what = `${node} ${crash.hasSurvived ? 'panicked' : 'stopped'} ${EXCUSED[excuse]}`;
-    listeners.onNote(crash.reason === undefined ? what : `${what}: ${crash.reason}`, excuse);
+    listeners.onNote(crash.reason === undefined ? what : `${what}: ${crash.reason}`, excuse, event);
   }
 }
 

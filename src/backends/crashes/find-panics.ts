@@ -1,4 +1,4 @@
-import { signalIn } from '../../core/history/crash-words.js';
+import { lastWordsIn, signalIn } from '../../core/history/crash-words.js';
 import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
 
 /**
@@ -92,13 +92,15 @@ const NODE_VERSION = /^Node\.js v\d+\.\d+\.\d+$/;
 const NODE_FRAME = /^ {4}at /;
 
 /**
- * Messages after which a logger exits the process: zap, zerolog and logrus (JSON, console and text formats), and glog.
+ * Messages after which a logger exits the process: zap, zerolog and logrus (JSON, console and text formats), glog and
+ * its kin in Abseil, brpc and Chromium.
  */
 const LAST_MESSAGES: readonly RegExp[] = [
   /^\S+\t(?<level>PANIC|FATAL|panic|fatal)\t(?<reason>.*)$/,
   /^time="?[^" ]+"? level=(?<level>panic|fatal) (?<reason>.*)$/,
   /^\[\d{4}\/\d\d\/\d\d [^\]]+\] \[(?<level>PANIC|FATAL)\] (?<reason>.*)$/,
-  /^F\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ (?<reason>\S+:\d+\] .*)$/,
+  /^F(\d{4}){1,2} [\d:.]+( +(0x)?[\da-f]+){1,2} (?<reason>\S+:\d+( \S+)?\] .*)$/,
+  /^\[[\d:/.]*FATAL:(?<reason>\S+\] .*)$/,
 ];
 
 const JSON_LEVEL = /"level": ?"(panic|fatal)"/;
@@ -153,7 +155,11 @@ export function reportedSignal(lines: readonly string[], from: number): Panic | 
 
 /** The lines that tell most of a panic: its first ones, and its innermost frames. Without a panic, the last lines. */
 export function excerpt(lines: readonly string[], panic: Panic | undefined): string[] {
-  if (!panic) return lines.slice(-LINES_SHOWN);
+  if (!panic) {
+    // A deep stack must not push out the words above it.
+    const from = Math.min(lines.length - LINES_SHOWN, lines.lastIndexOf(lastWordsIn(lines) ?? ''));
+    return lines.slice(Math.max(0, from)).slice(0, LINES_SHOWN);
+  }
   const report = withoutOtherThreads(lines.slice(panic.line, panic.line + REPORT_LINES));
   if (panic.kind === 'exception') return ofException(report);
   const next = panic.kind === 'thread' ? report.findIndex((line, at) => at > 0 && mayBePanic(line)) : -1;

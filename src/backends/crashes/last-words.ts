@@ -1,7 +1,5 @@
-// What the words of a panic say about its cause.
-
-const BAD_MEMORY =
-  /nil pointer dereference|out of bounds memory|memory access out of bounds|^(double free|free\(\): |malloc\(\): |munmap_chunk|corrupted size)|stack smashing|buffer overflow detected|Sanitizer: /;
+// What the words of a panic say about its cause. They only narrow an excuse for which the run has facts.
+import { FAILED_CHECK } from '../../core/history/crash-words.js';
 
 /** Java speaks of an unsafe memory access when it cannot write a mapped file. */
 const DISK_ERROR =
@@ -11,9 +9,9 @@ const FAILS = /\b(fail|cannot|can't|could ?n[o']t|unable|error)/i;
 const USES_DISK =
   /\b(p?writ(e|es|ev|ing)|f?(data)?sync(ing)?|flush(ing)?|persist(ing)?|sav(e|ing)|stor(e|ing)|append(ing)?|f?truncat(e|ing)|renam(e|ing)|disk)\b/i;
 
-/** The condition of a failed assertion in glibc, musl, Rust, glog and Redis. */
+/** The condition of a failed assertion in glibc, musl, Rust and Redis. */
 const CONDITION =
-  /Assertion [`'‘](.+)['’] failed|^Assertion failed: (.+) \(.+\)$|assertion failed: (.+)|Check failed: (.+?)(?: \(\S+ vs\. .*)?$|==> \S+ '(.+)' is not true/;
+  /Assertion [`'‘](.+)['’] failed|^Assertion failed: (.+) \(.+\)$|assertion failed: (.+)|==> \S+ '(.+)' is not true/;
 
 /** Conditions on the outcome of a call: `fsync(fd) == 0`, `rv == 0`, `status.ok()`, `n == len`. */
 const OUTCOMES: readonly RegExp[] = [
@@ -36,11 +34,8 @@ const LOST_CONNECTION: readonly RegExp[] = [
   /broken pipe|connection (reset|refused|aborted|timed out)|no route to host|(network|host) is unreachable|(endpoint|socket) is not connected/i,
   /\b(BrokenPipe|Connection(Reset|Refused|Aborted|Closed)|RemoteDisconnected|Socket(Timeout)?Exception|(Http)?Connect(Timeout)?Exception)/i,
   /^(TimeoutError|socket\.timeout): timed out|<urlopen error timed out>|\bhttp\.client\.IncompleteRead\b|\bRead timed out\b/,
+  /\b(ECONN(RESET|REFUSED)|EPIPE|ETIMEDOUT|socket hang up|fetch failed|i\/o timeout)\b/,
 ];
-
-export function tellsOfBadMemory(words: string): boolean {
-  return BAD_MEMORY.test(words);
-}
 
 export function namesDiskError(words: string): boolean {
   return DISK_ERROR.test(words);
@@ -53,7 +48,10 @@ export function isAssertion(words: string): boolean {
 
 /** Whether the words fit a program that stops because a call has failed, although they do not name the error. */
 export function fitsFailedCall(words: string): boolean {
-  const condition = CONDITION.exec(words)?.slice(1).find(Boolean);
+  const check = FAILED_CHECK.exec(words)?.groups;
+  if (check?.message && tellsOfFailedCall(check.message)) return true;
+  if (check?.message?.trim() && NO_CONDITION.test(check.condition ?? '')) return false;
+  const condition = check?.condition ?? CONDITION.exec(words)?.slice(1).find(Boolean);
   if (condition === undefined) return tellsOfFailedCall(words);
   const message = MESSAGE_AS_CONDITION.exec(condition)?.[1];
   if (message !== undefined) return tellsOfFailedCall(message);
@@ -67,7 +65,7 @@ export function tellsOfLostConnection(words: string): boolean {
 function tellsOfFailedCall(words: string): boolean {
   // What a runtime puts before the message is no part of it.
   const message = words.replace(
-    /^(fatal error: |panic: (runtime error: .*)?|thread '.*? panicked at \S+: |(it threw )?\w*Error: )/,
+    /^(fatal error: |panic: |thread '.*? panicked at \S+: |Exception in thread ".*?" \S+ |(it [a-z ]+:? )?\w*Error: )/,
     '',
   );
   if (isAssertion(message)) return false;

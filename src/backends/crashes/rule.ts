@@ -1,9 +1,12 @@
 // The one rule for crashes. The manual states it under `crashes`, and test/contract/crash-cases.ts has its cases.
-import { signalOf } from '../../core/history/crash-words.js';
+
+import { lastWordsIn, signalOf } from '../../core/history/crash-words.js';
 import type { CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
+import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { Micros } from '../../core/kernel/units.js';
+import type { DiskTrouble } from '../../core/ports/programs.js';
 import { excerpt, type Panic, uncaughtInPython } from './find-panics.js';
-import { fitsFailedCall, isAssertion, namesDiskError, tellsOfBadMemory, tellsOfLostConnection } from './last-words.js';
+import { fitsFailedCall, isAssertion, namesDiskError, tellsOfLostConnection } from './last-words.js';
 
 /** How long a process may take to end, after a failed call or a panic. */
 export const SHUTDOWN_US: Micros = 2_000_000;
@@ -30,13 +33,11 @@ export interface Incident {
 }
 
 /** What the run was doing to the node. */
-export interface Situation {
-  /** `damaged`: a file is unreadable or has a flipped bit. */
-  readonly disk?: 'full' | 'damaged' | undefined;
-  /** The time since a fault made one write or sync of this process fail. */
-  readonly sinceFailedCallUs?: Micros | undefined;
+export interface Situation extends DiskTrouble {
   /** `empty`: it was added again without its data, and its status has not been up since. */
   readonly member?: 'removed' | 'empty' | undefined;
+  /** A companion's command may end, and may be a client that faults make fail. */
+  readonly isCompanion?: boolean;
   /** Whether the run has asked it to stop. */
   readonly isStopping?: boolean;
   /** Whether any of its processes has answered. If not, its command is most likely wrong. */
@@ -57,9 +58,9 @@ export interface Judgement {
  * - `orderly`: an exit, or a fatal line
  * - `abort`: it ends itself by a signal or a trap, and gives no reason
  * - `panic`: a panic, a failed assertion, an uncaught exception
- * - `bad-memory`: no program chooses to end so
+ * - `runtime-error`: a bad access of memory, or a runtime's own error. No program chooses to end so.
  */
-type Manner = 'orderly' | 'abort' | 'panic' | 'bad-memory';
+type Manner = 'orderly' | 'abort' | 'panic' | 'runtime-error';
 
 /** A panic gives its reason within this many lines of its start. */
 const REASON_LINES = 3;
@@ -107,11 +108,14 @@ function mannerOf(told: Told, { end, panic, before }: Incident): Manner {
   if (end?.kind === 'exited' && end.code === 0 && !panic) return 'orderly';
   const { reason } = told;
   const signal = signalOf(told);
-  if (/SEGV|BUS|FPE/.test(signal ?? '') || tellsOfBadMemory(reason ?? '')) return 'bad-memory';
   const isOnlySignal = signal !== undefined && (reason === undefined || signalOf({ reason, log: [] }) === signal);
   const isWordless = reason === undefined || isOnlySignal || ABORTS.test(reason) || ENDS_ITSELF.test(reason);
+  const last = lastWordsIn(before.lines) ?? '';
+  // A handler of last resort logs the error, and then exits.
+  const words = [...wordsOf(told), ...(isWordless ? [last] : [])];
+  if (/SEGV|BUS|FPE/.test(signal ?? '') || words.some(isRuntimeError)) return 'runtime-error';
   // A program's own macro for assertions prints a line, and then exits or aborts.
-  if (isWordless && isAssertion(before.lines.at(-1) ?? '')) return 'panic';
+  if (isWordless && isAssertion(last)) return 'panic';
   if (isOnlySignal || ABORTS.test(reason ?? '')) return 'abort';
   if (isWordless) return 'orderly';
   const isOnlyFatal = panic?.kind === 'fatal-line' && signal === undefined && end?.kind !== 'crashed';
@@ -119,20 +123,21 @@ function mannerOf(told: Told, { end, panic, before }: Incident): Manner {
 }
 
 function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: Situation): Excuse | undefined {
-  const { disk, member, isStopping, machine } = situation;
+  const { disk, member, isStopping, isCompanion, machine } = situation;
   const { end, panic } = incident;
   // SIGBUS is how Linux tells a program that it cannot read or write a mapped file.
-  if (manner === 'bad-memory') return disk && signalOf(crash) === 'SIGBUS' ? 'bad-disk' : undefined;
-  // Any check may be the one that notices damaged data.
+  if (manner === 'runtime-error') return disk && signalOf(crash) === 'SIGBUS' ? 'bad-disk' : undefined;
+  // Any check of the program's own may be the one that notices damaged data.
   if (disk === 'damaged') return 'bad-disk';
   if (machine?.wasSignalled || machine?.outOfMemory) return undefined;
   if (stopsForDisk(crash, manner, incident, situation)) return 'bad-disk';
   if (member && manner === 'orderly') return 'no-member';
-  if (end) return undefined;
+  const hasLostConnection = manner === 'panic' && wordsOf(crash).some(tellsOfLostConnection);
+  if (end) return isCompanion && (manner === 'orderly' || hasLostConnection) ? 'companion-exit' : undefined;
   if (isStopping && (manner === 'orderly' || panic?.kind === 'exception')) return 'shutdown';
   const isOfThread =
     panic?.kind !== 'whole-process' && !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
-  return isOfThread && manner === 'panic' && wordsOf(crash).some(tellsOfLostConnection) ? 'lost-connection' : undefined;
+  return isOfThread && hasLostConnection ? 'lost-connection' : undefined;
 }
 
 /**
@@ -146,7 +151,7 @@ function stopsForDisk(crash: Crash, manner: Manner, { panic, before }: Incident,
   // Without a panic, the last line has its words.
   const own =
     isWordless || (!panic && signalOf(crash) !== undefined) || crash.reason === undefined
-      ? before.lines.slice(-1)
+      ? [lastWordsIn(before.lines) ?? '']
       : wordsOf(crash);
   // The panic of one thread makes others panic, which find a poisoned lock or a closed channel.
   const earlier = before.panics.map(({ reason }) => reason);
@@ -161,7 +166,7 @@ function stopsForDisk(crash: Crash, manner: Manner, { panic, before }: Incident,
 }
 
 /** The reason, and the exceptions that it wraps. Other lines of the excerpt may tell of other things. */
-function wordsOf({ reason, log }: Crash): string[] {
+function wordsOf({ reason, log }: Told): string[] {
   if (reason === undefined) return [];
   const [first, ...rest] = log;
   const end = rest.findIndex((line) => /^\S/.test(line) && !WRAPPED.test(line));
@@ -173,7 +178,7 @@ function causeOf(told: Told, manner: Manner, { end, panic }: Incident, situation
   const { hasAnswered, machine, disk } = situation;
   if (machine?.outOfMemory) return 'no-memory';
   const hasPanicked = panic !== undefined && panic.kind !== 'fatal-line';
-  if (machine && manner !== 'bad-memory') {
+  if (machine && manner !== 'runtime-error') {
     const lines = hasPanicked || !end ? [told.reason ?? '', ...told.log.slice(0, REASON_LINES)] : told.log;
     const [lack] = OUT_OF_RESOURCES.find(([, said]) => lines.some((line) => said.test(line))) ?? [];
     if (lack && !(lack === 'no-space' && disk === 'full')) return lack;

@@ -16,6 +16,7 @@ import type { Identities } from '../../core/ports/keys.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import { AfterStarts } from '../after-starts.js';
+import type { SdkListener } from '../assertions/messages.js';
 import { SDK_LIBRARY } from '../assertions/sdk-files.js';
 import type { Cluster, ResolvedClusterOptions } from '../cluster.js';
 import { type LogLine, plainText } from '../crashes/log-line.js';
@@ -155,16 +156,18 @@ export class DockerCluster implements Cluster {
     // Without a handler, Node would end the process if `lost` rejects before anything awaits it.
     this.lost.catch(() => undefined);
     const { image, guest, hosted } = nodeTraitsOf(options.system);
-    this.sdk = options.onSdk && new SdkCollector(engine, parts.keeper, this.clock, options.onSdk, options.onNote);
+    const onSdk: SdkListener = (timeUs, id, message) =>
+      options.onSdk?.(timeUs, id, message, this.machines.has(id) ? programs.diskTroubleOf(id, timeUs) : {});
+    this.sdk = options.onSdk && new SdkCollector(engine, parts.keeper, this.clock, onSdk, options.onNote);
     const programs = new DockerPrograms(
       parts.companions.map(({ container }) => container.id),
-      { engine, sdk: this.sdk, containerOf: (id) => this.container(id), onError: this.lose },
+      { engine, clock: this.clock, sdk: this.sdk, containerOf: (id) => this.container(id), onError: this.lose },
     );
     this.programs = hosted ? undefined : programs;
     this.companions = new Map(
       parts.companions.map(({ container, hasCommand }) => [
         container.id,
-        new DockerCompanion(container, hasCommand, programs, options.onNote),
+        new DockerCompanion(container, hasCommand, programs, (code) => this.crashes.commandFailed(container, code)),
       ]),
     );
     this.machines = new Map([
@@ -184,7 +187,7 @@ export class DockerCluster implements Cluster {
       [...containers].map(([id, node]) => [id, new NodeClock(node, this.direct, this.control, waiting)]),
     );
     this.behaviours = new Map([...containers].map(([id, node]) => [id, new NodeBehaviour(node, this.direct, waiting)]));
-    this.crashes = new ContainerCrashes(options, this.clock, engineAheadMs);
+    this.crashes = new ContainerCrashes(options, programs.companions, this.clock, engineAheadMs);
     this.sidecars = new Sidecars(engine, this.control, (node) => this.container(node).sidecar);
     this.afterStarts = new AfterStarts({ system, onNote: options.onNote, listens: (node) => this.listens(node) });
     for (const [id, { process }] of containers) process.onStart = () => this.afterStarts.started(id);
@@ -399,8 +402,9 @@ export class DockerCluster implements Cluster {
       text,
       timeUs: Math.round(stoppingUs + 1000 * (wallMs - stoppingMs)),
     }));
-    if (this.companions.has(node.id)) return lines.length > 0 ? saveLog(this.options, node.id, lines) : undefined;
+    await this.companions.get(node.id)?.reported;
     this.crashes.examine(node, log, stoppingUs, this.haveAnswered.has(node.id));
+    if (this.companions.has(node.id)) return lines.length > 0 ? saveLog(this.options, node.id, lines) : undefined;
     onLog?.(node.id, { lines, isCutOff: !isSameLine(log[0], this.firstLines.get(node.id)) });
     for (const end of endedHelpers(log, stoppingMs)) onNote(`${node.id}: ${end}; the server went on`);
     saveLog(this.options, node.id, lines);

@@ -1,4 +1,3 @@
-import type { ClusterOptions } from '../cluster.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { DockerPrograms } from './programs.js';
 
@@ -6,6 +5,8 @@ import type { DockerPrograms } from './programs.js';
 export class DockerCompanion {
   /** The code with which its command has ended by itself. */
   exitCode: number | undefined;
+  /** Settles when a failure of its command is reported. */
+  reported: Promise<void> | undefined;
   private started: Promise<unknown> | undefined;
 
   /** @param hasCommand whether a command runs from its start */
@@ -13,7 +14,7 @@ export class DockerCompanion {
     readonly container: NodeContainer,
     hasCommand: boolean,
     private readonly programs: DockerPrograms,
-    private readonly onNote: ClusterOptions['onNote'],
+    private readonly onFailure: (exitCode: number) => Promise<void>,
   ) {
     if (hasCommand) container.process.onStart = () => this.runCommand();
   }
@@ -37,7 +38,7 @@ export class DockerCompanion {
       onEnd: (end) => {
         if (end.kind === 'killed') return;
         this.exitCode = end.code;
-        if (end.code !== 0) this.onNote(`the command of ${id} ended with exit code ${end.code}`);
+        if (end.code !== 0) this.reported = this.onFailure(end.code);
       },
     }).started;
   }

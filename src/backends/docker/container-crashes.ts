@@ -2,7 +2,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { ClusterOptions } from '../cluster.js';
-import { CrashReports } from '../crashes/crash-reports.js';
+import { CrashReports, ofCompanion } from '../crashes/crash-reports.js';
 import type { LogLine } from '../crashes/log-line.js';
 import type { Situation } from '../crashes/rule.js';
 import type { NodeContainer } from './containers/node-container.js';
@@ -17,17 +17,31 @@ export class ContainerCrashes {
   /** @param engineAheadMs how far the engine's wall clock is ahead of the harness's */
   constructor(
     options: Pick<ClusterOptions, 'nodes' | 'onCrash' | 'onNote'>,
-    clock: Clock,
+    companions: readonly NodeId[],
+    private readonly clock: Clock,
     private readonly engineAheadMs: number,
   ) {
-    this.reports = new Map(options.nodes.map((id) => [id, new CrashReports(id, options)]));
+    const listenersOf = (id: NodeId) => (companions.includes(id) ? ofCompanion(options) : options);
+    this.reports = new Map([...options.nodes, ...companions].map((id) => [id, new CrashReports(id, listenersOf(id))]));
     this.originMs = clock.wallMs() - msFromUs(clock.nowUs());
   }
 
-  ended({ id }: NodeContainer, end: UnexpectedExit, log: readonly LogLine[], situation: Situation): void {
+  ended(
+    { id }: NodeContainer,
+    end: Pick<UnexpectedExit, 'startedMs' | 'endedMs' | 'exitCode'>,
+    log: readonly LogLine[],
+    situation: Situation,
+  ): void {
     const own = this.timed(log.filter(({ wallMs }) => wallMs >= end.startedMs + this.engineAheadMs));
     const reports = this.reports.get(id);
     reports?.report(reports.ofEnd(own, this.onAxis(end.endedMs), { kind: 'exited', code: end.exitCode }, situation));
+  }
+
+  /** Judges a companion's command, which has just ended. Its container goes on. */
+  async commandFailed(companion: NodeContainer, exitCode: number): Promise<void> {
+    const [startedMs = 0, endedMs] = [companion.process.startsMs.at(-1), this.clock.wallMs() + this.engineAheadMs];
+    const log = await companion.log().catch(() => []);
+    this.ended(companion, { startedMs, endedMs, exitCode }, log, { isCompanion: true, hasAnswered: true, machine: {} });
   }
 
   /**

@@ -1,5 +1,8 @@
 import { AssayError } from '../../core/kernel/errors.js';
-import type { MachineId, Programs } from '../../core/ports/programs.js';
+import { type Micros, msFromUs } from '../../core/kernel/units.js';
+import type { Clock } from '../../core/ports/clock.js';
+import type { DiskTrouble, ListedFile, MachineId, Programs } from '../../core/ports/programs.js';
+import { SHUTDOWN_US } from '../crashes/rule.js';
 import { ContainerProgram, type ContainerProgramStart } from './containers/container-program.js';
 import { quoted } from './containers/helpers.js';
 import type { NodeContainer } from './containers/node-container.js';
@@ -8,6 +11,7 @@ import type { Engine } from './engine/engine.js';
 
 interface Ports {
   readonly engine: Engine;
+  readonly clock: Clock;
   readonly sdk: SdkCollector | undefined;
   containerOf(machine: MachineId): NodeContainer;
   onError(error: Error): void;
@@ -33,10 +37,18 @@ export class DockerPrograms implements Programs {
     return program;
   }
 
-  async executablesIn(machine: MachineId, folder: string): Promise<string[]> {
-    const { exitCode, output } = await this.ports.containerOf(machine).runTool(`executables ${quoted(folder)}`);
+  diskTroubleOf(machine: MachineId, atUs: Micros): DiskTrouble {
+    const { clock, containerOf } = this.ports;
+    const atMs = clock.wallMs() - msFromUs(clock.nowUs() - atUs);
+    // A report may arrive after the heal.
+    return { disk: containerOf(machine).diskTroubleBetween(atMs - msFromUs(SHUTDOWN_US), atMs) };
+  }
+
+  async filesIn(machine: MachineId, folder: string): Promise<ListedFile[]> {
+    const { exitCode, output } = await this.ports.containerOf(machine).runTool(`list_files ${quoted(folder)}`);
     if (exitCode !== 0) throw new AssayError('harness', `${folder} of ${machine} cannot be listed: ${output.trim()}`);
-    return output.split('\0').slice(0, -1).sort();
+    const entries = output.split('\0').slice(0, -1).sort();
+    return entries.map((entry) => ({ path: entry.slice(0, -2), isExecutable: entry.endsWith('1') }));
   }
 
   /** Ends all programs as `killed`. Their processes end with their containers. */

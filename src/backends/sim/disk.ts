@@ -34,6 +34,8 @@ export class SimDisk {
   system = new FileSystem();
   /** How many faults in force make the disk full or unreadable, and the time that faults add to each sync. */
   readonly faults = { full: 0, unreadable: 0, slowUs: 0 };
+  /** Whether a guest has found the disk full or unreadable, or has read a file with a flipped bit. */
+  wasFaultMet = false;
   /** The call that a `disk-error` fault makes fail. */
   failingCall: FailingCall | undefined;
   /** Present if other machines see some of its files. */

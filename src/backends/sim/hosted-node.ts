@@ -3,14 +3,13 @@ import type { Host, HostRequest, Respond } from '../../consensus/node/host.js';
 import { WAL_FILE } from '../../consensus/node/wal.js';
 import type { Protocol } from '../../core/contracts/protocol.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
-import type { Excuse } from '../../core/history/events.js';
+import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { TraceStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { asError, orUndefined } from '../../core/kernel/thrown.js';
 import type { Link, PowerDamage } from '../../core/ports/faults.js';
 import type { Network } from '../../core/ports/network.js';
-import { judgeCrash, type Situation } from '../crashes/rule.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
 import type { FlippedBit } from './files/file.js';
 import { HostDisk } from './files/host-disk.js';
@@ -27,7 +26,9 @@ export interface NodeEvents {
   /** The process threw an error and ended. */
   crash(node: NodeId, error: Error): void;
   send?(link: Link, message: unknown): void;
-  note(text: string, excuse?: Excuse): void;
+  note(text: string): void;
+  /** The process gave up because a fault had broken its disk. `how` follows the node's name. */
+  stopForDisk(node: NodeId, how: string, error: Error): void;
   readonly storms: StormWatch;
 }
 
@@ -105,15 +106,13 @@ export class HostedSimNode extends SimNode {
       trace: (step) => events.trace(id, step),
       note: (text) => events.note(`${id}: ${text}`),
       refuse: (error) => {
-        const excuse = excuseOf(error, this.disk.isDamaged ? 'damaged' : undefined);
-        if (excuse) events.note(`${id} refuses to serve: ${error.message}`, excuse);
+        if (this.disk.isDamaged && !isRuntimeError(error.name)) events.stopForDisk(id, 'refuses to serve', error);
         else events.crash(id, error);
       },
       fatal: (error) => {
         if (!isCurrent()) return;
         // Only the host uses the disk, so the protocol's own errors never come from there.
-        const excuse = excuseOf(error, error instanceof WriteFailure ? 'full' : undefined);
-        if (excuse) events.note(`${id} stopped: ${error.message}`, excuse);
+        if (error instanceof WriteFailure) events.stopForDisk(id, 'stopped', error);
         else crash(error);
         this.kill();
       },
@@ -188,11 +187,6 @@ export class HostedSimNode extends SimNode {
       },
     };
   }
-}
-
-function excuseOf({ message }: Error, disk: Situation['disk']): Excuse | undefined {
-  const end = { kind: 'crashed', reason: `threw ${message}`, stack: [] } as const;
-  return judgeCrash({ end, log: [], before: { lines: [], panics: [] } }, { disk, hasAnswered: true }).excuse;
 }
 
 /**

@@ -38,6 +38,12 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
     crash: (id, error) => options.onCrash?.(crashEvent(world.nowUs, id, error)),
     send: (link, message) => options.onSend?.(world.nowUs, link, message),
     note: options.onNote,
+    stopForDisk: (id, how, error) =>
+      options.onNote(`${id} ${how}: ${error.message}`, 'bad-disk', {
+        ...crashEvent(world.nowUs, id, error),
+        cause: 'exit',
+        log: [],
+      }),
     storms: new StormWatch(world, nodes.length),
   };
   // Use real signatures if there may be traitors. A malformed message is recorded whole, so its signatures affect the

@@ -1,11 +1,12 @@
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../../core/contracts/checker.js';
 import { type AssertionEvent, describeBreak, isBroken, keyOf } from '../../core/history/assertions.js';
 import { describeCrash } from '../../core/history/crash-words.js';
-import type { CrashEvent, RunEvent } from '../../core/history/events.js';
+import { type CrashEvent, crashIn, type RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { isObject } from '../../core/kernel/is-object.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
+import { markedOnce } from '../alike-marks.js';
 import { assertionBehind } from './panics.js';
 
 export const ASSERTIONS = 'own-assertions';
@@ -23,15 +24,16 @@ export class AssertionChecker implements Checker {
   readonly class = 'safety';
   private readonly held = new Set<string>();
   private readonly broken: AssertionEvent[] = [];
-  private readonly excused = new Set<string>();
-  private readonly ofTraitors = new Set<string>();
+  private readonly excused: MarkedFinding[] = [];
   private readonly crashes: CrashEvent[] = [];
 
   observe(event: RunEvent): void {
-    if (event.kind === 'crash') this.crashes.push(event);
+    const crash = crashIn(event);
+    if (crash && !('excuse' in event)) this.crashes.push(crash);
     if (event.kind !== 'assertion') return;
     if (!isBroken(event)) this.held.add(keyOf(event));
-    else if (event.excuse) (event.excuse === 'traitor' ? this.ofTraitors : this.excused).add(event.message);
+    else if (event.excuse)
+      this.excused.push({ ...this.anomalyOf(event), reason: event.excuse, message: event.message });
     else this.broken.push(event);
   }
 
@@ -45,24 +47,27 @@ export class AssertionChecker implements Checker {
   }
 
   conclude(): CheckResult {
-    const { held, excused, ofTraitors } = this;
+    const { held } = this;
+    const namesOf = (why: string) =>
+      new Set(this.excused.filter(({ reason }) => reason === why).map(({ message }) => `"${message}"`));
+    const [excused, ofTraitors] = [namesOf('bad-disk'), namesOf('traitor')];
     const groups = [...groupBy(this.broken, keyOf)];
     const anomalies = groups.flatMap(([, alike]) => alike.slice(0, MOST_ALIKE).map((each) => this.anomalyOf(each)));
     const facts = { held: held.size - groups.filter(([key]) => held.has(key)).length, broken: groups.length };
     const more = groups.length > 1 ? ` (and ${count(groups.length - 1, 'more assertion')})` : '';
     const [first] = anomalies;
     const verdict = first ? `${first.title}${more}.` : `No assertion was broken, and ${facts.held} held.`;
-    const names = (messages: Set<string>) => [...messages].map((message) => `"${message}"`).join(', ');
     const excuses = [
       excused.size > 0 &&
-        `Excused, as reports of an injected error of the disk: ${names(excused)}. An SDK reports no later failure of these in the same process.`,
-      ofTraitors.size > 0 && `Excused, because a traitor broke them: ${names(ofTraitors)}.`,
+        `Excused, as reports of an injected error of the disk: ${[...excused].join(', ')}. An SDK reports no later failure of these in the same process.`,
+      ofTraitors.size > 0 && `Excused, because a traitor broke them: ${[...ofTraitors].join(', ')}.`,
     ].filter((sentence) => sentence !== false);
     return {
       checker: this.name,
       verdict: first ? 'invalid' : 'valid',
       summary: [verdict, ...excuses].join(' '),
       anomalies,
+      ...markedOnce(this.excused),
       facts: { ...facts, ...(excuses.length > 0 && { excused: excused.size + ofTraitors.size }) },
     };
   }

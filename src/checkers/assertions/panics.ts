@@ -1,6 +1,8 @@
+import type { MarkReason } from '../../core/contracts/marks.js';
 import type { AssertionEvent } from '../../core/history/assertions.js';
 import { signalOf } from '../../core/history/crash-words.js';
 import type { CrashEvent } from '../../core/history/events.js';
+import { isRuntimeError } from '../../core/history/runtime-errors.js';
 
 /** How long a process may take to end after its assertion. One that says nothing must end at once. */
 const ENDS_WITHIN_US = { withWords: 2_000_000, without: 50_000 } as const;
@@ -18,12 +20,19 @@ export function assertionBehind(crash: CrashEvent, broken: readonly AssertionEve
   return broken.findLast((assertion) => {
     const sinceUs = crash.timeUs - assertion.timeUs;
     if (assertion.node !== crash.node || sinceUs < -LATE_US) return false;
-    // An SDK reports only the first failure in a process, which may panic at each.
-    if (repeatsMessage(crash, assertion)) return !assertion.excuse || sinceUs <= ENDS_WITHIN_US.withWords;
-    if (isWordless(crash) && sinceUs <= ENDS_WITHIN_US.without) return true;
+    const isSoon = sinceUs <= ENDS_WITHIN_US.withWords;
     // The lines below an excused assertion handle the error, and may have a bug of their own.
-    return !assertion.excuse && sinceUs <= ENDS_WITHIN_US.withWords && namesPlace(crash, assertion);
+    if (assertion.excuse) return isSoon && repeatsMessage(crash, assertion) && !isRuntimeError(crash.reason ?? '');
+    // An SDK reports only the first failure in a process, which may panic at each.
+    if (repeatsMessage(crash, assertion)) return true;
+    return (isWordless(crash) && sinceUs <= ENDS_WITHIN_US.without) || (isSoon && namesPlace(crash, assertion));
   });
+}
+
+/** The mark of a crash that belongs to a broken assertion. It shares that assertion's excuse. */
+export function markByAssertion(crash: CrashEvent, broken: readonly AssertionEvent[]): MarkReason | undefined {
+  const assertion = assertionBehind(crash, broken);
+  return assertion && (assertion.excuse ?? 'broken-assertion');
 }
 
 function repeatsMessage({ reason, log }: CrashEvent, { message }: AssertionEvent): boolean {

@@ -141,7 +141,8 @@ export class Liveness {
     else if (event.kind === 'digest') this.status.observeAtRest(event);
     else if (event.kind === 'rest') this.lastPhase = this.beginLastPhase(event.timeUs);
     else if (event.kind === 'rested' && event.skipped !== undefined) this.skipped = event.skipped;
-    else if (event.kind !== 'crash' && event.kind !== 'assertion') this.lastPhase?.observe(event);
+    else if (event.kind !== 'crash' && event.kind !== 'note' && event.kind !== 'assertion')
+      this.lastPhase?.observe(event);
   }
 
   get status(): StatusJudge {

@@ -1,9 +1,9 @@
 import { isClosing, meetsFaults, TEST_COMMAND } from '../../core/contracts/test-commands.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
+import { Timeline } from '../../core/history/timeline.js';
 import { enumerated, grouped } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
-import type { FaultKind } from '../../core/ports/faults.js';
 import type { LoadEvidence } from '../evidence/evidence.js';
 
 /** What became of one command, in a run or in a campaign. */
@@ -22,7 +22,7 @@ export type CommandCounts = Record<string, CommandCount>;
 export class CommandCounter implements LoadEvidence {
   private readonly all = new Map<string, CommandCount>();
   private readonly running = new Map<ProcessId, { readonly count: CommandCount; readonly startUs: Micros }>();
-  private readonly inForce = new Map<number, FaultKind>();
+  private readonly timeline = new Timeline();
   /** What the run could not do, in sentences. */
   readonly warnings: string[] = [];
 
@@ -36,10 +36,8 @@ export class CommandCounter implements LoadEvidence {
   }
 
   observe(event: RunEvent): void {
-    if (event.kind === 'fault') {
-      if (event.phase === 'heal') this.inForce.delete(event.id);
-      else if (event.probe.confirmed) this.inForce.set(event.id, event.fault.kind);
-    } else if (!('process' in event) || event.f !== TEST_COMMAND) return;
+    if (event.kind === 'fault') this.timeline.observe(event);
+    else if (!('process' in event) || event.f !== TEST_COMMAND) return;
     else if (event.kind === 'invoke') {
       const count = this.countOf(event.key ?? '');
       count.started++;
@@ -50,8 +48,8 @@ export class CommandCounter implements LoadEvidence {
       if (count && event.kind === 'ok') count.succeeded++;
       if (count) count.longestMs = Math.max(count.longestMs, Math.ceil(msFromUs(event.timeUs - (startUs ?? 0))));
     }
-    for (const { count } of this.running.values())
-      count.faults = [...new Set([...count.faults, ...this.inForce.values()])].sort();
+    const kinds = this.timeline.inForce.flatMap(({ inject, fault }) => (inject.probe.confirmed ? fault.kind : []));
+    for (const { count } of this.running.values()) count.faults = [...new Set([...count.faults, ...kinds])].sort();
   }
 
   doubts(hasNemeses: boolean): string[] {

@@ -1,14 +1,21 @@
-import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../../core/contracts/checker.js';
+import type { MarkReason } from '../../core/contracts/marks.js';
 import { meetsFaults, TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../../core/history/assertions.js';
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { isStackLine, quoteLogLine, tellLogLine } from '../../core/kernel/log-lines.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import { assertionBehind } from '../assertions/panics.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import type { FaultKind } from '../../core/ports/faults.js';
+import { markedOnce } from '../alike-marks.js';
+import { markByAssertion } from '../assertions/panics.js';
 
 /** How the `error` of a command begins that Assay has given up waiting for. */
 export const HUNG = 'did not end';
+
+/** How the first line of an `error` ends if a fault excuses the exit. */
+const AFTER_FAULT = /(?<=^exited with \d+) after the fault (\S+) hit its node/;
 
 /** How many failures of one command with one exit code are told. */
 const MOST_ALIKE = 3;
@@ -23,6 +30,7 @@ export function errorOf(ending: string, output: readonly string[]): string {
 export function exitCodes(): Checker {
   const startsUs = new Map<ProcessId, Micros>();
   const failures: { readonly end: CompletionEvent; readonly anomaly: Anomaly }[] = [];
+  const marked: MarkedFinding[] = [];
   const broken: AssertionEvent[] = [];
   const hung: CompletionEvent[] = [];
   /** The machines that have run commands under faults, and those of them that have lost power since. */
@@ -31,7 +39,7 @@ export function exitCodes(): Checker {
   const facts = { succeeded: 0, failed: 0, killed: 0, hung: 0 };
 
   // In real time, an assertion may arrive after the end of its command.
-  const unexplained = () => failures.flatMap(({ end, anomaly }) => (isAsserted(end, broken) ? [] : anomaly));
+  const unexplained = () => failures.flatMap(({ end, anomaly }) => (markOf(end, broken) ? [] : anomaly));
 
   function observe(event: RunEvent): void {
     if (event.kind === 'assertion' && isBroken(event)) broken.push(event);
@@ -41,18 +49,24 @@ export function exitCodes(): Checker {
     if (meetsFaults(event.key ?? '')) used.add(event.value);
     if (event.kind === 'invoke') startsUs.set(event.process, event.timeUs);
     else if (event.kind === 'ok') facts.succeeded++;
-    else if (event.kind === 'fail') {
-      facts.failed++;
+    else if (event.kind === 'fail' || AFTER_FAULT.test(event.error ?? '')) {
+      facts[event.kind === 'fail' ? 'failed' : 'killed']++;
       const anomaly = anomalyOf(event, startsUs.get(event.process) ?? event.timeUs, forgetful.has(event.value));
-      const alike = unexplained().filter(({ place }) => place === anomaly.place);
-      if (alike.length < MOST_ALIKE && !isAsserted(event, broken)) failures.push({ end: event, anomaly });
+      const mark = markOf(event, broken);
+      if (mark) marked.push({ ...anomaly, ...mark });
+      else if (unexplained().filter(({ place }) => place === anomaly.place).length < MOST_ALIKE)
+        failures.push({ end: event, anomaly });
     } else if (event.error?.startsWith(HUNG)) facts.hung = hung.push(event);
     else facts.killed++;
   }
 
   function conclude(): CheckResult {
     const anomalies = unexplained();
-    const result = { checker: TEST_COMMANDS, anomalies, facts };
+    const explained = failures.flatMap(({ end, anomaly }) => {
+      const mark = markOf(end, broken);
+      return mark ? { ...anomaly, ...mark } : [];
+    });
+    const result = { checker: TEST_COMMANDS, anomalies, ...markedOnce([...explained, ...marked]), facts };
     const [first] = anomalies;
     if (first) return { ...result, verdict: 'invalid', summary: `A test command failed: ${first.title}.` };
     const [stuck] = hung;
@@ -79,21 +93,20 @@ export function exitCodes(): Checker {
   };
 }
 
-/** Whether the command has given up because of a broken assertion, so that both are one failure. */
-function isAsserted({ timeUs, value, error = '' }: CompletionEvent, broken: readonly AssertionEvent[]): boolean {
+/** Present if a fault excuses the exit, or if the command has given up because of a broken assertion. */
+function markOf(
+  { timeUs, key, value, error = '' }: CompletionEvent,
+  broken: readonly AssertionEvent[],
+): { reason: MarkReason; message: string } | undefined {
   const [ending = '', ...log] = error.split('\n');
+  const message = `${key}: ${tellingLine(log) ?? ending}`;
+  const fault = AFTER_FAULT.exec(ending)?.[1] as FaultKind | undefined;
+  if (fault) return { reason: hasTrait(fault, 'breaks-disk') ? 'bad-disk' : 'node-taken-away', message };
   const reason = log.some(isStackLine) ? tellingLine(log) : undefined;
   const exitCode = Number(ending.split(' ').at(-1));
-  const end = {
-    kind: 'crash',
-    cause: 'exit',
-    timeUs,
-    node: String(value),
-    exitCode,
-    log,
-    ...(reason && { reason }),
-  } as const;
-  return assertionBehind(end, broken) !== undefined;
+  const end = { kind: 'crash', cause: 'exit', timeUs, node: String(value), exitCode, log } as const;
+  const mark = markByAssertion(reason ? { ...end, reason } : end, broken);
+  return mark && { reason: mark, message };
 }
 
 function anomalyOf(

@@ -6,6 +6,11 @@ export const MARK_REASONS = [
   'lost-connection',
   'shutdown',
   'traitor',
+  'node-taken-away',
+  'companion-exit',
+  'ended-from-outside',
+  'never-ready',
+  'broken-assertion',
 
   // Replicas
 

@@ -60,6 +60,19 @@ function completionSchema<Kind extends CompletionEvent['kind']>(kind: Kind) {
   });
 }
 
+const crash = z.object({
+  kind: z.literal('crash'),
+  timeUs,
+  node: z.string(),
+  cause: z.enum(CRASH_CAUSES),
+  exitCode: z.number().int().optional(),
+  reason: z.string().optional(),
+  log: z.array(z.string()).readonly(),
+  hasSurvived: z.literal(true).optional(),
+  refused: z.array(z.string()).readonly().optional(),
+  sampledStack: z.array(z.string()).readonly().optional(),
+});
+
 /** Typed as a `Record`, so that an event kind without a schema does not compile. */
 const SCHEMAS = {
   invoke: z.object({ kind: z.literal('invoke'), ...operationFields, dueUs: timeUs.optional() }),
@@ -83,18 +96,7 @@ const SCHEMAS = {
     status: z.looseObject({ up: z.boolean() }),
   }),
   digest: z.object({ kind: z.literal('digest'), timeUs, node: z.string(), applied: z.array(z.unknown()) }),
-  crash: z.object({
-    kind: z.literal('crash'),
-    timeUs,
-    node: z.string(),
-    cause: z.enum(CRASH_CAUSES),
-    exitCode: z.number().int().optional(),
-    reason: z.string().optional(),
-    log: z.array(z.string()).readonly(),
-    hasSurvived: z.literal(true).optional(),
-    refused: z.array(z.string()).readonly().optional(),
-    sampledStack: z.array(z.string()).readonly().optional(),
-  }),
+  crash,
   assertion: z.object({
     kind: z.literal('assertion'),
     timeUs,
@@ -113,6 +115,7 @@ const SCHEMAS = {
     timeUs,
     text: z.string(),
     excuse: z.enum(EXCUSES).optional(),
+    crash: crash.optional(),
     traitors: z.array(z.string()).optional(),
   }),
   trace: z.looseObject({ kind: z.literal('trace'), timeUs, node: z.string(), name: z.string() }),

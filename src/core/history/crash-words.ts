@@ -1,5 +1,6 @@
 import { tellLogLine } from '../kernel/log-lines.js';
 import type { CrashCause, CrashEvent } from './events.js';
+import { isFrame } from './stack-frames.js';
 
 /** The sentence after the node's name. `code` is " with code 2", or empty. */
 const WHAT: Readonly<Record<CrashCause, (code: string) => string>> = {
@@ -39,7 +40,12 @@ const OWN_SIGNALS: Readonly<Record<string, RegExp>> = {
   SIGTRAP: /\bSIGTRAP\b/,
   SIGABRT: /\bSIGABRT\b|\bsignal:? \(?6\b/i,
 };
+const AROUND_FRAMES = /^\s+at |^\W*(\w+ ){0,2}(stack ?|back)trace\W*$/i;
 const PREPARES = /install|regist|ignor|handler for|setting up/i;
+
+/** A failed `CHECK` of glog and its kin. Only a space separates its condition from the program's message. */
+export const FAILED_CHECK =
+  /Check failed: (?<condition>\S+(?:(?: [-+*/%&|<>=!]+|(?<=,)) \S+)*)(?: \(.*? vs\.? .*?\))?(?<message>.*)/;
 
 /** The signal of a crash that this line tells of. */
 export function signalIn(line: string): string | undefined {
@@ -71,12 +77,17 @@ export function describeCrash(crash: CrashEvent, when?: string): string {
   const what = `${node} ${WHAT[cause](code)}${when === undefined ? '' : ` ${when}`}`;
   const said = reason === undefined ? what : `${what}: ${reason}`;
   // A server that gives up usually says why, but in no form that tells the line from any other.
-  const last = (cause === 'exit' && reason === undefined ? log.at(-1) : lineBeforeAbort(crash))?.trim();
+  const last = (cause === 'exit' && reason === undefined ? lastWordsIn(log) : lineBeforeAbort(crash))?.trim();
   if (!last) return said;
   return `${said}, after it had logged "${tellLogLine(last)}"`;
 }
 
 /** The last line that a program logged before it called `abort`, unless the crash has a better reason. */
 export function lineBeforeAbort({ reason, log }: Pick<CrashEvent, 'reason' | 'log'>): string | undefined {
-  return reason === `it ${ABORTED}` ? log[log.lastIndexOf(ABORTED) - 1] : undefined;
+  return reason === `it ${ABORTED}` ? lastWordsIn(log.slice(0, Math.max(0, log.lastIndexOf(ABORTED)))) : undefined;
+}
+
+/** The last line that is no part of a stack trace. */
+export function lastWordsIn(log: readonly string[]): string | undefined {
+  return log.findLast((line) => !isFrame(line) && !AROUND_FRAMES.test(line));
 }

@@ -167,7 +167,7 @@ export interface PhaseEvent {
 }
 
 /** Why a node's end or panic is not a crash. `backends/crashes/rule.ts` decides that. */
-export const EXCUSES = ['bad-disk', 'no-member', 'lost-connection', 'shutdown', 'traitor'] as const;
+export const EXCUSES = ['bad-disk', 'no-member', 'lost-connection', 'shutdown', 'traitor', 'companion-exit'] as const;
 export type Excuse = (typeof EXCUSES)[number];
 
 /** A remark of the harness for the reader of the report: dropped operations, a node without a trace. */
@@ -177,6 +177,8 @@ export interface NoteEvent {
   readonly text: string;
   /** Present if the note tells of an end or a panic that is not a crash. */
   readonly excuse?: Excuse;
+  /** That end or panic; older histories lack it. Without an excuse, it is the crash of a companion. */
+  readonly crash?: CrashEvent;
   /**
    * The nodes that are traitors from now on, because their first twin or amnesia begins. The fault's own event comes only
    * after its probe. Hosted nodes, whose lies are scripted, get no such note.
@@ -197,4 +199,9 @@ export function fields(value: Value | undefined): { readonly [key: string]: Valu
 /** When the injection or heal began. Its event is recorded only after the probe. */
 export function beganUsOf({ timeUs, beganUs = timeUs }: FaultEvent): Micros {
   return beganUs;
+}
+
+/** The crash that an event is or tells of, excused or not. */
+export function crashIn(event: RunEvent): CrashEvent | undefined {
+  return event.kind === 'crash' ? event : event.kind === 'note' ? event.crash : undefined;
 }

@@ -3,14 +3,14 @@ import type { Micros } from '../kernel/units.js';
 import type { MembershipChange } from '../ports/membership.js';
 import type { ProbeResult } from '../ports/probe.js';
 import type { AssertionEvent } from './assertions.js';
-import type { CrashEvent, DigestEvent, NodeStatus, Operation, Outcome } from './events.js';
+import type { CrashEvent, DigestEvent, NodeStatus, NoteEvent, Operation, Outcome } from './events.js';
 
 /**
  * A line of `liveness.ndjson`, on the same time axis as the history. Only the rules of liveness and of digests read them. They
  * are not part of a run's hash. A workload's checkers never see them, because the last phase reuses values that must be
  * unique in a history.
  */
-export type LivenessEvent = LagEvent | RestEvent | CrashEvent | AssertionEvent | DigestEvent;
+export type LivenessEvent = LagEvent | RestEvent | CrashEvent | NoteEvent | AssertionEvent | DigestEvent;
 
 /** Between `sinceUs` and `timeUs` in real time, the harness or a node was stalled by the machine for `lostUs`. */
 export interface LagEvent {

@@ -1,3 +1,5 @@
+import type { Micros } from '../kernel/units.js';
+
 /** The id of a node, or the name of a companion. */
 export type MachineId = string;
 
@@ -28,6 +30,17 @@ export interface RunningProgram {
   kill(): void;
 }
 
+/** What faults have done to a machine's disk. Empty if they have done nothing that its programs could have noticed. */
+export interface DiskTrouble {
+  /**
+   * `damaged`: a file is unreadable or has a flipped bit. The simulator says either only once a call has failed, or the
+   * damaged file was read.
+   */
+  readonly disk?: 'full' | 'damaged' | undefined;
+  /** The time since a fault that is still in force made one write or sync fail. */
+  readonly sinceFailedCallUs?: Micros | undefined;
+}
+
 /**
  * Runs programs on the cluster's machines, in the cluster's time. A program does not keep virtual time going, so wait
  * for it with a timer of the cluster's clock.
@@ -37,6 +50,13 @@ export interface Programs {
   readonly companions: readonly MachineId[];
   /** On a paused machine, the program starts when that goes on. */
   start(machine: MachineId, program: ProgramStart): RunningProgram;
-  /** The sorted paths of the executable files below a folder of a machine. Empty if it has no such folder. */
-  executablesIn(machine: MachineId, folder: string): Promise<string[]>;
+  /** The files below a folder of a machine, sorted by path. Empty if it has no such folder. */
+  filesIn(machine: MachineId, folder: string): Promise<ListedFile[]>;
+  /** @param atUs a real machine's reports arrive late. A simulated machine answers for now. */
+  diskTroubleOf(machine: MachineId, atUs: Micros): DiskTrouble;
+}
+
+export interface ListedFile {
+  readonly path: string;
+  readonly isExecutable: boolean;
 }

@@ -1,3 +1,5 @@
+import { ofCompanion } from '../../backends/crashes/crash-reports.js';
+import type { Situation } from '../../backends/crashes/rule.js';
 import type { Companions } from '../../core/contracts/adapter/companions.js';
 import type { NodeCommand } from '../../core/contracts/system.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
@@ -31,12 +33,21 @@ export class Companion extends GuestNode {
   exitCode: number | undefined;
 
   constructor(
-    private readonly surroundings: GuestWorld,
+    surroundings: GuestWorld,
     private readonly loaded: LoadedCompanion,
     random: Random,
   ) {
     const machine = (): GuestNode => this;
-    super(apart(surroundings), loaded.id, random, roleOf(loaded, surroundings, machine));
+    super(
+      apart(surroundings, ofCompanion(surroundings.options)),
+      loaded.id,
+      random,
+      roleOf(loaded, surroundings, machine),
+    );
+  }
+
+  override situation(): Situation {
+    return { ...super.situation(), isCompanion: true, hasAnswered: true };
   }
 
   override boot(): void {
@@ -53,7 +64,7 @@ export class Companion extends GuestNode {
       onEnd: (code) => {
         lines.finish();
         this.exitCode = code;
-        if (code !== 0) this.surroundings.options.onNote(`the command of ${this.id} ended with exit code ${code}`);
+        if (code !== 0) this.crashes.ended({ kind: 'exited', code }, () => {});
       },
     };
     this.spawn(heedingLimits(this, spawned));

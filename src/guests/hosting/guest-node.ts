@@ -151,6 +151,8 @@ export class GuestNode extends SimNode {
     this.incarnation++;
     this.program = launch.program;
     this.crashes.started();
+    // Damage that one process has read may stop the next one too.
+    this.disk.wasFaultMet &&= this.disk.isDamaged;
     host.hasPower = true;
     this.lastBoot ??= new Boot(world, this.random.fork(`boot ${this.incarnation}`), this.incarnation > 1);
     this.caveats.ofProcess = [];
@@ -247,10 +249,10 @@ export class GuestNode extends SimNode {
   }
 
   situation(): Situation {
-    const { failingCall, faults, isDamaged } = this.disk;
+    const { failingCall, faults, isDamaged, wasFaultMet } = this.disk;
     const hit = failingCall?.incarnation === this.incarnation ? failingCall.hit : undefined;
     return {
-      disk: isDamaged ? 'damaged' : faults.full > 0 ? 'full' : undefined,
+      disk: !wasFaultMet ? undefined : isDamaged ? 'damaged' : faults.full > 0 ? 'full' : undefined,
       sinceFailedCallUs: hit && this.cluster.world.nowUs - hit.timeUs,
       member: this.member,
       hasAnswered: this.hasServed,

@@ -16,14 +16,8 @@ export interface GuestWorld {
   readonly volumes?: Volumes | undefined;
 }
 
-/** Hides a companion or a twin from all that watches the nodes: for crashes, for steps, and for moments at which to strike. */
-export function apart(cluster: GuestWorld): GuestWorld {
-  const { onCrash, onLogLine, onDiskStep, onDiskLoss, onStderr, onNote, ...options } = cluster.options;
-  const notes: typeof onNote = (text, excuse) => (excuse === undefined ? onNote(text) : undefined);
-  return {
-    ...cluster,
-    options: { ...options, holdsThreads: false, onNote: notes },
-    steps: undefined,
-    sight: undefined,
-  };
+/** Hides a companion or a twin from all that watches the nodes for steps, and for moments at which to strike. */
+export function apart(cluster: GuestWorld, own: Partial<ResolvedClusterOptions>): GuestWorld {
+  const { onLogLine, onDiskStep, onDiskLoss, onStderr, ...options } = cluster.options;
+  return { ...cluster, options: { ...options, ...own, holdsThreads: false }, steps: undefined, sight: undefined };
 }

@@ -1,9 +1,17 @@
 import type { World } from '../../backends/sim/world.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import type { MachineId, ProgramEnd, ProgramStart, Programs, RunningProgram } from '../../core/ports/programs.js';
+import type {
+  DiskTrouble,
+  ListedFile,
+  MachineId,
+  ProgramEnd,
+  ProgramStart,
+  Programs,
+  RunningProgram,
+} from '../../core/ports/programs.js';
 import type { Spawned } from '../guest.js';
-import { executablesIn } from '../image/executables.js';
+import { filesIn } from '../image/list-files.js';
 import type { GuestNode } from './guest-node.js';
 import { heedingLimits } from './program-limits.js';
 
@@ -55,9 +63,13 @@ export class MachinePrograms implements Programs {
     };
   }
 
-  async executablesIn(id: MachineId, folder: string): Promise<string[]> {
+  diskTroubleOf(id: MachineId): DiskTrouble {
+    return this.machine(id).situation();
+  }
+
+  async filesIn(id: MachineId, folder: string): Promise<ListedFile[]> {
     const { disk, role } = this.machine(id);
-    return executablesIn(folder, disk.system, role.rootOf?.(id));
+    return filesIn(folder, disk.system, role.rootOf?.(id));
   }
 
   private machine(id: MachineId): GuestNode {

@@ -9,6 +9,7 @@ import type { SimNode } from '../../backends/sim/node.js';
 import { stepsSink } from '../../backends/written-steps.js';
 import { STEPS_FILE } from '../../core/history/written-steps.js';
 import type { Micros } from '../../core/kernel/units.js';
+import type { DiskTrouble } from '../../core/ports/programs.js';
 import { SystemError } from '../../core/ports/system-error.js';
 import type { GuestProgram } from '../guest.js';
 import type { GuestWorld } from './guest-world.js';
@@ -30,10 +31,11 @@ export class Outlets {
 
   constructor(
     { steps, world, options: { onSdk } }: Pick<GuestWorld, 'steps' | 'world' | 'options'>,
-    { id, disk }: Pick<SimNode, 'id' | 'disk'>,
+    node: Pick<SimNode, 'id' | 'disk'> & { situation(): DiskTrouble },
     wallUs: Micros,
     { root }: GuestProgram,
   ) {
+    const { id, disk } = node;
     this.system = disk.system;
     const emptyFile = (path: string) => this.system.putFile(path, new Uint8Array(), wallUs);
     if (steps) {
@@ -47,7 +49,8 @@ export class Outlets {
     }
     if (!onSdk) return;
     for (const name of Object.values(SDK_FILES)) {
-      const [path, sink] = [`${SDK_FOLDER}/${name}`, new SdkSink(onSdk, id)];
+      const path = `${SDK_FOLDER}/${name}`;
+      const sink = new SdkSink((timeUs, _, message) => onSdk(timeUs, id, message, node.situation()), id);
       const earlier = this.fileAt(path);
       this.all.push({
         path,

@@ -1,4 +1,6 @@
 import type { TwinMachine } from '../../backends/sim/twins/twins.js';
+import { describeCrash } from '../../core/history/crash-words.js';
+import type { CrashEvent } from '../../core/history/events.js';
 import { twinOf } from '../../core/ports/traitors.js';
 import { GuestNode } from './guest-node.js';
 import { apart, type GuestWorld } from './guest-world.js';
@@ -10,10 +12,10 @@ export class Twin extends GuestNode implements TwinMachine {
     private readonly original: GuestNode,
   ) {
     const id = twinOf(original.id);
-    const hidden = apart(cluster);
-    const { onSdk: _, ...options } = hidden.options;
+    const { onNote, random } = cluster.options;
+    const onCrash = (crash: CrashEvent) => onNote(`the twin ${describeCrash(crash)}`, 'traitor', crash);
     const host = cluster.tcp.twins.twinHost(original.host);
-    super({ ...hidden, options }, id, options.random.fork(id), original.role, host);
+    super(apart(cluster, { onCrash, onSdk: undefined }), id, random.fork(id), original.role, host);
   }
 
   get isReady(): boolean {

@@ -72,7 +72,8 @@ export class Mirror {
     if (inode.kind === 'file') {
       const { current } = inode;
       const isUnbuffered = opened.outlet?.offDisk?.isUnbuffered === true;
-      this.wire.send('putFile', { ...common, size: current.size, content: current.written, isUnbuffered });
+      const isDamaged = inode.flippedBits > 0;
+      this.wire.send('putFile', { ...common, size: current.size, content: current.written, isUnbuffered, isDamaged });
       return;
     }
     this.wire.send('putFile', common);

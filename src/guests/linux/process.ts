@@ -248,6 +248,8 @@ export class NativeProcess implements Guest {
         return void this.spawned.get(report.program)?.onEnd(report.code);
       case 'refused':
         return void this.refuse(-report.error, report.what);
+      case 'diskFaultMet':
+        return void kernel.files.meetFault();
       case 'preempted':
         return void kernel.doubtReplay(
           `computed for seconds without a system call, and was preempted ${this.stackOf(report)[0]}`,

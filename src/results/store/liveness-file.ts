@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { CRASH_CAUSES } from '../../core/history/events.js';
+import { CRASH_CAUSES, EXCUSES } from '../../core/history/events.js';
 import { EXAMS, type LivenessEvent } from '../../core/history/liveness-events.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { readLines } from '../../core/reading/line-reader.js';
@@ -46,9 +46,11 @@ function eventSchema(): z.ZodType {
   const node = z.string();
   const event = <Kind extends LivenessEvent['kind']>(kind: Kind, fields: z.ZodRawShape = {}) =>
     z.object({ kind: z.literal(kind), timeUs: time, ...fields });
+  const crash = event('crash', { node, cause: z.enum(CRASH_CAUSES), log: z.array(z.string()) });
   return z.discriminatedUnion('kind', [
     event('lag', { sinceUs: time, lostUs: time }),
-    event('crash', { node, cause: z.enum(CRASH_CAUSES), log: z.array(z.string()) }),
+    crash,
+    event('note', { text: z.string(), excuse: z.enum(EXCUSES).optional(), crash }),
     event('assertion', { node, type: z.string(), message: z.string(), outcome: z.string() }),
     event('digest', { node, applied: z.array(z.unknown()) }),
     event('rest'),

@@ -52,6 +52,11 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   'lost-connection': { effect: 'excused', because: 'a thread had lost its connection' },
   shutdown: { effect: 'excused', because: 'the run was stopping the nodes' },
   traitor: { effect: 'excused', because: 'the node was a traitor' },
+  'node-taken-away': { effect: 'excused', because: "a fault was killing or removing the command's node" },
+  'companion-exit': { effect: 'unproven', because: 'a companion may give up without a bug' },
+  'ended-from-outside': { effect: 'doubted', because: 'the node lacked memory or space, or was killed from outside' },
+  'never-ready': { effect: 'doubted', because: 'the node never answered, so its command may be wrong' },
+  'broken-assertion': { effect: 'consequence', because: 'a broken assertion made the program stop' },
 
   // Replicas
 

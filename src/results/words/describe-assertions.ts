@@ -17,9 +17,10 @@ export function stateOf(tally: AssertionTally): AssertionState {
   return type === 'AlwaysOrUnreachable' ? 'not reached' : 'never reached';
 }
 
-/** Whether the program asks for something that no run has done. */
-function isGap(tally: AssertionTally): boolean {
-  return stateOf(tally).startsWith('never');
+/** Names what the program asks for, and no run has done. */
+export function describeGaps(all: readonly AssertionTally[], predicate = ''): string | undefined {
+  const gaps = all.filter((tally) => stateOf(tally).startsWith('never'));
+  return gaps.length > 0 ? `Gaps, which the verdict does not cover: ${named(gaps)}${predicate}.` : undefined;
 }
 
 /** How many assertions of a campaign held, which ones are gaps, and which were excused. */
@@ -29,12 +30,11 @@ export function describeAssertions(all: readonly AssertionTally[] | undefined): 
     const { length } = all.filter((each) => stateOf(each) === state);
     return length > 0 ? `${grouped(length)} ${state}` : [];
   });
-  const gaps = all.filter(isGap);
   const excused = all.filter(({ wasExcused }) => wasExcused > 0);
   const undeclared = all.filter(({ isDeclared }) => !isDeclared).length;
   return [
     `The program reported ${count(all.length, 'assertion')}: ${counts.join(', ')}.`,
-    gaps.length > 0 && `Gaps, which the verdict does not cover: ${named(gaps)}.`,
+    describeGaps(all),
     excused.length > 0 && `Excused where they only reported an injected error of the disk: ${named(excused)}.`,
     all.length >= MOST_ASSERTIONS && 'The list is full, and takes only broken ones: keep values out of the messages.',
     undeclared > 0 &&

@@ -1,19 +1,19 @@
-import { errorOf, HUNG } from '../../checkers/test-commands/exit-codes.js';
+import { findPanics } from '../../backends/crashes/find-panics.js';
+import { type End, judgeCrash } from '../../backends/crashes/rule.js';
+import { errorOf, HUNG, tellingLine } from '../../checkers/test-commands/exit-codes.js';
 import { TEST_COMMAND } from '../../core/contracts/test-commands.js';
 import type { OperationEvent, Outcome } from '../../core/history/events.js';
+import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Fault, type FaultKind, nodesOf } from '../../core/ports/faults.js';
+import { type Fault, nodesOf } from '../../core/ports/faults.js';
 import type { MachineId, ProgramEnd, Programs, RunningProgram } from '../../core/ports/programs.js';
 import { Output } from './output.js';
 import type { Command } from './templates.js';
 
 /** Whatever waits for a command looks this often. A start then follows a timer, as it does in a schedule. */
 export const POLL_US = 10_000;
-
-/** Faults under which a correct command on the same node may fail, because it uses that disk too. */
-const SPOILS_DISK: readonly FaultKind[] = ['disk-full', 'disk-error', 'disk-unreadable', 'bit-flip'];
 
 interface LoadContext {
   readonly clock: Clock;
@@ -30,13 +30,13 @@ interface Running {
   readonly process: number;
   readonly output: Output;
   program?: RunningProgram;
-  /** Why its exit code says nothing, unless it is 0. */
-  excuse?: string;
+  /** The fault in force on its node that may end it or make it fail. */
+  fault?: Fault | undefined;
 }
 
 /** Whether a fault kills the commands on its nodes, or may make them fail. */
 export function harmsCommands({ kind }: Fault): boolean {
-  return SPOILS_DISK.includes(kind) || hasTrait(kind, 'may-end');
+  return hasTrait(kind, 'may-end');
 }
 
 /** Runs commands, and records each as an operation: `ok` for the exit code 0, `fail` for another, `info` if Assay ended it. */
@@ -104,8 +104,12 @@ export class CommandLoad {
   /** Call it before a fault begins. */
   beforeFault(fault: Fault): void {
     if (!harmsCommands(fault)) return;
+    for (const running of this.running) if (nodesOf(fault).includes(running.command.machine)) running.fault = fault;
+  }
+
+  afterHeal({ kind }: Fault, node: MachineId): void {
     for (const running of this.running)
-      if (nodesOf(fault).includes(running.command.machine)) running.excuse ??= `the fault ${fault.kind} hit its node`;
+      if (running.command.machine === node && running.fault?.kind === kind) running.fault = undefined;
   }
 
   /** Records no more ends. The commands end with their machines. */
@@ -114,11 +118,22 @@ export class CommandLoad {
   }
 
   private onEnd(running: Running, end: ProgramEnd): void {
-    const { excuse } = running;
+    const excuse = running.fault && `the fault ${running.fault.kind} hit its node`;
     if (end.kind === 'killed') this.complete(running, 'info', `was killed: ${excuse ?? 'its machine was down'}`);
     else if (end.code === 0) this.complete(running, 'ok');
-    else if (excuse) this.complete(running, 'info', `exited with ${end.code} after ${excuse}`);
+    else if (this.isExcused(running, end)) this.complete(running, 'info', `exited with ${end.code} after ${excuse}`);
     else this.complete(running, 'fail', `exited with ${end.code}`);
+  }
+
+  /** A bad disk excuses of a command what it excuses of a server. */
+  private isExcused({ command, output, fault }: Running, end: End): boolean {
+    if (!fault) return false;
+    const log = output.end();
+    const panic = findPanics(log).at(-1);
+    if (!hasTrait(fault.kind, 'breaks-disk')) return !isRuntimeError(panic?.reason ?? tellingLine(log) ?? '');
+    const trouble = this.context.programs.diskTroubleOf(command.machine, this.context.clock.nowUs());
+    const before = { lines: log.slice(0, panic?.line), panics: [] };
+    return judgeCrash({ end, panic, log, before }, { ...trouble, hasAnswered: true }).excuse === 'bad-disk';
   }
 
   private complete(running: Running, type: Outcome['type'], ending = ''): void {

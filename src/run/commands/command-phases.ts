@@ -194,6 +194,7 @@ export class CommandPhases implements Phases {
 
   private onFault(event: FaultEvent): void {
     if (event.phase !== 'heal' || !harmsCommands(event.fault)) return;
+    for (const node of nodesOf(event.fault)) this.load.afterHeal(event.fault, node);
     // The node may have lost the script.
     for (const node of nodesOf(event.fault)) if (this.machines.includes(node)) void this.stopFaults.install(node);
   }

@@ -6,7 +6,7 @@ import { meetsFaults, ROLES, type Role, roleOf, type TestCommands } from '../../
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { groupBy } from '../../core/kernel/maps.js';
-import type { MachineId, Programs } from '../../core/ports/programs.js';
+import type { ListedFile, MachineId, Programs } from '../../core/ports/programs.js';
 
 const FOLDER = '/opt/antithesis/test/v1';
 const HELPER = 'helper_';
@@ -53,9 +53,9 @@ export async function findCommands(cluster: Cluster, system: System): Promise<Fo
   }
   const path = typeof given === 'string' ? given : fileURLToPath(given);
   const folder = posix.isAbsolute(path) ? posix.resolve(path) : resolve(path);
-  const lists = await Promise.all(machines.map((machine) => programs.executablesIn(machine, folder)));
+  const lists = await Promise.all(machines.map((machine) => programs.filesIn(machine, folder)));
   const found = templatesAmong(
-    machines.flatMap((machine, place) => (lists[place] ?? []).map((path) => ({ machine, path }))),
+    machines.flatMap((machine, place) => (lists[place] ?? []).map((file) => ({ machine, ...file }))),
     folder,
   );
   if (found.templates.size > 0) return found;
@@ -66,15 +66,27 @@ export async function findCommands(cluster: Cluster, system: System): Promise<Fo
   );
 }
 
-/** Sorts the executable files below a folder into templates. */
-export function templatesAmong(files: readonly Pick<Command, 'machine' | 'path'>[], folder: string): Found {
+/**
+ * Sorts the files below a folder into templates.
+ *
+ * @throws AssayError `bad-file` if a command cannot be executed: it may be the one check that fails
+ */
+export function templatesAmong(files: readonly (ListedFile & Pick<Command, 'machine'>)[], folder: string): Found {
   const leftOut = new Set<string>();
-  const commands = files.flatMap(({ machine, path }): Command[] => {
+  const commands = files.flatMap(({ machine, path, isExecutable }): Command[] => {
     const name = posix.relative(folder, path);
     const parts = name.split('/');
     if (parts.some((part) => part.startsWith(HELPER))) return [];
     const role = roleOf(name);
-    if (parts.length !== 2) leftOut.add(`${name} ${NOT_RUN} it is not directly in a template's folder.`);
+    if (!isExecutable) {
+      // A command's source or backup may lie beside it, and only one machine of an image may need it.
+      const isSource = files.some((other) => other.isExecutable && stemOf(other.path) === stemOf(path));
+      if (parts.length !== 2 || role === undefined) return [];
+      const wayOut = `Give it the mode 755 with \`chmod +x\`. If it is no command, begin its name with ${HELPER}.`;
+      if (!isSource)
+        throw new AssayError('bad-file', `the test command ${path} on ${machine} is not executable`, wayOut);
+      leftOut.add(`${name} on ${machine} ${NOT_RUN} it is not executable.`);
+    } else if (parts.length !== 2) leftOut.add(`${name} ${NOT_RUN} it is not directly in a template's folder.`);
     else if (role === undefined) leftOut.add(`${name} ${NOT_RUN} it begins with none of ${ROLES.join(', ')}.`);
     else return [{ name, role, machine, path }];
     return [];
@@ -87,6 +99,10 @@ export function templatesAmong(files: readonly Pick<Command, 'machine' | 'path'>
     leftOut.add(`The template ${template} ${NOT_RUN} it has no driver and no anytime_ command.`);
   }
   return { templates, leftOut: [...leftOut] };
+}
+
+function stemOf(path: string): string {
+  return path.replace(/[.~][^/]*$/, '');
 }
 
 export function templateOf({ name }: Pick<Command, 'name'>): string {

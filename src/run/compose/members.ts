@@ -1,3 +1,4 @@
+import { FOLDER_VARIABLE, LOCAL_VARIABLE } from '../../backends/assertions/sdk-files.js';
 import type { NamedImage } from '../../core/contracts/system.js';
 import { type DataFolder, dataFolderOf } from './data-folder.js';
 import { type Mounts, mountsOf } from './mounts.js';
@@ -57,7 +58,10 @@ export function membersOf(name: string, project: Project): Member[] {
   const { entrypoint, command, healthcheck, ports = [], expose = [] } = service;
   const mounts = mountsOf(service, project);
   const words = [...(entrypoint?.words ?? []), ...(command?.words ?? [])];
-  const env = (service.environment ?? {}) as Record<string, string>;
+  const env = { ...service.environment } as Record<string, string>;
+  // An empty value turns the SDK off. Any other would hide the service's assertions.
+  const redirections = [LOCAL_VARIABLE, FOLDER_VARIABLE].filter((variable) => env[variable]);
+  for (const variable of redirections) delete env[variable];
   const [form, ...test] = healthcheck?.disable ? [] : (healthcheck?.test?.words ?? []);
   const texts = Object.values(mounts.files).map(({ text }) => text.replace(/^\s*#.*$/gm, ''));
   const settings = [words.join(' '), ...Object.entries(env).map((pair) => pair.join('=')), ...texts].join('\n');
@@ -74,7 +78,11 @@ export function membersOf(name: string, project: Project): Member[] {
     startsWithinMs: patienceOf(service),
     settings,
     ...dataFolderOf(settings, writable),
-    leftOut: [...mounts.leftOut, ...leftOutOf(service, project)],
+    leftOut: [
+      ...mounts.leftOut,
+      ...leftOutOf(service, project),
+      ...redirections.map((variable) => `${variable}: Assay sets it, to read the assertions`),
+    ],
     lacks: [
       ...mounts.lacks,
       ...lacksOf(service, project),

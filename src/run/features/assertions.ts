@@ -8,10 +8,9 @@ export function addAssertions({ plan, hooks, hasGuests, recorder, recordAnyTime 
   const isRead = hasGuests ? plan.options.assertions : !nodeTraitsOf(plan.system).hosted;
   hooks.add({
     onSdk: isRead ? sdk.receive : undefined,
-    onFaultBegun: sdk.onFaultBegun,
-    onEvent: (event) => event.kind === 'trace' || sdk.observe(event),
-    onLateEvent: (event) => sdk.observe(event),
-    checks: () => sdk.addTo([]),
+    onEvent: (event) => event.kind === 'trace' || sdk.checker.observe(event),
+    onLateEvent: (event) => sdk.checker.observe(event),
+    checks: () => sdk.checks(),
     recordFields: () => ({ assertions: sdk.assertions }),
   });
   return sdk;

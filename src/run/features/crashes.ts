@@ -8,7 +8,7 @@ export function addCrashes({ hooks, recorder, crashes, note, recordAnyTime }: Ru
     onCrash: (event) => {
       const isInHistory = !recorder.isClosed;
       if (!recorder.timeline.isCopied(event.node, event.timeUs)) recordAnyTime(event);
-      else note(`the traitor ${describeCrash(event, `at ${showTime(event.timeUs)}`)}`, 'traitor');
+      else note(`the traitor ${describeCrash(event, `at ${showTime(event.timeUs)}`)}`, 'traitor', event);
       if (isInHistory && !event.hasSurvived) hooks.emit('onNodeDown', event.node);
     },
     onLateEvent: (event) => crashes.observe(event),

@@ -1,20 +1,19 @@
-import { type FaultSpan, onlyReportsDiskError } from '../../backends/assertions/disk-rule.js';
+import { onlyReportsDiskError } from '../../backends/assertions/disk-rule.js';
 import type { SdkListener, SdkMessage } from '../../backends/assertions/messages.js';
 import { LOCAL_VARIABLE, SDK_LIBRARY } from '../../backends/assertions/sdk-files.js';
 import { AssertionChecker } from '../../checkers/assertions/checker.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { type AssertionEvent, type Evaluation, isBroken, keyOf } from '../../core/history/assertions.js';
-import type { RunEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { Fault } from '../../core/ports/faults.js';
-import type { MachineId } from '../../core/ports/programs.js';
+import type { DiskTrouble, MachineId } from '../../core/ports/programs.js';
 import { type AssertionTally, joinTallies, MOST_ASSERTIONS } from '../../results/store/assertion-tally.js';
+import { describeGaps } from '../../results/words/describe-assertions.js';
 
 /**
  * What a run keeps. A program may put values into its messages, and one without an SDK may write a line for each request.
- * `brokenAssertions` are kept besides the others.
+ * `brokenAssertions` are kept besides the others, and excused ones take at most half of that room.
  */
 const MOST = { assertions: MOST_ASSERTIONS, brokenAssertions: 100, failuresOfOne: 100, detailsLength: 20_000 } as const;
 
@@ -31,7 +30,6 @@ export class SdkReports {
   private readonly tallies = new Map<string, AssertionTally>();
   /** By assertion, machine and excuse. */
   private readonly failures = new Map<string, { times: number; recordedUs: Micros }>();
-  private readonly faults = new Map<number, FaultSpan>();
   /** The machines whose SDK has written to its file, or to one of the adapter's choice. */
   private readonly accounted = new Set<MachineId>();
   private readonly withLibrary = new Map<MachineId, Extract<SdkMessage, { kind: 'has-library' }>>();
@@ -39,17 +37,16 @@ export class SdkReports {
   private readonly redirected = new Set<string>();
   private readonly unreadable = { count: 0, first: '', hidesRest: false };
   private leftOut = 0;
-  private added: CheckResult | undefined;
 
   constructor(
     private readonly record: (event: AssertionEvent) => void,
     private readonly isTraitor: (machine: MachineId, atUs: Micros) => boolean = () => false,
   ) {}
 
-  readonly receive: SdkListener = (timeUs, machine, message) => {
+  readonly receive: SdkListener = (timeUs, machine, message, trouble = {}) => {
     switch (message.kind) {
       case 'assertion':
-        return this.evaluated(Math.max(0, Math.round(timeUs)), machine, message.evaluation);
+        return this.evaluated(Math.max(0, Math.round(timeUs)), machine, message.evaluation, trouble);
       case 'set-up':
         this.isSetUp = true;
         return;
@@ -72,47 +69,33 @@ export class SdkReports {
     }
   };
 
-  /** A fault is recorded only once it is probed, and a program may meet it sooner. */
-  readonly onFaultBegun = (id: number, fault: Fault, fromUs: Micros): void => {
-    this.faults.set(id, { fault, fromUs, toUs: Number.POSITIVE_INFINITY });
-  };
-
-  observe(event: RunEvent): void {
-    this.checker.observe(event);
-    const span = event.kind === 'fault' && event.phase === 'heal' && this.faults.get(event.id);
-    if (span) this.faults.set(event.id, { ...span, toUs: event.timeUs });
-  }
-
   get assertions(): AssertionTally[] | undefined {
     return joinTallies([[...this.tallies.values()]]);
   }
 
-  /** Adds the check, or replaces an earlier result of it. A run without any sign of assertions has no such check. */
-  addTo(checks: readonly CheckResult[]): CheckResult[] {
-    const others = checks.filter((check) => check !== this.added);
-    this.added = this.conclude();
-    return this.added ? [...others, this.added] : others;
-  }
-
-  private conclude(): CheckResult | undefined {
+  /** A run without any sign of assertions has no such check. */
+  checks(): CheckResult[] {
     const silenced = [...this.withLibrary].filter(([machine]) => !this.accounted.has(machine));
     const remarks = [...this.remarks(), ...describeSilenced(silenced.map(([machine]) => machine))];
-    if (this.tallies.size + remarks.length === 0) return undefined;
+    if (this.tallies.size + remarks.length === 0) return [];
     const judged = this.checker.conclude();
     const isIdle = judged.verdict === 'valid' && Object.values(judged.facts).every((number) => number === 0);
     // Any program on this machine sees its library, also one without assertions.
     const isDeaf = this.unreadable.hidesRest || silenced.some(([, { isOfHost }]) => !isOfHost);
     const isUnknown = judged.verdict === 'valid' && isDeaf;
-    const caveat = remarks.length > 0 ? 'warning' : isIdle ? 'not-judged' : undefined;
-    return {
+    // What one run has not reached, another may. Only a campaign names those gaps.
+    const gaps = describeGaps(
+      [...this.tallies.values()].filter(({ wasFalse }) => wasFalse > 0),
+      ' never came true',
+    );
+    const caveat = remarks.length > 0 || (isIdle && gaps) ? 'warning' : isIdle ? 'not-judged' : undefined;
+    const check: CheckResult = {
       ...judged,
       ...(isUnknown ? { verdict: 'unknown' } : judged.verdict === 'valid' && caveat && { caveat }),
-      summary: [
-        ...(isIdle ? (remarks.length > 0 ? [] : ['No assertion was reached.']) : [judged.summary]),
-        ...remarks,
-      ].join(' '),
+      summary: [!isIdle && judged.summary, gaps, ...remarks].filter(Boolean).join(' ') || 'No assertion was reached.',
       facts: { ...judged.facts, ...(this.unreadable.count > 0 && { unreadable: this.unreadable.count }) },
     };
+    return [check];
   }
 
   private remarks(): string[] {
@@ -130,12 +113,12 @@ export class SdkReports {
     ].filter((remark) => remark !== false);
   }
 
-  private evaluated(timeUs: Micros, node: MachineId, evaluation: Evaluation): void {
+  private evaluated(timeUs: Micros, node: MachineId, evaluation: Evaluation, trouble: DiskTrouble): void {
     const { outcome, details, ...assertion } = evaluation;
     const key = keyOf(assertion);
-    const excuse = isBroken(evaluation) ? this.excuseOf(evaluation, node, timeUs) : undefined;
+    const excuse = isBroken(evaluation) ? this.excuseOf(evaluation, node, timeUs, trouble) : undefined;
     const isExcused = excuse !== undefined;
-    const room = MOST.assertions + (isBroken(evaluation) && !isExcused ? MOST.brokenAssertions : 0);
+    const room = MOST.assertions + (isBroken(evaluation) ? MOST.brokenAssertions / (isExcused ? 2 : 1) : 0);
     if (!this.tallies.has(key) && this.tallies.size >= room) {
       this.leftOut++;
       return;
@@ -166,9 +149,14 @@ export class SdkReports {
     });
   }
 
-  private excuseOf(evaluation: Evaluation, node: MachineId, timeUs: Micros): AssertionEvent['excuse'] {
+  private excuseOf(
+    evaluation: Evaluation,
+    node: MachineId,
+    timeUs: Micros,
+    trouble: DiskTrouble,
+  ): AssertionEvent['excuse'] {
     if (this.isTraitor(node, timeUs)) return 'traitor';
-    return onlyReportsDiskError(evaluation, node, timeUs, [...this.faults.values()]) ? 'bad-disk' : undefined;
+    return onlyReportsDiskError(evaluation, trouble) ? 'bad-disk' : undefined;
   }
 }
 

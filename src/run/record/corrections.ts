@@ -1,4 +1,4 @@
-import { CRASHES } from '../../checkers/crashes.js';
+import { CRASHES, hasOwnPlaces } from '../../checkers/crashes.js';
 import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 
@@ -158,6 +158,16 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ memberChanges, checks }) =>
       (memberChanges?.wipes.length ?? 0) > 0 &&
       checks.some(({ checker, verdict }) => checker === 'crashes' && verdict === 'invalid'),
+  },
+  {
+    revision: 10,
+    what: 'what a fault excuses, and how a crash is quoted',
+    affects: ({ facts, checks }) =>
+      facts.programHash !== undefined &&
+      checks.some(
+        ({ checker, verdict, facts }) =>
+          hasOwnPlaces(checker) && (verdict !== 'valid' || facts.excused || facts.killed),
+      ),
   },
 ];
 

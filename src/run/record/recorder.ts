@@ -6,6 +6,7 @@ import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { ByteBatch } from '../../core/kernel/byte-batch.js';
 import type { Micros } from '../../core/kernel/units.js';
+import { isTwin } from '../../core/ports/traitors.js';
 import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../../results/store/results.js';
 
 interface RecorderOptions {
@@ -115,9 +116,9 @@ export class Recorder {
   private write(event: RunEvent, file: LineWriter | undefined): void {
     this.options.onEvent?.(event);
     if (!file && !this.unhashed) return;
-    // Stored hashes cover a note without its excuse.
-    const isExcuse = event.kind === 'note' && event.excuse !== undefined;
-    if (isExcuse && !this.isHashEnded)
+    // Stored hashes cover a note without its excuse and its crash, and no crash of a twin.
+    const isExcuse = event.kind === 'note' && (event.excuse ?? event.crash) !== undefined;
+    if (isExcuse && !this.isHashEnded && !isTwin(event.crash?.node ?? ''))
       this.unhashed?.add(eventBytes({ kind: 'note', timeUs: event.timeUs, text: event.text }));
     const line = eventBytes(event, this.options.hasOwnSteps);
     if (!isExcuse && !this.isNewerThanHashes(event)) this.unhashed?.add(line);

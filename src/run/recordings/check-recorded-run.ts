@@ -68,7 +68,11 @@ export async function checkRecordedRun(
       yield event;
     }
     if (operations === 0) throw noOperations(historyFile, 'assay');
-    yield* later.filter((event) => event.kind === 'crash' || event.kind === 'assertion');
+    for (const event of later) {
+      if (event.kind !== 'crash' && event.kind !== 'note' && event.kind !== 'assertion') continue;
+      assertions.observe(event);
+      yield event;
+    }
     if (needsTrace && hasTrace) yield* readEvents(traceFile, { onTornTail: onTornTail(traceFile) });
   }
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
@@ -80,8 +84,10 @@ export async function checkRecordedRun(
     hasLastPhase || cut
       ? liveness.conclude(judged, cut !== undefined)
       : judged.map((check) => violationAfterHistory(record, check) ?? check);
-  // A run whose harness was killed has stored no checks.
-  if (!record.finished && assertions.hasViolation()) checks.push(assertions.conclude());
+  // The history does not tell why the run could not hear all assertions, so a stored doubt stands.
+  const asserted = assertions.conclude();
+  const stands = record.checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict !== 'valid');
+  if (!stands && (assertions.hasViolation() || asserted.marked)) checks.push(asserted);
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
   const logs = timeline.withoutCopied(recordedLogs(folder, record, nodes));
   // The stored logs go on through the last phase, which removes one member and adds it again.

@@ -9,7 +9,11 @@ const folder = face === 'server' ? '/assay/data' : '.';
 function obey(hex) {
   const [end, ...lines] = Buffer.from(hex, 'hex').toString().split('\n');
   try {
-    if (face !== 'lock-step') appendFileSync(`${folder}/log`, hex, { flush: true });
+    if (face !== 'lock-step' && lines[0] !== 'idle') {
+      // More than a block, so that a full disk refuses it.
+      appendFileSync(`${folder}/log`, Buffer.alloc(8192), { flush: true });
+      readFileSync(`${folder}/log`);
+    }
   } catch {
     // The order says how to react.
   }

@@ -10,9 +10,13 @@ static void obey(const char *hex) {
   size_t length = 0;
   for (unsigned byte; sscanf(hex + 2 * length, "%2x", &byte) == 1;) order[length++] = (char)byte;
   order[length] = 0;
-  int file = open("log", O_WRONLY | O_CREAT | O_APPEND, 0644);
-  if (write(file, order, length) > 0) fsync(file);
-  close(file);
+  if (!strstr(order, "\nidle\n")) {
+    int file = open("log", O_RDWR | O_CREAT | O_APPEND, 0644);
+    char first;
+    // More than a block, so that a full disk refuses it.
+    if (write(file, order, sizeof order) > 0 && pread(file, &first, 1, 0) > 0) fsync(file);
+    close(file);
+  }
   fputs(strchr(order, '\n') + 1, stderr);
   if (strncmp(order, "exit ", 5) == 0) exit(atoi(order + 5));
   if (strncmp(order, "abort", 5) == 0) abort();

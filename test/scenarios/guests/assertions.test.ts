@@ -17,6 +17,7 @@ import { withNewerDefaults } from '../../../src/run/plan/newer-defaults.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { withAsserting } from '../../support/asserting-system.js';
 import { temporaryFolder } from '../../support/program.js';
+import { inTurn } from '../../support/turns.js';
 
 async function runOf(env: Record<string, string>, options: Partial<RunOptions> = {}) {
   const events: RunEvent[] = [];
@@ -64,6 +65,24 @@ describe("a guest's own assertions", () => {
     expect(failures).toEqual([failure('no entry is lost')]);
     expect(check?.summary).toContain('Excused, as reports of an injected error of the disk: "reset of the store".');
     expect(record.assertions).toMatchObject([{ wasFalse: 1 }, { wasFalse: 0, wasExcused: 1 }]);
+  });
+
+  inTurn(it)('are not excused by the error of another node', async () => {
+    const AT_START = `setTimeout(() => report('Unreachable', false, 'reset', { err: 'ENOSPC' }), 1500)`;
+    const { check, events } = await runOf({ AT_START }, { ...FULL_DISK, nodes: 3, timeLimitMs: 3000 });
+    expect(events.find(({ kind }) => kind === 'fault')?.timeUs).toBeLessThan(1.5e6);
+    expect(check?.verdict).toBe('invalid');
+  });
+
+  it('name a Sometimes that never came true', async () => {
+    const { check } = await runOf(
+      { AT_START: `report('Sometimes', false, 'a request succeeds')` },
+      { timeLimitMs: 300 },
+    );
+    expect(check).toMatchObject({
+      caveat: 'warning',
+      summary: expect.stringMatching(/"a request succeeds".* never came true/),
+    });
   });
 
   it('arrive in the last phase, also from a file that is opened for each line, and a line may span its start', async () => {
@@ -146,5 +165,25 @@ describe("a guest's own assertions", () => {
     const repeat = await runOf(env, optionsToRepeat({ ...record, options: older }));
     expect([check, repeat.check]).toEqual([undefined, undefined]);
     expect(repeat.events).toHaveLength((await runOf({}, { timeLimitMs: 500 })).events.length);
+  });
+});
+
+describe("a guest's handler of a failed write", () => {
+  it('has crashed if it dereferences undefined, whatever the words of that error', async () => {
+    const { failures } = await runOf({ AT_WRITE: 'if (error) ({}).queue.append(value)' }, FULL_DISK);
+    expect(failures).toContainEqual(expect.objectContaining({ checker: 'crashes' }));
+  });
+
+  it('may assert and stop, which the run marks, and so does a check of its history', async () => {
+    const AT_WRITE = `if (error) { report('Unreachable', false, 'reset', { error }); throw new Error('cannot append'); }`;
+    const [results, catalogue] = [temporaryFolder(), withAsserting({ AT_WRITE })];
+    const options = { system: 'asserting', nodes: 1, timeLimitMs: 2000, rate: 20, seed: 1, ...FULL_DISK };
+    const record = await run(options, { catalogue, store: new ResultsStore(results) });
+    for (const { checks } of [record, await checkAgain(join(results, record.id), { catalogue })]) {
+      expect(checks.flatMap(({ marked = [] }) => marked)).toMatchObject([
+        { reason: 'bad-disk', nodes: ['n1'], message: expect.stringMatching(/Error: cannot append$/) },
+        { reason: 'bad-disk', nodes: ['n1'], message: 'reset' },
+      ]);
+    }
   });
 });

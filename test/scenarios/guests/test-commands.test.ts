@@ -66,11 +66,14 @@ function setUpWith(
   });
   const catalogue = { ...builtIn, systems: new Map([[system.name, system]]) };
   const store = new ResultsStore(join(folder, 'results'));
-  return { catalogue, store, signal: new AbortController().signal, onProgress: () => {} };
+  return { folder, catalogue, store, signal: new AbortController().signal, onProgress: () => {} };
 }
 
 /** @returns the record, and lines such as `invoke first_a`, `inject` and `heal` with their times */
-async function perform({ store: _, ...environment }: ReturnType<typeof setUpWith>, options: Partial<RunOptions> = {}) {
+async function perform(
+  { store: _, folder: _folder, ...environment }: ReturnType<typeof setUpWith>,
+  options: Partial<RunOptions> = {},
+) {
   const events: RunEvent[] = [];
   const record = await run({ system: 'tally', ...options }, { ...environment, onEvent: (event) => events.push(event) });
   const timed = events.flatMap((event) => {
@@ -211,6 +214,30 @@ describe.skipIf(lacks)('test commands', () => {
     const nemeses = [{ name: 'mine', options: { interval: '100ms' } }];
     const { record } = await perform({ ...environment, catalogue }, { nemeses });
     expect(record.error?.message).toContain('cannot strike client, which is a companion');
+  });
+
+  it('are refused if one is not executable', async () => {
+    const setUp = setUpWith({ parallel_driver_a: '', finally_b: 'exit 1' });
+    chmodSync(join(setUp.folder, 'v1/main/finally_b'), 0o644);
+    expect((await perform(setUp)).record.error?.message).toContain('main/finally_b on client is not executable');
+  });
+
+  it.each([
+    ['kill -SEGV $$', { verdict: 'invalid', anomalies: [{ nodes: ['client'], place: 'SIGSEGV' }] }],
+    ['exit 1', { verdict: 'valid', caveat: 'warning', marked: [{ reason: 'companion-exit', nodes: ['client'] }] }],
+  ])("do not hide the end of a companion's own command: %s", async (end, expected) => {
+    const setUp = setUpWith({ singleton_driver_a: 'sleep 1' }, { start: `${SET_UP}; ${end}` });
+    const { record } = await perform(setUp, { nemeses: [] });
+    expect(record.checks.find(({ checker }) => checker === 'crashes')).toMatchObject(expected);
+  });
+
+  it.each([
+    ['mkdir /assay/data/a', { verdict: 'valid', marked: [{ reason: 'bad-disk' }] }],
+    ['exit 1', { verdict: 'invalid' }],
+  ])('may fail on a full disk only if a call has failed: %s', async (end, expected) => {
+    const nemeses = [{ name: 'disk', options: { kind: 'full', target: 'all', interval: '100ms', duration: '60s' } }];
+    const { record } = await perform(setUpWith({ singleton_driver_a: `sleep 3; ${end}` }, { on: 'n1' }), { nemeses });
+    expect(record.checks.find(({ checker }) => checker === 'test-commands')).toMatchObject(expected);
   });
 
   it('prove nothing if they hang, or end before the first fault', async () => {

@@ -83,9 +83,24 @@ describe('the checker of crashes', () => {
     const note = (excuse: Excuse): RunEvent => ({ kind: 'note', timeUs: 0, text: 'n1 stopped', excuse });
     const result = await judge(note('bad-disk'), note('no-member'), note('bad-disk'));
     expect(result).toMatchObject({ verdict: 'valid', facts: { excused: 3 } });
+    expect(result.marked).toMatchObject([{ reason: 'bad-disk', nodes: ['n1'], times: 2 }, { reason: 'no-member' }]);
     expect(result.summary).toContain(
       'Excused: 2 stops or panics on a bad disk, 1 stop or panic of a removed or empty member.',
     );
+  });
+
+  it('marks a panic that repeats an excused assertion, and counts any other crash beside it', async () => {
+    const said = {
+      kind: 'assertion',
+      timeUs: 0,
+      node: 'n3',
+      type: 'Unreachable',
+      outcome: 'false',
+      message: 'store reset',
+      excuse: 'bad-disk',
+    } as const;
+    const result = await judge(said, crash(1, { reason: 'panic: store reset' }), crash(2));
+    expect(result).toMatchObject({ anomalies: [{ fromUs: 2000 }], marked: [{ reason: 'bad-disk', fromUs: 1000 }] });
   });
 
   it('gives a signal the same name on each backend, and still knows the name that it had in Docker', async () => {

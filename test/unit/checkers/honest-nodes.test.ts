@@ -228,14 +228,14 @@ describe('a traitor', () => {
     admits(honest, turns(1, 'n1'));
     const after = (atS: number, node: string) => {
       const reports: SdkReports = new SdkReports(
-        (event) => reports.observe(event),
+        (event) => reports.checker.observe(event),
         (machine, atUs) => honest.isCopied(machine, atUs),
       );
       reports.receive(atS * 1e6, node, {
         kind: 'assertion',
         evaluation: { type: 'Always', message: 'one vote', outcome: 'false' },
       });
-      return reports.addTo([])[0];
+      return reports.checks()[0];
     };
     expect(after(2, 'n1')).toMatchObject({
       verdict: 'valid',

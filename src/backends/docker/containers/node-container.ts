@@ -128,6 +128,11 @@ export class NodeContainer {
     return { disk, member };
   }
 
+  diskTroubleBetween(sinceMs: number, untilMs: number): Trouble['disk'] {
+    const begun = this.troubles.findLast(({ disk, fromMs }) => disk && sinceMs <= fromMs && fromMs <= untilMs);
+    return (begun ?? this.troubleAt(sinceMs)).disk;
+  }
+
   /** Whether a fault is damaging the server's disk. The server then need not answer. */
   get isSpoilt(): boolean {
     return this.troubleAt().disk !== undefined;

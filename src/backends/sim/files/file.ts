@@ -38,6 +38,7 @@ export class File {
   attributes: Attributes | undefined;
   /** The sequence number of the last rename with which this file replaced another. */
   replacedAt = 0;
+  flippedBits = 0;
   private unsynced: (FileChange | Append)[] = [];
   /** The offsets of the blocks that count as clean although the disk lacks their content. */
   private readonly staleBlocks = new Set<number>();
@@ -160,9 +161,13 @@ export class File {
       }
     };
     replace(good, good ^ (1 << bit));
+    this.flippedBits++;
     return {
       detail: `bit ${bit} of byte ${at} in the file ${path} is flipped`,
-      restore: () => replace(good ^ (1 << bit), good),
+      restore: () => {
+        this.flippedBits--;
+        replace(good ^ (1 << bit), good);
+      },
     };
   }
 

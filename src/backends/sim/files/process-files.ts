@@ -67,6 +67,11 @@ export class ProcessFiles implements Files {
     return { isFull: faults.full > 0, isUnreadable: faults.unreadable > 0, mayFailWrite };
   }
 
+  /** Call it if the process has met one of the {@link faults} or a flipped bit in a call that did not come here. */
+  meetFault(): void {
+    this.context.disk.wasFaultMet = true;
+  }
+
   open(path: string, { create, exclusive, truncate }: Parameters<Files['open']>[1] = {}): Opened {
     const { disk, wallUs } = this.context;
     const { inode, ...place } = disk.system.locate(path);
@@ -155,7 +160,10 @@ export class ProcessFiles implements Files {
   /** @returns the number of the change */
   private name(step: NameStep, path: string, namings: readonly Naming[]): number {
     const { disk, time, onStep, isFinal } = this.context;
-    if (step === 'create' && disk.faults.full > 0) throw new SystemError('ENOSPC');
+    if (step === 'create' && disk.faults.full > 0) {
+      this.meetFault();
+      throw new SystemError('ENOSPC');
+    }
     time.spend(CHANGE_US);
     const number = disk.system.nextNumber();
     const call = { step, path, timeUs: disk.nowUs };
@@ -190,7 +198,9 @@ export class Opened implements OpenFile {
 
   read(offset: number, length: number): Uint8Array {
     const file = this.file(offset);
-    if (this.context.disk.faults.unreadable > 0) throw new SystemError('EIO');
+    const { disk } = this.context;
+    disk.wasFaultMet ||= disk.faults.unreadable + file.flippedBits > 0;
+    if (disk.faults.unreadable > 0) throw new SystemError('EIO');
     return file.current.read(offset, length);
   }
 
@@ -208,7 +218,9 @@ export class Opened implements OpenFile {
     const failing = this.context.disk.failingCall?.count('write');
     if (failing) throw this.fail(failing);
     const length = Math.min(bytes.length, this.mostBytes(size) - offset);
-    if (length <= 0) throw this.noRoom();
+    // A short write tells of a full disk too.
+    const error = length < bytes.length && this.noRoom();
+    if (length <= 0) throw error;
     this.change('write', { offset, bytes: Uint8Array.prototype.slice.call(bytes, 0, length) });
     return length;
   }
@@ -305,7 +317,9 @@ export class Opened implements OpenFile {
   }
 
   private noRoom(): SystemError {
-    return new SystemError(this.context.disk.faults.full > 0 ? 'ENOSPC' : 'EFBIG');
+    const { disk } = this.context;
+    disk.wasFaultMet ||= disk.faults.full > 0;
+    return new SystemError(disk.faults.full > 0 ? 'ENOSPC' : 'EFBIG');
   }
 
   private file(offset: number): File {

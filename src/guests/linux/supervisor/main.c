@@ -51,7 +51,7 @@ static void spawn(const SpawnOrder *order) {
 static void begin_turn(const TurnOrder *turn) {
   advance_to(turn->now_us * MICROSECOND);
   clock_page->wall_offset = turn->wall_offset_us * MICROSECOND;
-  disk_faults = (DiskFaults){turn->is_disk_full, turn->is_disk_unreadable, turn->may_fail_write};
+  disk_faults = (DiskFaults){turn->is_disk_full, turn->is_disk_unreadable, turn->may_fail_write, false};
   take_turn();
 }
 

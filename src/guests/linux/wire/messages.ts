@@ -30,7 +30,15 @@ const SEGMENT = { id: 'number', key: 'number', mode: 'number', content: 'bytes' 
 export const ORDERS = {
   // Before the start.
   /** A file of any type. The content of a symbolic link is its target. */
-  putFile: { path: 'text', file: 'number', size: 'number', content: 'bytes', isUnbuffered: 'flag', ...ATTRIBUTES },
+  putFile: {
+    path: 'text',
+    file: 'number',
+    size: 'number',
+    content: 'bytes',
+    isUnbuffered: 'flag',
+    isDamaged: 'flag',
+    ...ATTRIBUTES,
+  },
   putLink: { path: 'text', earlierPath: 'text' },
   /** A file that is no part of the disk. The supervisor asks for a live one with `describe` when it is read. */
   putText: { path: 'text', content: 'text', isLive: 'flag' },
@@ -155,6 +163,8 @@ export const NOTICES = {
   call: { thread: 'number', name: 'text' },
   /** Something has failed with this errno, although Linux could have done it. */
   refused: { what: 'text', error: 'number' },
+  /** A call has found the disk full or unreadable, or has read a damaged file. At most once in a turn. */
+  diskFaultMet: {},
   /** Real time has decided where a thread was preempted. */
   preempted: { stack: 'text' },
   /** A file may use the processor's random numbers or counter in a place that the supervisor cannot trap. */

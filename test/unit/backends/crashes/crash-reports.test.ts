@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CrashReports } from '../../../../src/backends/crashes/crash-reports.js';
 import type { End, Situation } from '../../../../src/backends/crashes/rule.js';
+import { placeOfCrash } from '../../../../src/checkers/crash-place.js';
 
 // test/contract/crash-cases.ts has the cases that every backend plays. These are their variants.
 
@@ -94,6 +95,7 @@ describe('after a failed write or sync', () => {
     [134, asserts('!"cannot write the log"')],
     [134, ['F0203 11:22:33.123456       1 log.cc:42] Check failed: rc == 0 (-1 vs. 0)', '*** SIGABRT received']],
     [134, ["terminate called after throwing an instance of 'std::runtime_error'", '  what():  fdatasync']],
+    [134, ['F20250101 00:00:00.111591     2 log.cc:6] Check failed: s.ok() while opening']],
     [134, ['the log cannot be trusted']],
     [2, go('failed to persist the vote')],
     [2, [ERROR, ...go('failed to apply')]],
@@ -201,4 +203,55 @@ describe('a thread that dies while its process lives on', () => {
   ])('of %s is excused', (error) => {
     expect(judged([...HEADING, ...FRAME, error])).toEqual(['lost-connection']);
   });
+});
+
+it.each([
+  [["TypeError: Cannot read properties of undefined (reading 'append')", '    at save (a.js:1:1)', 'Node.js v20.0.0']],
+  [['ENOSPC', 'ReferenceError: retry is not defined', '    at save (a.js:1:1)', '    at /a.js:9:1']],
+  [go('runtime error: slice bounds out of range [:9] with capacity 4')],
+  [go('assignment to entry in nil map')],
+  [
+    [
+      'Traceback (most recent call last):',
+      '  File "a.py", line 1, in save',
+      "AttributeError: 'NoneType' object has no attribute 'write'",
+    ],
+  ],
+  [
+    [
+      'Exception in thread "main" a.StoreException: cannot write',
+      '\tat a.B.c(B.java:1)',
+      'Caused by: java.lang.ArrayIndexOutOfBoundsException: 4',
+    ],
+  ],
+  [rust('main', 'called `Option::unwrap()` on a `None` value')],
+  [["terminate called after throwing an instance of 'std::out_of_range'", '  what():  map::at']],
+])("a runtime's own error is never excused: %j", (log) => {
+  const situations = [
+    { disk: 'full' },
+    { disk: 'damaged' },
+    { sinceFailedCallUs: 1 },
+    { member: 'removed' },
+    { isCompanion: true },
+  ] as const;
+  expect(situations.flatMap((situation) => judgeEnd(1, log, situation).excuse ?? [])).toEqual([]);
+});
+
+it.each([
+  ['F20250101 00:00:00.111591     2 log.cc:6] Check failed: chosen < 0 two values', 'log.cc: chosen < 0 two values'],
+  ['F0101 00:00:00.111591 2 log.cc:7] Check failed: a == max(b, c) (1 vs. 2) ', 'log.cc: a == max(b, c)'],
+  ['F0000 00:00:1735689600.111591 2 log.cc:8] Check failed: !votes.empty()', 'log.cc: !votes.empty()'],
+  ['[2:2:0101/000000.111591:FATAL:log.cc(9)] Check failed: term > 0', 'log.cc: term > 0'],
+  ['F20250101 00:00:00.111591 0x7f3a log.cc:6] two leaders', 'log cc two leaders'],
+  ['VERIFY failed: no vote', 'VERIFY failed no vote'],
+])('a deep stack does not hide the line above it: %s', (line, place) => {
+  const log = said(0, [
+    line,
+    '*** Check failure stack trace: ***',
+    ...Array(40).fill('    @     0x5555555553f0  (unknown)'),
+  ]);
+  for (const end of [exit(134), { kind: 'crashed', reason: 'was killed by SIGABRT', stack: [] } as const]) {
+    const { crash } = newReports().ofEnd(log, 0, end, ORDINARY);
+    expect([crash.log[0], placeOfCrash(crash)]).toEqual([line, place]);
+  }
 });

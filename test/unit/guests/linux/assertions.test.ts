@@ -60,9 +60,11 @@ describe("an image with Antithesis's library", () => {
     mkdirSync(join(root, 'usr/lib'), { recursive: true });
     writeFileSync(join(root, 'usr/lib/libvoidstar.so'), '');
     const cluster = { world, options: { onSdk: reports.receive } } as GuestWorld;
-    new Outlets(cluster, { id: 'n1', disk: new SimDisk(world, new Random(1)) }, 0, { root } as GuestProgram).close();
+    new Outlets(cluster, { id: 'n1', disk: new SimDisk(world, new Random(1)), situation: () => ({}) }, 0, {
+      root,
+    } as GuestProgram).close();
     for (const message of messages) reports.receive(0, 'n1', message);
-    return reports.addTo([]);
+    return reports.checks();
   }
 
   it('leaves the check unknown, unless the SDK has written or the adapter does without it', () => {

@@ -53,7 +53,9 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
     const result = await withCluster({ companions: { job } }, main, { folder, onCrash, onNote, onLogLine });
     expect(result).toMatchObject({ stdout: 'kept\n' });
     expect(readFileSync(join(folder, 'nodes/job.log'), 'utf8')).toBe('panic: no luck\n');
-    expect(onNote.mock.calls).toEqual([['the command of job ended with exit code 2']]);
+    expect(onNote.mock.calls).toEqual([
+      ['the command of job ended with exit code 2', 'companion-exit', expect.objectContaining({ node: 'job' })],
+    ]);
     expect(onCrash).not.toHaveBeenCalled();
     expect(onLogLine.mock.calls.filter(([, machine]) => machine === 'job')).toEqual([]);
   });
@@ -123,10 +125,11 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
     return withCluster(
       { testCommands: { folder: tests }, companions: { tools: { ...tools, command } } },
       async (cluster) => {
-        const found = (await cluster.programs?.executablesIn('tools', tests)) ?? [];
+        const listed = (await cluster.programs?.filesIn('tools', tests)) ?? [];
+        const found = listed.flatMap(({ path, isExecutable }) => (isExecutable ? path : []));
         expect(found).toEqual(['one/first', 'one/link', 'two/own'].map((path) => join(tests, path)));
         expect(await start(cluster, 'tools', found.slice(0, 1)).result()).toMatchObject({ stdout: 'first\n' });
-        expect(await cluster.programs?.executablesIn('tools', '/no/such/folder')).toEqual([]);
+        expect(await cluster.programs?.filesIn('tools', '/no/such/folder')).toEqual([]);
       },
     );
   });

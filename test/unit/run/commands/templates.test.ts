@@ -6,7 +6,11 @@ import { roundsOf } from '../../../../src/run/doctor/command-steps.js';
 
 const among = (...names: string[]) =>
   templatesAmong(
-    names.map((name) => ({ machine: 'client', path: `/v1/${name}` })),
+    names.map((name) => ({
+      machine: 'client',
+      path: `/v1/${name.replace('-x ', '')}`,
+      isExecutable: !name.startsWith('-x '),
+    })),
     '/v1',
   );
 
@@ -18,6 +22,13 @@ describe('the templates of a folder', () => {
       expect.stringMatching(/^a\/driver is never run: it begins with none of first_, /),
       "a/b/first_x is never run: it is not directly in a template's folder.",
       'The template c is never run: it has no driver and no anytime_ command.',
+    ]);
+  });
+
+  it('are refused if a command is not executable, but may have data, and the source of a command', () => {
+    expect(() => among('a/anytime_x', '-x a/finally_y.sh')).toThrow('/v1/a/finally_y.sh on client is not executable');
+    expect(among('a/anytime_x', '-x a/anytime_x.go', '-x a/README').leftOut).toEqual([
+      'a/anytime_x.go on client is never run: it is not executable.',
     ]);
   });
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { assertionBehind } from '../../../../src/checkers/assertions/panics.js';
-import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { AssertionEvent } from '../../../../src/core/history/assertions.js';
 import { joinTallies, MOST_ASSERTIONS } from '../../../../src/results/store/assertion-tally.js';
 import { describeAssertions } from '../../../../src/results/words/describe-assertions.js';
@@ -25,17 +24,15 @@ describe("a run's reports of assertions", () => {
   ])('warn of a lost line, and do not pass if all later ones are lost too: %s', (isLast, verdict) => {
     const reports = new SdkReports(() => {});
     reports.receive(0, 'n1', { kind: 'unreadable', why: 'is lost', line: '', isLast });
-    expect(reports.addTo([])).toMatchObject([{ verdict, summary: expect.stringContaining('is lost') }]);
+    expect(reports.checks()).toMatchObject([{ verdict, summary: expect.stringContaining('is lost') }]);
   });
 
-  it("replace their own earlier result, and leave a user's check of the same name", () => {
+  it('doubt an image with the library that silences an SDK, until that writes after all', () => {
     const reports = new SdkReports(() => {});
-    const users: CheckResult = { checker: 'own-assertions', verdict: 'invalid', summary: '', anomalies: [], facts: {} };
     reports.receive(0, 'n1', { kind: 'has-library' });
-    const first = reports.addTo([users]);
-    expect(first.map(({ verdict }) => verdict)).toEqual(['invalid', 'unknown']);
+    expect(reports.checks()).toMatchObject([{ verdict: 'unknown' }]);
     reports.receive(1, 'n1', { kind: 'greeting' });
-    expect(reports.addTo(first)).toEqual([users]);
+    expect(reports.checks()).toEqual([]);
   });
 });
 

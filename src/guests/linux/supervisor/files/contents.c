@@ -24,7 +24,7 @@ static bool is_misaligned(const Transfer *transfer, off_t offset) {
 long read_error(const Transfer *transfer) {
   const Descriptor *file = &transfer->descriptor;
   if (!is_on_disk(inode_of(&file->status))) return 0;
-  if (disk_faults.is_unreadable) return -EIO;
+  if (read_fault(inode_of(&file->status))) return -EIO;
   if (!is_misaligned(transfer, transfer->offset)) return 0;
   // At the end of a file, the kernel does not look at the alignment.
   return (transfer->offset >= 0 ? transfer->offset : lseek(file->copy, 0, SEEK_CUR)) < file->status.st_size ? -EINVAL
@@ -34,7 +34,7 @@ long read_error(const Transfer *transfer) {
 long read_stored(const Descriptor *file, off_t offset, size_t length, const char **bytes) {
   static char *buffer;
   static size_t capacity;
-  if (disk_faults.is_unreadable && is_on_disk(inode_of(&file->status))) return -EIO;
+  if (read_fault(inode_of(&file->status))) return -EIO;
   if (is_described(file->copy, &file->status)) return -EINVAL;
   *bytes = buffer = grow(buffer, &capacity, length + 1, 1);
   ssize_t count = pread(file->copy, buffer, length, offset);
@@ -120,7 +120,7 @@ HANDLER(truncate, Address path_at, off_t size) {
   if (size < 0 || !path_at || !stat_as(thread, AT_FDCWD, path_at, 0, &status) || !inode_of(&status))
     return make_call(thread);
   if (size > MOST_FILE_BYTES) return ASK(FileResize, .file = inode_of(&status)->file, .size = size).result;
-  if (size > status.st_size && may_lack_room(inode_of(&status), size)) return -ENOSPC;
+  if (size > status.st_size && may_lack_room(inode_of(&status), size)) return by_fault(-ENOSPC);
   long result = make_call(thread);
   if (result == 0) report_size(inode_of(&status), size);
   return result;
@@ -140,7 +140,7 @@ HANDLER(fallocate, int number, int mode, off_t offset, off_t length) {
     if (reserved <= end || error) return error;
     end = reserved;
   } else if (end > inode->reserved && disk_faults.is_full && is_on_disk(inode)) {
-    return -ENOSPC;
+    return by_fault(-ENOSPC);
   }
   inode->reserved = greatest(inode->reserved, end);
   note_change(inode);

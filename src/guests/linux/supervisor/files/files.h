@@ -22,15 +22,21 @@ typedef struct {
   off_t reserved;
   // Whether it shows blocks of one byte. glibc gives a stream a buffer of that size.
   bool is_unbuffered;
+  // Whether a fault has flipped one of its bits.
+  bool is_damaged;
 } Inode;
 
 typedef struct {
-  bool is_full, is_unreadable, may_fail_write;
+  bool is_full, is_unreadable, may_fail_write, was_met;
 } DiskFaults;
 extern DiskFaults disk_faults;
 
 // inodes.c
 
+// Tells the simulator that a fault of the disk has decided this result of a call, and returns it.
+long by_fault(long result);
+// The error with which a fault makes a read or a mapping of this inode fail, or 0.
+long read_fault(const Inode *inode);
 // Call it once the root and /dev/shm are mounted.
 void find_devices(void);
 void restore_file(const PutFileOrder *file);

@@ -3,6 +3,17 @@
 
 DiskFaults disk_faults;
 
+long by_fault(long result) {
+  if (!disk_faults.was_met) TELL(DiskFaultMet);
+  disk_faults.was_met = true;
+  return result;
+}
+
+long read_fault(const Inode *inode) {
+  if (!is_on_disk(inode)) return 0;
+  return disk_faults.is_unreadable ? by_fault(-EIO) : inode->is_damaged ? by_fault(0) : 0;
+}
+
 // A tmpfs, and its inodes by their real numbers, which it counts from 1.
 typedef struct {
   dev_t device;
@@ -90,5 +101,5 @@ void restore_file(const PutFileOrder *file) {
   if (!S_ISLNK(mode)) MUST(chmod(file->path, mode & ALLPERMS));
   MUST(lstat(file->path, &status));
   add_inode(&status, (Inode){file->file, mode, file->accessed, file->modified, file->changed, file->reserved,
-                             file->is_unbuffered});
+                             file->is_unbuffered, file->is_damaged});
 }

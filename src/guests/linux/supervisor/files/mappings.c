@@ -10,7 +10,7 @@ HANDLER(mmap, Address wanted, size_t length, int rights, int flags, int number) 
   Descriptor file = borrow(thread, number);
   if (file.kind != STORED || !S_ISREG(file.status.st_mode)) return PASS;
   Inode *inode = inode_of(&file.status);
-  if (disk_faults.is_unreadable && is_on_disk(inode)) return -EIO;
+  if (read_fault(inode)) return -EIO;
   bool may_store = inode && flags & MAP_SHARED && (file.flags & O_ACCMODE) == O_RDWR;
   if (!may_store && !(rights & PROT_EXEC)) return PASS;
   if (may_store) add_shared_mapping(file.copy, inode);

@@ -22,7 +22,7 @@ void report_creation(Place *place) {
 }
 
 long create_name(Thread *thread, Place *place) {
-  if (lacks_room(place)) return -ENOSPC;
+  if (lacks_room(place)) return by_fault(-ENOSPC);
   long result = make_call(thread);
   if (result == 0) report_creation(place);
   return result;
@@ -49,7 +49,7 @@ HANDLER(symlinkat, Address target, int folder, Address path) {
 HANDLER(linkat, int from_folder, Address from_path, int to_folder, Address to_path) {
   Place to;
   locate(thread, to_folder, to_path, &to);
-  if (lacks_room(&to)) return -ENOSPC;
+  if (lacks_room(&to)) return by_fault(-ENOSPC);
   long result = make_call(thread);
   if (result != 0 || !to.folder) return result;
   MUST(fstatat(to.above, to.name, &to.status, AT_SYMLINK_NOFOLLOW));

@@ -89,7 +89,7 @@ static bool target_lacks_room(const Place *place) {
 static long open_unnamed(Thread *thread, int folder, Address path, int flags, mode_t mode) {
   struct stat status;
   Inode *above = stat_as(thread, folder, path, 0, &status) && S_ISDIR(status.st_mode) ? inode_of(&status) : NULL;
-  if (disk_faults.is_full && is_on_disk(above)) return -ENOSPC;
+  if (disk_faults.is_full && is_on_disk(above)) return by_fault(-ENOSPC);
   long number = MAKE(thread, openat, folder, path, flags & ~O_DIRECT, mode);
   if (number < 0 || !above || flags & O_PATH) return number;
   Descriptor opened = borrow(thread, (int)number);
@@ -109,7 +109,7 @@ HANDLER(openat, int folder, Address path_at, int flags, mode_t mode) {
   if (!(flags & (O_CREAT | O_TRUNC | O_DIRECT))) return flags & O_ACCMODE ? make_call(thread) : PASS;
   locate_text(thread, folder, path, &place);
   if (flags & O_CREAT && (lacks_room(&place) || (!(flags & (O_EXCL | O_NOFOLLOW)) && target_lacks_room(&place))))
-    return -ENOSPC;
+    return by_fault(-ENOSPC);
   long number = MAKE(thread, openat, folder, path_at, flags & ~O_DIRECT, mode);
   if (number < 0) return number;
   Descriptor opened = borrow(thread, (int)number);

@@ -3,7 +3,7 @@
 #pragma once
 #include "../base/base.h"
 
-typedef struct { const char *path; int64_t file; int64_t size; Bytes content; int64_t is_unbuffered; int64_t mode; int64_t accessed; int64_t modified; int64_t changed; int64_t reserved; } PutFileOrder;
+typedef struct { const char *path; int64_t file; int64_t size; Bytes content; int64_t is_unbuffered; int64_t is_damaged; int64_t mode; int64_t accessed; int64_t modified; int64_t changed; int64_t reserved; } PutFileOrder;
 typedef struct { const char *path; const char *earlier_path; } PutLinkOrder;
 typedef struct { const char *path; const char *content; int64_t is_live; } PutTextOrder;
 typedef struct { int64_t id; int64_t key; int64_t mode; Bytes content; } PutSegmentOrder;
@@ -128,7 +128,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnn", "tt", "ttn", "nnnb", "tt", "tn", "tt", "t", "t", "nnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tn", "tt", "t", "t", "nnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; } WaitsReport;
 typedef struct { int64_t code; } ExitedReport;
@@ -138,6 +138,7 @@ typedef struct { int64_t last_pid; } BuriedReport;
 typedef struct { int64_t count; int64_t hash; } CallsReport;
 typedef struct { int64_t thread; const char *name; } CallReport;
 typedef struct { const char *what; int64_t error; } RefusedReport;
+typedef struct { } DiskFaultMetReport;
 typedef struct { const char *stack; } PreemptedReport;
 typedef struct { const char *path; } UntrappedReport;
 typedef struct { const char *path; int64_t size; int64_t modified_seconds; } CodeReport;
@@ -187,42 +188,43 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 #define FORM_OF_Calls {5, "nn", false}
 #define FORM_OF_Call {6, "nt", false}
 #define FORM_OF_Refused {7, "tn", false}
-#define FORM_OF_Preempted {8, "t", false}
-#define FORM_OF_Untrapped {9, "t", false}
-#define FORM_OF_Code {10, "tnn", false}
-#define FORM_OF_Site {11, "nnn", false}
-#define FORM_OF_Segment {12, "nnnb", false}
-#define FORM_OF_Describe {13, "tttnnnnnn", false}
-#define FORM_OF_FileLocked {14, "n", false}
-#define FORM_OF_FileWatched {15, "n", false}
-#define FORM_OF_FileMapped {16, "n", false}
-#define FORM_OF_Interfaces {17, "nb", false}
-#define FORM_OF_Dies {18, "nnnbn", false}
-#define FORM_OF_SeenThread {19, "nnnnttnn", false}
-#define FORM_OF_Seen {20, "b", false}
-#define FORM_OF_Paused {21, "nnntnnnn", false}
-#define FORM_OF_SocketOpen {22, "nnn", false}
-#define FORM_OF_SocketBind {23, "nb", false}
-#define FORM_OF_SocketListen {24, "nn", false}
-#define FORM_OF_SocketAccept {25, "nn", false}
-#define FORM_OF_SocketName {26, "nn", false}
-#define FORM_OF_SocketSet {27, "nnnb", false}
-#define FORM_OF_SocketGet {28, "nnn", false}
-#define FORM_OF_SocketQueued {29, "nn", false}
-#define FORM_OF_SocketReceive {30, "nn", false}
-#define FORM_OF_SocketRead {31, "nn", false}
-#define FORM_OF_Output {32, "nnb", true}
-#define FORM_OF_SpawnEnded {33, "nn", true}
-#define FORM_OF_SocketConnect {34, "nb", true}
-#define FORM_OF_SocketSend {35, "nnbbb", true}
-#define FORM_OF_SocketShutdown {36, "nn", true}
-#define FORM_OF_SocketClose {37, "n", true}
-#define FORM_OF_FileCreate {38, "ntnb", true}
-#define FORM_OF_FileLink {39, "nnt", true}
-#define FORM_OF_FileRemove {40, "nt", true}
-#define FORM_OF_FileRename {41, "ntnt", true}
-#define FORM_OF_FileAttributes {42, "nnnnnn", true}
-#define FORM_OF_FileWrite {43, "nnb", true}
-#define FORM_OF_FileResize {44, "nn", true}
-#define FORM_OF_FileStored {45, "nnb", true}
-#define FORM_OF_FileSync {46, "nnnnn", true}
+#define FORM_OF_DiskFaultMet {8, "", false}
+#define FORM_OF_Preempted {9, "t", false}
+#define FORM_OF_Untrapped {10, "t", false}
+#define FORM_OF_Code {11, "tnn", false}
+#define FORM_OF_Site {12, "nnn", false}
+#define FORM_OF_Segment {13, "nnnb", false}
+#define FORM_OF_Describe {14, "tttnnnnnn", false}
+#define FORM_OF_FileLocked {15, "n", false}
+#define FORM_OF_FileWatched {16, "n", false}
+#define FORM_OF_FileMapped {17, "n", false}
+#define FORM_OF_Interfaces {18, "nb", false}
+#define FORM_OF_Dies {19, "nnnbn", false}
+#define FORM_OF_SeenThread {20, "nnnnttnn", false}
+#define FORM_OF_Seen {21, "b", false}
+#define FORM_OF_Paused {22, "nnntnnnn", false}
+#define FORM_OF_SocketOpen {23, "nnn", false}
+#define FORM_OF_SocketBind {24, "nb", false}
+#define FORM_OF_SocketListen {25, "nn", false}
+#define FORM_OF_SocketAccept {26, "nn", false}
+#define FORM_OF_SocketName {27, "nn", false}
+#define FORM_OF_SocketSet {28, "nnnb", false}
+#define FORM_OF_SocketGet {29, "nnn", false}
+#define FORM_OF_SocketQueued {30, "nn", false}
+#define FORM_OF_SocketReceive {31, "nn", false}
+#define FORM_OF_SocketRead {32, "nn", false}
+#define FORM_OF_Output {33, "nnb", true}
+#define FORM_OF_SpawnEnded {34, "nn", true}
+#define FORM_OF_SocketConnect {35, "nb", true}
+#define FORM_OF_SocketSend {36, "nnbbb", true}
+#define FORM_OF_SocketShutdown {37, "nn", true}
+#define FORM_OF_SocketClose {38, "n", true}
+#define FORM_OF_FileCreate {39, "ntnb", true}
+#define FORM_OF_FileLink {40, "nnt", true}
+#define FORM_OF_FileRemove {41, "nt", true}
+#define FORM_OF_FileRename {42, "ntnt", true}
+#define FORM_OF_FileAttributes {43, "nnnnnn", true}
+#define FORM_OF_FileWrite {44, "nnb", true}
+#define FORM_OF_FileResize {45, "nn", true}
+#define FORM_OF_FileStored {46, "nnb", true}
+#define FORM_OF_FileSync {47, "nnnnn", true}

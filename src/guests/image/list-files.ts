@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { FileSystem } from '../../backends/sim/files/file-system.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
+import type { ListedFile } from '../../core/ports/programs.js';
 import { statOf } from '../../core/reading/files.js';
 import { pathOnMachine } from '../linux/launch.js';
 import { type Root, realPath } from './root.js';
@@ -9,8 +10,8 @@ import { type Root, realPath } from './root.js';
 const TYPE = 0o170000;
 const FILE = 0o100000;
 
-/** The sorted paths of the executable files below a folder. Without a root, the disk lies over this machine's files. */
-export function executablesIn(folder: string, disk: FileSystem, root: Root | undefined): string[] {
+/** The files below a folder, sorted by path. Without a root, the disk lies over this machine's files. */
+export function filesIn(folder: string, disk: FileSystem, root: Root | undefined): ListedFile[] {
   const { folder: image, mounted = {} } = root ?? {};
   const onDisk = new Map(disk.files());
   const real = (path: string) => realPath({ folder: image }, path);
@@ -23,13 +24,14 @@ export function executablesIn(folder: string, disk: FileSystem, root: Root | und
     return entries.flatMap((entry) => (entry.isDirectory() ? listed : Array.of<string>)(posix.join(path, entry.name)));
   };
   const paths = new Set([...onDisk.keys(), ...[top, ...Object.keys(mounted).filter(isBelow)].flatMap(listed)]);
-  const isExecutable = (path: string) => {
-    const target = real(path);
-    const mode = onDisk.get(target)?.mode ?? statOf(onMachine(target))?.mode ?? 0;
-    return (mode & TYPE) === FILE && (mode & 0o111) !== 0;
-  };
   return [...paths]
-    .filter((path) => isBelow(path) && isExecutable(path))
-    .map((path) => posix.join(folder, path.slice(top.length)))
-    .sort();
+    .filter(isBelow)
+    .sort()
+    .flatMap((path) => {
+      const target = real(path);
+      // A link without a target counts as a file.
+      const mode = onDisk.get(target)?.mode ?? statOf(onMachine(target))?.mode ?? FILE;
+      if ((mode & TYPE) !== FILE) return [];
+      return { path: posix.join(folder, path.slice(top.length)), isExecutable: (mode & 0o111) !== 0 };
+    });
 }

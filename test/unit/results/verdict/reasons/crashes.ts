@@ -1,0 +1,100 @@
+import { CrashReports, ofCompanion } from '../../../../../src/backends/crashes/crash-reports.js';
+import type { Situation } from '../../../../../src/backends/crashes/rule.js';
+import { AssertionChecker } from '../../../../../src/checkers/assertions/checker.js';
+import { checkEvents } from '../../../../../src/checkers/check-events.js';
+import { crashes } from '../../../../../src/checkers/crashes.js';
+import { exitCodes } from '../../../../../src/checkers/test-commands/exit-codes.js';
+import type { RunEvent } from '../../../../../src/core/history/events.js';
+import type { Clock } from '../../../../../src/core/ports/clock.js';
+import type { ProgramStart } from '../../../../../src/core/ports/programs.js';
+import { CommandLoad } from '../../../../../src/run/commands/command-load.js';
+import type { ReasonCase } from '../../../../support/reason-case.js';
+
+/** n1 logs these lines at 1 s, and then exits with the code, or lives on. */
+function after(
+  lines: readonly string[],
+  code: number | 'lives',
+  given: Partial<Situation> = {},
+  ...earlier: RunEvent[]
+) {
+  return () => {
+    const [timeUs, events] = [1e6, [...earlier]];
+    const listeners: Parameters<typeof ofCompanion>[0] = {
+      onCrash: (crash) => events.push(crash),
+      onNote: (text, excuse, crash) =>
+        events.push({ kind: 'note', timeUs, text, ...(excuse && { excuse }), ...(crash && { crash }) }),
+    };
+    const reports = new CrashReports('n1', given.isCompanion ? ofCompanion(listeners) : listeners);
+    const log = lines.map((text) => ({ timeUs, text }));
+    const situation = { hasAnswered: true, machine: {}, ...given };
+    if (code !== 'lives') reports.report(reports.ofEnd(log, timeUs, { kind: 'exited', code }, situation));
+    for (const finding of reports.ofLog(log, () => situation)) reports.report(finding);
+    return checkEvents(events, [crashes(), new AssertionChecker()], 1000);
+  };
+}
+
+/** A test command on n1 exits with 1 after n1 was removed. */
+function commandAfterRemoval(isHealed: boolean) {
+  return () => {
+    const events: RunEvent[] = [];
+    const started: ProgramStart[] = [];
+    const start = (_: string, program: ProgramStart) => {
+      started.push(program);
+      return { write() {}, kill() {} };
+    };
+    const load = new CommandLoad({
+      clock: { nowUs: () => 0 } as Clock,
+      programs: { companions: [], start, filesIn: async () => [], diskTroubleOf: () => ({}) },
+      places: 1,
+      record: (event) => events.push(event),
+      onLine() {},
+      envOf: () => ({}),
+    });
+    const removal = { kind: 'remove-member', nodes: ['n1'], wipe: false } as const;
+    load.start({ name: 'main/anytime_a', role: 'anytime_', machine: 'n1', path: '/a' });
+    load.beforeFault(removal);
+    if (isHealed) load.afterHeal(removal, 'n1');
+    started[0]?.onEnd({ kind: 'exited', code: 1 });
+    return checkEvents(events, [exitCodes()], 1000);
+  };
+}
+
+const go = (message: string) => [`panic: ${message}`, 'goroutine 1 [running]:', 'main.apply()'];
+const java = (error: string) => [`Exception in thread "raft" java.${error}`, '\tat a.Log.apply(Log.java:7)'];
+const turns = (node: string): RunEvent => ({ kind: 'note', timeUs: 0, text: '', traitors: [node] });
+const asserts = (node: string): RunEvent => ({
+  kind: 'assertion',
+  timeUs: 1e6,
+  node,
+  type: 'Always',
+  outcome: 'false',
+  message: 'one vote',
+});
+
+export const CRASH_REASONS = {
+  'bad-disk': { hit: after(go('cannot write'), 2, { sinceFailedCallUs: 10 }), nearMiss: after(go('cannot write'), 2) },
+  'no-member': {
+    hit: after(['removed'], 1, { member: 'removed' }),
+    nearMiss: after(go('removed'), 2, { member: 'removed' }),
+  },
+  'lost-connection': {
+    hit: after(java('net.SocketException'), 'lives'),
+    nearMiss: after(java('net.SocketException'), 1),
+  },
+  shutdown: {
+    hit: after(java('lang.InterruptedException'), 'lives', { isStopping: true }),
+    nearMiss: after(java('lang.NullPointerException'), 'lives', { isStopping: true }),
+  },
+  traitor: { hit: after(go('no'), 2, {}, turns('n1')), nearMiss: after(go('no'), 2, {}, turns('n2')) },
+  'node-taken-away': { hit: commandAfterRemoval(false), nearMiss: commandAfterRemoval(true) },
+  'companion-exit': { hit: after([], 1, { isCompanion: true }), nearMiss: after([], 139, { isCompanion: true }) },
+  'ended-from-outside': { hit: after([], 137), nearMiss: after([], 139) },
+  'never-ready': {
+    hit: after(['usage'], 2, { hasAnswered: false }),
+    nearMiss: after(go('no'), 2, { hasAnswered: false }),
+  },
+  'broken-assertion': {
+    hit: after(go('one vote'), 2, {}, asserts('n1')),
+    nearMiss: after(go('one vote'), 2, {}, asserts('n2')),
+  },
+} satisfies Record<string, ReasonCase>;
