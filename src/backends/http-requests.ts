@@ -9,7 +9,9 @@ import {
   type Requests,
   withDefaults,
 } from '../core/ports/requests.js';
+import type { Connect } from '../core/ports/transport.js';
 import { decodeBody, encodeRequest } from './http-bodies.js';
+import { socketTransport } from './socket-transport.js';
 
 /** The largest response that is read; a longer one is abandoned. No known server sends that much on its client port. */
 const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
@@ -54,7 +56,13 @@ export class HttpRequests implements Requests {
     return this.exchange(`${address.host}:${address.port}`, address.host, address.port, withDefaults(request));
   }
 
-  /** Closes all connections. Requests without an answer end as `lost`. */
+  readonly connect: Connect = (node, port, receiver) => {
+    const address = this.addressOf(node, portNameOf(port, this.options.portsOf?.(node)));
+    if (!address) throw new Error(`${node} has no address at the moment`);
+    return socketTransport(address, receiver);
+  };
+
+  /** Closes all HTTP connections. Requests without an answer end as `lost`. */
   close(): void {
     this.agent.destroy();
   }

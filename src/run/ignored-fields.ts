@@ -25,6 +25,7 @@ export function warningOfIgnoredFields(system: System, warn: (sentence: string) 
   const wrappers = new WeakMap<Requests, Requests>();
   const watched = (requests: Requests): Requests => {
     const wrapper: Requests = wrappers.get(requests) ?? {
+      connect: requests.connect,
       request(node, request) {
         for (const sentence of ignoredIn(request, (guest ?? image) !== undefined)) warn(sentence);
         return requests.request(node, request);

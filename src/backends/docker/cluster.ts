@@ -542,7 +542,10 @@ export class DockerCluster implements Cluster {
   }
 
   private ask(requests: Requests, node: NodeId, timeoutMs: number): Promise<NodeStatus> {
-    const bounded: Requests = { request: (id, request) => requests.request(id, { ...request, timeoutMs }) };
+    const bounded: Requests = {
+      connect: requests.connect,
+      request: (id, request) => requests.request(id, { ...request, timeoutMs }),
+    };
     // Allow three timeouts, because an adapter may need several requests for one status.
     return this.statusWithin(3 * timeoutMs, bounded, node);
   }

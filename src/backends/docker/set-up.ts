@@ -34,6 +34,7 @@ export async function setUpCluster(parts: SetUpParts): Promise<void> {
     address,
     clock: parts.clock,
     requests: {
+      connect: requests.connect,
       request(node, request) {
         last = node;
         return requests.request(node, request);

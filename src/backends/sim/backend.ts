@@ -87,7 +87,8 @@ class SimCluster implements Cluster {
   readonly address: AddressOf = () => {
     const { image, guest, runsInContainer } = nodeTraitsOf(this.options.system);
     if (image || (guest && !runsInContainer)) {
-      const wayOut = "Name the port in `ports` of the adapter's node: its clients then run in a process of their own.";
+      const wayOut =
+        "Name the port in `ports` of the adapter's node: its clients then run in a process of their own. Beside `lineClient` or `tcpConnection`, also call `context.address` at the start of `client`.";
       throw new AssayError('unsupported', 'the simulator did not expect this adapter to open connections', wayOut);
     }
     throw new AssayError(

@@ -1,4 +1,5 @@
 import type { NodeId } from '../kernel/ids.js';
+import type { Connect } from './transport.js';
 
 /** A request as a node gets it. */
 export interface Request {
@@ -32,7 +33,7 @@ export interface Request {
 /** A request as the caller writes it. Default method: `POST` with a body, otherwise `GET`. Default timeout: 5 s. */
 export type RequestOptions = Omit<Request, 'method' | 'timeoutMs'> & Partial<Pick<Request, 'method' | 'timeoutMs'>>;
 
-const DEFAULT_TIMEOUT_MS = 5000;
+export const DEFAULT_TIMEOUT_MS = 5000;
 
 export function withDefaults(request: RequestOptions): Request {
   if (request.method !== undefined && request.timeoutMs !== undefined) return request as Request;
@@ -88,6 +89,8 @@ export type AddressOf = (node: NodeId, port?: string) => Address;
 /** Sends requests to the nodes: over HTTP, or inside the simulator. */
 export interface Requests {
   request(node: NodeId, request: RequestOptions): Promise<Reply>;
+  /** What `tcpConnection` builds on. Only servers have it. */
+  readonly connect?: Connect | undefined;
   /** True only if it is known that no node has been asked to leave the cluster so far. A `status` may then ask less. */
   readonly hasFirstMembers?: boolean;
 }

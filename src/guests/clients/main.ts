@@ -1,5 +1,6 @@
 // The clients' process. It runs under the supervisor, so the sockets and timers of any library are simulated.
 import { writeSync } from 'node:fs';
+import { socketTransport } from '../../backends/socket-transport.js';
 import { completeSystem } from '../../core/contracts/adapter/complete-system.js';
 import { sharingPrepared } from '../../core/contracts/adapter/share-prepared.js';
 import type { Client, System } from '../../core/contracts/system.js';
@@ -12,7 +13,7 @@ import { Random } from '../../core/kernel/random.js';
 import { asError } from '../../core/kernel/thrown.js';
 import { importModule } from '../../core/modules/import-module.js';
 import type { Clock } from '../../core/ports/clock.js';
-import type { AddressOf, RequestOptions, Requests } from '../../core/ports/requests.js';
+import { type AddressOf, portNameOf, type RequestOptions, type Requests } from '../../core/ports/requests.js';
 import { Calls } from './calls.js';
 import type { NodePorts, OfClients, OfSimulator } from './functions.js';
 
@@ -50,6 +51,7 @@ const address: AddressOf = (node, name) => {
 
 const requestsOf = (via: number): Requests => ({
   request: (node, request) => calls.call('request', via, node, portable(request)),
+  connect: (node, port, receiver) => socketTransport(address(node, portNameOf(port, nodes.get(node))), receiver),
 });
 
 const warnings = new Set<string>();

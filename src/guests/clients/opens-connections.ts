@@ -18,8 +18,11 @@ const ANYTHING: unknown = new Proxy(() => {}, {
   apply: () => ANYTHING,
 });
 
-/** Caches {@link asksForAddress}. The key is the system's `client` function, which copies of a system share. */
-const known = new WeakMap<object, Promise<boolean | undefined>>();
+/** What a client uses first. Undefined if it uses none of these in time, or refuses the operation. */
+type FirstUse = 'address' | 'request' | 'connect' | undefined;
+
+/** Caches {@link firstUseOf}. The key is the system's `client` function, which copies of a system share. */
+const known = new WeakMap<object, Promise<FirstUse>>();
 
 /**
  * Whether the adapter's code opens connections of its own. An adapter that only uses `requests` does not need the
@@ -37,35 +40,45 @@ export async function opensConnections(system: System, options: unknown): Promis
     stateDigest,
   ];
   const takesAddress = askers.some((each) => (each?.length ?? 0) > 3);
-  // There is no client to try. A function with a rest parameter has the length 0.
-  if (system.programOfClient)
-    return takesAddress || askers.some((each) => each?.length === 0) || Boolean(system.setUp ?? system.afterStart);
+  // A function with a rest parameter has the length 0.
+  const othersMay =
+    takesAddress || askers.some((each) => each?.length === 0) || Boolean(system.setUp ?? system.afterStart);
+  // There is no client to try.
+  if (system.programOfClient) return othersMay;
   // A guest that runs in Docker too may need its ports only there.
-  if ((image ?? (runsInContainer ? undefined : guest))?.ports !== undefined) return true;
+  const ports = (image ?? (runsInContainer ? undefined : guest))?.ports;
+  // `ports: {}` asks for the process. A client that begins with HTTP may use a library on another port later.
+  if (ports) return othersMay || Object.keys(ports).length === 0 || (await firstUseOf(system, options)) !== 'connect';
   // WebAssembly and scripts run on machines without a supervisor, so only `ports` gives their clients a process.
-  if (guest) return mayHaveThreads(system, options) && (await asksForAddress(system, options)) === true;
+  if (guest) {
+    const first = mayHaveThreads(system, options) && (await firstUseOf(system, options));
+    return first === 'address' || (first === 'connect' && takesAddress);
+  }
   if (!image) return false;
   // If in doubt, assume that it does: every client works in the clients' process.
-  return takesAddress || ((await asksForAddress(system, options)) ?? true);
+  return takesAddress || ((await firstUseOf(system, options)) ?? 'address') === 'address';
 }
 
-/** Undefined if the trial client does neither in time, or refuses the operation. */
-async function asksForAddress(system: System, options: unknown): Promise<boolean | undefined> {
-  if (options === undefined) return false;
+async function firstUseOf(system: System, options: unknown): Promise<FirstUse> {
+  if (options === undefined) return 'request';
   if (!known.has(system.client)) known.set(system.client, tryClient(system, options));
   return known.get(system.client);
 }
 
-/**
- * Starts an operation against a dummy cluster, to see whether the client first asks for an address or sends a request.
- */
-function tryClient(system: System, options: unknown): Promise<boolean | undefined> {
+/** Starts an operation against a dummy cluster. */
+function tryClient(system: System, options: unknown): Promise<FirstUse> {
   let timer: NodeJS.Timeout;
-  return new Promise<boolean | undefined>((resolve) => {
+  return new Promise<FirstUse>((resolve) => {
     timer = setTimeout(resolve, PATIENCE_MS, undefined);
-    const requests: Requests = { request: () => new Promise(() => resolve(false)) };
+    const requests: Requests = {
+      request: () => new Promise(() => resolve('request')),
+      connect() {
+        resolve('connect');
+        return { clock: STANDING, write: () => {}, close: () => {} };
+      },
+    };
     const address: AddressOf = () => {
-      resolve(true);
+      resolve('address');
       throw new Error('there is no cluster');
     };
     const context = { options: options as never, nodes: ['n1'], id: 'c0', timeoutMs: 1000, prepared: ANYTHING };

@@ -94,6 +94,7 @@ class Examination {
     const { clock, requests } = observed.cluster;
     let batch = { timeUs: -1 as Micros, nodes: new Set<NodeId>() };
     return {
+      connect: requests.connect,
       request: async (node, request) => {
         if (batch.timeUs !== clock.nowUs()) batch = { timeUs: clock.nowUs(), nodes: new Set() };
         const { tries } = this;

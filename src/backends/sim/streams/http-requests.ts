@@ -10,6 +10,7 @@ import { type HttpAnswer, parseAnswer } from './http-answer.js';
 import { IdleConnections } from './idle-connections.js';
 import type { Socket } from './socket.js';
 import type { Tcp } from './tcp.js';
+import { simulatedTransport } from './transport.js';
 
 const EMPTY_LINE = Buffer.from('\r\n\r\n');
 
@@ -31,7 +32,14 @@ export function simulatedHttp(context: Context): Requests {
   return {
     request: (node, request) =>
       new Promise((resolve) => new Call(context, idle, node, withDefaults(request), resolve).start()),
+    connect: (node, port, receiver) =>
+      simulatedTransport(context, { host: node, port: portNumberOf(port, context.portsOf(node)) }, receiver),
   };
+}
+
+function portNumberOf(port: Request['port'], own: ReturnType<Context['portsOf']>): number {
+  const name = portNameOf(port, own);
+  return name === undefined ? own.clientPort : (own.ports?.[name] as number);
 }
 
 class Call {
@@ -54,7 +62,7 @@ class Call {
     const { method, headers, payload = Buffer.alloc(0) } = encodeRequest(request);
     const own = context.portsOf(node);
     const portName = portNameOf(request.port, own);
-    this.port = portName === undefined ? own.clientPort : (own.ports?.[portName] as number);
+    this.port = portNumberOf(request.port, own);
     // Idle connections are kept only to the client port.
     const usual = context.keepsConnections && portName === undefined ? 'keep-alive' : 'close';
     this.sharesConnection = portName === undefined && (headers.connection ?? usual).toLowerCase() === 'keep-alive';
