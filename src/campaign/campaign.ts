@@ -66,6 +66,9 @@ export function runCampaign(
 /** Time between two writes of the record while no run is stored. Writing takes longer than a short run. */
 const WRITE_MS = 5000;
 
+/** The most time that such writes take. The page of a program with thousands of functions is written less often. */
+const WRITING_SHARE = 0.01;
+
 /**
  * What happens to a search's simulated runs after the user interrupts it. Most end within the `grace`. The others are
  * stopped and judged as far as they got. A thread that has not obeyed by `abandon` is terminated.
@@ -306,7 +309,7 @@ class Loop {
   private async withSpotCheck(request: RunRequest, listeners: Listeners): Promise<RunSummary> {
     const comparesForMs = hasGuests(request.options, this.environment.catalogue) ? this.spotChecks.take() : undefined;
     if (comparesForMs === undefined) return await this.onPool(request, listeners);
-    const run = await this.onPool({ ...request, comparesForMs }, listeners);
+    const run = await this.onPool({ ...request, comparesForMs, comparesPrefix: this.spotChecks.isFirst }, listeners);
     this.spotChecks.settle(comparesForMs, Math.min(comparesForMs, run.spentMs?.repeats ?? 0));
     return run;
   }
@@ -426,9 +429,9 @@ class Loop {
   private write(): void {
     const { folder, record, strategy, environment } = this;
     record.wallMs = this.elapsedMs();
-    const writing = new Stopwatch();
+    const [writing, beganMs] = [new Stopwatch(), Date.now()];
     record.progress = writeCampaign(folder, record, strategy.rules, environment.store).progress;
     addTime(record, writing.read());
-    this.dueMs = Date.now() + WRITE_MS;
+    this.dueMs = Date.now() + Math.max(WRITE_MS, (Date.now() - beganMs) / WRITING_SHARE);
   }
 }

@@ -132,7 +132,7 @@ async function performOnce(
     dropReplayableTrace: true,
     repeating,
   };
-  const environment = comparesForMs === undefined ? once : comparing(once, comparesForMs);
+  const environment = comparesForMs === undefined ? once : comparing(once, comparesForMs, request.comparesPrefix);
   const { replayable } = traitsOf(options.backend, catalogue);
   if (replayable && (keeps !== 'always' || !judgesService)) {
     let isKept = false;

@@ -49,6 +49,11 @@ export class SpotChecks {
     return forMs;
   }
 
+  /** Whether the last {@link take} was the first. That check would be much of a short campaign, so it compares a prefix. */
+  get isFirst(): boolean {
+    return this.runs === 1;
+  }
+
   /** Gives back the time that a check has not needed. */
   settle(forMs: number, tookMs: number): void {
     if (Number.isFinite(forMs)) this.takenMs += tookMs - forMs;

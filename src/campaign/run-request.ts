@@ -53,6 +53,8 @@ export interface RunRequest {
   readonly traces?: boolean | undefined;
   /** The real time for a second execution, which the check `determinism` compares with the first. Default: none. */
   readonly comparesForMs?: number | undefined;
+  /** Whether that execution of Linux programs ends soon after their first acknowledged operation. Default: false. */
+  readonly comparesPrefix?: boolean | undefined;
   /**
    * For runs on servers: whether the run needs the machine to itself, because it takes measurements or uses all
    * resources. Default: false.

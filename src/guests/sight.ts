@@ -62,11 +62,15 @@ export class Sight implements Functions {
   ) {}
 
   all(): SeenFunction[] {
-    return [...this.known.values()].map(({ mayHide, ...each }) => ({
-      ...each,
+    return [...this.known.values()].map((each) => ({
+      name: each.name,
+      file: each.file,
+      line: each.line,
+      package: each.package,
+      isListed: each.isListed,
       firstUs: this.firstUs.get(each.name),
       firstNode: this.firstNodes.get(each.name),
-      mayHaveRun: mayHide || this.hosted.has(each.name),
+      mayHaveRun: each.mayHide || this.hosted.has(each.name),
     }));
   }
 

@@ -109,8 +109,8 @@ export default defineSystem({
   client: (context) =>
     connectedClient<Client>(context, {
       async connect(node) {
-        const library = await clientLibrary('node-zookeeper-client', () => import('node-zookeeper-client'));
         const { host, port } = context.address(node, 'zookeeper');
+        const library = await clientLibrary('node-zookeeper-client', () => import('node-zookeeper-client'));
         const client = library.default.createClient(`${host}:${port}`, { sessionTimeout: 5000 });
         client.connect();
         connectionOf(client).connect = () => undefined;

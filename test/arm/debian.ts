@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { $ } from 'execa';
-import { cacheFolder } from '../../src/backends/cache-folder.js';
+import { cacheFolder } from '../../src/core/modules/cache-folder.js';
 import { makeDisk } from './emulator.js';
 
 /** Debian's packages, by the names that `--kernel` takes. The second can trap the counter, and has pages of 16 KiB. */

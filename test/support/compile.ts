@@ -13,8 +13,8 @@ import {
 } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { cacheFolder } from '../../src/backends/cache-folder.js';
 import { findInPath } from '../../src/backends/process/command.js';
+import { cacheFolder } from '../../src/core/modules/cache-folder.js';
 
 const GUESTS = resolve('test/guests');
 

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { cacheFolder } from '../../backends/cache-folder.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
+import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 import { type Calibration, calibrationSchema } from '../../results/store/calibration.js';
 import type { RunOptions } from '../../results/store/run-record.js';

@@ -3,6 +3,7 @@ import type { LoadFnOutput, LoadHook, ResolveFnOutput, ResolveHook, ResolveHookC
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type * as swc from '@swc/wasm-typescript';
+import { cachedOnDisk } from '../modules/disk-cache.js';
 
 /**
  * Hooks that let Node import users' TypeScript: a plugin, its test, or a model. Such a file is always an ES module,
@@ -67,7 +68,11 @@ function loadTypeScript(url: string): LoadFnOutput | undefined {
   const [file = ''] = url.split(/[?#]/);
   if (!/^file:.*\.m?ts$/.test(file) || file.includes('/node_modules/')) return undefined;
   const path = fileURLToPath(file);
-  const { code, map } = compileTypeScript(readFileSync(path, 'utf8'), path);
+  const source = readFileSync(path, 'utf8');
+  const { version }: { version: string } = createRequire(import.meta.url)('@swc/wasm-typescript/package.json');
+  const { code, map } = cachedOnDisk(['typescript', path], [source, version, String(compileTypeScript)], () =>
+    compileTypeScript(source, path),
+  );
   return { format: 'module', source: map === undefined ? code : code + sourceMapComment(map), shortCircuit: true };
 }
 

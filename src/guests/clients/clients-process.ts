@@ -9,6 +9,8 @@ import type { AfterStartContext, SetUpContext } from '../../core/contracts/syste
 import { AssayError, invariant, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
+import { cacheFolder } from '../../core/modules/cache-folder.js';
+import { CACHE_VARIABLE } from '../../core/modules/disk-cache.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import type { Halt } from '../guest.js';
 import { GuestLog } from '../hosting/guest-log.js';
@@ -156,7 +158,7 @@ export class ClientsProcess {
       clock,
       tcp,
       random: options.random.fork('clients process'),
-      env: { ...env, TMPDIR: DATA_FOLDER, UV_THREADPOOL_SIZE: '1' },
+      env: { ...env, TMPDIR: DATA_FOLDER, UV_THREADPOOL_SIZE: '1', [CACHE_VARIABLE]: cacheFolder() },
       start(machine) {
         const launch = launchOf(command, machine);
         // An adapter may read any file, such as a server's configuration.

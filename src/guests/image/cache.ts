@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheFolder } from '../../backends/cache-folder.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
+import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 
 /** What an image says about its program and its folders. */

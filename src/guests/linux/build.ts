@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { ARCHITECTURES } from '../../backends/architecture.js';
-import { cacheFolder } from '../../backends/cache-folder.js';
 import { findInPath } from '../../backends/process/command.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
+import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 
 /** The paths of the compiled supervisor and its vDSO. */
@@ -22,6 +23,9 @@ const VDSO_FLAGS = [
   '-Wl,-soname,linux-vdso.so.1,--build-id=none,-T,vdso/vdso.lds',
 ];
 
+/** The folders of builds, by processor and flags. A thread hashes the sources once. */
+const names = new Map<string, string>();
+
 /**
  * Compiles the supervisor on first use, and caches it for later runs. `ASSAY_SUPERVISOR_FLAGS` adds flags of the
  * compiler, such as those of a sanitizer.
@@ -31,10 +35,12 @@ const VDSO_FLAGS = [
  */
 export async function buildSupervisor(processor: string = process.arch): Promise<Build> {
   const flags = ['-std=gnu11', '-O1', ...(process.env.ASSAY_SUPERVISOR_FLAGS?.split(' ').filter(Boolean) ?? [])];
-  const files = sourcesFor(processor);
-  const hash = createHash('sha256').update(`${flags} ${VDSO_FLAGS}`);
-  for (const file of files) hash.update(readFileSync(join(SOURCES, file)));
-  const folder = join(cacheFolder(), `supervisor-${hash.digest('hex').slice(0, 16)}`);
+  const name = getOrAdd(names, `${processor} ${flags}`, () => {
+    const hash = createHash('sha256').update(`${flags} ${VDSO_FLAGS}`);
+    for (const file of sourcesFor(processor)) hash.update(readFileSync(join(SOURCES, file)));
+    return `supervisor-${hash.digest('hex').slice(0, 16)}`;
+  });
+  const folder = join(cacheFolder(), name);
   const build = buildIn(folder);
   if (isComplete(build)) return build;
 
@@ -44,7 +50,7 @@ export async function buildSupervisor(processor: string = process.arch): Promise
   try {
     for (const each of [drafts, folder]) makeFolder(each);
     await compile([...VDSO_FLAGS, `@${processor}/vdso.flags`, '-I', processor, '-o', draft.vdso, 'vdso/vdso.c']);
-    const units = files.filter((name) => /(?<!vdso)\.c$/.test(name));
+    const units = sourcesFor(processor).filter((name) => /(?<!vdso)\.c$/.test(name));
     await compile([...flags, '-I', processor, '-o', draft.supervisor, ...units]);
     renameSync(draft.vdso, build.vdso);
     renameSync(draft.supervisor, build.supervisor);

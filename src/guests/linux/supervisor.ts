@@ -56,6 +56,9 @@ export class Supervisor {
   }
 }
 
+/** The builds that this thread has tried. Each plan of a run asks again. */
+const working = new Set<string>();
+
 /**
  * Builds the supervisor, and lets it run `true`.
  *
@@ -73,8 +76,11 @@ export async function workingSupervisor(): Promise<Build> {
     throw new NeedsContainer(`${only} ${platform}`, wayOut);
   }
   const build = await buildSupervisor();
-  const failure = tryOut(build);
-  if (failure === undefined) return build;
+  const failure = working.has(build.supervisor) ? undefined : tryOut(build);
+  if (failure === undefined) {
+    working.add(build.supervisor);
+    return build;
+  }
   const message = `the supervisor of Linux programs does not work here (${failure})`;
   if (!failure.startsWith('user namespaces')) throw new AssayError('unsupported', message, OTHER_WAYS);
   throw new NeedsContainer(message, `${ALLOW_NAMESPACES} ${OTHER_WAYS}`);

@@ -104,6 +104,8 @@ export async function loadPluginFiles(files: PluginFiles): Promise<Catalogue> {
 }
 
 async function catalogueOf(filesOf: (kind: PluginKind) => readonly string[]): Promise<Catalogue> {
+  // Load Assay's own first. A user's file installs hooks, which slow down all later imports.
+  for (const kind of PLUGIN_KINDS) for (const file of filesOf(kind).filter(isBuiltInFile)) await loadPlugin(file, kind);
   const plugins = {
     systems: await loadKind<System>('systems', filesOf('systems')),
     workloads: await loadKind<Workload>('workloads', filesOf('workloads')),

@@ -9,6 +9,9 @@ export const DETERMINISM = 'determinism';
 /** Only this many events are compared. That suffices, because runs that differ do so early. */
 const MOST_EVENTS = 100_000;
 
+/** A prefix ends this many system calls after the first acknowledged operation. */
+const CALLS_OF_PREFIX = 5000;
+
 /** Characters shown before and after the first difference. */
 const SHOWN = { before: 60, after: 50 } as const;
 
@@ -25,20 +28,35 @@ interface Happening {
  */
 export class Happenings {
   readonly all: Happening[] = [];
+  private hasServed = false;
+  private callsSinceServed = 0;
+
+  constructor(readonly isPrefix = false) {}
+
+  get isFull(): boolean {
+    return this.all.length >= MOST_EVENTS || (this.isPrefix && this.callsSinceServed >= CALLS_OF_PREFIX);
+  }
 
   readonly listeners: Listeners = {
     onEvent: ({ timeUs, ...event }) => {
+      if (this.isFull) return;
+      this.hasServed ||= event.kind === 'ok';
       const quotesLog = event.kind === 'crash' || event.kind === 'note';
       const content = quotesLog ? `a ${event.kind}` : JSON.stringify(event);
       this.add(timeUs, event.kind === 'invoke' ? INVOKES : 'the history has', content);
     },
-    onSend: (timeUs, { from, to }, message) => this.add(timeUs, `${from} sends to ${to}`, textOf(message)),
+    onSend: (timeUs, { from, to }, message) => {
+      if (!this.isFull) this.add(timeUs, `${from} sends to ${to}`, textOf(message));
+    },
     onDiskStep: (timeUs, node, step, path) => this.add(timeUs, `${node} does on its disk`, `${step} ${path}`),
-    onCall: (timeUs, node, text) => this.add(timeUs, `${node} ${CALLS}`, text),
+    onCall: (timeUs, node, text) => {
+      this.add(timeUs, `${node} ${CALLS}`, text);
+      if (this.hasServed) this.callsSinceServed++;
+    },
   };
 
   private add(timeUs: number, what: string, content: string): void {
-    if (this.all.length < MOST_EVENTS) this.all.push({ timeUs, what, content });
+    if (!this.isFull) this.all.push({ timeUs, what, content });
   }
 }
 
@@ -55,12 +73,14 @@ function textOf(message: unknown): string {
  * and the two are compared. The check is left out if the run failed, found a violation or ran out of time.
  *
  * @param forMs the real time for the second execution. If that is cut off, the events so far are compared.
+ * @param isPrefix whether Linux programs are compared only until they have served for a moment
  */
 export function comparing<Environment extends TrialEnvironment>(
   environment: Environment,
   forMs = Number.POSITIVE_INFINITY,
+  isPrefix = false,
 ): Environment {
-  const first = new Happenings();
+  const first = new Happenings(isPrefix);
   const { signal, repeating = (work) => work() } = environment;
   let comparison: Promise<CheckResult | undefined> | undefined;
   const review: RunEnvironment['review'] = async (checks, error, played) => {
@@ -91,10 +111,9 @@ async function compareWithRepeat(
   { catalogue, signal, needsOnlyVerdict = false, onProgress = () => {}, limits }: TrialEnvironment,
   forMs: number,
 ): Promise<CheckResult | undefined> {
-  const second = new Happenings();
+  const second = new Happenings(first.isPrefix);
   const untilMs = performance.now() + forMs;
-  const leftMs = () =>
-    second.all.length < MOST_EVENTS ? Math.min(untilMs - performance.now(), limits?.leftMs?.() ?? forMs) : 0;
+  const leftMs = () => (second.isFull ? 0 : Math.min(untilMs - performance.now(), limits?.leftMs?.() ?? forMs));
   const record = await performTrial(options, {
     catalogue,
     signal,

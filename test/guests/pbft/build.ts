@@ -3,9 +3,9 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, r
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
-import { cacheFolder } from '../../../src/backends/cache-folder.js';
 import { applyPatch } from '../../../src/consensus/patches/apply.js';
 import { getOrAdd } from '../../../src/core/kernel/maps.js';
+import { cacheFolder } from '../../../src/core/modules/cache-folder.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const SOURCES = ['src/consensus', 'src/core', 'test/guests/pbft'];

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { messageOf } from '../../../core/kernel/errors.js';
-import { cacheFolder } from '../../cache-folder.js';
+import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { packageFolder } from '../../package-files.js';
 import { type Command, findInPath } from '../command.js';
 import { whyDeafToPreload } from './binary-kind.js';

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheFolder } from '../../../backends/cache-folder.js';
+import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { readPart } from '../../../core/reading/files.js';
 import { Elf } from '../places/elf.js';
 import { type GoFunction, goTable } from '../places/go-table.js';

@@ -1,7 +1,9 @@
 import { statSync } from 'node:fs';
-import { posix } from 'node:path';
+import { join, posix } from 'node:path';
+import { packageFolder, runsFromSource } from '../../../backends/package-files.js';
 import { count } from '../../../core/kernel/count.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
+import { cachedOnDisk, versionOfFile } from '../../../core/modules/disk-cache.js';
 import { functionsNamed, lockName, lockOf } from '../../../core/ports/function-names.js';
 import type { CodeFunction } from '../../sight.js';
 import type { Declared } from './body.js';
@@ -65,7 +67,7 @@ interface Candidate extends Declared {
 const known = new Map<string, Places>();
 
 /**
- * Reads a file once in each thread. A malformed file has no places.
+ * Reads a file once, and keeps the result for other threads and commands. A malformed file has no places.
  *
  * @param path as the program sees it
  */
@@ -79,28 +81,50 @@ function readPlaces(path: string, onMachine: (path: string) => string, choice: C
   const elf = Elf.open(onMachine(path));
   if (!elf) return NO_PLACES;
   const binary = posix.basename(path);
-  const { role = 'own', packages, awaited = [] } = choice;
+  const { role = 'own', awaited = [] } = choice;
   try {
     const counts = role === 'own' || [binary, ...mentionedSources(elf)].some(isOfConsensus);
     if (!counts && awaited.length === 0) return NO_PLACES;
-    const go = goCode(elf, binary);
-    const code = go ?? nativeCode(elf, debugFileOf(elf, path, onMachine) ?? elf, binary);
-    const all = candidatesIn(code);
-    const { chosen, limits } = packages
-      ? { chosen: (counts ? all : []).filter((each) => isInPackages(each, packages, code, binary)), limits: [] }
-      : usualChoice(counts ? all : [], binary);
-    const counted = new Set(chosen.map(({ name }) => name));
-    const others = all
-      .filter(({ name, origin }) => origin !== 'standard' && !counted.has(name))
-      .map(({ name }) => name);
-    const extra = new Set(awaited.flatMap((given) => functionsNamed(lockOf(given).function, others)));
-    const unread = go ? undefined : whyNoGoCode(elf, binary);
-    const unseen = unread ? [unread] : code.limitsOf(code.bodies.filter((body) => counted.has(code.nameOf(body))));
-    return { ...collect(elf, code, counted, extra), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
+    const debugFile = debugFileOf(elf, path, onMachine);
+    const read = () => choose(elf, { debugFile, binary, counts }, choice);
+    // Only a build has one file that changes with all of this code.
+    if (runsFromSource()) return withEntries(read());
+    const assay = join(packageFolder(), 'dist/src/cli/main.js');
+    const files = [assay, elf.path, debugFile?.path ?? elf.path];
+    return withEntries(cachedOnDisk(['places', assay, elf.path, choice], files.map(versionOfFile), read));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { ...NO_PLACES, limits: [`The functions of ${binary} cannot be read.`] };
   }
+}
+
+function choose(
+  elf: Elf,
+  {
+    debugFile,
+    binary,
+    counts,
+  }: { readonly debugFile: Elf | undefined; readonly binary: string; readonly counts: boolean },
+  { packages, awaited = [] }: Choice,
+): Omit<Places, 'entries'> {
+  const go = goCode(elf, binary);
+  const code = go ?? nativeCode(elf, debugFile ?? elf, binary);
+  const all = candidatesIn(code);
+  const { chosen, limits } = packages
+    ? { chosen: (counts ? all : []).filter((each) => isInPackages(each, packages, code, binary)), limits: [] }
+    : usualChoice(counts ? all : [], binary);
+  const counted = new Set(chosen.map(({ name }) => name));
+  const others = all.filter(({ name, origin }) => origin !== 'standard' && !counted.has(name)).map(({ name }) => name);
+  const extra = new Set(awaited.flatMap((given) => functionsNamed(lockOf(given).function, others)));
+  const unread = go ? undefined : whyNoGoCode(elf, binary);
+  const unseen = unread ? [unread] : code.limitsOf(code.bodies.filter((body) => counted.has(code.nameOf(body))));
+  return { ...collect(elf, code, counted, extra), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
+}
+
+function withEntries(places: Omit<Places, 'entries'>): Places {
+  const entries = new Map(places.functions.map(({ name }) => [name, [] as number[]]));
+  for (const [index, { begins }] of places.sites.entries()) for (const name of begins) entries.get(name)?.push(index);
+  return { ...places, entries };
 }
 
 function candidatesIn(code: Code): Candidate[] {
@@ -151,7 +175,7 @@ function collect(
   code: Code,
   counted: ReadonlySet<string>,
   extra: ReadonlySet<string>,
-): Omit<Places, 'limits'> {
+): Pick<Places, 'functions' | 'sites'> {
   const functions = new Map<string, CodeFunction>();
   const sites = new Map<number, Site>();
   const add = (raw: Declared): string | undefined => {
@@ -200,11 +224,9 @@ function collect(
   }
 
   const sorted = [...sites.values()].sort((left, right) => left.offset - right.offset);
-  const entries = new Map([...functions.keys()].map((name) => [name, [] as number[]]));
-  for (const [index, { begins }] of sorted.entries()) for (const name of begins) entries.get(name)?.push(index);
   const all = [...functions.values()].map((each) => ({
     ...each,
     mayHide: hiding.has(each.package) || !large.has(each.name),
   }));
-  return { functions: all, sites: sorted, entries };
+  return { functions: all, sites: sorted };
 }

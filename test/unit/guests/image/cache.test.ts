@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { describe, expect, it, vi } from 'vitest';
-import { cacheFolder } from '../../../../src/backends/cache-folder.js';
+import { cacheFolder } from '../../../../src/core/modules/cache-folder.js';
 import { listImages } from '../../../../src/guests/image/cache.js';
 import { temporaryFolder } from '../../../support/program.js';
 

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeFolder } from '../core/reading/files.js';
+import { makeFolder } from '../reading/files.js';
 
 /** The cache folder. Only this user can write to it, because its contents get executed. */
 export function cacheFolder(): string {
