@@ -160,8 +160,16 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     const known = failures.find((each) => sameFailure(each, seen));
     if (known && known.after !== seen.after) delete known.after;
     if (known?.awaitsShrinking && seen.story && !seen.awaitsShrinking) {
-      const { smallest, story, headline, unstored, keptOptions } = seen;
-      Object.assign(known, { smallest, story, headline, unstored, keptOptions, awaitsShrinking: undefined });
+      const { smallest, story, headline, unstored, keptOptions, keptTriggers } = seen;
+      Object.assign(known, {
+        smallest,
+        story,
+        headline,
+        unstored,
+        keptOptions,
+        keptTriggers,
+        awaitsShrinking: undefined,
+      });
     }
     if (known) addPlaces(known, seen.places);
     if (known) known.runs += seen.runs;

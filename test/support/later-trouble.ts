@@ -7,19 +7,19 @@ import type { RunEvent } from '../../src/core/history/events.js';
 import { applyReasons } from '../../src/results/verdict/apply-reasons.js';
 import { firstFailureOf } from '../../src/results/verdict/failure.js';
 import { setAside } from '../../src/results/verdict/known-findings.js';
-import { type Lapse, Lapses, WAYS_OUT } from '../../src/run/client-program/lapses.js';
+import { type ClientFailure, ClientFailures, WAYS_OUT } from '../../src/run/client-program/failures.js';
 
 /** The check of a program with ten clients that has failed at these times. Each restart takes 100 ms. */
-export function failedClient(kind: Lapse['kind'], ...timesUs: number[]): CheckResult {
-  const lapses = new Lapses(10);
-  lapses.onReady(0);
+export function failedClient(kind: ClientFailure['kind'], ...timesUs: number[]): CheckResult {
+  const failures = new ClientFailures(10);
+  failures.onReady(0);
   for (const timeUs of timesUs) {
-    lapses.add({ kind, sinceUs: timeUs, timeUs, what: 'failed', output: [] });
+    failures.add({ kind, sinceUs: timeUs, timeUs, what: 'failed', output: [] });
     if (kind === 'late') continue;
-    lapses.onDown(timeUs);
-    lapses.onReady(timeUs + 100_000);
+    failures.onDown(timeUs);
+    failures.onReady(timeUs + 100_000);
   }
-  return lapses.conclude(1e9) as CheckResult;
+  return failures.conclude(1e9) as CheckResult;
 }
 
 export function panic(timeUs: number, node = 'n1'): RunEvent {
@@ -28,7 +28,7 @@ export function panic(timeUs: number, node = 'n1'): RunEvent {
 
 const TROUBLE = fc.record({
   cut: fc.constantFrom(undefined, ...(['violation', 'standstill', 'events', 'time'] as const)),
-  client: fc.constantFrom(undefined, ...(Object.keys(WAYS_OUT) as Lapse['kind'][])),
+  client: fc.constantFrom(undefined, ...(Object.keys(WAYS_OUT) as ClientFailure['kind'][])),
   laterUs: fc.integer({ min: 1, max: 60_000_000 }),
   /** When the known crash was, as a share of the time until the last event. */
   knownAt: fc.double({ min: 0, max: 2, noNaN: true }),

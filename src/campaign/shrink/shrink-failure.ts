@@ -21,7 +21,15 @@ import { hasLess } from './size.js';
 export interface ShrinkSettings
   extends Pick<
     ShrinkEnvironment,
-    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'limits' | 'headroom' | 'threads' | 'onProgress'
+    | 'catalogue'
+    | 'signal'
+    | 'keptOptions'
+    | 'keptTriggers'
+    | 'leastNodes'
+    | 'limits'
+    | 'headroom'
+    | 'threads'
+    | 'onProgress'
   > {
   readonly store: ResultsStore;
   /** Whether the failure also gets a schedule and its story. */
@@ -36,7 +44,10 @@ export interface ShrinkSettings
  * The stored runs that show a failure best. `headline` describes `smallest`, and is absent if that is the original run.
  */
 export type ShrunkFailure = Required<Pick<FoundFailure, 'smallest'>> &
-  Pick<FoundFailure, 'story' | 'cameBack' | 'divergence' | 'unstored' | 'awaitsShrinking' | 'keptOptions'> & {
+  Pick<
+    FoundFailure,
+    'story' | 'cameBack' | 'divergence' | 'unstored' | 'awaitsShrinking' | 'keptOptions' | 'keptTriggers'
+  > & {
     headline?: string;
   };
 
@@ -123,6 +134,7 @@ export async function shrinkFailure(
     ...(smallest !== given && smallest.isFirst && { headline: leadOf(smallest.record).join(' ') }),
     ...(repeated.runs > 0 && !replayable && { cameBack: repeated }),
     ...(divergence && { divergence }),
+    keptTriggers: findingOf(told.record.checks, told.failure)?.anomaly.circumstances?.triggers ?? [],
     ...(keptOptions.length > 0 && { keptOptions }),
     ...(unstored && isCutShort && unstoredFile && { unstored: keepUnstored(unstored, unstoredFile) }),
     ...(events && { story: { runId: told.record.id, replay: told.record.replay, events, ...unfinished, ...whole } }),

@@ -33,6 +33,7 @@ import type { Recorded as RegisterOperation } from './stories/recorded.js';
 import { describeViolation } from './stories/registers-and-lists.js';
 import { describeWeakerModels } from './stories/weaker-models.js';
 import { StreamingCheck } from './streaming-check.js';
+import { UnjudgedRefusals } from './unjudged-refusals.js';
 
 export interface LinearizabilityOptions<State extends object = object> {
   /** The name of a built-in model, or your own. */
@@ -71,7 +72,7 @@ export type Judge = <State, Input, Output>(
 const LONG_STORY = 15;
 /** Maximum number of operations in a brief story. */
 const BRIEF_STORY = 12;
-/** A story of a user's model also tells so many of the latest updates before the violation. */
+/** A story that needs context also tells so many of the latest updates before the violation. */
 const LEADING_UPDATES = 6;
 /** Time for finding a brief story, in milliseconds. */
 const BRIEF_MS = 1000;
@@ -120,6 +121,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   private streaming: StreamingCheck<State, Input, Output, ClientOperation<Input, Output>> | undefined;
   /** Failed updates. If a read returns the value of one of them, the story names that update. */
   private readonly refused: ClientOperation<Input, Output>[] = [];
+  private readonly unjudged: UnjudgedRefusals | undefined;
   private acknowledged = 0;
   /** Whether any answer reveals something about the object's state. */
   private wasObserved = false;
@@ -132,10 +134,16 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   constructor(
     private readonly object: ObjectModel<State, Input, Output>,
     private readonly options: LinearizabilityOptions,
-  ) {}
+  ) {
+    if (typeof options.model !== 'string') this.unjudged = new UnjudgedRefusals(options.model.refusals);
+  }
 
   private get isUsersModel(): boolean {
     return typeof this.options.model !== 'string';
+  }
+
+  private get hasOwnStories(): boolean {
+    return ['cas-register', 'append-list'].includes(this.object.model.name);
   }
 
   observe(event: RunEvent): void {
@@ -176,14 +184,17 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     );
     const verdict = this.verdictOf(result);
     const decided = verdict !== 'unknown';
+    const warning = verdict === 'valid' && this.unjudged?.warning();
     const judged: CheckResult = {
       checker: this.name,
       verdict,
       ...(result.verdict === 'legal' && !decided && { reason: 'thin-evidence' }),
+      ...(warning && { caveat: 'warning' }),
       ...(verdict === 'valid' && !this.wasObserved && { caveat: 'not-judged' }),
       summary: [
         ...(this.initialValue && !decided ? ['The verdict depends on the initial value.'] : []),
         this.summary(result, anomalies),
+        ...(warning ? [warning] : []),
         ...(this.initialValue ? [this.initialValue.text] : []),
       ].join(' '),
       anomalies: decided ? anomalies : [],
@@ -252,6 +263,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
         : output === undefined
           ? { input, call, return: returned, process, end, node }
           : { input, output, call, return: returned, process, end, node };
+    this.unjudged?.observe(pair);
     if (isAnswer(pair)) this.answered++;
     this.wasObserved ||= isAnswer(pair) && !isBlindUpdate(pair);
     if (end === 'ok') this.acknowledged++;
@@ -282,7 +294,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   }: LinearizabilityResult<ClientOperation<Input, Output>>['partitions'][number]): Anomaly[] {
     if (violation === undefined) return [];
     const { forced, minimal } = violation;
-    const origins = this.isUsersModel ? this.leadingUpdates(violation) : violation.origins;
+    const origins = this.needsContext(violation) ? this.leadingUpdates(violation) : violation.origins;
     const whole = this.describe(key, violation, forced, origins, minimal);
     const closing = this.linearizablePart(key, violation);
     const length = new Set([...forced, ...origins]).size;
@@ -301,31 +313,46 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     ];
   }
 
-  /** The latest updates of an order that explains all results before the violation. */
-  private leadingUpdates({ prefix }: KeyViolation<ClientOperation<Input, Output>>): ClientOperation<Input, Output>[] {
-    const updates = prefix?.order.filter(({ input, output }) => !this.object.model.readOnly?.(input, output));
-    return updates?.slice(-LEADING_UPDATES) ?? [];
+  /** A read of too high a count is wrong whatever the increments returned, so the contradiction has none of them. */
+  private needsContext({ forced, origins }: KeyViolation<ClientOperation<Input, Output>>): boolean {
+    const isBare = origins.length === 0 && (forced.length === 1 || !forced.some(this.isUpdate));
+    return this.isUsersModel || (isBare && !this.hasOwnStories);
+  }
+
+  private readonly isUpdate = ({ input, output }: ClientOperation<Input, Output>): boolean =>
+    !this.object.model.readOnly?.(input, output);
+
+  /** The latest updates that began before the violation was proven. */
+  private leadingUpdates({
+    all,
+    forced,
+    prefix,
+  }: KeyViolation<ClientOperation<Input, Output>>): ClientOperation<Input, Output>[] {
+    const provenUs = Math.max(...forced.map((each) => each.return ?? each.call));
+    // The story of a user's model goes on with the state after this order.
+    const earlier = this.isUsersModel ? (prefix?.order ?? []) : all.filter(({ call }) => call < provenUs);
+    return earlier.filter(this.isUpdate).slice(-LEADING_UPDATES);
   }
 
   private describe(
     key: string,
-    { all }: KeyViolation<ClientOperation<Input, Output>>,
+    violation: KeyViolation<ClientOperation<Input, Output>>,
     forced: readonly ClientOperation<Input, Output>[],
     origins: readonly ClientOperation<Input, Output>[],
     minimal: boolean,
   ): Anomaly {
-    const { name } = this.object.model;
-    if (name !== 'cas-register' && name !== 'append-list') {
+    if (!this.hasOwnStories) {
       const shown = [...new Set([...origins, ...forced])].sort((left, right) => left.call - right.call);
+      const context = this.needsContext(violation) ? origins.filter((each) => !forced.includes(each)) : [];
       return describeObjectViolation({
         key,
-        ...(!this.isUsersModel && { minimal }),
+        ...(!this.isUsersModel && context.length === 0 && { minimal }),
         operations: shown.map((operation) => ({
           process: operation.process,
           text: this.textOf(operation),
           call: operation.call,
           ...(operation.return !== undefined && { return: operation.return }),
-          ...(this.isUsersModel && !forced.includes(operation) && { isContext: true }),
+          ...(context.includes(operation) && { isContext: true }),
         })),
       });
     }
@@ -337,7 +364,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
       initial: (this.object.model.init ?? null) as Scalar,
       forced: asRegister(forced),
       minimal,
-      all: asRegister(all),
+      all: asRegister(violation.all),
       complete: this.streaming === undefined,
       refused: asRegister(this.refused.filter(({ input }) => (input.key ?? '') === key)),
       // If the value is probably the initial value of all keys, do not suggest that it leaked from another key.

@@ -9,6 +9,7 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { StatusJudge } from '../reported-status.js';
 import { AVAILABILITY, Availability } from './availability.js';
 import { CatchUp, LEFT_BEHIND } from './catch-up.js';
+import { ClientErrors } from './client-errors.js';
 import { HEALED_MAJORITY, HealedMajority } from './healed-majority.js';
 import { Health } from './health.js';
 import { Leaderships } from './leaderships.js';
@@ -77,6 +78,7 @@ export class Liveness {
   private readonly lateCatchUp: CatchUp | undefined;
   private readonly leaderships: Leaderships;
   private readonly members = new Members();
+  readonly clientErrors = new ClientErrors();
   private readonly unserved: Unserved;
   private readonly standstill: Standstill | undefined;
 
@@ -132,6 +134,7 @@ export class Liveness {
     this.leaderships.observe(event);
     this.members.observe(event);
     this.unserved.observe(event);
+    this.clientErrors.observe(event);
     this.standstill?.observe(event);
     this.lateCatchUp?.observe(event);
   }

@@ -35,7 +35,8 @@ export interface StateMachine<State extends object = object> {
   apply(state: State, operation: Operation): Outcome;
   /**
    * The errors with which `apply` refuses, such as `cas-mismatch`. The model must agree with a client that reports one.
-   * Any other failure, such as "not the leader", only says that nothing happened. Default: none.
+   * Any other failure, such as "not the leader", only says that nothing happened. The check warns of those that look like
+   * refusals. Default: none.
    */
   readonly refusals?: readonly string[];
   /** Each `f` that never changes the state. Naming them makes the check quicker. Default: `read`. */

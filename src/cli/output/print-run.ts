@@ -6,6 +6,8 @@ import { renderUnusual } from '../../results/report/unusual-text.js';
 import { REPORT_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { readUnusual } from '../../results/store/unusual-file.js';
+import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
+import { NOT_READY } from '../../results/verdict/slow-service.js';
 import { pointerOfChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
@@ -17,10 +19,8 @@ export function printRun(record: RunRecord, folder: RunFolder | undefined, sessi
   const unusual = folder && readUnusual(folder);
   if (unusual) session.print(`\n${renderUnusual(unusual)}\n`);
   if (record.facts.notUsed !== undefined) session.print(`Not used: ${record.facts.notUsed}`);
-  // A crash names the refusals that may have caused it. For other violations, the list is a false trail.
-  if (record.facts.refused !== undefined && record.verdict === 'unknown') {
-    session.print(`The simulator refused: ${record.facts.refused}`);
-  }
+  const refused = record.facts.refusedSinceServing;
+  if (refused !== undefined && hasNeverServed(record)) session.print(`The simulator refused: ${refused}`);
   const pointer = pointerOfChecks(record.checks);
   if (pointer !== undefined) session.print(pointer);
   if (folder && existsSync(folder.file(REPORT_FILE))) session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
@@ -29,4 +29,10 @@ export function printRun(record: RunRecord, folder: RunFolder | undefined, sessi
     session.print(`Debug: npx assay debug ${runWord(dirname(folder.path), record.id)}`);
   if (record.facts.replayDoubt !== undefined) session.print(`A replay may differ: ${record.facts.replayDoubt}.`);
   if (record.error?.wayOut !== undefined) session.note(record.error.wayOut);
+}
+
+/** Only then are the simulator's refusals a lead. A crash names those that may have caused it, and other errors have their advice. */
+function hasNeverServed({ verdict, error, counts, checks }: RunRecord): boolean {
+  const isOfClient = checks.some((check) => check.checker === CLIENT_CHECK && check.verdict === 'unknown');
+  return verdict === 'unknown' && (error ? error.code === NOT_READY : counts.ok === 0 && !isOfClient);
 }

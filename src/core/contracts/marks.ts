@@ -31,6 +31,7 @@ export const MARK_REASONS = [
   'real-timers',
   'of-client',
   'client-failed',
+  'client-threw',
   'known',
   'after-known',
   'heavy-load',

@@ -41,13 +41,15 @@ export class Caveats {
   }
 }
 
-/** The facts `refused` and `replayDoubt` of a run. */
+/** The facts `refused`, `refusedSinceServing` and `replayDoubt` of a run. */
 export function factsOfCaveats(nodes: readonly (readonly [string, Caveats])[]): Record<string, string> {
   const refused = [...new Set(nodes.flatMap(([, { refused }]) => [...refused]))];
   const more = refused.length > MOST_LISTED ? `, and ${refused.length - MOST_LISTED} more` : '';
+  const suspects = new Set(nodes.flatMap(([, caveats]) => caveats.suspectsAt(Infinity)));
   const [doubt] = nodes.flatMap(([id, { doubts }]) => [...doubts].map((why) => `${id} ${why}`));
   return {
     ...(refused.length > 0 && { refused: refused.slice(0, MOST_LISTED).join(', ') + more }),
+    ...(suspects.size > 0 && { refusedSinceServing: [...suspects].join(', ') }),
     ...(doubt !== undefined && { replayDoubt: doubt }),
   };
 }

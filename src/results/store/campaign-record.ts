@@ -78,6 +78,8 @@ export const foundFailureSchema = failureSchema.extend({
   unstored: z.string().optional(),
   /** Present if no time has been found yet to shrink it. `--resume` then does that. */
   awaitsShrinking: z.boolean().optional(),
+  /** The triggers that it still had in its smallest run. It needs no others. */
+  keptTriggers: z.array(z.string()).readonly().optional(),
   /** The system's options that shrinking has tried in vain to reset. */
   keptOptions: z.array(z.string()).optional(),
   /** What sets the run of `story`, or else `smallest`, apart from the valid runs. Added when the campaign ends. */

@@ -9,7 +9,7 @@ import { failureOf, nameOf, sameFailure } from './failure.js';
 import { judge, type Standard } from './judge.js';
 import { causeAmong, isApart, sightingOf } from './sightings.js';
 import { byVerdict, runsIn, type Tally, tallyOf } from './tally.js';
-import { triggerOf } from './triggers.js';
+import { neededTriggerOf } from './triggers.js';
 
 /** The verdict without the runs that had only known failures. It is unknown if no other run is left. */
 export function verdictWithout(known: Pick<KnownState, 'runs'>, tally: Tally, standard: Standard): Verdict {
@@ -95,10 +95,10 @@ function entryOf(seen: Sighting, { failures = [], sightings = [] }: CampaignReco
     const isClose = seen.atOnce.includes(nameOf(cause)) || seen.runs >= LEAST_RUNS_TOGETHER;
     return { ...entry, after: nameOf(cause), ...(isClose && { reason: `It seems to follow from ${nameOf(cause)}.` }) };
   }
-  const trigger = TRIGGERS.find((each) => each === triggerOf(seen));
   const earlier = sightings.filter((other) => seen.behind.includes(nameOf(other)));
   const [first] = seen.behind;
   const found = failures.find((failure) => sameFailure(failure, seen));
+  const trigger = TRIGGERS.find((each) => each === neededTriggerOf(seen, found));
   const after = found && !found.after ? undefined : first;
   const standsAlone = isApart(seen, earlier) || (found !== undefined && trigger !== undefined && seen.times > 1);
   return after && !standsAlone ? { ...entry, after } : { ...entry, ...(trigger && { with: [trigger] }) };

@@ -1,6 +1,7 @@
 // Every reason for which a finding does not count as a violation. `applyReasons` applies them.
 
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import type { ClientErrors } from '../../checkers/liveness/client-errors.js';
 import type { Health } from '../../checkers/liveness/health.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { Anomaly, CheckResult, DoubtReason } from '../../core/contracts/checker.js';
@@ -39,6 +40,7 @@ export interface Reason {
 export interface RunFacts extends Ending {
   /** How much time an overloaded machine has lost in a period. */
   readonly machine?: Pick<Health, 'lostUs'>;
+  readonly clientErrors?: ClientErrors;
   readonly isKnown?: (check: CheckResult, anomaly: Anomaly) => boolean;
   /** The findings that follow from known failures. */
   readonly consequences?: ReadonlySet<Anomaly>;
@@ -107,6 +109,11 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
         checkers.some((each) => each.name === checker && each.class === 'liveness');
       return isOutage ? explainsOutage(client, checker, anomaly) : explainsAnswers(client, anomaly);
     },
+  },
+  'client-threw': {
+    effect: 'doubted',
+    because: "the client's own code kept throwing",
+    covers: ({ anomaly }, { clientErrors }) => clientErrors?.behind(anomaly) ?? false,
   },
   known: {
     effect: 'excused',

@@ -1,4 +1,5 @@
 import { kindsWith } from '../../core/ports/fault-kinds.js';
+import type { FoundFailure } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { TriggerCounts } from '../store/sightings.js';
 
@@ -33,6 +34,12 @@ export function triggerOf({ times, triggers }: TriggerCounts, share = 1): string
   return triggers
     .filter(({ near, closest }) => near >= share * times && closest >= LEAST_CLOSEST * times)
     .sort((left, right) => right.closest - left.closest)[0]?.name;
+}
+
+/** The same, but none that shrinking could do without. That was near each occurrence by chance. */
+export function neededTriggerOf(seen: TriggerCounts, found: FoundFailure | undefined): string | undefined {
+  const triggers = seen.triggers.filter(({ name }) => found?.keptTriggers?.includes(name) !== false);
+  return triggerOf({ ...seen, triggers });
 }
 
 /** Whether the trigger was near at least half of the occurrences. */

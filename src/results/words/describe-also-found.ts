@@ -2,12 +2,12 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import { nameOf, sameFailure } from '../verdict/failure.js';
 import { type CountedFailure, sightingOf } from '../verdict/sightings.js';
-import { triggerOf } from '../verdict/triggers.js';
+import { neededTriggerOf } from '../verdict/triggers.js';
 
 /** What came with a failure: its trigger, and the violations that followed it in its first run. */
 export function describeAlsoFound({ failure, signs }: CountedFailure, record: CampaignRecord): string[] {
   const seen = sightingOf(failure, record);
-  const trigger = seen && seen.times > 1 && triggerOf(seen);
+  const trigger = seen && seen.times > 1 && neededTriggerOf(seen, failure);
   // An entry with `after` or another place may have missed for that reason.
   const known = record.known?.failures.find(
     (entry) => entry.with?.length && !entry.after && entry.place === failure.place && sameFailure(entry, failure),

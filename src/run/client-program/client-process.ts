@@ -4,7 +4,7 @@ import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.j
 import type { Clock, TimerHandle } from '../../core/ports/clock.js';
 import type { ProgramEnd, ProgramStart, RunningProgram } from '../../core/ports/programs.js';
 import type { GuestLog } from '../../guests/hosting/guest-log.js';
-import type { Lapse } from './lapses.js';
+import type { ClientFailure } from './failures.js';
 import type { Lines, Request, Said } from './lines.js';
 
 const MOST_BYTES = { stdout: 2 ** 26, stderr: 2 ** 16 } as const;
@@ -16,7 +16,7 @@ const MOST_GRACE_MS = 1500;
 /** A program that leaves a request unanswered for so much longer counts as hung. */
 const HUNG_MS = 3000;
 
-/** An outcome, with the node as the program has named it. `isLost`: the outcome is unknown because of a lapse. */
+/** An outcome, with the node as the program has named it. `isLost`: the outcome is unknown because of a failure. */
 export type Done = (outcome: Outcome, more: { readonly node?: string | undefined; readonly isLost?: true }) => void;
 
 interface Waiting {
@@ -36,10 +36,10 @@ interface Context {
   start(listeners: Pick<ProgramStart, 'onOutput' | 'onEnd'>): RunningProgram;
   onReady(): void;
   /** @param downSinceUs present if the process is over: when it last worked */
-  onLapse(lapse: Lapse, downSinceUs?: Micros): void;
+  onFailure(failure: ClientFailure, downSinceUs?: Micros): void;
 }
 
-/** One process of a client program, from its start to the lapse that ends it. */
+/** One process of a client program, from its start to the failure that ends it. */
 export class ClientProcess {
   isReady = false;
   hasAnswered = false;
@@ -147,28 +147,28 @@ export class ClientProcess {
   }
 
   private giveUp(waiting: Waiting): void {
-    const { clock, onLapse } = this.context;
+    const { clock, onFailure } = this.context;
     const { request, sentUs, done } = waiting;
     const what = (): string =>
       `did not answer a ${request.f} within ${formatDuration(clock.nowUs() - sentUs)}, although its timeout was ${formatDuration(usFromMs(request.timeoutMs))}`;
     waiting.done = undefined;
     waiting.timer = clock.setTimer(usFromMs(HUNG_MS), () => this.end('hung', what()));
-    onLapse(this.lapse('late', what(), sentUs));
+    onFailure(this.failure('late', what(), sentUs));
     done?.({ type: 'info', error: 'the client program did not answer in time' }, { isLost: true });
   }
 
-  private end(kind: Lapse['kind'], what: string, sinceUs?: Micros): void {
+  private end(kind: ClientFailure['kind'], what: string, sinceUs?: Micros): void {
     if (this.isOver) return;
     const waiting = [...this.waiting.values()];
     const askedUs = waiting[0]?.sentUs ?? this.context.clock.nowUs();
-    const lapse = this.lapse(kind, what, sinceUs ?? askedUs);
+    const failure = this.failure(kind, what, sinceUs ?? askedUs);
     for (const line of this.unfinished()) this.keep(line);
     this.stop();
-    this.context.onLapse(lapse, Math.max(this.answeredUs, askedUs));
+    this.context.onFailure(failure, Math.max(this.answeredUs, askedUs));
     for (const { done } of waiting) done?.({ type: 'info', error: `the client program ${what}` }, { isLost: true });
   }
 
-  private lapse(kind: Lapse['kind'], what: string, sinceUs: Micros): Lapse {
+  private failure(kind: ClientFailure['kind'], what: string, sinceUs: Micros): ClientFailure {
     const { clock, log } = this.context;
     const output = [...log.tail(KEPT.lines, this.startUs).map(cut), ...this.unfinished()];
     return { kind, what, sinceUs, timeUs: clock.nowUs(), output };

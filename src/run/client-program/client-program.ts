@@ -13,7 +13,7 @@ import { GuestLog } from '../../guests/hosting/guest-log.js';
 import { SilentNodes } from '../../systems/clients/silent-nodes.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import { ClientProcess } from './client-process.js';
-import { describeLapse, type Lapse, Lapses, WAYS_OUT } from './lapses.js';
+import { type ClientFailure, ClientFailures, describeFailure, WAYS_OUT } from './failures.js';
 import { Lines } from './lines.js';
 
 const START_TIMEOUT_MS = 30_000;
@@ -32,7 +32,7 @@ interface Session {
 
 /** The program of an adapter's `client: { program }`, for one cluster. One process at a time serves all clients. */
 export class ClientProgram {
-  private readonly lapses: Lapses;
+  private readonly failures: ClientFailures;
   private readonly lines = new Lines();
   private readonly log = new GuestLog();
   private readonly silent = new SilentNodes();
@@ -49,9 +49,9 @@ export class ClientProgram {
   constructor(
     private readonly plan: Pick<RunPlan, 'system' | 'options'>,
     private readonly cluster: Pick<Cluster, 'clock' | 'nodes' | 'programs'>,
-    private readonly onLapse: (lapse: Lapse) => void,
+    private readonly onFailure: (failure: ClientFailure) => void,
   ) {
-    this.lapses = new Lapses(plan.options.concurrency);
+    this.failures = new ClientFailures(plan.options.concurrency);
     this.addresses = new Map(cluster.nodes.map((node) => [node, addressOf(plan.system, node)]));
   }
 
@@ -63,10 +63,10 @@ export class ClientProgram {
   async start(): Promise<void> {
     this.launch();
     while (!this.hasStarted) {
-      const { first } = this.lapses;
+      const { first } = this.failures;
       if (first) {
         this.stop();
-        throw new AssayError('plugin', describeLapse(first), WAYS_OUT[first.kind]);
+        throw new AssayError('plugin', describeFailure(first), WAYS_OUT[first.kind]);
       }
       await sleep(this.cluster.clock, usFromMs(10));
     }
@@ -78,7 +78,7 @@ export class ClientProgram {
     return {
       invoke: (operation) => new Promise((done) => this.invoke(session, operation, done)),
       close: () => {
-        if (this.held.delete(session)) this.lapses.lost++;
+        if (this.held.delete(session)) this.failures.lost++;
         session.process?.close(id);
         session.process = undefined;
       },
@@ -86,14 +86,16 @@ export class ClientProgram {
   };
 
   get isMostlyBroken(): boolean {
-    return this.lapses.isMostlyBroken(this.nowUs);
+    return this.failures.isMostlyBroken(this.nowUs);
   }
 
-  conclude(): CheckResult | undefined {
-    return this.lapses.conclude(this.nowUs);
+  /** @param error what has ended the run, if anything. A limit of the simulator names the machine that met it. */
+  conclude(error = ''): CheckResult | undefined {
+    const [line = ''] = error.split('\n');
+    return this.failures.conclude(this.nowUs, line.includes(`${CLIENT_MACHINE} `) ? line : undefined);
   }
 
-  /** Call it before the cluster is removed, or the program's end would count as a lapse. */
+  /** Call it before the cluster is removed, or the program's end would count as a failure. */
   stop(): void {
     this.stoppedUs = this.nowUs;
     if (this.restartTimer !== undefined) this.cluster.clock.clearTimer(this.restartTimer);
@@ -120,37 +122,37 @@ export class ClientProgram {
       start: (listeners) => programs.start(CLIENT_MACHINE, { args: [], ...listeners }),
       onReady: () => {
         this.hasStarted = true;
-        this.lapses.onReady(clock.nowUs());
+        this.failures.onReady(clock.nowUs());
         const held = [...this.held.values()];
         this.held.clear();
         for (const send of held) send();
       },
-      onLapse: (lapse, downSinceUs) => {
-        this.lapses.add(lapse);
+      onFailure: (failure, downSinceUs) => {
+        this.failures.add(failure);
         if (!this.hasStarted) return;
-        this.onLapse(lapse);
+        this.onFailure(failure);
         if (downSinceUs !== undefined) this.restart(downSinceUs);
       },
     });
   }
 
   private restart(downSinceUs: Micros): void {
-    this.lapses.onDown(downSinceUs);
+    this.failures.onDown(downSinceUs);
     this.pauseMs = this.process?.hasAnswered ? PAUSE_MS.first : Math.min(2 * this.pauseMs, PAUSE_MS.longest);
     this.process = undefined;
     this.restartTimer = this.cluster.clock.setTimer(usFromMs(this.pauseMs), () => {
-      this.lapses.restarts++;
+      this.failures.restarts++;
       this.launch();
     });
   }
 
   private invoke(session: Session, operation: Operation, done: (answer: Answer) => void): void {
-    this.lapses.operations++;
+    this.failures.operations++;
     if (session.process && session.process !== this.process) {
       // The run replaces a client after this outcome. A new connection under the old name could break the order that a
       // system promises within a session. Outside the history, as in the wait for a first read, a client may go on.
       session.process = undefined;
-      this.lapses.lost++;
+      this.failures.lost++;
       done({ type: 'info', error: 'the client has ended with its program' });
     } else if (this.process?.isReady) this.send(session, operation, done);
     else this.held.set(session, () => this.send(session, operation, done));
@@ -174,7 +176,7 @@ export class ClientProgram {
     const sentUs = this.nowUs;
     session.process = this.process as ClientProcess;
     session.process.ask(request, (outcome, { node: said, isLost }) => {
-      if (isLost) this.lapses.lost++;
+      if (isLost) this.failures.lost++;
       const asked = this.cluster.nodes.find((each) => said === each || said === addressOf(each));
       const isSilent =
         outcome.type === 'info' || (outcome.type === 'fail' && this.nowUs - sentUs > usFromMs(timeoutMs) / 2);

@@ -16,7 +16,7 @@ import { ResultsStore, timeStamp } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { findSystem } from '../catalogue/catalogue.js';
 import { ClientProgram } from '../client-program/client-program.js';
-import { describeLapse, type Lapse, WAYS_OUT } from '../client-program/lapses.js';
+import { type ClientFailure, describeFailure, WAYS_OUT } from '../client-program/failures.js';
 import type { RunEnvironment } from '../environment.js';
 import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from '../plan/defaults.js';
 import { planRun, type RunPlan, reportsLeader, workloadsFor } from '../plan/plan-run.js';
@@ -24,7 +24,7 @@ import { PluginWatch } from '../plugin-watch.js';
 import { tryCommands } from './command-steps.js';
 import { tryDigests } from './digest-step.js';
 import { tryPartition, tryRefusal, tryRefusedWrites, tryRestart, tryTimeout } from './fault-steps.js';
-import { tryCas, tryRead, tryUpdate } from './operation-steps.js';
+import { CLOSE_ADVICE, tryCas, tryClose, tryRead, tryUpdate } from './operation-steps.js';
 import { tryOtherOperations } from './other-operations.js';
 import { Patient } from './patient.js';
 import { Scratch } from './scratch.js';
@@ -122,7 +122,7 @@ async function examineCluster(
   let failure: Step | undefined;
   let cluster: Cluster | undefined;
   let program: ClientProgram | undefined;
-  const lapses: Lapse[] = [];
+  const clientFailures: ClientFailure[] = [];
   try {
     cluster = await backend.start({
       system,
@@ -142,7 +142,7 @@ async function examineCluster(
       onProgress: () => {},
     });
     if (traits.virtualTime) plugins.keepTime(cluster.clock);
-    if (system.programOfClient) program = new ClientProgram(plan, cluster, (each) => lapses.push(each));
+    if (system.programOfClient) program = new ClientProgram(plan, cluster, (each) => clientFailures.push(each));
     const patient = new Patient(plan, cluster, program);
     if (patient.hasRegisters) tried.push(...REGISTER_OPERATIONS);
     await cluster.run(async () => {
@@ -151,8 +151,9 @@ async function examineCluster(
         const ability = needs && abilities[needs];
         const finding = ability && !ability.able ? skipped(ability.reason) : await perform(patient);
         const [trouble] = troubles.splice(0);
-        const [lapse] = lapses;
-        const ofProgram = lapse && failed(describeLapse(lapse), WAYS_OUT[lapse.kind]);
+        const [first] = clientFailures;
+        const ofProgram =
+          first && failed(describeFailure(first), perform === tryClose ? CLOSE_ADVICE : WAYS_OUT[first.kind]);
         const outcome = trouble ? failed(trouble, undefined) : (ofProgram ?? finding);
         if (outcome?.result === 'failed') {
           failure = { name, ...outcome };
@@ -188,6 +189,7 @@ function trialsOf({ hasRegisters, plan }: Patient, traitors: Ability): Trial[] {
     ['start', tryStart],
     ['client', tryProgram],
     ...operations,
+    ['close', tryClose],
     ['refusal', tryRefusal],
     ['timeout', tryTimeout, 'pause'],
     ['partition', tryPartition, 'cut'],

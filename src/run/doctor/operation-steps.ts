@@ -1,6 +1,7 @@
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import { promiseOf } from '../../core/contracts/system.js';
 import type { Operation } from '../../core/history/events.js';
+import { sleep } from '../../core/ports/clock.js';
 import { type Call, describeCall, type Patient } from './patient.js';
 import { type Finding, failed, ok, warning } from './step.js';
 
@@ -78,4 +79,16 @@ export function readBack(patient: Patient, write: Operation, once = false): Prom
 
 export function holds({ answer }: Call, write: Operation): boolean {
   return answer.type === 'ok' && answer.value === write.value;
+}
+
+export const CLOSE_ADVICE =
+  'A line such as {"close":"c3"} has no `id`, and gets no answer. Close only that client, and go on.';
+
+/** A run closes a client after each unknown outcome, so a program must survive that. */
+export async function tryClose(patient: Patient): Promise<Finding | undefined> {
+  if (!patient.program) return undefined;
+  patient.close();
+  await sleep(patient.cluster.clock, 100_000);
+  const call = await patient.repeat(() => patient.update());
+  return call.answer.type === 'ok' ? ok('the program goes on after clients were closed') : wrong(call, CLOSE_ADVICE);
 }

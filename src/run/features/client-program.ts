@@ -1,8 +1,10 @@
 import type { Cluster } from '../../backends/cluster.js';
+import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
 import type { RunContext } from '../run-context.js';
 
 /** Runs the program of an adapter's `client: { program }` for as long as the cluster, and judges it. */
-export function addClientProgram({ plan, hooks, commands, folder, note, keepWriteError }: RunContext): void {
+export function addClientProgram(run: RunContext): void {
+  const { plan, hooks, commands, folder, note, keepWriteError } = run;
   if (!plan.system.programOfClient || commands) return;
   const afterStart = async (cluster: Cluster): Promise<void> => {
     const { ClientProgram } = await import('../client-program/client-program.js');
@@ -15,7 +17,12 @@ export function addClientProgram({ plan, hooks, commands, folder, note, keepWrit
       whyNoQuiescence: () => (program.isMostlyBroken ? 'the client program did not work' : undefined),
       beforeRemoval: () => program.stop(),
       afterRemoval: () => folder && program.saveLog({ folder: folder.path, onWriteError: keepWriteError }),
-      checks: () => [program.conclude() ?? []].flat(),
+      checks: () => [program.conclude(run.error?.message) ?? []].flat(),
+      // A broken client comes first, because it is why the other checks lack evidence.
+      explain: (checks) => {
+        const broken = checks.filter(({ checker, verdict }) => checker === CLIENT_CHECK && verdict === 'unknown');
+        return [...new Set([...broken, ...checks])];
+      },
     });
   };
   hooks.add({ afterStart });

@@ -47,7 +47,8 @@ async function gather(run: RunContext, ofHistory: CheckResult[]): Promise<CheckR
 function judge(run: RunContext, checks: CheckResult[]): CheckResult[] {
   const cut = run.cutOff.after(checks);
   const whole = run.livenessLog.conclude(checks, run.error, cut !== undefined);
-  return applyReasons(whole, { cut, checkers: run.checkers, machine: run.liveness.health });
+  const { health: machine, clientErrors } = run.liveness;
+  return applyReasons(whole, { cut, checkers: run.checkers, machine, clientErrors });
 }
 
 function explain({ hooks }: RunContext, checks: CheckResult[]): CheckResult[] {

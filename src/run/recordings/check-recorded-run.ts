@@ -104,7 +104,7 @@ export async function checkRecordedRun(
   if (fromLogs) checks.push(fromLogs);
   notes.push(...notJudgedAgain(record, checks));
   checks.push(...findingsOutsideHistory(run, checks));
-  const all = applyReasons(checks, { cut, checkers, machine: liveness.health });
+  const all = applyReasons(checks, { cut, checkers, machine: liveness.health, clientErrors: liveness.clientErrors });
   const verdict = worstVerdict(all.map((check) => check.verdict));
   return { file: historyFile, verdict, format: 'assay', checks: causesFirst(all), operations, notes };
 }

@@ -60,6 +60,9 @@ export function whyNoQuiescence(run: RunContext, checks: CheckResult[]): string 
   if (limits.afterLoadUs !== undefined) return 'the run was meant to end early';
   const [ofFeature] = run.hooks.ask('whyNoQuiescence');
   if (ofFeature) return ofFeature;
+  const found = checks.flatMap(({ anomalies }) => anomalies);
+  if (found.length > 0 && found.every((each) => run.liveness.clientErrors.behind(each)))
+    return 'the client kept throwing';
   if (run.plugins.hasThrownIn('status')) return 'the adapter threw in `status`';
   if (verdict === 'invalid' && (needsOnlyVerdict || !isOnlySlow({ verdict, checks })))
     return 'the run was invalid already';

@@ -11,6 +11,9 @@ MISTAKE = sys.argv[-1]
 
 
 def say(message):
+    if MISTAKE == "no-flush" and "id" in message:
+        print(json.dumps(message))
+        return
     os.write(1, json.dumps(message).encode() + b"\r\n")
 
 
@@ -28,6 +31,10 @@ def ask(request, seconds):
 
 def perform(request):
     seconds = request["timeoutMs"] / 1000
+    if MISTAKE == "read-throws" and request["f"] == "read":
+        return ask(request, seconds).decode()
+    if MISTAKE == "huge-line":
+        os.write(1, b"x" * 70_000_000)
     if MISTAKE == "retries" and request["f"] == "cas":
         try:
             return ask(request, seconds / 10)
@@ -39,7 +46,7 @@ def perform(request):
 def serve(request):
     try:
         answer = perform(request)
-    except (OSError, ValueError) as error:
+    except (OSError, ValueError, AttributeError) as error:
         answer = {"type": "unknown", "error": repr(error)}
     say({"id": request["id"], "node": request["nodes"][0], **answer})
 
@@ -50,5 +57,5 @@ for line in sys.stdin:
     request = json.loads(line)
     if MISTAKE == "dies" and request.get("id") == 20 or MISTAKE == "never-works":
         raise RuntimeError("out of luck")
-    if "id" in request:
+    if request["id"] if MISTAKE == "no-close" else "id" in request:
         threading.Thread(target=serve, args=[request], daemon=True).start()

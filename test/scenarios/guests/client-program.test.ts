@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
+import { printRun } from '../../../src/cli/output/print-run.js';
+import type { Session } from '../../../src/cli/session.js';
 import { HISTORY_FILE, recordedFile } from '../../../src/core/reading/recorded-file.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
@@ -77,6 +79,21 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('cc') || lacksTool('pytho
     }
   });
 
+  inTurn(it).each([
+    ['read-throws', /valid. The client's own code kept throwing .*AttributeError/],
+    ['no-flush', /valid. The client program failed .*Flush stdout/],
+    ['huge-line', /The client program ended the run: .*64 MiB/],
+  ])('with the mistake "%s" gets the blame, and neither the cluster nor the simulator', async (mistake, words) => {
+    const { record } = await runWith(mistake, { rate: 20, startTimeoutMs: 1000 });
+    const lines: string[] = [];
+    const print = (line: string): void => void lines.push(line);
+    printRun(record, undefined, { print, note: print } as Session);
+    expect(record.verdict).toBe('unknown');
+    expect(record.narrative.join(' ')).toMatch(words);
+    expect(record.facts.refused).toBeDefined();
+    expect(lines.join(' ')).not.toMatch(/stuck|simulator refused/);
+  });
+
   inTurn(it)('gets what `setUp` has returned, although that runs in a process of its own', async () => {
     const script = `echo '{"type":"ready"}'; read -r request; echo "$request" >&2`;
     const members = `client: ${JSON.stringify({ program: 'sh', command: ['sh', '-c', script] })},
@@ -91,6 +108,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('cc') || lacksTool('pytho
     ['none', 'outcomes', /no write|called no write/],
     ['waits', 'timeout', /did not answer a write within 6.50 s.*Answer each request within its `timeoutMs`/s],
     ['never-works', 'write', /exited with the code 1.*RuntimeError: out of luck/s],
+    ['no-close', 'close', /KeyError.*has no `id`/s],
     ['silent', 'client', /did not print \{"type":"ready"\}.*flush stdout/s],
   ])('with the mistake "%s" gets as far as the doctor\'s step "%s"', async (mistake, name, words) => {
     const { environment, given } = await having(mistake, mistake === 'silent' ? { program: 'cat' } : undefined);

@@ -160,6 +160,14 @@ describe('the known failures that a hunt offers', () => {
     expect([saidWith({ place: undefined }), saidWith({ after: 'panic' })]).toEqual([[], []]);
   });
 
+  it('name no trigger that shrinking could do without', () => {
+    const hunt = huntOf(runWith([KILL, 'TermFell']), runWith([KILL, 'TermFell']));
+    const saidWith = (...keptTriggers: string[]) =>
+      describeAlsoFound({ failure: { ...(hunt.failures?.[0] as FoundFailure), keptTriggers }, signs: [] }, hunt);
+    expect(saidWith('restart')).toEqual(['It occurred 2 times, each time with restart.']);
+    expect([saidWith(), saidWith('cut')]).toEqual([[], []]);
+  });
+
   it('do not blame a crash on the restarts that it has caused', () => {
     const triggersAfter = (nemesis: string) => {
       const { checks } = runWith([KILL, 'panic']);

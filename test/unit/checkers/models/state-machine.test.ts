@@ -45,6 +45,18 @@ describe("a user's state machine", () => {
     expect(STACK.initial).toEqual([]);
   });
 
+  it('warns of refusals that it does not list, but not of a node that was down', async () => {
+    const { refusals: _, ...without } = STACK;
+    const after = (model: StateMachine<unknown[]>, error: string) =>
+      judge(model, [...answer(0, 'read', []), ...ended(fail, 2, error)]);
+    for (const result of [await after(without, 'full'), await after(STACK, 'FULL')])
+      expect(result).toMatchObject({
+        caveat: 'warning',
+        summary: expect.stringMatching(/Nothing judged the refusals "full"/i),
+      });
+    expect((await after(without, 'connection refused')).caveat).toBeUndefined();
+  });
+
   it('takes null for no result, but no other', async () => {
     expect(await verdictOf(answer(0, 'pop', null))).toBe('valid');
     expect(await verdictOf(answer(0, 'pop', 'ghost'))).toBe('invalid');
@@ -178,4 +190,11 @@ describe('a state machine that breaks its contract gives no verdict, but an erro
       wayOut: expect.any(String),
     });
   });
+});
+
+it('the story of a counter that is too high shows the increments before the read', async () => {
+  const increments = [0, 2, 9].flatMap((ms) => done(ms, ms + 1, 1, 'increment', { key: 'k', value: 1 }));
+  const [anomaly] = (await judge('counter', [...increments, ...answer(4, 'read', 3)])).anomalies;
+  expect(anomaly?.title).toContain('read() = 3');
+  expect(anomaly?.operations.map(({ invokeUs }) => invokeUs)).toEqual([0, 2000, 4000]);
 });

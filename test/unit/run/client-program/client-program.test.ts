@@ -220,7 +220,10 @@ describe('a client program', () => {
     await stage.pass(100);
     stage.print('{"type":"ready"}\n');
     await stage.pass(200);
-    expect(stage.program.conclude()).toMatchObject({ caveat: 'warning', summary: expect.stringMatching(/Oops\.$/) });
+    expect(stage.program.conclude()).toMatchObject({
+      caveat: 'warning',
+      summary: expect.stringMatching(/Oops\. Check `client`/),
+    });
     const checks = ['steady-service', 'availability', 'linearizability'];
     expect(verdictsBeside(stage, ...checks)).toEqual(['unknown', 'invalid', 'invalid', 'valid']);
     await stage.exit(1);

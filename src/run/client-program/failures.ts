@@ -4,7 +4,7 @@ import { formatDuration, type Micros, showTime } from '../../core/kernel/units.j
 import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
 
 /** A failure of the client program itself. */
-export interface Lapse {
+export interface ClientFailure {
   readonly kind: 'ended' | 'unready' | 'late' | 'hung' | 'nonsense' | 'contradiction';
   readonly timeUs: Micros;
   /** From when on it may have changed the history: when the first request that it concerns was sent. */
@@ -16,9 +16,9 @@ export interface Lapse {
 }
 
 const ANSWER_IN_TIME =
-  'Serve the clients at the same time. Answer each request within its `timeoutMs`, with "unknown" if need be, and flush stdout.';
+  'Flush stdout after each answer, and serve the clients at the same time. Answer each request within its `timeoutMs`, with "unknown" if need be.';
 
-export const WAYS_OUT: Readonly<Record<Lapse['kind'], string>> = {
+export const WAYS_OUT: Readonly<Record<ClientFailure['kind'], string>> = {
   ended:
     'Check `client` in the adapter. The program must run until its stdin ends, and answer "unknown" after an error.',
   unready: 'Print {"type":"ready"} and a newline, and flush stdout. If it needs more time, raise --start-timeout.',
@@ -34,15 +34,15 @@ const LINES_SHOWN = 12;
 const MOST_LISTED = 50;
 
 /** "the client program exited with the code 1", and the end of its output on further lines. */
-export function describeLapse({ what, output }: Lapse): string {
+export function describeFailure({ what, output }: ClientFailure): string {
   return [`the client program ${what}`, ...output.slice(-LINES_SHOWN)].join('\n');
 }
 
-/** Counts the lapses of a client program, and says how far the run can be trusted. */
-export class Lapses {
-  first: Lapse | undefined;
+/** Counts the failures of a client program, and says how far the run can be trusted. */
+export class ClientFailures {
+  first: ClientFailure | undefined;
   operations = 0;
-  /** The operations that are unknown because of a lapse. */
+  /** The operations that are unknown because of a failure. */
   lost = 0;
   restarts = 0;
   /** Each lasts until the program is ready again. */
@@ -54,10 +54,10 @@ export class Lapses {
 
   constructor(private readonly clients: number) {}
 
-  add(lapse: Lapse): void {
-    const { kind, what, sinceUs, timeUs } = lapse;
+  add(failure: ClientFailure): void {
+    const { kind, what, sinceUs, timeUs } = failure;
     this.prolong(timeUs);
-    this.first ??= lapse;
+    this.first ??= failure;
     this.total++;
     const at = this.listed.findLastIndex((each) => each.kind === kind);
     const isJoined = at >= 0 && (this.listed.length >= MOST_LISTED || sinceUs <= (this.listed[at]?.toUs ?? 0));
@@ -84,14 +84,24 @@ export class Lapses {
     return 2 * this.lost > this.operations || 2 * this.downUntil(nowUs) > nowUs - (this.startUs ?? nowUs);
   }
 
-  /** Undefined if the program was never ready. The run's error then tells why. */
-  conclude(nowUs: Micros): CheckResult | undefined {
+  /**
+   * Undefined if the program was never ready. The run's error then tells why.
+   *
+   * @param fatal the error with which the program has ended the run, if it has
+   */
+  conclude(nowUs: Micros, fatal?: string): CheckResult | undefined {
     const { first, operations, lost, restarts, startUs } = this;
     if (startUs === undefined) return undefined;
     this.prolong(nowUs);
     const facts = { lapses: this.total, clients: this.clients, operations, lost, restarts };
     const base = { checker: CLIENT_CHECK, anomalies: [], facts };
-    if (!first) return { ...base, verdict: 'valid', summary: 'The client program answered in time, and never failed.' };
+    const ended = {
+      verdict: 'unknown',
+      reason: 'harness',
+      summary: `The client program ended the run: ${fatal}.`,
+    } as const;
+    if (fatal) return { ...base, ...ended, marked: [...this.listed] };
+    if (!first) return { ...base, verdict: 'valid', summary: 'The client program kept running, and answered in time.' };
     const downUs = this.downUntil(nowUs);
     const effects = [
       `failed ${count(facts.lapses, 'time')}`,
@@ -104,6 +114,7 @@ export class Lapses {
       `The client program ${enumerated(effects)}. That is not the system's fault.`,
       `At ${showTime(first.timeUs)} it ${first.what}.`,
       ...(line === undefined ? [] : [`It had printed: ${line.replace(/\.$/, '')}.`]),
+      WAYS_OUT[first.kind],
     ].join(' ');
     const told = {
       ...base,

@@ -1,0 +1,27 @@
+import { checkEvents } from '../../../../../src/checkers/check-events.js';
+import { availability } from '../../../../../src/checkers/liveness/availability.js';
+import { ClientErrors } from '../../../../../src/checkers/liveness/client-errors.js';
+import type { CheckResult } from '../../../../../src/core/contracts/checker.js';
+import { applyReasons } from '../../../../../src/results/verdict/apply-reasons.js';
+import type { ReasonCase } from '../../../../support/reason-case.js';
+import { done, info, invoke, phase } from '../../../checkers/events.js';
+
+/** After the faults, the reads end with these errors in turn. */
+export async function failingReads(errors: readonly string[], servesWrites = true): Promise<CheckResult[]> {
+  const load = [100, 300, 600, 800].flatMap((ms, turn) => [
+    invoke(ms, turn, 'read'),
+    info(ms + 1, turn, 'read', { error: errors[turn % errors.length] as string }),
+    ...(servesWrites ? done(ms + 2, ms + 3, 9, 'write', { value: 1 }) : []),
+  ]);
+  const events = [phase(0, 'recovery'), ...load, phase(1000, 'final')];
+  const clientErrors = new ClientErrors();
+  for (const event of events) clientErrors.observe(event);
+  return applyReasons(await checkEvents(events, [availability({ recoveryMs: 1000 })], 1000), { clientErrors });
+}
+
+export const OF_CLIENTS = {
+  'client-threw': {
+    hit: () => failingReads(['TypeError("no text")']),
+    nearMiss: () => failingReads(['status 500: TypeError("no text")']),
+  },
+} satisfies Record<string, ReasonCase>;
