@@ -2,7 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import { renderCampaignHtml } from '../results/report/campaign-html.js';
 import { campaignJunit } from '../results/report/junit.js';
 import { renderLcov } from '../results/report/lcov.js';
-import { CAMPAIGN_FILES, type CampaignRecord } from '../results/store/campaign-record.js';
+import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../results/store/campaign-record.js';
 import { LCOV_FILE } from '../results/store/function-coverage.js';
 import { KNOWN_FILE, knownFailuresText } from '../results/store/known-failures.js';
 import { type ResultsStore, type RunFolder, timeStamp } from '../results/store/results.js';
@@ -112,6 +112,8 @@ export async function finishCampaign(
 ): Promise<Campaign> {
   await explainFailures(draft, store, signal);
   const record = writeCampaign(folder, draft, rules, store);
+  const own = storedRunsOf({ ...record, caveats: undefined });
+  for (const id of storedRunsOf(record)) if (!own.includes(id)) store.markAsExample(id);
   const offered = record.proof ? [] : offeredEntries(record);
   if (offered.length > 0) folder.write(KNOWN_FILE, knownFailuresText(offered));
   if (record.plan) await issueCertificate(folder, record, store.path, signKey);

@@ -25,6 +25,7 @@ export { HISTORY_FILE, RUN_RECORD_FILE, TRACE_FILE } from '../../core/reading/re
 
 export const HUNT_FILE = 'hunt.json';
 export const EXPLORATION_FILE = 'exploration.json';
+const EXAMPLE_FILE = 'example.txt';
 export const REPORT_FILE = 'report.html';
 
 /** Marks a folder as in use. This works because any folder with a `.tmp` file counts as unfinished. */
@@ -175,7 +176,19 @@ export class ResultsStore {
   /** The results whose ids begin with `name`, oldest first. For `latest`, only the newest. */
   named(name: string, kind: ResultKind = RUNS): string[] {
     const all = this.all(kind);
-    return name === 'latest' ? all.slice(-1) : all.filter((each) => each.startsWith(name));
+    return name === 'latest' ? this.newest(all) : all.filter((each) => each.startsWith(name));
+  }
+
+  private newest(names: readonly string[]): string[] {
+    const newest = names.findLast((name) => !existsSync(join(this.path, name, EXAMPLE_FILE)));
+    return newest === undefined ? names.slice(-1) : [newest];
+  }
+
+  /** Makes `latest` pass over a run that only shows what a campaign excused: after a hunt, it means a failure. */
+  markAsExample(id: string): void {
+    if (!this.names().includes(id)) return;
+    new RunFolder(join(this.path, id)).write(EXAMPLE_FILE, 'A campaign kept this run to show what it excused.\n');
+    if (this.latest() === id) this.relinkLatest();
   }
 
   /** Name of the folder that the link `latest` points to. */
@@ -189,7 +202,7 @@ export class ResultsStore {
 
   /** Points `latest` to the newest folder, after its target was deleted. */
   relinkLatest(): void {
-    this.linkLatest(this.names().findLast((name) => /^\d{8}T\d{6}-/.test(name)));
+    this.linkLatest(this.newest(this.names().filter((name) => /^\d{8}T\d{6}-/.test(name)))[0]);
   }
 
   private linkLatest(path: string | undefined): void {

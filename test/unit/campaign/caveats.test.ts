@@ -66,6 +66,12 @@ describe('a hunt', () => {
       expect(text).toMatch(/Excused because [^:]+: db-a said torn/);
   });
 
+  it('leaves `latest` at its failure, though an example came later', async () => {
+    const { store } = await smallEnvironment();
+    const { record } = await huntChecks([[{ ...QUIET, verdict: 'invalid' }], [excusing('torn')]], { store });
+    expect(store.open('latest').id).toBe(record.failures?.[0]?.smallest?.runId);
+  });
+
   it('counts endless messages together, and stores no more runs for them', async () => {
     const hunted = await huntChecks([[excusing(...'abcdefghijklmnopqrstuv')], [excusing('w')]]);
     expect(markedIn(hunted)).toHaveLength(21);
