@@ -157,6 +157,8 @@ export interface Kernel extends Equipment {
   readonly boot: Boot;
   /** Present if the run looks at the program's functions. */
   readonly sight?: ProcessSight | undefined;
+  /** Whether a debugger may look at the process, which must then have its code unchanged. */
+  readonly isWatched: boolean;
   /** See the run's option `thrifty`. */
   readonly isThrifty: boolean;
   /** The outputs that take no time. See the run's option `freeLogs`. */

@@ -123,6 +123,7 @@ export class GuestProcess implements Machine {
       streams: this.streams,
       boot,
       sight: context.sight?.of(node.id, time),
+      isWatched: world.onlooker !== undefined,
       isThrifty: context.isThrifty,
       isIdle: context.isIdle,
       callUs: context.callUs,

@@ -50,7 +50,7 @@ export async function buildSupervisor(processor: string = process.arch): Promise
   try {
     for (const each of [drafts, folder]) makeFolder(each);
     await compile([...VDSO_FLAGS, `@${processor}/vdso.flags`, '-I', processor, '-o', draft.vdso, 'vdso/vdso.c']);
-    const units = sourcesFor(processor).filter((name) => /(?<!vdso)\.c$/.test(name));
+    const units = sourcesFor(processor).filter((name) => name.endsWith('.c') && !name.includes('vdso'));
     await compile([...flags, '-I', processor, '-o', draft.supervisor, ...units]);
     renameSync(draft.vdso, build.vdso);
     renameSync(draft.supervisor, build.supervisor);

@@ -185,6 +185,7 @@ export class NativeProcess implements Guest {
       ...process,
       reportsCalls: showCall !== undefined,
       hasSites: this.breakpoints !== undefined,
+      hasShortcuts: !this.kernel.isWatched,
       isThrifty,
       freeLogs: freeLogs.reduce((bits, to) => bits | (1 << STREAMS[to]), 0),
       callUs,
@@ -210,6 +211,8 @@ export class NativeProcess implements Guest {
         case 'waits':
         case 'exited':
         case 'killed':
+          this.kernel.countCalls(report.calls, report.hash);
+          return report;
         case 'unsupported':
         case 'buried':
           return report;
@@ -225,8 +228,6 @@ export class NativeProcess implements Guest {
     const { kernel, machine, sockets } = this;
     const { address } = kernel.streams.host;
     switch (report.kind) {
-      case 'calls':
-        return void kernel.countCalls(report.count, report.hash);
       case 'call':
         return void kernel.showCall?.(`${report.name} in thread ${report.thread}`);
       case 'output': {

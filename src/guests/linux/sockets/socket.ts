@@ -119,6 +119,12 @@ export abstract class LinuxSocket {
     }
   }
 
+  /** Stores a setting that {@link setOption} has accepted for every such socket. */
+  keepOption(level: number, number: number, value: number): void {
+    const name = optionNamed(level, number) as OptionName;
+    this.values[name] = OPTIONS[name].accept(value) as number;
+  }
+
   option(level: number, number: number): Uint8Array | number {
     const [name, key] = [optionNamed(level, number), keyOf(level, number)];
     if (!this.hasLevel(level)) return this.family === FAMILY.ipv4 ? ERROR.EOPNOTSUPP : ERROR.ENOPROTOOPT;

@@ -1,4 +1,3 @@
-import { invariant } from '../../../core/kernel/errors.js';
 import { ERROR } from '../errno.js';
 import type { Answer, ReportAbout } from '../wire/messages.js';
 import type { Wire } from '../wire/wire.js';
@@ -9,6 +8,8 @@ import type { Ports } from './ports.js';
 import { type LinuxSocket, type Reply, TYPE } from './socket.js';
 import { TcpSocket } from './tcp-socket.js';
 import { deliver, UdpSocket } from './udp-socket.js';
+
+const SETTING_BYTES = 16;
 
 /** A socket, and what its supervisor knows of it. */
 interface Known {
@@ -44,6 +45,7 @@ export class Sockets {
     // Take back the room that was promised.
     if (isArmed && !this.wasResetArmed) for (const known of this.all.values()) this.changed.add(known);
     this.wasResetArmed = isArmed;
+    if (this.changed.size === 0) return;
     for (const known of this.changed) {
       const news = known.socket.news(known.events, known.edges);
       this.wire.send('socketState', news);
@@ -54,12 +56,13 @@ export class Sockets {
   }
 
   /** Before an answer, the supervisor gets the news of all sockets, because a call may have changed others too. */
-  handle(report: ReportAbout<'socket'>): Answer {
+  handle(report: ReportAbout<'socket'>): Answer | undefined {
+    if (report.kind === 'socketSettings') return void this.applySettings(report.entries);
     // The supervisor has itself given the bytes of a sure write to the twin.
     this.needsNoTurn = report.isQuestion || (report.kind === 'socketSend' && this.hasTwin(report.socket));
     const reply = this.call(report);
     this.needsNoTurn = false;
-    if (!report.isQuestion) return {};
+    if (!report.isQuestion) return undefined;
     const known = this.all.get(report.socket);
     if (known) this.changed.add(known);
     this.tellNews();
@@ -75,10 +78,27 @@ export class Sockets {
     return (this.all.get(number)?.socket as TcpSocket | undefined)?.twin !== undefined;
   }
 
-  private call(report: ReportAbout<'socket'>): Reply {
-    if (report.kind === 'socketOpen') return this.add(report.socket, this.create(report));
-    const known = this.all.get(report.socket);
-    invariant(known, () => `the supervisor names the unknown socket ${report.socket}`);
+  private applySettings(entries: Uint8Array): void {
+    const view = new DataView(entries.buffer, entries.byteOffset, entries.length);
+    let last: TcpSocket | undefined;
+    for (let at = 0; at < entries.length; at += SETTING_BYTES) {
+      const socket = this.known(view.getInt32(at, true)).socket as TcpSocket;
+      if (socket !== last) last?.applyOptions();
+      socket.keepOption(view.getInt32(at + 4, true), view.getInt32(at + 8, true), view.getInt32(at + 12, true));
+      last = socket;
+    }
+    last?.applyOptions();
+  }
+
+  private known(number: number): Known {
+    const known = this.all.get(number);
+    if (!known) throw new Error(`the supervisor names the unknown socket ${number}`);
+    return known;
+  }
+
+  private call(report: Exclude<ReportAbout<'socket'>, { kind: 'socketSettings' }>): Reply {
+    if (report.kind === 'socketOpen') return this.add(report.socket, this.create(report), !report.isQuestion);
+    const known = this.known(report.socket);
     const { socket } = known;
     switch (report.kind) {
       case 'socketRead':
@@ -95,11 +115,13 @@ export class Sockets {
       case 'socketAccept': {
         if (!(socket instanceof TcpSocket)) return ERROR.EOPNOTSUPP;
         if (!socket.isListening) return ERROR.EINVAL;
-        const { socket: accepted, address } = socket.accept();
-        return { result: this.add(report.accepted, accepted), address };
+        const accepted = socket.accept();
+        return accepted.withNames(this.add(report.accepted, accepted));
       }
-      case 'socketConnect':
-        return socket.connect(report.address);
+      case 'socketConnect': {
+        const result = socket.connect(report.address);
+        return socket instanceof TcpSocket ? socket.withNames(result) : result;
+      }
       case 'socketShutdown':
         return socket.shutdown(report.how);
       case 'socketName':
@@ -128,11 +150,12 @@ export class Sockets {
       : new UdpSocket(this.network, family, this.udp);
   }
 
-  private add(number: number, socket: LinuxSocket): 0 {
-    const known = { socket, events: 0, edges: 0 };
+  /** @param isStateKnown whether the supervisor needs no news of it */
+  private add(number: number, socket: LinuxSocket, isStateKnown = false): 0 {
+    const known = { socket, events: isStateKnown ? socket.state().events : 0, edges: 0 };
     socket.number = number;
     this.all.set(number, known);
-    this.changed.add(known);
+    if (!isStateKnown) this.changed.add(known);
     socket.onNews = (edges) => {
       known.edges |= edges;
       this.changed.add(known);

@@ -105,10 +105,17 @@ export class TcpSocket extends IpSocket {
     return 0;
   }
 
-  /** The oldest waiting connection, with the answer to `accept`. Call it only while this socket is readable. */
-  accept(): { socket: TcpSocket; address: Uint8Array } {
-    const socket = this.backlog?.waiting.shift() as TcpSocket;
-    return { socket, address: packName((socket.stream as Socket).remote, this.family) };
+  /** The oldest waiting connection. Call it only while this socket is readable. */
+  accept(): TcpSocket {
+    return this.backlog?.waiting.shift() as TcpSocket;
+  }
+
+  /** An answer with the names of both ends, which the supervisor keeps. */
+  withNames(result: number): Reply {
+    const { stream, family } = this;
+    return stream
+      ? { result, address: packName(stream.remote, family), control: packName(this.local, family) }
+      : result;
   }
 
   connect(name: Uint8Array): number {
@@ -364,7 +371,8 @@ export class TcpSocket extends IpSocket {
     if (!this.all.on(local.port).some((socket) => socket.backlog)) this.network.host.listeners.delete(local.port);
   }
 
-  private applyOptions(): void {
+  /** Lets the stream follow the options. */
+  applyOptions(): void {
     const { stream, values } = this;
     if (!stream) return;
     const { sendBuffer = stream.buffers.sending, receiveBuffer = stream.buffers.receiving } = values;

@@ -3,7 +3,7 @@
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
-#include "entries/entries.h"
+#include "shortcuts/shortcuts.h"
 
 // How far a turn runs ahead of the world. New input waits at most this long, and short sleeps need no turn of their
 // own.
@@ -14,18 +14,16 @@
 // polls.
 #define RESTLESS_CALLS 20000
 #define RESTLESS_CALL_NANOS (100 * MICROSECOND)
-#define READINGS_BETWEEN_CALLS 2000
-#define QUICK_READINGS 100
 // A thread that logs more often without waiting pays for it, so that a loop that only logs lets time pass.
 #define MOST_FREE_CALLS 1000
 // Each call that may be free has its descriptor in this argument.
 #define DESCRIPTOR_AT 0
 
-static bool reports_calls;
+static bool reports_calls, has_shortcuts;
 static Nanos call_nanos;
 // A bit for each output stream that is a free log.
 static uint64_t free_logs;
-static uint64_t call_count, call_hash;
+static uint64_t call_count, call_hash, shortcut_count;
 // A thread is preempted at one in this many preemption points. Each process draws its own value.
 static uint64_t preemption_odds;
 static Nanos turn_end;
@@ -37,6 +35,7 @@ static Nanos charged;
 
 void start_scheduler(const StartOrder *order) {
   reports_calls = order->reports_calls;
+  has_shortcuts = order->has_shortcuts;
   call_nanos = greatest(order->call_us, 1) * MICROSECOND;
   free_logs = order->free_logs;
   hides_readings = free_logs != 0;
@@ -77,7 +76,7 @@ static void charge_until_now(Thread *thread) {
 static void count_call(Thread *thread) {
   thread->call.name = name_of_call(thread->call.number);
   bool is_restless = ++thread->calls_awake > RESTLESS_CALLS;
-  advance_to(end_of_call(is_restless ? greatest(RESTLESS_CALL_NANOS, call_nanos) : call_nanos));
+  advance_to(end_of_call(now(), is_restless ? greatest(RESTLESS_CALL_NANOS, call_nanos) : call_nanos, hides_readings));
   charge_until_now(thread);
   call_count++;
   call_hash = mix(mix(call_hash, now()), (uint64_t)thread->id << 16 | (uint64_t)thread->call.number);
@@ -102,11 +101,6 @@ static void handle_free_call(Thread *thread) {
   effect_count = effects;
 }
 
-static void allow_readings(void) {
-  clock_page->readings_left = READINGS_BETWEEN_CALLS;
-  clock_page->quick_readings = hides_readings ? QUICK_READINGS : 0;
-}
-
 static void take_signal(Thread *thread, int signal) {
   if ((signal == SIGSEGV || signal == SIGILL) && emulate_trapped_instruction(thread)) return;
   note_signal(thread, signal);
@@ -117,13 +111,52 @@ static void welcome(const Thread *child) {
   if (child->id == child->process->id) link_process(child->id);
 }
 
+static bool can_run(const Thread *thread) {
+  return thread->state == RUNNABLE && thread->id != held && !thread->is_held;
+}
+
+// It must foresee all that `goes_on`, `catch_up` and `choose_thread` do.
+static Forecast forecast_for(const Thread *running) {
+  Forecast forecast = {
+      .chance = state_of_chance(FOR_SCHEDULE),
+      .preemption_odds = preemption_odds,
+      .call_nanos = call_nanos,
+      .turn_end = is_turn_over() ? 0 : turn_end,
+      .alone_until = has_unseen_signals() || has_input_to_pump() ? 0 : earliest_expiry(),
+      .hides_readings = hides_readings,
+      .may_send = !has_mappings() && !has_segments(),
+  };
+  for (size_t at = 0; at < thread_count; at++) {
+    const Thread *other = threads[at];
+    if (other == running) continue;
+    bool awaits_change = other->state == AWAITS_CHANGE;
+    forecast.is_change_awaited |= awaits_change;
+    if (can_run(other) || other->state == GONE || (awaits_change && has_changed)) forecast.alone_until = 0;
+    else if (other->state != RUNNABLE) forecast.alone_until = least(forecast.alone_until, due(other->call.deadline));
+  }
+  return forecast;
+}
+
+static int next_stop(Thread *thread) {
+  if (is_behind_journal()) return follow_journal(thread);
+  plant_new_image(thread);
+  if (points_until_stall > 0 || !may_take_shortcuts(thread)) return resume(thread);
+  return resume_with_shortcuts(thread, forecast_for(thread));
+}
+
 // Lets the thread execute until it stops at its next call. False if it cannot get there now.
 static bool run_to_call(Thread *thread) {
-  allow_readings();
+  allow_readings(clock_page, hides_readings);
   begin_slice(thread);
   while (thread->state == RUNNABLE) {
-    plant_new_image(thread);
-    int status = pass_site(thread, preempt_if_spinning(thread, resume(thread)));
+    int status = next_stop(thread);
+    if (status == SHORTCUT_TAKEN) {
+      note_progress();
+      shortcut_count++;
+      count_call(thread);
+      return true;
+    }
+    status = pass_site(thread, preempt_if_spinning(thread, status));
     if (thread->is_held) {
       // The simulator may want to strike at this very moment.
       turn_end = now();
@@ -136,12 +169,13 @@ static bool run_to_call(Thread *thread) {
       case PTRACE_EVENT_SECCOMP:
         leave_spin(thread);
         begin_call(thread);
+        if (has_shortcuts) consider_detour(thread);
         if (!is_free(thread)) {
           count_call(thread);
           return true;
         }
         handle_free_call(thread);
-        allow_readings();
+        allow_readings(clock_page, hides_readings);
         break;
       case PTRACE_EVENT_EXEC:
         adopt_image(thread);
@@ -172,10 +206,6 @@ static void run(Thread *thread) {
     if (thread->state != RUNNABLE) return;
     if (thread->call.stage == ANSWERED && !goes_on(thread)) return;
   } while (run_to_call(thread) && goes_on(thread));
-}
-
-static bool can_run(const Thread *thread) {
-  return thread->state == RUNNABLE && thread->id != held && !thread->is_held;
 }
 
 static Thread *choose_thread(void) {
@@ -230,6 +260,9 @@ static Nanos next_deadline(bool *any_on_wall) {
   return next;
 }
 
+#define CALLS_SO_FAR                                                                                                   \
+  .calls = (int64_t)call_count, .hash = (int64_t)(call_hash >> 16), .shortcuts = (int64_t)shortcut_count
+
 void take_turn(void) {
   turn_end = now() + greatest(TURN_NANOS, CALLS_OF_TURN * call_nanos);
   effects_before_turn = effect_count;
@@ -252,13 +285,13 @@ void take_turn(void) {
     if (is_turn_over() || next >= turn_end) break;
     advance_to(next);
   }
-  TELL(Calls, .count = (int64_t)call_count, .hash = (int64_t)(call_hash >> 16));
+  if (is_behind_journal()) fail("a turn has ended before its shortcuts");
   if (!ending.has_come) {
     TELL(Waits, .until_us = next == NEVER ? -1 : (next - 1) / MICROSECOND + 1, .unread_input = (int64_t)unread_input(),
-         .follows_wall = any_on_wall, .held_thread = held);
+         .follows_wall = any_on_wall, .held_thread = held, CALLS_SO_FAR);
   } else if (WIFEXITED(ending.status)) {
-    TELL(Exited, .code = WEXITSTATUS(ending.status));
+    TELL(Exited, .code = WEXITSTATUS(ending.status), CALLS_SO_FAR);
   } else {
-    TELL(Killed, .signal = WTERMSIG(ending.status), .stack = ending.stack);
+    TELL(Killed, .signal = WTERMSIG(ending.status), .stack = ending.stack, CALLS_SO_FAR);
   }
 }

@@ -26,6 +26,9 @@ const ATTRIBUTES = {
 /** A segment of System V shared memory. */
 const SEGMENT = { id: 'number', key: 'number', mode: 'number', content: 'bytes' } as const;
 
+/** The calls so far, and how many of them did not trap. That may differ between two runs of a seed. */
+const CALLS = { calls: 'number', hash: 'number', shortcuts: 'number' } as const;
+
 /** From the simulator to the supervisor. A `file` is the number of an inode, negated for one in /dev/shm. */
 export const ORDERS = {
   // Before the start.
@@ -56,6 +59,8 @@ export const ORDERS = {
     firstPid: 'number',
     reportsCalls: 'flag',
     hasSites: 'flag',
+    /** Whether calls may be answered inside the process. It changes the process's code, but no event. */
+    hasShortcuts: 'flag',
     isThrifty: 'flag',
     /** A bit for each of the streams 1 and 2 that is a free log. */
     freeLogs: 'number',
@@ -153,13 +158,12 @@ export const ORDERS = {
 export const NOTICES = {
   // These end a turn. A `stack` has a line for each frame: an offset in a file, a space, and the file's path.
   /** `untilUs` is -1 without a deadline. */
-  waits: { untilUs: 'number', unreadInput: 'number', followsWall: 'flag', heldThread: 'number' },
-  exited: { code: 'number' },
-  killed: { signal: 'number', stack: 'text' },
+  waits: { untilUs: 'number', unreadInput: 'number', followsWall: 'flag', heldThread: 'number', ...CALLS },
+  exited: { code: 'number', ...CALLS },
+  killed: { signal: 'number', stack: 'text', ...CALLS },
   unsupported: { what: 'text', wayOut: 'text' },
   buried: { lastPid: 'number' },
 
-  calls: { count: 'number', hash: 'number' },
   call: { thread: 'number', name: 'text' },
   /** Something has failed with this errno, although Linux could have done it. */
   refused: { what: 'text', error: 'number' },
@@ -228,7 +232,7 @@ export const NOTICES = {
     isNewSlice: 'flag',
   },
 
-  // An `address` is a sockaddr.
+  // An `address` is a sockaddr. The answer to a stream's accept or connect has the peer's, and its own as `control`.
   socketOpen: { socket: 'number', family: 'number', type: 'number' },
   socketBind: { socket: 'number', address: 'bytes' },
   socketListen: { socket: 'number', backlog: 'number' },
@@ -237,6 +241,8 @@ export const NOTICES = {
   socketName: { socket: 'number', isPeers: 'flag' },
   /** The answer's `flags` are 1 if the same setting succeeds on every socket of this kind. */
   socketSet: { socket: 'number', level: 'number', option: 'number', value: 'bytes' },
+  /** Such settings of TCP sockets. Each has four bytes each for its socket, level, option and value. */
+  socketSettings: { entries: 'bytes' },
   socketGet: { socket: 'number', level: 'number', option: 'number' },
   /** Asks how many bytes wait to be read, or to be acknowledged. */
   socketQueued: { socket: 'number', isOutgoing: 'flag' },

@@ -21,6 +21,7 @@ const LAYERS = [
   'proc',
   'files',
   'sockets',
+  'shortcuts',
   'calls',
   'box',
 ];
@@ -46,6 +47,7 @@ it('no handler takes an argument by its number', () => {
     'arm64/instructions.c',
     'calls/older.c',
     'tracing/tracing.h',
+    'vdso/shortcuts.c',
     'x64/instructions.c',
     'x64/registers.c',
   ]);

@@ -49,6 +49,10 @@ Address next_instruction(const Registers *registers) {
   return registers->general.pc;
 }
 
+void jump_to(Registers *registers, Address next) {
+  registers->general.pc = next;
+}
+
 Address stack_pointer(const Registers *registers) {
   return registers->general.sp;
 }

@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "clock-page.h"
+#include "shortcut-pages.h"
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 
@@ -88,8 +88,9 @@ void seed_chance(uint64_t seed);
 // The next draws depend on the seed and the label, but not on the number of earlier draws.
 void restart_chance(Use use, uint64_t label);
 uint64_t draw(Use use);
+// With it, `draw_from` foretells the next draws.
+uint64_t state_of_chance(Use use);
 void draw_bytes(void *to, size_t length);
-uint64_t mix(uint64_t hash, uint64_t value);
 uint64_t hash_bytes(uint64_t hash, const void *bytes, size_t length);
 
 // clock.c
@@ -111,6 +112,9 @@ typedef struct {
 
 // Shared with all processes of the node.
 extern volatile ClockPage *clock_page;
+extern ShortcutPages *shortcuts;
+// Where a detour enters the vDSO.
+extern Address shortcut_entry;
 void create_clock(int vdso_image);
 // The current time on the monotonic clock.
 Nanos now(void);
@@ -118,8 +122,6 @@ Nanos wall_now(void);
 void advance_to(Nanos time);
 // Whether times are rounded, so that a few more readings of the clock move no later call and no deadline.
 extern bool hides_readings;
-// When a call that begins now ends.
-Nanos end_of_call(Nanos duration);
 // The time at which a sleep with some slack ends.
 Nanos end_of_sleep(Nanos time);
 // The sum, or NEVER.

@@ -1,14 +1,7 @@
-// Randomness from the simulator's seed (SplitMix64).
+// Randomness from the simulator's seed.
 #include "base.h"
 
 static uint64_t first_state, states[2];
-
-uint64_t mix(uint64_t hash, uint64_t value) {
-  uint64_t bits = hash + value + 0x9e3779b97f4a7c15;
-  bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
-  bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
-  return bits ^ bits >> 31;
-}
 
 void seed_chance(uint64_t seed) {
   first_state = mix(0, seed);
@@ -20,7 +13,11 @@ void restart_chance(Use use, uint64_t label) {
 }
 
 uint64_t draw(Use use) {
-  return mix(states[use] += 0x9e3779b97f4a7c15, 0);
+  return draw_from(&states[use]);
+}
+
+uint64_t state_of_chance(Use use) {
+  return states[use];
 }
 
 void draw_bytes(void *to, size_t length) {

@@ -2,12 +2,15 @@
 #pragma once
 #include <vdso.h>
 
+#include "mix.h"
+
 #define CLOCK_PAGE_OFFSET 0x4000
 #define CLOCK_PAGE_BYTES 4096
-#define VDSO_BYTES (CLOCK_PAGE_OFFSET + CLOCK_PAGE_BYTES)
 
 // Each clock reading takes this long, so that a loop on the clock ends.
 #define READING_NANOS 100
+#define READINGS_BETWEEN_CALLS 2000
+#define QUICK_READINGS 100
 
 typedef struct {
   long now;
@@ -31,4 +34,16 @@ static inline int is_wall_clock(int clock) {
 static inline long read_clock(volatile ClockPage *page, int clock) {
   page->now += --page->quick_readings >= 0 ? 1 : READING_NANOS;
   return page->now + (is_wall_clock(clock) ? page->wall_offset : 0);
+}
+
+static inline void allow_readings(volatile ClockPage *page, int are_hidden) {
+  page->readings_left = READINGS_BETWEEN_CALLS;
+  page->quick_readings = are_hidden ? QUICK_READINGS : 0;
+}
+
+// The last digits of a rounded time still vary, because some programs take them for random.
+static inline long end_of_call(long start, long duration, int is_rounded) {
+  if (!is_rounded) return start + duration;
+  long whole = start / 1000 * 1000 + duration;
+  return whole + READING_NANOS * (long)(1 + mix(0, whole) % 7);
 }

@@ -1,20 +1,26 @@
 // The node's clocks. They lie in a page behind the vDSO, so a program reads them without a trap.
 #include "base.h"
 
+#include <elf.h>
 #include <sys/mman.h>
 
 static ClockPage before_start;
 volatile ClockPage *clock_page = &before_start;
+ShortcutPages *shortcuts;
+Address shortcut_entry;
 bool hides_readings;
 
 void create_clock(int vdso_image) {
-  static char image[VDSO_BYTES];
+  static char image[CLOCK_PAGE_OFFSET];
   MUST(read(vdso_image, image, CLOCK_PAGE_OFFSET));
   int file = MUST(open(VDSO_FILE, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0700));
   MUST(write(file, image, sizeof image));
+  MUST(ftruncate(file, VDSO_BYTES));
   char *mapped = mmap(NULL, VDSO_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   if (mapped == MAP_FAILED) fail("mapping the clock");
   clock_page = (ClockPage *)(mapped + CLOCK_PAGE_OFFSET);
+  shortcuts = (ShortcutPages *)(mapped + SHORTCUTS_OFFSET);
+  shortcut_entry = VDSO_ADDRESS + ((Elf64_Ehdr *)mapped)->e_entry;
   close(file);
 }
 
@@ -28,13 +34,6 @@ Nanos wall_now(void) {
 
 void advance_to(Nanos time) {
   if (time > now()) clock_page->now = time;
-}
-
-// The last digits of the time still vary, because some programs take them for random.
-Nanos end_of_call(Nanos duration) {
-  if (!hides_readings) return now() + duration;
-  Nanos whole = now() / MICROSECOND * MICROSECOND + duration;
-  return whole + READING_NANOS * (Nanos)(1 + mix(0, whole) % 7);
 }
 
 // Programs compute with multiples of READING_NANOS, give or take their readings. So it rounds between two multiples.

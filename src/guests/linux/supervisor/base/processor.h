@@ -13,6 +13,7 @@ void set_registers(pid_t thread, const Registers *registers);
 // Hashes the registers for floats and vectors.
 uint64_t hash_other_registers(pid_t thread);
 Address next_instruction(const Registers *registers);
+void jump_to(Registers *registers, Address next);
 Address stack_pointer(const Registers *registers);
 Address frame_pointer(const Registers *registers);
 bool is_for_64_bits(const Registers *registers);
@@ -106,3 +107,17 @@ typedef struct {
 bool may_be_planted(Trap found);
 // Finds the next such instruction from `found->offset` on.
 bool find_revealing_instruction(Bytes code, Revealing *found);
+
+// detours.c
+
+// So much code before the instruction of a call decides whether it can get a detour.
+#define DETOUR_LEAD_BYTES 288
+
+// A jump replaces the last instructions before a call. It leads to a trampoline, which has them and enters the vDSO.
+typedef struct {
+  size_t length;
+  Code jump, trampoline;
+} Detour;
+// `lead` ends at `call`, which has made the call of this number, and is followed by a Code. False if none is possible.
+bool plan_detour(const unsigned char *lead, Address call, long number, Address trampoline, Detour *detour);
+bool is_trampoline(const Code code);

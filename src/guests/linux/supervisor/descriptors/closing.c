@@ -36,6 +36,9 @@ static long pass_closing(const Thread *thread, unsigned first, unsigned last) {
 }
 
 HANDLER(close, int number) {
+  const Descriptor *known = known_descriptor(thread, number);
+  const Emulated *closed = known ? known->emulated : NULL;
+  thread->call.closes_remote_stream = closed && closed->behaviour->is_remote && closed->behaviour->is_remote(closed);
   return pass_closing(thread, number, number);
 }
 

@@ -40,21 +40,41 @@ static Descriptor describe(int copy) {
   Descriptor descriptor = {.copy = copy, .flags = fcntl(copy, F_GETFL)};
   MUST(fstat(copy, &descriptor.status));
   descriptor.kind = kind_of(&descriptor);
+  channels_version += descriptor.kind == CHANNEL;
+  outdate_offer(descriptor.emulated);
   return descriptor;
 }
 
-Descriptor borrow(const Thread *thread, int number) {
+const Descriptor *known_descriptor(const Thread *thread, int number) {
+  const Descriptor *known = kept(thread->process, number);
+  return known && known->generation == generation ? known : NULL;
+}
+
+static Descriptor use(const Descriptor *descriptor, int number) {
+  outdate_offer(descriptor->emulated);
+  if (descriptor->emulated) descriptor->emulated->offered.as = number;
+  return *descriptor;
+}
+
+Descriptor keep_descriptor(const Thread *thread, int number, Descriptor descriptor) {
   Process *process = thread->process;
-  const Descriptor *known = kept(process, number);
-  if (known && known->generation == generation) return *known;
-  int copy = copy_descriptor(thread, number);
-  if (copy < 0) return (Descriptor){.kind = INVALID, .copy = copy};
-  Descriptor descriptor = describe(close_later(copy));
-  if (descriptor.kind != EMULATED && descriptor.kind != LOG) return descriptor;
   descriptor.copy = -1;
   descriptor.generation = is_distrusted ? 0 : generation;
   process->descriptors = grow(process->descriptors, &process->descriptor_capacity, number + 1, sizeof descriptor);
-  return process->descriptors[number] = descriptor;
+  return process->descriptors[number] = use(&descriptor, number);
+}
+
+Descriptor borrow(const Thread *thread, int number) {
+  Descriptor *known = kept(thread->process, number);
+  if (known && known->generation == generation) {
+    known->is_new = false;
+    return use(known, number);
+  }
+  int copy = copy_descriptor(thread, number);
+  if (copy < 0) return (Descriptor){.kind = INVALID, .copy = copy};
+  Descriptor descriptor = describe(close_later(copy));
+  return descriptor.kind == EMULATED || descriptor.kind == LOG ? keep_descriptor(thread, number, descriptor)
+                                                               : descriptor;
 }
 
 Descriptor borrow_subject(Thread *thread, int number) {
@@ -67,14 +87,13 @@ void return_borrowed(void) {
 }
 
 bool is_known_as_emulated(const Thread *thread, int number) {
-  const Descriptor *known = kept(thread->process, number);
-  return known && known->generation == generation && known->emulated;
+  const Descriptor *known = known_descriptor(thread, number);
+  return known && known->emulated && !known->is_new;
 }
 
 int stream_behind(const Thread *thread, int number) {
-  const Descriptor *known = kept(thread->process, number);
   bool is_usual = number == STDOUT_FILENO || number == STDERR_FILENO;
-  if (!is_usual && !(known && known->generation == generation)) return 0;
+  if (!is_usual && !known_descriptor(thread, number)) return 0;
   int stream = borrow(thread, number).stream;
   return_borrowed();
   return stream;
@@ -82,11 +101,13 @@ int stream_behind(const Thread *thread, int number) {
 
 void forget_descriptor(const Thread *thread, int number) {
   Descriptor *known = kept(thread->process, number);
+  if (known && known->generation == generation) outdate_offer(known->emulated);
   if (known) known->generation = 0;
 }
 
 void forget_descriptors(void) {
   generation++;
+  withdraw_offers();
 }
 
 void distrust_descriptors(void) {

@@ -25,8 +25,12 @@ typedef struct {
   long (*write)(Thread *thread, const Transfer *transfer);
   // The program has closed its last descriptor.
   void (*close)(Emulated *emulated);
+  // Says what the vDSO may answer. Without it, all calls trap.
+  void (*offer)(Emulated *emulated, Offer *offer);
   // Whether its events can change without `announce`.
   bool changes_silently;
+  // NULL for never. Whether its end changes no other descriptor.
+  bool (*is_remote)(const Emulated *emulated);
 } Behaviour;
 
 // The first member of a socket, a timerfd, a signalfd or an epoll instance.
@@ -39,6 +43,14 @@ struct Emulated {
   // The epoll instances that watch it.
   Interest *interests;
   Emulated *next_with_hash;
+  struct {
+    // The descriptor through which it was last used.
+    int as;
+    // The number of another one, whose offer depends on this one's state.
+    int64_t dependant;
+    // Its place in the list of those whose offers are outdated.
+    Emulated *next, **link;
+  } offered;
 };
 
 void open_hub(void);
@@ -77,6 +89,8 @@ struct Descriptor {
   // The number of the output, for LOG.
   int stream;
   uint64_t generation;
+  // Whether no call has used it since its creation.
+  bool is_new;
 };
 
 Descriptor borrow(const Thread *thread, int number);
@@ -85,6 +99,10 @@ Descriptor borrow_subject(Thread *thread, int number);
 // Closes one of the supervisor's descriptors when the handler returns. Returns that descriptor.
 int close_later(int descriptor);
 void return_borrowed(void);
+// NULL if only the kernel knows it.
+const Descriptor *known_descriptor(const Thread *thread, int number);
+// Keeps what is known of an emulated descriptor or a log.
+Descriptor keep_descriptor(const Thread *thread, int number, Descriptor descriptor);
 // Without a look at the kernel, so it may be false for an emulated descriptor too.
 bool is_known_as_emulated(const Thread *thread, int number);
 // The output stream, or 0. Of other descriptors than 1 and 2, it knows only those that were used before.
@@ -101,6 +119,19 @@ void *emulated_as(const Descriptor *descriptor, const Behaviour *behaviour);
 long wrong_kind(const Descriptor *descriptor);
 // Those of these bits of poll that a real descriptor has.
 unsigned real_events(int descriptor, unsigned wanted);
+
+// offers.c
+
+// Call it when anything about it may change. NULL is ignored.
+void outdate_offer(Emulated *emulated);
+// Call it before it is freed.
+void drop_offer(Emulated *emulated);
+// Each comes back after its next use or change.
+void withdraw_offers(void);
+// Call it before the thread may take shortcuts.
+void renew_offers(const Thread *thread);
+// False if there is no room for them.
+bool offer_bytes(Offer *offer, Bytes unread);
 
 // transfer.c
 
@@ -167,6 +198,7 @@ int stream_of(const struct stat *status);
 long write_log(Thread *thread, const Transfer *transfer);
 void add_input(int program, Bytes bytes);
 void pump_input(void);
+bool has_input_to_pump(void);
 // That of the first program.
 size_t unread_input(void);
 
@@ -175,6 +207,10 @@ size_t unread_input(void);
 // Says that these bits of poll have news, or that some bits have changed.
 void announce(Emulated *emulated, unsigned edges);
 void drop_interests_in(Emulated *emulated);
+// The `watcher` of its Offer under this descriptor.
+int64_t only_watcher_of(const Emulated *emulated, int number);
+// Whether the instance with this number surely has no events.
+bool is_quiet_epoll(Thread *thread, int64_t number);
 
 // closing.c
 
@@ -182,6 +218,9 @@ void drop_interests_in(Emulated *emulated);
 void close_abandoned(void);
 
 // poll.c
+
+// Up to this many empty non-blocking polls between two waits are normal.
+#define FREE_LOOKS 1000
 
 Nanos from_milliseconds(int timeout);
 // For a call that has found no descriptor ready.

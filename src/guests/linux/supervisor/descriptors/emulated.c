@@ -44,12 +44,18 @@ long create_emulated(Thread *thread, int flags, const Behaviour *behaviour, size
   by_number = grow(by_number, &capacity, last_number + 1, sizeof(Emulated *));
   by_number[last_number] = emulated;
   MUST(epoll_ctl(hang_ups, EPOLL_CTL_ADD, emulated->end, &(struct epoll_event){.data.u64 = last_number}));
+  keep_descriptor(thread, (int)number,
+                  (Descriptor){.kind = EMULATED,
+                               .flags = O_RDWR | (flags & O_NONBLOCK),
+                               .status = status,
+                               .emulated = emulated,
+                               .is_new = true});
   *created = emulated;
   return number;
 }
 
 Emulated *emulated_numbered(int64_t number) {
-  return number <= last_number ? by_number[number] : NULL;
+  return number > 0 && number <= last_number ? by_number[number] : NULL;
 }
 
 Emulated *emulated_with(const struct stat *status) {
@@ -65,6 +71,7 @@ static void forget(Emulated *emulated, void (*end)(Emulated *)) {
   *link = emulated->next_with_hash;
   by_number[emulated->number] = NULL;
   end(emulated);
+  drop_offer(emulated);
   close(emulated->end);
   free(emulated);
 }

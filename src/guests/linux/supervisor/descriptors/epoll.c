@@ -19,6 +19,10 @@ typedef struct {
   Emulated emulated;
   // -1 until it is needed.
   int real;
+  // The `channels_version` at which the real one had no events.
+  uint64_t quiet_version;
+  // Whether it has watched something that this version does not cover, such as inotify.
+  bool watches_others;
   // Whether the next wait takes the real events first. It alternates, so that neither kind starves.
   bool prefers_real;
   Interests all, queue;
@@ -56,6 +60,7 @@ static void queue(Interest *interest) {
 }
 
 void announce(Emulated *emulated, unsigned edges) {
+  outdate_offer(emulated);
   has_changed = true;
   for (Interest *interest = emulated->interests; interest; interest = interest->next_of_target) {
     if (!(edges & interest->wanted.events & ~MODES)) continue;
@@ -65,6 +70,7 @@ void announce(Emulated *emulated, unsigned edges) {
 }
 
 static void drop(Interest *interest) {
+  outdate_offer(interest->target);
   Interest **link = &interest->target->interests;
   while (*link != interest) link = &(*link)->next_of_target;
   *link = interest->next_of_target;
@@ -102,8 +108,34 @@ static void close_epoll(Emulated *emulated) {
   free(epoll->queue.items);
 }
 
+int64_t only_watcher_of(const Emulated *emulated, int number) {
+  const Interest *first = emulated->interests;
+  if (!first) return 0;
+  bool is_plain = !first->next_of_target && first->number == number && !(first->wanted.events & EPOLLEXCLUSIVE);
+  return is_plain ? first->epoll->emulated.number : -1;
+}
+
+static bool may_have_real_events(const Epoll *epoll) {
+  return epoll->real >= 0 && (epoll->watches_others || epoll->quiet_version != channels_version);
+}
+
+bool is_quiet_epoll(Thread *thread, int64_t number) {
+  const Epoll *epoll = (Epoll *)emulated_numbered(number);
+  if (!epoll || may_have_real_events(epoll)) return false;
+  for (size_t at = 0; at < epoll->queue.count; at++) {
+    Interest *interest = epoll->queue.items[at];
+    const Behaviour *behaviour = interest->target->behaviour;
+    if (!behaviour->offer || behaviour->changes_silently || events_of(thread, interest)) return false;
+  }
+  return true;
+}
+
+static void offer_epoll(Emulated *emulated, Offer *offer) {
+  offer->kind = OF_EPOLL;
+}
+
 static const Behaviour EPOLL = {
-    .name = "eventpoll", .events = own_events, .close = close_epoll, .changes_silently = true};
+    .name = "eventpoll", .events = own_events, .close = close_epoll, .offer = offer_epoll, .changes_silently = true};
 
 HANDLER(epoll_create1, int flags) {
   Epoll *epoll = NULL;
@@ -161,6 +193,13 @@ static long control_emulated(Epoll *epoll, int operation, int number, Emulated *
   return 0;
 }
 
+static bool follows_channels_version(const Descriptor *target) {
+  char path[PATH_MAX];
+  if (target->kind != CHANNEL) return false;
+  path_of(target->copy, path);
+  return starts_with(path, "pipe:") || starts_with(path, "socket:") || starts_with(path, "anon_inode:[eventfd]");
+}
+
 HANDLER(epoll_ctl, int instance, int operation, int number, Address event_at) {
   struct epoll_event event = {0};
   if (operation != EPOLL_CTL_DEL && !peek(thread, event_at, &event, sizeof event)) return -EFAULT;
@@ -174,11 +213,15 @@ HANDLER(epoll_ctl, int instance, int operation, int number, Address event_at) {
   int copy = copy_descriptor(thread, number);
   long result = control_real(epoll, operation, number, copy, &event);
   close(copy);
+  if (result == 0 && operation == EPOLL_CTL_ADD) epoll->watches_others |= !follows_channels_version(&target);
   return result;
 }
 
-static int take_real(const Epoll *epoll, struct epoll_event *events, int most) {
-  return epoll->real < 0 || most == 0 ? 0 : (int)greatest(0, epoll_wait(epoll->real, events, most, 0));
+static int take_real(Epoll *epoll, struct epoll_event *events, int most) {
+  if (most == 0 || !may_have_real_events(epoll)) return 0;
+  int count = epoll_wait(epoll->real, events, most, 0);
+  if (count == 0) epoll->quiet_version = channels_version;
+  return (int)greatest(0, count);
 }
 
 static int take_emulated(Thread *thread, Epoll *epoll, struct epoll_event *events, int most) {
@@ -206,6 +249,7 @@ static long wait_for_events(Thread *thread, int instance, Address to, int most, 
   Descriptor descriptor = borrow_subject(thread, instance);
   Epoll *epoll = emulated_as(&descriptor, &EPOLL);
   if (!epoll || most <= 0) return wrong_kind(&descriptor);
+  thread->last_epoll = epoll->emulated.number;
   most = (int)least(most, MOST_EVENTS);
   int count = epoll->prefers_real ? take_real(epoll, events, most) : 0;
   count += take_emulated(thread, epoll, events + count, most - count);

@@ -2,8 +2,6 @@
 #include "descriptors.h"
 
 #define BITS 64
-// Up to this many empty non-blocking polls between two waits are normal.
-#define FREE_LOOKS 1000
 
 Nanos from_milliseconds(int timeout) {
   return timeout < 0 ? NEVER : timeout * MILLISECOND;

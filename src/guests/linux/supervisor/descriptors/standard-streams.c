@@ -56,6 +56,7 @@ void close_standard_streams(int program) {
     Stream *stream = stream_with(program + at);
     if (!stream) continue;
     close(stream->our_end);
+    channels_version++;
     free(stream->backlog.bytes);
     *stream = streams[--stream_count];
   }
@@ -90,7 +91,15 @@ void pump_input(void) {
     Bytes unread = front_of(&streams[at].backlog);
     ssize_t count = unread.length > 0 ? write(streams[at].our_end, unread.at, unread.length) : 0;
     if (count > 0) dequeue(&streams[at].backlog, count);
+    channels_version += count > 0;
   }
+}
+
+bool has_input_to_pump(void) {
+  for (size_t at = 0; at < stream_count; at++) {
+    if (front_of(&streams[at].backlog).length > 0) return true;
+  }
+  return false;
 }
 
 size_t unread_input(void) {

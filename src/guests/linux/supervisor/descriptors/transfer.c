@@ -29,6 +29,7 @@ char *buffer_for(size_t length) {
 }
 
 const char *gather(const Thread *thread, const Transfer *transfer, size_t length) {
+  if (thread->call.input.at) return thread->call.input.at;
   if (transfer->own_bytes) return transfer->own_bytes + thread->call.progress;
   struct iovec pieces[MOST_PIECES];
   struct iovec here = {buffer_for(length), length};
@@ -38,6 +39,7 @@ const char *gather(const Thread *thread, const Transfer *transfer, size_t length
 }
 
 bool scatter(const Thread *thread, const Transfer *transfer, const void *bytes, size_t length) {
+  if (thread->call.input.at) return true;
   struct iovec pieces[MOST_PIECES];
   struct iovec here = {(void *)bytes, length};
   size_t count = window(thread, transfer, length, pieces);

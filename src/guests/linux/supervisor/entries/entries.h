@@ -16,3 +16,5 @@ void plant_sites(const Thread *thread, Address from, Address to);
 void watch_sites(const WatchOrder *order);
 // Handles a stop at a site, after which the thread may be held. Returns any other stop, or NO_STOP.
 int pass_site(Thread *thread, int status);
+// Whether a trap may ever be planted in this range.
+bool has_site_within(const Thread *thread, Address first, Address last);

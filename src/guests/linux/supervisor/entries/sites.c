@@ -139,15 +139,26 @@ static const Placement *placement_at(const Thread *thread, Address at) {
   return NULL;
 }
 
+static Site *site_in(const Placement *placement, Address at) {
+  Site wanted = {.offset = (uint32_t)(at - placement->bias)};
+  return bsearch(&wanted, placement->file->sites, placement->file->count, sizeof wanted, compare_offsets);
+}
+
 // NULL for a trap of the program's own. A forked child is surveyed at its first trap.
 static Site *site_at(const Thread *thread, Address at, const Placement **placement) {
   if (!placement_at(thread, at)) survey(thread, false);
   *placement = placement_at(thread, at);
-  if (!*placement) return NULL;
-  const CodeFile *file = (*placement)->file;
-  Site wanted = {.offset = (uint32_t)(at - (*placement)->bias)};
-  Site *site = bsearch(&wanted, file->sites, file->count, sizeof wanted, compare_offsets);
+  Site *site = *placement ? site_in(*placement, at) : NULL;
   return site && site->was_planted ? site : NULL;
+}
+
+bool has_site_within(const Thread *thread, Address first, Address last) {
+  if (has_sites && !thread->process->origin && !placement_at(thread, first)) survey(thread, false);
+  const Placement *placement = placement_at(thread, first);
+  for (Address at = first; placement && at <= last; at++) {
+    if (site_in(placement, at)) return true;
+  }
+  return false;
 }
 
 // Also in the other processes, or each child of a server would trap there again.

@@ -109,11 +109,10 @@ static void examine(Walk *walk) {
 
 int preempt_if_spinning(Thread *thread, int status) {
   for (;;) {
-    bool is_interrupt = event_of(status) == PTRACE_EVENT_STOP && WSTOPSIG(status) == SIGTRAP;
-    if (!is_interrupt && !is_breakpoint(thread, status)) return status;
+    if (!is_interrupt(status) && !is_breakpoint(thread, status)) return status;
     Walk walk = {.thread = thread, .other_stop = NO_STOP};
     look(&walk);
-    if (is_interrupt) examine(&walk);
+    if (is_interrupt(status)) examine(&walk);
     else if (is_where_parked(&walk)) pass_known_place(&walk);
     status = walk.other_stop;
   }

@@ -7,23 +7,29 @@
 
 #define MOST_OPTION_BYTES 256
 
-// The hashes of settings that the simulator accepts for any socket of a kind. It need not be asked for them again.
-static uint64_t accepted[256];
+static void remember_accepted(uint64_t setting) {
+  static size_t count;
+  shortcuts->settings[count++ % MOST_SETTINGS] = setting;
+}
 
 HANDLER(setsockopt, int number, int level, int option, Address value_at, int length) {
-  char value[MOST_OPTION_BYTES];
+  int value[MOST_OPTION_BYTES / sizeof(int)];
   Descriptor descriptor = borrow(thread, number);
   const Socket *socket = emulated_as(&descriptor, &SOCKET);
   if (!socket) return descriptor.emulated ? -ENOTSOCK : PASS;
   if (length < 0) return -EINVAL;
   length = (int)least(length, sizeof value);
   if (!peek(thread, value_at, value, length)) return -EFAULT;
-  int setting[] = {socket->family, socket->type, level, option, length};
-  uint64_t hash = hash_bytes(hash_bytes(0, setting, sizeof setting), value, length);
-  uint64_t *known = &accepted[hash % COUNT(accepted)];
-  Answer outcome = ASK_IF(*known != hash, SocketSet, .socket = socket->emulated.number, .level = level,
-                          .option = option, .value = {value, length});
-  if (outcome.flags) *known = hash;
+  bool is_plain = socket->type == SOCK_STREAM && length == sizeof(int);
+  uint64_t setting = is_plain ? setting_of(socket->family, level, option, value[0]) : 0;
+  if (is_accepted(shortcuts, setting)) {
+    int32_t entry[] = {(int32_t)socket->emulated.number, level, option, value[0]};
+    TELL_MORE(SocketSettings, (Bytes){(char *)entry, sizeof entry});
+    return 0;
+  }
+  Answer outcome = ASK(SocketSet, .socket = socket->emulated.number, .level = level, .option = option,
+                       .value = {(char *)value, length});
+  if (outcome.flags && setting) remember_accepted(setting);
   return outcome.result;
 }
 

@@ -5,6 +5,7 @@
 #include <netinet/in.h>
 
 #define TYPE_FLAGS (SOCK_NONBLOCK | SOCK_CLOEXEC)
+#define EVENTS_OF_NEW_STREAM (POLLOUT | POLLWRNORM | POLLHUP)
 #define CONNECT_HAS_ENDED (POLLOUT | POLLERR | POLLHUP)
 
 static unsigned socket_events(Thread *thread, Emulated *emulated) {
@@ -20,8 +21,44 @@ static void close_socket(Emulated *emulated) {
   free(socket->unread.bytes);
 }
 
-const Behaviour SOCKET = {
-    .events = socket_events, .read = receive_from_socket, .write = send_to_socket, .close = close_socket};
+static void keep_name(KnownName *name, Bytes told) {
+  name->length = (int)least(told.length, sizeof name->bytes);
+  if (told.length > 0) memcpy(name->bytes, told.at, name->length);
+}
+
+static void keep_names(Socket *socket, const Answer *told) {
+  keep_name(&socket->peer_name, told->address);
+  keep_name(&socket->own_name, told->control);
+}
+
+// The names hold while the stream is connected.
+static KnownName known_name(const Socket *socket, bool is_peers) {
+  if ((socket->state.events & (POLLOUT | POLLHUP)) != POLLOUT) return (KnownName){0};
+  return is_peers ? socket->peer_name : socket->own_name;
+}
+
+static void offer_socket(Emulated *emulated, Offer *offer) {
+  Socket *socket = (Socket *)emulated;
+  if (socket->type != SOCK_STREAM) return;
+  offer->kind = socket->state.is_listening ? OF_LISTENER : OF_STREAM;
+  offer->family = socket->family;
+  offer->is_remote = socket->state.is_remote;
+  offer->events = socket_events(NULL, emulated);
+  offer->own_name = known_name(socket, false);
+  offer->peer_name = known_name(socket, true);
+  offer_traffic(socket, offer);
+}
+
+static bool is_remote(const Emulated *emulated) {
+  return ((const Socket *)emulated)->state.is_remote;
+}
+
+const Behaviour SOCKET = {.events = socket_events,
+                          .read = receive_from_socket,
+                          .write = send_to_socket,
+                          .close = close_socket,
+                          .offer = offer_socket,
+                          .is_remote = is_remote};
 
 void update_socket(const SocketStateOrder *state) {
   Socket *socket = (Socket *)emulated_numbered(state->socket);
@@ -31,6 +68,7 @@ void update_socket(const SocketStateOrder *state) {
   bool is_news =
       state->edges || state->arrived.length || state->events != old->events || state->low_water != old->low_water;
   socket->state = *state;
+  outdate_offer(&socket->emulated);
   if (state->drops_unread) dequeue(&socket->unread, front_of(&socket->unread).length);
   enqueue(&socket->unread, state->arrived);
   if (is_news) announce(&socket->emulated, state->edges);
@@ -63,7 +101,10 @@ HANDLER(socket, int family, int type, int protocol) {
   Socket *socket = NULL;
   if (family == AF_UNIX) return PASS;
   long number = error_of_kind(family, type & ~TYPE_FLAGS, protocol) ?: create_socket(thread, family, type, &socket);
-  if (socket) ASK(SocketOpen, .socket = socket->emulated.number, .family = family, .type = socket->type);
+  if (!socket) return number;
+  bool is_stream = socket->type == SOCK_STREAM;
+  ASK_IF(!is_stream, SocketOpen, .socket = socket->emulated.number, .family = family, .type = socket->type);
+  if (is_stream) update_socket(&(SocketStateOrder){.socket = socket->emulated.number, .events = EVENTS_OF_NEW_STREAM});
   return number;
 }
 
@@ -93,7 +134,7 @@ HANDLER(listen, int number, int backlog) {
 HANDLER(connect, int number, Address name_at, int length) {
   Name name;
   Descriptor descriptor = borrow_subject(thread, number);
-  const Socket *socket = emulated_as(&descriptor, &SOCKET);
+  Socket *socket = emulated_as(&descriptor, &SOCKET);
   if (descriptor.kind == CHANNEL) {
     return is_foreign_socket(thread, name_at, length) ? -ECONNREFUSED : try_channel(thread, &descriptor, SO_SNDTIMEO);
   }
@@ -102,7 +143,9 @@ HANDLER(connect, int number, Address name_at, int length) {
   if (taken < 0) return taken;
   for (bool is_first = !thread->call.is_repeat; is_first || socket->state.events & CONNECT_HAS_ENDED;
        is_first = false) {
-    long result = ASK(SocketConnect, .socket = socket->emulated.number, .address = {(char *)&name, taken}).result;
+    Answer told = ASK(SocketConnect, .socket = socket->emulated.number, .address = {(char *)&name, taken});
+    keep_names(socket, &told);
+    long result = told.result;
     if (descriptor.flags & O_NONBLOCK || (result != -EINPROGRESS && result != -EALREADY)) return result;
   }
   long result = await_transfer(thread, socket->state.send_timeout_us);
@@ -124,6 +167,7 @@ HANDLER(accept4, int number, Address name_at, Address length_at, int flags) {
   long result = create_socket(thread, listener->family, SOCK_STREAM | flags, &accepted);
   if (!accepted) return result;
   Answer peer = ASK(SocketAccept, .socket = listener->emulated.number, .accepted = accepted->emulated.number);
+  keep_names(accepted, &peer);
   if (name_at) give_name(thread, name_at, length_at, peer.address);
   return result;
 }
@@ -139,6 +183,8 @@ static long name_of_socket(Thread *thread, int number, Address to, Address lengt
   Descriptor descriptor = borrow(thread, number);
   const Socket *socket = emulated_as(&descriptor, &SOCKET);
   if (!socket) return pass_unless_emulated(&descriptor);
+  KnownName known = known_name(socket, is_peers);
+  if (known.length > 0) return give_name(thread, to, length_at, (Bytes){known.bytes, known.length});
   Answer name = ASK(SocketName, .socket = socket->emulated.number, .is_peers = is_peers);
   return name.result ?: give_name(thread, to, length_at, name.address);
 }

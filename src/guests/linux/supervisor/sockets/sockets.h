@@ -10,6 +10,8 @@ typedef struct {
   // As the simulator last told it, without the bytes that arrived.
   SocketStateOrder state;
   Queue unread;
+  // Those of a stream, from its connect or accept.
+  KnownName own_name, peer_name;
 } Socket;
 
 // sockets.c
@@ -27,6 +29,12 @@ long give_name(const Thread *thread, Address to, Address length_at, Bytes name);
 
 // traffic.c
 
+// Computing takes no time, so a loop that sends until the clock says stop would send far more than on a real machine.
+// After this many sends without a wait or a read, each takes longer.
+#define QUICK_SENDS 256
+
+// Offers the reads and writes of a stream that ask the simulator nothing.
+void offer_traffic(Socket *socket, Offer *offer);
 long receive_from_socket(Thread *thread, const Transfer *transfer);
 long send_to_socket(Thread *thread, const Transfer *transfer);
 

@@ -5,9 +5,6 @@
 
 #define MOST_BYTES (1 << 20)
 #define MOST_CONTROL_BYTES 1024
-// Computing takes no time, so a loop that sends until the clock says stop would send far more than on a real machine.
-// After this many sends without a wait or a read, each takes longer.
-#define QUICK_SENDS 256
 #define SLOW_SEND_NANOS (100 * MICROSECOND)
 #define HAS_ENDED (POLLRDHUP | POLLHUP | POLLERR)
 
@@ -21,6 +18,15 @@ static Socket *twin_of(const Socket *socket) {
 static bool may_change_other_socket(const Socket *reader) {
   const Socket *twin = twin_of(reader);
   return !reader->state.is_remote && !(twin && twin->state.room > 0);
+}
+
+void offer_traffic(Socket *socket, Offer *offer) {
+  const SocketStateOrder *state = &socket->state;
+  Socket *twin = twin_of(socket);
+  if (twin) twin->emulated.offered.dependant = socket->emulated.number;
+  offer->may_read =
+      state->low_water <= 1 && !may_change_other_socket(socket) && offer_bytes(offer, front_of(&socket->unread));
+  offer->room = (state->is_remote || twin) && state->events & POLLOUT ? state->room : 0;
 }
 
 static long await_socket(Thread *thread, const Transfer *transfer, int64_t timeout_us) {

@@ -13,6 +13,8 @@ Nanos cpu_time(int clock);
 
 void fire_timers(void);
 Nanos next_timer(bool *any_on_wall);
+// It also counts the timers of CPU time, as if their threads ran from now on.
+Nanos earliest_expiry(void);
 // Drops a process's POSIX timers after an exec, and also its interval timers if it has died.
 void drop_timers(pid_t process, bool has_died);
 // Sets the timer of `alarm`, and returns the time that it had left.

@@ -128,6 +128,13 @@ Nanos next_timer(bool *any_on_wall) {
   return next;
 }
 
+Nanos earliest_expiry(void) {
+  Nanos earliest = NEVER;
+  for (const Timer *timer = timers; timer; timer = timer->next)
+    earliest = least(earliest, later(now(), time_until(timer)));
+  return earliest;
+}
+
 static Nanos time_left(const Timer *timer) {
   return timer->deadline.at == NEVER ? 0 : greatest(MICROSECOND, time_until(timer));
 }

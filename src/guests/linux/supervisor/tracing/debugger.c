@@ -26,13 +26,6 @@ static Address place_of(const Thread *thread) {
   return next_instruction(&registers);
 }
 
-// The instruction that has made the thread's last trapped call.
-static Address place_of_call(const Thread *thread) {
-  Registers registers = thread->registers;
-  rewind_call(&registers);
-  return next_instruction(&registers);
-}
-
 // Whether the kernel has yet to finish the thread's call.
 static bool is_in_call(const Thread *thread) {
   siginfo_t cause = {0};
@@ -82,7 +75,7 @@ static int advance(Thread *thread, int request, int signal) {
   bool was_stepping = is_stepping;
   is_stepping = true;
   int status = proceed(thread, request, signal);
-  while (event_of(status) == PTRACE_EVENT_STOP && WSTOPSIG(status) == SIGTRAP) status = proceed(thread, request, 0);
+  while (is_interrupt(status)) status = proceed(thread, request, 0);
   is_stepping = was_stepping;
   return status;
 }

@@ -80,6 +80,8 @@ void adopt_image(Thread *thread) {
   edit_auxiliary_vector(thread);
   thread->cleared_at_exit = 0;
   thread->process->has_new_image = true;
+  thread->process->has_detours = false;
+  memset(thread->process->callers, 0, sizeof thread->process->callers);
   trap_revealing_instructions(thread, 0, UINT64_MAX);
   release_vfork(thread->process);
   mark_change(OF_CLOSING);

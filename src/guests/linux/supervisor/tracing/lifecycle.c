@@ -115,6 +115,7 @@ Thread *adopt_child(Thread *parent, bool is_vfork) {
   Process *process = flags & CLONE_THREAD ? parent->process : add_process(id);
   Thread *child = add_thread(id, process);
   process->origin = parent->process->origin;
+  process->has_detours = parent->process->has_detours;
   child->processor = parent->processor;
   child->priority = parent->priority;
   if (flags & CLONE_CHILD_CLEARTID) child->cleared_at_exit = parent->call.args[CLONE_CHILD_ID_AT];

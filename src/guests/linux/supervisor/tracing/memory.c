@@ -7,12 +7,15 @@
 #define MOST_FRAMES 12
 
 bool peek(const Thread *thread, Address from, void *to, size_t length) {
+  Bytes input = thread->call.input;
+  if (input.at) return length == input.length && memcpy(to, input.at, length);
   struct iovec here = {to, length};
   struct iovec there = {(void *)from, length};
   return length == 0 || process_vm_readv(thread->id, &here, 1, &there, 1, 0) == (ssize_t)length;
 }
 
 bool poke(const Thread *thread, Address to, const void *from, size_t length) {
+  if (thread->call.input.at) return true;
   struct iovec here = {(void *)from, length};
   struct iovec there = {(void *)to, length};
   return length == 0 || process_vm_writev(thread->id, &here, 1, &there, 1, 0) == (ssize_t)length;

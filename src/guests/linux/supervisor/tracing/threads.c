@@ -14,6 +14,7 @@ pid_t last_id;
 bool has_changed;
 bool is_thrifty;
 bool has_closed;
+uint64_t channels_version = 1;
 Nanos machine_cpu;
 
 static size_t capacity;
@@ -153,6 +154,7 @@ void end_naps(void) {
 void mark_change(Topics topics) {
   has_changed = true;
   changed_topics |= topics;
+  channels_version += topics != 0;
 }
 
 long pass_change(Topics topics) {

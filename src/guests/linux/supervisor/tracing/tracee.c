@@ -35,11 +35,14 @@ int proceed(Thread *thread, int request, int signal) {
   return await_stop(thread);
 }
 
+Call trapped_call(long number) {
+  return (Call){.stage = TRAPPED, .number = number, .name = "", .deadline = NO_DEADLINE, .subject = -1};
+}
+
 void begin_call(Thread *thread) {
   get_registers(thread->id, &thread->registers);
   if (!is_for_64_bits(&thread->registers)) unsupported("Build it for 64 bits.", "started a program for 32 bits");
-  Call next = {
-      .stage = TRAPPED, .number = call_number(&thread->registers), .name = "", .deadline = NO_DEADLINE, .subject = -1};
+  Call next = trapped_call(call_number(&thread->registers));
   call_arguments(&thread->registers, next.args);
   const Call *last = &thread->call;
   if (last->defers_signals) MUST(ptrace(PTRACE_SETSIGMASK, thread->id, sizeof last->own_mask, &last->own_mask));
@@ -49,6 +52,12 @@ void begin_call(Thread *thread) {
     next.is_repeat = true;
   }
   thread->call = next;
+}
+
+Address place_of_call(const Thread *thread) {
+  Registers registers = thread->registers;
+  rewind_call(&registers);
+  return next_instruction(&registers);
 }
 
 long make_call(Thread *thread) {
@@ -104,6 +113,10 @@ int resume(Thread *thread) {
 bool is_trap(const Thread *thread, int status, int code) {
   siginfo_t cause = {0};
   return status >> 8 == SIGTRAP && ptrace(PTRACE_GETSIGINFO, thread->id, 0, &cause) == 0 && cause.si_code == code;
+}
+
+bool is_interrupt(int status) {
+  return event_of(status) == PTRACE_EVENT_STOP && WSTOPSIG(status) == SIGTRAP;
 }
 
 bool emulate_trapped_instruction(Thread *thread) {

@@ -6,6 +6,12 @@
 typedef struct Thread Thread;
 typedef struct Descriptor Descriptor;
 
+// An instruction that makes calls.
+typedef struct {
+  Address at;
+  uint64_t traps;
+} Caller;
+
 typedef struct {
   pid_t id;
   int pidfd;
@@ -25,6 +31,9 @@ typedef struct {
   // What is known of its descriptors, by number.
   Descriptor *descriptors;
   size_t descriptor_capacity;
+  // See ../shortcuts/detours.c.
+  bool has_detours;
+  Caller callers[64];
 } Process;
 
 typedef enum {
@@ -70,6 +79,10 @@ typedef struct {
   long number;
   const char *name;
   uint64_t args[6];
+  // Set if the vDSO has answered it: the memory that it read. The thread has gone on, so peek and poke leave it alone.
+  Bytes input;
+  // Whether it closes a stream to another machine, which changes no other descriptor.
+  bool closes_remote_stream;
   // If it waits, the result at its deadline.
   long result;
   // The result if a signal ends its wait.
@@ -147,6 +160,8 @@ struct Thread {
   uint64_t calls_awake, free_calls_awake, yields_awake;
   // Sends since it last waited or received.
   uint64_t sends_in_a_row;
+  // The number of the epoll instance that it last asked for events.
+  int64_t last_epoll;
   Nanos cpu;
   Priority priority;
   Spin spin;
@@ -198,6 +213,8 @@ extern bool has_changed;
 extern bool is_thrifty;
 // Set it when a descriptor may have been closed.
 extern bool has_closed;
+// It grows whenever a pipe, an eventfd or a socket of AF_UNIX may have changed.
+extern uint64_t channels_version;
 
 Process *add_process(pid_t id);
 Thread *add_thread(pid_t id, Process *process);
@@ -276,7 +293,12 @@ int proceed(Thread *thread, int request, int signal);
 int resume(Thread *thread);
 // Whether the stop is a SIGTRAP with this si_code.
 bool is_trap(const Thread *thread, int status, int code);
+// Whether the watchdog has caused the stop.
+bool is_interrupt(int status);
+Call trapped_call(long number);
 void begin_call(Thread *thread);
+// The instruction that has made the thread's last trapped call.
+Address place_of_call(const Thread *thread);
 // Lets the kernel make the trapped call, or another in its place, and returns the result. Once for each trap.
 long make_call(Thread *thread);
 long make_other_call(Thread *thread, long number, const uint64_t args[6]);

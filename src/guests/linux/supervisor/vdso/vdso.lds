@@ -5,6 +5,7 @@ PHDRS {
 }
 
 SECTIONS {
+  vdso_start = .;
   . = SIZEOF_HEADERS;
   .hash : { *(.hash) } :text
   .gnu.hash : { *(.gnu.hash) }

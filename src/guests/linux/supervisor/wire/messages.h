@@ -12,7 +12,7 @@ typedef struct { const char *path; int64_t is_read_only; } VolumeOrder;
 typedef struct { const char *image; const char *working_folder; } RootOrder;
 typedef struct { const char *text; } ArgumentOrder;
 typedef struct { const char *text; } VariableOrder;
-typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t is_thrifty; int64_t free_logs; int64_t call_us; int64_t is_idle; const char *host_name; const char *program; } StartOrder;
+typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t has_sites; int64_t has_shortcuts; int64_t is_thrifty; int64_t free_logs; int64_t call_us; int64_t is_idle; const char *host_name; const char *program; } StartOrder;
 typedef struct { int64_t program; Bytes bytes; } InputOrder;
 typedef struct { int64_t program; int64_t is_interactive; const char *file; } SpawnOrder;
 typedef struct { int64_t program; } KillSpawnedOrder;
@@ -128,14 +128,13 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tn", "tt", "t", "t", "nnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tn", "tt", "t", "t", "nnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
-typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; } WaitsReport;
-typedef struct { int64_t code; } ExitedReport;
-typedef struct { int64_t signal; const char *stack; } KilledReport;
+typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
+typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
+typedef struct { int64_t signal; const char *stack; int64_t calls; int64_t hash; int64_t shortcuts; } KilledReport;
 typedef struct { const char *what; const char *way_out; } UnsupportedReport;
 typedef struct { int64_t last_pid; } BuriedReport;
-typedef struct { int64_t count; int64_t hash; } CallsReport;
 typedef struct { int64_t thread; const char *name; } CallReport;
 typedef struct { const char *what; int64_t error; } RefusedReport;
 typedef struct { } DiskFaultMetReport;
@@ -159,6 +158,7 @@ typedef struct { int64_t socket; int64_t backlog; } SocketListenReport;
 typedef struct { int64_t socket; int64_t accepted; } SocketAcceptReport;
 typedef struct { int64_t socket; int64_t is_peers; } SocketNameReport;
 typedef struct { int64_t socket; int64_t level; int64_t option; Bytes value; } SocketSetReport;
+typedef struct { Bytes entries; } SocketSettingsReport;
 typedef struct { int64_t socket; int64_t level; int64_t option; } SocketGetReport;
 typedef struct { int64_t socket; int64_t is_outgoing; } SocketQueuedReport;
 typedef struct { int64_t socket; int64_t flags; } SocketReceiveReport;
@@ -180,35 +180,35 @@ typedef struct { int64_t file; int64_t offset; Bytes bytes; } FileStoredReport;
 typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t offset; int64_t length; } FileSyncReport;
 
 // The number, the layout, and whether it has an effect.
-#define FORM_OF_Waits {0, "nnnn", false}
-#define FORM_OF_Exited {1, "n", false}
-#define FORM_OF_Killed {2, "nt", false}
+#define FORM_OF_Waits {0, "nnnnnnn", false}
+#define FORM_OF_Exited {1, "nnnn", false}
+#define FORM_OF_Killed {2, "ntnnn", false}
 #define FORM_OF_Unsupported {3, "tt", false}
 #define FORM_OF_Buried {4, "n", false}
-#define FORM_OF_Calls {5, "nn", false}
-#define FORM_OF_Call {6, "nt", false}
-#define FORM_OF_Refused {7, "tn", false}
-#define FORM_OF_DiskFaultMet {8, "", false}
-#define FORM_OF_Preempted {9, "t", false}
-#define FORM_OF_Untrapped {10, "t", false}
-#define FORM_OF_Code {11, "tnn", false}
-#define FORM_OF_Site {12, "nnn", false}
-#define FORM_OF_Segment {13, "nnnb", false}
-#define FORM_OF_Describe {14, "tttnnnnnn", false}
-#define FORM_OF_FileLocked {15, "n", false}
-#define FORM_OF_FileWatched {16, "n", false}
-#define FORM_OF_FileMapped {17, "n", false}
-#define FORM_OF_Interfaces {18, "nb", false}
-#define FORM_OF_Dies {19, "nnnbn", false}
-#define FORM_OF_SeenThread {20, "nnnnttnn", false}
-#define FORM_OF_Seen {21, "b", false}
-#define FORM_OF_Paused {22, "nnntnnnn", false}
-#define FORM_OF_SocketOpen {23, "nnn", false}
-#define FORM_OF_SocketBind {24, "nb", false}
-#define FORM_OF_SocketListen {25, "nn", false}
-#define FORM_OF_SocketAccept {26, "nn", false}
-#define FORM_OF_SocketName {27, "nn", false}
-#define FORM_OF_SocketSet {28, "nnnb", false}
+#define FORM_OF_Call {5, "nt", false}
+#define FORM_OF_Refused {6, "tn", false}
+#define FORM_OF_DiskFaultMet {7, "", false}
+#define FORM_OF_Preempted {8, "t", false}
+#define FORM_OF_Untrapped {9, "t", false}
+#define FORM_OF_Code {10, "tnn", false}
+#define FORM_OF_Site {11, "nnn", false}
+#define FORM_OF_Segment {12, "nnnb", false}
+#define FORM_OF_Describe {13, "tttnnnnnn", false}
+#define FORM_OF_FileLocked {14, "n", false}
+#define FORM_OF_FileWatched {15, "n", false}
+#define FORM_OF_FileMapped {16, "n", false}
+#define FORM_OF_Interfaces {17, "nb", false}
+#define FORM_OF_Dies {18, "nnnbn", false}
+#define FORM_OF_SeenThread {19, "nnnnttnn", false}
+#define FORM_OF_Seen {20, "b", false}
+#define FORM_OF_Paused {21, "nnntnnnn", false}
+#define FORM_OF_SocketOpen {22, "nnn", false}
+#define FORM_OF_SocketBind {23, "nb", false}
+#define FORM_OF_SocketListen {24, "nn", false}
+#define FORM_OF_SocketAccept {25, "nn", false}
+#define FORM_OF_SocketName {26, "nn", false}
+#define FORM_OF_SocketSet {27, "nnnb", false}
+#define FORM_OF_SocketSettings {28, "b", false}
 #define FORM_OF_SocketGet {29, "nnn", false}
 #define FORM_OF_SocketQueued {30, "nn", false}
 #define FORM_OF_SocketReceive {31, "nn", false}

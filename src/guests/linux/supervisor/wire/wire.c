@@ -13,6 +13,10 @@ void (*obey)(const Order *order);
 
 static Queue outgoing;
 static struct {
+  Form form;
+  Queue entries;
+} list;
+static struct {
   char bytes[1 << 16];
   size_t from, to;
 } incoming;
@@ -82,7 +86,7 @@ Order receive(void) {
   return order;
 }
 
-Answer report(Form form, const void *fields, bool is_question) {
+static void put_report(Form form, const void *fields, bool is_question) {
   Head head = {.kind = form.kind, .is_question = is_question, .time_us = now() / MICROSECOND};
   size_t start = front_of(&outgoing).length;
   enqueue(&outgoing, (Bytes){(const char *)&head, sizeof head});
@@ -92,6 +96,24 @@ Answer report(Form form, const void *fields, bool is_question) {
   memcpy(outgoing.bytes + outgoing.from + start, &head, sizeof head);
   effect_count += form.has_effect;
   if (front_of(&outgoing).length > sizeof incoming.bytes) flush_wire();
+}
+
+static void end_list(void) {
+  Bytes entries = front_of(&list.entries);
+  if (entries.length == 0) return;
+  put_report(list.form, &entries, false);
+  dequeue(&list.entries, entries.length);
+}
+
+void report_more(Form form, Bytes entry) {
+  if (form.kind != list.form.kind) end_list();
+  list.form = form;
+  enqueue(&list.entries, entry);
+}
+
+Answer report(Form form, const void *fields, bool is_question) {
+  end_list();
+  put_report(form, fields, is_question);
   while (is_question) {
     Order order = receive();
     if (order.kind == ANSWER) return order.answer;

@@ -17,6 +17,9 @@ typedef AnswerOrder Answer;
 #define ASK(Name, ...) report((Form)FORM_OF_##Name, &(Name##Report){__VA_ARGS__}, true)
 #define ASK_IF(asks, Name, ...) report((Form)FORM_OF_##Name, &(Name##Report){__VA_ARGS__}, asks)
 Answer report(Form form, const void *fields, bool is_question);
+// For a report that is only a list in bytes. Those that follow each other become one, with the time of the next report.
+#define TELL_MORE(Name, ...) report_more((Form)FORM_OF_##Name, __VA_ARGS__)
+void report_more(Form form, Bytes entry);
 
 // The number of reports with an effect so far.
 extern uint64_t effect_count;

@@ -30,6 +30,10 @@ Address next_instruction(const Registers *registers) {
   return registers->rip;
 }
 
+void jump_to(Registers *registers, Address next) {
+  registers->rip = next;
+}
+
 Address stack_pointer(const Registers *registers) {
   return registers->rsp;
 }
