@@ -64,6 +64,8 @@ export interface SimulatorSettings {
   readonly hasFreeLogs: boolean;
   /** See the run's option `thrifty`. */
   readonly isThrifty: boolean;
+  /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
+  readonly skipsIdleWakeups: boolean;
   /** See the run's option `tellsMembers`. */
   readonly tellsMembers: boolean;
   /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. */
@@ -143,6 +145,7 @@ const DEFAULTS: Settings = {
   isLean: false,
   hasFreeLogs: true,
   isThrifty: true,
+  skipsIdleWakeups: true,
   tellsMembers: true,
   seesFunctions: false,
   awaitedFunctions: [],

@@ -161,6 +161,8 @@ export interface Kernel extends Equipment {
   readonly isWatched: boolean;
   /** See the run's option `thrifty`. */
   readonly isThrifty: boolean;
+  /** Whether an idle Go program is spared needless wake-ups. False for a schedule from before that. */
+  readonly skipsIdleWakeups: boolean;
   /** The outputs that take no time. See the run's option `freeLogs`. */
   readonly freeLogs: readonly ('stdout' | 'stderr')[];
   /** As {@link Machine.writeOutput}, but it heeds `freeLogs`. */

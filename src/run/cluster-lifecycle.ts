@@ -6,6 +6,7 @@ import { awaitedFunctions } from './faults/aim.js';
 import { omissionsOf } from './plan/omissions.js';
 import { plannedKinds } from './plan/plan-run.js';
 import { scheduledFaults } from './plan/plan-schedule.js';
+import { keepsOldPace } from './record/corrections.js';
 import type { RunContext } from './run-context.js';
 
 /** Starts the run's cluster. In real time, the clock of the result stops when the run is cut off. */
@@ -85,6 +86,7 @@ function simulatorSettings({ plan, environment, cutOff, progress }: RunContext):
   return {
     isUsers: options.usersPlugins?.some(({ kind }) => kind === 'system') === true,
     isLean: options.lean === true,
+    skipsIdleWakeups: !keepsOldPace(options),
     isThrifty: options.thrifty === true,
     tellsMembers: options.tellsMembers === true,
     hasFreeLogs: options.freeLogs === true,

@@ -9,7 +9,7 @@ import type { Schedule, ScheduledCommand, ScheduledFault, ScheduledOperation } f
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { MOST_MOVED_US } from '../../run/faults/landmarks.js';
-import { REVISION } from '../../run/record/corrections.js';
+import { revisionOfSchedule } from '../../run/record/corrections.js';
 import { Leaders } from '../../run/record/course.js';
 
 /** What a run knows of the parts that its violation involves. Times count from the start of the load. */
@@ -145,7 +145,13 @@ export class ScheduleRecorder {
       ...(options.nemeses.some(({ name, options: own }) => name === 'stall' && own.at) && { holdsThreads: true }),
       nemeses: [],
       ...(!options.schedule?.shows && changesMembers && { judgesChanges: options.judgesChanges ?? true }),
-      schedule: { ...schedule, ...given, shows, ...(programHash && { programHash }), revision: REVISION },
+      schedule: {
+        ...schedule,
+        ...given,
+        shows,
+        ...(programHash && { programHash }),
+        revision: revisionOfSchedule(options),
+      },
     };
   }
 

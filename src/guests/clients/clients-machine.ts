@@ -90,6 +90,8 @@ export class ClientsMachine implements Machine {
       countCalls: ignore,
       showCall: undefined,
       isThrifty: false,
+      skipsIdleWakeups: false,
+      isWatched: false,
       freeLogs: [],
       writeOutput: (to, bytes) => this.writeOutput(to, bytes),
     };

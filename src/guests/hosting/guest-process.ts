@@ -27,6 +27,7 @@ const COST_US = { reading: 1, output: 2, turn: 20, restlessTurn: 1000 } as const
 
 /** The most that a process may do in one turn, or leave unread. Anything more counts as a flood. */
 const MOST = { effects: 500_000, bytes: 64 * 2 ** 20 } as const;
+const MOST_BYTES_TEXT = `${MOST.bytes / 2 ** 20} MiB`;
 
 /**
  * How long the run continues after a process is found spinning, so that its last lines reach the log. The run does not
@@ -46,6 +47,7 @@ export interface ProcessContext extends Equipment {
   readonly caveats: Caveats;
   readonly sight?: Sight | undefined;
   readonly isThrifty: boolean;
+  readonly skipsIdleWakeups: boolean;
   /** Default: none. */
   readonly freeLogs?: Kernel['freeLogs'];
   readonly program: GuestProgram;
@@ -124,6 +126,7 @@ export class GuestProcess implements Machine {
       boot,
       sight: context.sight?.of(node.id, time),
       isWatched: world.onlooker !== undefined,
+      skipsIdleWakeups: context.skipsIdleWakeups,
       isThrifty: context.isThrifty,
       isIdle: context.isIdle,
       callUs: context.callUs,
@@ -242,8 +245,10 @@ export class GuestProcess implements Machine {
   }
 
   private passUntil(timeUs: Micros): void {
-    this.time.spend(Math.max(0, timeUs - Math.max(this.shownUs, this.localUs())));
-    this.shownUs = Math.max(this.shownUs, timeUs);
+    if (timeUs <= this.shownUs) return;
+    const us = timeUs - Math.max(this.shownUs, this.localUs());
+    if (us > 0) this.time.spend(us);
+    this.shownUs = timeUs;
   }
 
   private floods(): boolean {
@@ -259,7 +264,7 @@ export class GuestProcess implements Machine {
       this.guest = program.start(this);
       if (!this.kernel.isIdle) world.onlooker?.onProcess(node.id);
     }
-    for (const carryOut of this.orders.splice(0)) carryOut(this.guest);
+    if (this.orders.length > 0) for (const carryOut of this.orders.splice(0)) carryOut(this.guest);
     const halt = this.withinLimits(this.guest.turn());
     this.context.node.clock.onJump = halt.kind === 'waits' && halt.followsWall ? () => this.time.wake() : undefined;
     if (halt.kind === 'waits') this.sleep(halt.untilUs);
@@ -273,13 +278,16 @@ export class GuestProcess implements Machine {
 
   private withinLimits(halt: Halt): Halt {
     if (halt.kind !== 'waits') return halt;
-    const most = `${MOST.bytes / 2 ** 20} MiB`;
     if (this.floods()) {
-      const what = `wrote more than ${most}, or ${MOST.effects} times, without waiting once`;
+      const what = `wrote more than ${MOST_BYTES_TEXT}, or ${MOST.effects} times, without waiting once`;
       return { kind: 'unsupported', what, wayOut: 'Look for a loop that sends or logs.' };
     }
     if (this.inputBytes <= MOST.bytes) return halt;
-    return { kind: 'unsupported', what: `left ${most} of its stdin unread`, wayOut: 'Read it, and send less.' };
+    return {
+      kind: 'unsupported',
+      what: `left ${MOST_BYTES_TEXT} of its stdin unread`,
+      wayOut: 'Read it, and send less.',
+    };
   }
 
   private sleep(untilUs: Micros | undefined): void {

@@ -12,12 +12,13 @@ import { describe } from './machine/describe.js';
 import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
 import { Mirror } from './mirror.js';
 import { optimizeLater } from './optimize-later.js';
+import { pinning } from './pinning.js';
 import { describeStack } from './places/stacks.js';
 import { refusalOf } from './refusals.js';
 import { controlInterface } from './sockets/interfaces.js';
 import { Sockets } from './sockets/sockets.js';
 import { Supervisor } from './supervisor.js';
-import type { Answer, Order, Report, ReportAbout } from './wire/messages.js';
+import { type Answer, type Order, REPORTS, type Report, type ReportAbout } from './wire/messages.js';
 import { bytesOfText } from './wire/texts.js';
 
 /** The most bytes of stdin sent to the supervisor at once. */
@@ -67,7 +68,7 @@ export class NativeProcess implements Guest {
   private onStop: ((stop: Stop) => void) | undefined;
 
   constructor(
-    build: Build,
+    private readonly build: Build,
     readonly launch: Launch,
     private readonly machine: Machine,
   ) {
@@ -86,6 +87,7 @@ export class NativeProcess implements Guest {
     this.sockets = new Sockets({ streams, boot, refuse, wallUs }, wire);
     this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, launch, wire);
     this.start();
+    pinning.join();
   }
 
   turn(): Halt {
@@ -101,7 +103,8 @@ export class NativeProcess implements Guest {
     this.sockets.tellNews();
     this.breakpoints?.tellWatches();
     const { isFull, isUnreadable, mayFailWrite } = this.kernel.files.faults;
-    const [wallUs, nowUs] = [machine.wallUs(), machine.nowUs() - this.aheadUs];
+    const wallUs = machine.wallUs();
+    const nowUs = machine.nowUs() - this.aheadUs;
     this.wallOffsetUs = wallUs - nowUs;
     wire.send('turn', {
       nowUs,
@@ -109,6 +112,7 @@ export class NativeProcess implements Guest {
       isDiskFull: isFull,
       isDiskUnreadable: isUnreadable,
       mayFailWrite,
+      processor: pinning.processorOfTurn(this.build),
     });
     const halt = this.haltOf(this.serve());
     mounts?.endTurn();
@@ -156,6 +160,7 @@ export class NativeProcess implements Guest {
       if (last.kind === 'buried') boot.lastPid = last.lastPid < PIDS.last ? last.lastPid : PIDS.first;
     } finally {
       this.supervisor.end();
+      pinning.leave();
     }
   }
 
@@ -187,6 +192,7 @@ export class NativeProcess implements Guest {
       hasSites: this.breakpoints !== undefined,
       hasShortcuts: !this.kernel.isWatched,
       isThrifty,
+      skipsIdleWakeups: this.kernel.skipsIdleWakeups,
       freeLogs: freeLogs.reduce((bits, to) => bits | (1 << STREAMS[to]), 0),
       callUs,
       isIdle,
@@ -217,14 +223,14 @@ export class NativeProcess implements Guest {
         case 'buried':
           return report;
         default: {
-          const answer = this.handle(report);
+          const answer = isAboutSocket(report) ? this.sockets.handle(report) : this.handle(report);
           if (report.isQuestion) this.supervisor.wire.send('answer', answer);
         }
       }
     }
   }
 
-  private handle(report: Exclude<Report, LastReport>): Answer | undefined {
+  private handle(report: Exclude<Report, LastReport | ReportAbout<'socket'>>): Answer | undefined {
     const { kernel, machine, sockets } = this;
     const { address } = kernel.streams.host;
     switch (report.kind) {
@@ -279,7 +285,7 @@ export class NativeProcess implements Guest {
           }
         );
       default:
-        return isAboutFile(report) ? { result: this.mirror.handle(report) } : sockets.handle(report);
+        return { result: this.mirror.handle(report) };
     }
   }
 
@@ -317,6 +323,8 @@ export function signalName(signal: number): string {
   return Object.entries(constants.signals).find(([, number]) => number === signal)?.[0] ?? `the signal ${signal}`;
 }
 
-function isAboutFile(report: Report): report is ReportAbout<'file'> {
-  return report.kind.startsWith('file');
+const ABOUT_SOCKETS = new Set(Object.keys(REPORTS).filter((kind) => kind.startsWith('socket')));
+
+function isAboutSocket(report: Report): report is ReportAbout<'socket'> {
+  return ABOUT_SOCKETS.has(report.kind);
 }

@@ -1,6 +1,6 @@
 import { CRASHES, hasOwnPlaces } from '../../checkers/crashes.js';
 import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
-import type { RunRecord } from '../../results/store/run-record.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 
 interface Correction {
   /** The first {@link REVISION} that has it. */
@@ -9,6 +9,9 @@ interface Correction {
   /** Whether it can change the events of this run. */
   affects(run: Pick<RunRecord, 'options' | 'facts' | 'counts' | 'checks' | 'memberChanges'>): boolean;
 }
+
+/** The first revision in which an idle Go program is spared needless wake-ups. */
+const NEW_PACE = 10;
 
 /** The corrections of Assay that change the events of a simulated run, so that a replay can say why they differ. */
 const CORRECTIONS: readonly Correction[] = [
@@ -169,6 +172,11 @@ const CORRECTIONS: readonly Correction[] = [
           hasOwnPlaces(checker) && (verdict !== 'valid' || facts.excused || facts.killed),
       ),
   },
+  {
+    revision: NEW_PACE,
+    what: 'how often an idle Go program wakes',
+    affects: ({ facts, options }) => facts.systemCalls !== undefined && !keepsOldPace(options),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */
@@ -178,4 +186,14 @@ export const REVISION = Math.max(...CORRECTIONS.map(({ revision }) => revision))
 export function correctedSince(revision: number | undefined, run: RunRecord): string[] {
   if (!run.virtualTime) return [];
   return CORRECTIONS.filter((each) => each.revision > (revision ?? 1) && each.affects(run)).map(({ what }) => what);
+}
+
+/** Whether the run plays a schedule that has shown its failure before {@link NEW_PACE}, and so needs the timing of then. */
+export function keepsOldPace({ schedule }: Pick<RunOptions, 'schedule'>): boolean {
+  return schedule?.shows !== undefined && (schedule.revision ?? 1) < NEW_PACE;
+}
+
+/** The revision for a schedule that is recorded from this run, with which it plays at the same pace. */
+export function revisionOfSchedule(options: Pick<RunOptions, 'schedule'>): number {
+  return keepsOldPace(options) ? NEW_PACE - 1 : REVISION;
 }

@@ -145,7 +145,7 @@ export class Socket implements Stream {
     }
     if (first.length > most) this.unread[0] = first.subarray(most);
     else this.unread.shift();
-    const bytes = first.subarray(0, most);
+    const bytes = first.length > most ? first.subarray(0, most) : first;
     const wasFull = this.peer.room === 0;
     this.readableBytes -= bytes.length;
     this.peer.unreadByPeer -= bytes.length;
@@ -155,6 +155,8 @@ export class Socket implements Stream {
 
   /** The unread bytes after the first `skipped`. They stay unread. */
   peek(skipped: number): Uint8Array {
+    const last = this.unread[this.unread.length - 1];
+    if (last?.length === this.readableBytes - skipped) return last;
     const pieces: Uint8Array[] = [];
     for (let left = this.readableBytes - skipped, at = this.unread.length - 1; left > 0; at--) {
       const piece = this.unread[at] as Uint8Array;
@@ -167,7 +169,9 @@ export class Socket implements Stream {
   write(bytes: Uint8Array, most: number = this.room): number {
     if (this.error || this.hasEnded) throw this.error ?? new SystemError('EPIPE');
     if (most === 0 || bytes.length === 0) return 0;
-    const taken: Uint8Array = Uint8Array.prototype.slice.call(bytes, 0, most);
+    // Small buffers come from Node's pool, which costs far less than memory of their own.
+    const taken = Buffer.allocUnsafe(Math.min(most, bytes.length));
+    taken.set(bytes.length > most ? bytes.subarray(0, most) : bytes);
     const broken = this.place.beforeWrite(taken.length);
     if (broken) return this.breakAt(taken, broken);
     this.unreadByPeer += taken.length;
@@ -355,9 +359,18 @@ export class Socket implements Stream {
 
   private fail(code: Errno): void {
     if (this.error) return;
-    this.error = new SystemError(code);
+    this.error = errorWithoutStack(code);
     this.isConnecting = false;
     this.unacknowledged.length = 0;
     this.owner.wake();
   }
+}
+
+/** A stack would show only the simulator, and cost more than the whole connection. */
+function errorWithoutStack(code: Errno): SystemError {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = new SystemError(code);
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
 }

@@ -47,7 +47,7 @@ export function viewOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
 
 /** Undefined if the sockaddr is too short to have one. */
 export function familyOf(name: Uint8Array): number | undefined {
-  return name.length < 2 ? undefined : viewOf(name).readUInt16LE();
+  return name.length < 2 ? undefined : (name[0] as number) | ((name[1] as number) << 8);
 }
 
 /**
@@ -58,15 +58,29 @@ export function familyOf(name: Uint8Array): number | undefined {
 export function parseName(name: Uint8Array, family: number, labelled = family): Address | number {
   if (name.length < (family === FAMILY.ipv4 ? BYTES.ipv4 : BYTES.oldIpv6)) return ERROR.EINVAL;
   if (familyOf(name) !== labelled) return ERROR.EAFNOSUPPORT;
-  const host = hostOfBytes(family === FAMILY.ipv4 ? name.subarray(4, 8) : name.subarray(8, 24));
-  return { host, port: viewOf(name).readUInt16BE(2) };
+  const host =
+    family === FAMILY.ipv4 ? `${name[4]}.${name[5]}.${name[6]}.${name[7]}` : hostOfBytes(name.subarray(8, 24));
+  return { host, port: ((name[2] as number) << 8) | (name[3] as number) };
 }
 
-export function packName({ host, port }: Address, family: number): Buffer {
-  const name = Buffer.alloc(family === FAMILY.ipv4 ? BYTES.ipv4 : BYTES.ipv6);
+/** The sockaddrs of the first hosts, without a port. A program may connect for each message. */
+const PACKED = { most: 256, ipv4: new Map<string, Buffer>(), ipv6: new Map<string, Buffer>() };
+
+function packHost(host: string, family: number): Buffer {
+  const packed = family === FAMILY.ipv4 ? PACKED.ipv4 : PACKED.ipv6;
+  let name = packed.get(host);
+  if (name) return name;
+  name = Buffer.alloc(family === FAMILY.ipv4 ? BYTES.ipv4 : BYTES.ipv6);
   name.writeUInt16LE(family);
-  name.writeUInt16BE(port, 2);
   bytesOfHost(host, family).copy(name, family === FAMILY.ipv4 ? 4 : 8);
+  if (packed.size < PACKED.most) packed.set(host, name);
+  return name;
+}
+
+export function packName({ host, port }: Address, family: number): Uint8Array {
+  const name = new Uint8Array(packHost(host, family));
+  name[2] = port >> 8;
+  name[3] = port;
   return name;
 }
 

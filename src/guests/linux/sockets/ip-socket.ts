@@ -48,9 +48,9 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
     return {
       host: this.local.host,
       port: this.local.port,
-      isDualStack: !this.value('isOnlyIpv6'),
-      reusesAddress: this.value('reusesAddress') === 1,
-      reusesPort: this.value('reusesPort') === 1,
+      isDualStack: !this.values.isOnlyIpv6,
+      reusesAddress: this.values.reusesAddress === 1,
+      reusesPort: this.values.reusesPort === 1,
     };
   }
 

@@ -6,7 +6,7 @@ import type { Report } from '../wire/messages.js';
 import { FAMILY, familyOf, integers, isBroadcast, isMulticast, isSame, packName, parseName } from './addresses.js';
 import { HALF, IpSocket } from './ip-socket.js';
 import type { Network } from './network.js';
-import { keyOf, LEVEL, type OptionName, SPECIAL } from './options.js';
+import { keyOf, LEVEL, OPTIONS, type OptionName, SPECIAL } from './options.js';
 import { type Ports, receiverAmong } from './ports.js';
 import { ALL_EVENTS, MESSAGE, POLL, type Reply, type State } from './socket.js';
 import { CONGESTION, packetBytesOf, TCP_STATE, type TcpState, tcpInfo } from './tcp-info.js';
@@ -76,7 +76,7 @@ export class TcpSocket extends IpSocket {
     const arrived = stream.readableBytes > this.handed ? stream.peek(this.handed) : undefined;
     this.handed = stream.readableBytes;
     const { isRemote } = this;
-    const lowWater = this.value('lowWater');
+    const lowWater = this.values.lowWater ?? OPTIONS.lowWater.usual;
     // Without promised room, the supervisor asks at each write, which can then fail.
     const promisesRoom = !isRemote || !this.network.tcp.resets.isArmed;
     if (!isRemote) this.twin ??= this.all.on(stream.remote.port).find((other) => stream.leadsTo(other.stream));
@@ -209,7 +209,7 @@ export class TcpSocket extends IpSocket {
     this.hasLeftPort = true;
     const waits = this.endedFirst || !this.hasPeerEnded;
     const isHeld = () => !stream.error && (waits || !stream.isEndAcknowledged);
-    network.linger({ ...this.binding, untilUs: network.time.reachedUs + TIME_WAIT_US, isHeld });
+    network.linger(Object.assign(this.binding, { untilUs: network.time.reachedUs + TIME_WAIT_US, isHeld }));
   }
 
   override value(name: OptionName): number {
@@ -377,8 +377,13 @@ export class TcpSocket extends IpSocket {
     if (!stream) return;
     const { sendBuffer = stream.buffers.sending, receiveBuffer = stream.buffers.receiving } = values;
     stream.buffers = { sending: sendBuffer, receiving: receiveBuffer };
-    const data = 1000 * this.value('userTimeoutMs') || Number.POSITIVE_INFINITY;
-    stream.patienceUs = { data, probe: Math.min(data, 1e6 * this.value('keepIntervalS') * this.value('keepCount')) };
-    stream.keepAlive(this.isRemote && this.value('keepsAlive') ? 1e6 * this.value('keepIdleS') : undefined);
+    const {
+      keepIdleS = OPTIONS.keepIdleS.usual,
+      keepIntervalS = OPTIONS.keepIntervalS.usual,
+      keepCount = OPTIONS.keepCount.usual,
+    } = values;
+    const data = values.userTimeoutMs ? 1000 * values.userTimeoutMs : Number.POSITIVE_INFINITY;
+    stream.patienceUs = { data, probe: Math.min(data, 1e6 * keepIntervalS * keepCount) };
+    stream.keepAlive(this.isRemote && values.keepsAlive ? 1e6 * keepIdleS : undefined);
   }
 }

@@ -1,4 +1,4 @@
-// The supervisor of one node's process. Usage: supervisor VDSO. See ../README.md.
+// The supervisor of one node's process. Usage: supervisor VDSO, or supervisor --pin TASK. See ../README.md.
 #include "box/box.h"
 #include "entries/entries.h"
 #include "inspection/inspection.h"
@@ -34,6 +34,7 @@ static void start(const StartOrder *order) {
   start_scheduler(order);
   has_sites = order->has_sites;
   is_thrifty = order->is_thrifty;
+  skips_idle_wakeups = order->skips_idle_wakeups;
   skip_to_pid((pid_t)order->first_pid);
   launch.program = order->program;
   if (order->is_idle) prepare_to_spawn();
@@ -52,6 +53,7 @@ static void begin_turn(const TurnOrder *turn) {
   advance_to(turn->now_us * MICROSECOND);
   clock_page->wall_offset = turn->wall_offset_us * MICROSECOND;
   disk_faults = (DiskFaults){turn->is_disk_full, turn->is_disk_unreadable, turn->may_fail_write, false};
+  settle_on_processor((int)turn->processor - 1);
   take_turn();
 }
 
@@ -151,6 +153,7 @@ static void carry_out(const Order *order) {
 }
 
 int main(int count, char **arguments) {
+  if (count == 3 && strcmp(arguments[1], "--pin") == 0) return serve_pinning(arguments[2]);
   if (count != 2) return 2;
   signal(SIGPIPE, SIG_IGN);
   vdso = (int)MUST(open(arguments[1], O_RDONLY | O_CLOEXEC));

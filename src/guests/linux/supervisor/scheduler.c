@@ -268,7 +268,6 @@ void take_turn(void) {
   effects_before_turn = effect_count;
   // A call more then changes the choices of its own turn only.
   if (free_logs) restart_chance(FOR_SCHEDULE, now() / MICROSECOND);
-  settle_on_processor();
   Nanos next = NEVER;
   bool any_on_wall = false;
   while (!ending.has_come) {
@@ -277,10 +276,12 @@ void take_turn(void) {
     if (thread) {
       charged = now();
       note_progress();
+      shorten_nap(thread->process);
       run(thread);
       charge_until_now(thread);
       continue;
     }
+    prolong_naps();
     next = is_turn_over() && has_unseen_signals() ? now() : next_deadline(&any_on_wall);
     if (is_turn_over() || next >= turn_end) break;
     advance_to(next);

@@ -62,6 +62,7 @@ export const ORDERS = {
     /** Whether calls may be answered inside the process. It changes the process's code, but no event. */
     hasShortcuts: 'flag',
     isThrifty: 'flag',
+    skipsIdleWakeups: 'flag',
     /** A bit for each of the streams 1 and 2 that is a free log. */
     freeLogs: 'number',
     /** The time that a call takes. */
@@ -114,7 +115,15 @@ export const ORDERS = {
   watch: { file: 'number', sites: 'bytes' },
   /** Lets a thread go on that is held at a site. */
   release: { thread: 'number' },
-  turn: { nowUs: 'number', wallOffsetUs: 'number', isDiskFull: 'flag', isDiskUnreadable: 'flag', mayFailWrite: 'flag' },
+  turn: {
+    nowUs: 'number',
+    wallOffsetUs: 'number',
+    isDiskFull: 'flag',
+    isDiskUnreadable: 'flag',
+    mayFailWrite: 'flag',
+    /** The real one on which to run, from 1. 0: any. */
+    processor: 'number',
+  },
   /** The process is dead. The supervisor reports what outlives it, and then `buried`. */
   lastLook: {},
   /** The result is that of a call, or a negated errno. */

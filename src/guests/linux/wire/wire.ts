@@ -4,7 +4,8 @@ import { bytesOfText, textOf } from './texts.js';
 
 /*
  * A message is a head and its fields. The head has the length of the fields (4 bytes), the kind (2), whether it is a
- * question (2) and the time (8). A number takes 8 bytes. Bytes and texts follow their length, and end with a zero.
+ * question (2) and the time (8). Each field takes 8 bytes, which for bytes and texts is their length. Their contents
+ * follow the last field, each with one to eight zeros up to a multiple of 8.
  */
 const HEAD_BYTES = 16;
 const WORD = 8;
@@ -16,7 +17,9 @@ const NOTHING = new Uint8Array(0);
 /** A buffer, of which the part from `from` up to `to` is not yet sent or taken. */
 class Queue {
   buffer: Buffer = Buffer.allocUnsafeSlow(2 ** 16);
-  view = new DataView(this.buffer.buffer);
+  memory = this.buffer.buffer;
+  halves = new Int32Array(this.memory);
+  wholes = new BigInt64Array(this.memory);
   from = 0;
   to = 0;
 
@@ -25,94 +28,97 @@ class Queue {
     const { buffer, from, to } = this;
     if (length > buffer.length) {
       this.buffer = Buffer.allocUnsafeSlow(2 * length);
-      this.view = new DataView(this.buffer.buffer);
+      this.memory = this.buffer.buffer;
+      this.halves = new Int32Array(this.memory);
+      this.wholes = new BigInt64Array(this.memory);
     }
     this.to = from === to ? 0 : buffer.copy(this.buffer, 0, from, to);
     this.from = 0;
   }
 }
 
-class Outgoing extends Queue implements Record<FieldType, (value: never) => void> {
+class Outgoing extends Queue {
   /** @returns the offset of the room */
   reserve(length: number): number {
-    if (this.to + length > this.buffer.length) this.compact(this.to + length);
-    this.to += length;
-    return this.to - length;
+    const at = this.to;
+    if (at + length > this.buffer.length) this.compact(at + length);
+    this.to = at + length;
+    return at;
   }
 
-  number(value = 0): void {
-    const at = this.reserve(WORD);
-    this.view.setUint32(at, value >>> 0, true);
-    this.view.setInt32(at + 4, Math.floor(value / HIGH), true);
-  }
-
-  flag(value = false): void {
-    this.number(value ? 1 : 0);
-  }
-
-  nanos(value = 0n): void {
-    const at = this.reserve(WORD);
-    this.view.setBigInt64(at, value, true);
-  }
-
-  bytes(value: Uint8Array = NOTHING): void {
-    this.number(value.length);
-    const at = this.reserve(value.length + 1);
-    if (value.length > 0) this.buffer.set(value, at);
-    this.buffer[at + value.length] = 0;
-  }
-
-  text(value = ''): void {
-    this.bytes(bytesOfText(value));
+  /** Adds the content of the field at this half. */
+  content(half: number, value: Uint8Array | string): void {
+    const bytes = typeof value === 'string' ? bytesOfText(value) : value;
+    const { length } = bytes;
+    const at = this.reserve((length | 7) + 1);
+    const { halves, to } = this;
+    halves[half] = length;
+    halves[half + 1] = halves[(to >> 2) - 1] = halves[(to >> 2) - 2] = 0;
+    if (length > 0) this.buffer.set(bytes, at);
   }
 }
 
-class Incoming extends Queue implements Record<FieldType, () => unknown> {
-  number(): number {
+class Incoming extends Queue {
+  bytes(length: number): Uint8Array {
     const at = this.from;
-    this.from += WORD;
-    return this.view.getUint32(at, true) + HIGH * this.view.getInt32(at + 4, true);
+    this.from = at + (length | 7) + 1;
+    return length === 0 ? NOTHING : new Uint8Array(this.memory, at, length);
   }
 
-  flag(): boolean {
-    return this.number() !== 0;
-  }
-
-  nanos(): bigint {
-    this.from += WORD;
-    return this.view.getBigInt64(this.from - WORD, true);
-  }
-
-  bytes(): Uint8Array {
-    const length = this.number();
+  text(length: number): string {
     const at = this.from;
-    this.from += length + 1;
-    return length === 0 ? NOTHING : this.buffer.subarray(at, at + length);
-  }
-
-  text(): string {
-    const bytes = this.bytes();
-    return bytes.length === 0 ? '' : textOf(bytes as Buffer);
+    this.from = at + (length | 7) + 1;
+    return length === 0 ? '' : textOf(this.buffer.subarray(at, at + length));
   }
 }
 
-// Each kind of message gets code of its own. One loop over the fields of all kinds is several times slower.
+/*
+ * Each kind of message gets code of its own. Much of it runs before V8 has optimized it, when each call and each float
+ * is dear. So a number that fits into 32 bits needs neither. A field begins at the index `at` of `halves`.
+ */
 type Writer = (to: Outgoing, values: object) => void;
-type Reader = (from: Incoming, isQuestion: boolean) => Report;
+type Reader = (from: Incoming, halves: Int32Array, head: number) => Report;
 
-function writerOf(fields: Definitions[string]): Writer {
-  const puts = Object.entries(fields).map(([name, type]) => `to.${type}(values.${name});`);
-  return new Function('to', 'values', puts.join(' ')) as Writer;
+const PUT: Record<FieldType, (at: string) => string> = {
+  number: (at) =>
+    `halves[${at}] = value ??= 0; halves[${at} + 1] = (value | 0) === value ? value >> 31 : Math.floor(value / ${HIGH});`,
+  flag: (at) => `halves[${at}] = value ? 1 : 0; halves[${at} + 1] = 0;`,
+  nanos: (at) => `to.wholes[(${at}) >> 1] = value ?? 0n;`,
+  bytes: (at) => `to.content(${at}, value ?? NOTHING); halves = to.halves;`,
+  text: (at) => PUT.bytes(at),
+};
+
+const TAKE: Record<FieldType, (at: string) => string> = {
+  number: (at) => `(low = halves[${at}]) >> 31 === (high = halves[${at} + 1]) ? low : (low >>> 0) + ${HIGH} * high`,
+  flag: (at) => `(halves[${at}] | halves[${at} + 1]) !== 0`,
+  nanos: (at) => `from.wholes[(${at}) >> 1]`,
+  bytes: (at) => `from.bytes(halves[${at}])`,
+  text: (at) => `from.text(halves[${at}])`,
+};
+
+const placeOf = (field: number): string => `head + ${(HEAD_BYTES + WORD * field) / 4}`;
+
+function writerOf(number: number, fields: Definitions[string]): Writer {
+  const puts = Object.entries(fields).map(([name, type], at) => `value = values.${name}; ${PUT[type](placeOf(at))}`);
+  const code = `return (to, values) => {
+    const start = to.reserve(${HEAD_BYTES + WORD * puts.length}), head = start >> 2;
+    let value, halves = to.halves;
+    ${puts.join('\n')}
+    halves[head] = to.to - start - ${HEAD_BYTES};
+    halves[head + 1] = ${number};
+  }`;
+  return new Function('NOTHING', code)(NOTHING);
 }
 
 function readerOf(kind: string, fields: Definitions[string]): Reader {
-  const takes = Object.entries({ timeUs: 'number', ...fields }).map(([name, type]) => `${name}: from.${type}()`);
-  return new Function('from', 'isQuestion', `return { kind: '${kind}', isQuestion, ${takes.join(', ')} };`) as Reader;
+  const takes = Object.entries(fields).map(([name, type], at) => `${name}: ${TAKE[type](placeOf(at))}`);
+  const code = `let low, high;
+    from.from += ${HEAD_BYTES + WORD * takes.length};
+    return { kind: '${kind}', isQuestion: halves[head + 1] > 0xffff, timeUs: ${TAKE.number(placeOf(-1))}, ${takes} };`;
+  return new Function('from', 'halves', 'head', code) as Reader;
 }
 
-const WRITERS = new Map(
-  Object.entries(ORDERS).map(([kind, fields], number) => [kind, { number, write: writerOf(fields) }]),
-);
+const WRITERS = new Map(Object.entries(ORDERS).map(([kind, fields], number) => [kind, writerOf(number, fields)]));
 const READERS = Object.entries(REPORTS).map(([kind, fields]) => readerOf(kind, fields));
 
 /** The two pipes to a supervisor. Both are blocking, because the simulator has nothing else to do during a turn. */
@@ -127,23 +133,20 @@ export class Wire {
 
   /** Buffers a message, which is flushed by the next {@link receive} at the latest. A field that is left out is 0 or empty. */
   send<Kind extends keyof typeof ORDERS>(kind: Kind, values: Partial<Order<Kind>> = {}): void {
-    const { number, write } = WRITERS.get(kind) as { number: number; write: Writer };
     const { outgoing } = this;
-    const head = outgoing.reserve(HEAD_BYTES);
-    write(outgoing, values);
-    outgoing.view.setInt32(head, outgoing.to - head - HEAD_BYTES, true);
-    outgoing.view.setInt32(head + 4, number, true);
+    (WRITERS.get(kind) as Writer)(outgoing, values);
     if (outgoing.to > MOST_BUFFERED) this.flush();
   }
 
   /** Undefined if the supervisor has ended. */
   receive(): Report | undefined {
     const { incoming } = this;
-    if (!this.fill(HEAD_BYTES) || !this.fill(HEAD_BYTES + incoming.view.getInt32(incoming.from, true)))
-      return undefined;
-    const { view, from } = incoming;
-    incoming.from += WORD;
-    return (READERS[view.getUint16(from + 4, true)] as Reader)(incoming, view.getUint8(from + 6) !== 0);
+    if (incoming.to - incoming.from < HEAD_BYTES && !this.fill(HEAD_BYTES)) return undefined;
+    const length = HEAD_BYTES + (incoming.halves[incoming.from >> 2] as number);
+    if (incoming.to - incoming.from < length && !this.fill(length)) return undefined;
+    const { halves } = incoming;
+    const head = incoming.from >> 2;
+    return (READERS[(halves[head + 1] as number) & 0xffff] as Reader)(incoming, halves, head);
   }
 
   /** Closes the pipes, which makes the supervisor exit. */
@@ -154,7 +157,6 @@ export class Wire {
 
   private fill(length: number): boolean {
     const { incoming } = this;
-    if (incoming.to - incoming.from >= length) return true;
     this.flush();
     incoming.compact(length);
     while (incoming.to < length) {

@@ -255,7 +255,7 @@ static long wait_for_events(Thread *thread, int instance, Address to, int most, 
   count += take_emulated(thread, epoll, events + count, most - count);
   if (!epoll->prefers_real) count += take_real(epoll, events + count, most - count);
   epoll->prefers_real ^= count == most;
-  if (count == 0) return await_events(thread, timeout, mask);
+  if (count == 0) return await_events(thread, note_epoll_wait(thread, most, timeout), mask);
   return give(thread, to, events, count * sizeof *events) ?: count;
 }
 

@@ -66,6 +66,7 @@ static long wait_for_word(Thread *thread, Address word, int operation, uint32_t 
   thread->call.futex.expected = expected;
   thread->call.futex.order = arrivals++;
   thread->call.futex.is_shared = !(operation & FUTEX_PRIVATE_FLAG);
+  note_futex_wait(thread, operation, expected);
   bool is_absolute = (operation & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET;
   Deadline deadline = wake_time(time, is_absolute, operation & FUTEX_CLOCK_REALTIME);
   return wait_in(thread, AWAITS_FUTEX, deadline, -ETIMEDOUT, time_at ? -EINTR : -ERESTARTSYS);

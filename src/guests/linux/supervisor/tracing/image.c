@@ -82,6 +82,7 @@ void adopt_image(Thread *thread) {
   thread->process->has_new_image = true;
   thread->process->has_detours = false;
   memset(thread->process->callers, 0, sizeof thread->process->callers);
+  recognize_runtime(thread->process);
   trap_revealing_instructions(thread, 0, UINT64_MAX);
   release_vfork(thread->process);
   mark_change(OF_CLOSING);

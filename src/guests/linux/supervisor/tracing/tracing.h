@@ -31,6 +31,9 @@ typedef struct {
   // What is known of its descriptors, by number.
   Descriptor *descriptors;
   size_t descriptor_capacity;
+  // See idle.c.
+  bool is_go;
+  pid_t long_napper;
   // See ../shortcuts/detours.c.
   bool has_detours;
   Caller callers[64];
@@ -94,6 +97,10 @@ typedef struct {
   Topics topics;
   // Whether it is a nap: a sleep so short that it only lets others run. It may last much longer.
   bool is_nap;
+  // That of a nap that was prolonged.
+  Nanos latest_end;
+  // Whether a runtime waits in it for work.
+  bool is_idle;
   // Whether the kernel has made or skipped it, so that the thread is stopped at its exit.
   bool is_made;
   // Whether the thread was set back, to make it again.
@@ -245,6 +252,20 @@ void mark_change(Topics topics);
 // For a call that may let another thread's call succeed. Returns PASS.
 long pass_change(Topics topics);
 
+// idle.c
+
+// False for an older schedule, whose events must stay.
+extern bool skips_idle_wakeups;
+// Call it for each new program.
+void recognize_runtime(Process *process);
+// Call these before such waits. The first returns the timeout to use.
+Nanos note_epoll_wait(Thread *thread, int most, Nanos timeout);
+void note_futex_wait(Thread *thread, int operation, uint32_t expected);
+// Lets the monitor of an idle runtime nap on.
+void prolong_naps(void);
+// Undoes that. Call it before any thread of the process runs.
+void shorten_nap(Process *process);
+
 // memory.c
 
 // These are false if the memory is not all there.
@@ -305,8 +326,8 @@ long make_other_call(Thread *thread, long number, const uint64_t args[6]);
 #define MAKE(thread, call, ...) make_other_call(thread, SYS_##call, (uint64_t[6]){__VA_ARGS__})
 // After a SIGSEGV or SIGILL. False if the instruction was not one of those that are made to trap.
 bool emulate_trapped_instruction(Thread *thread);
-// Keeps the supervisor and the threads on one processor, where a switch between them costs least.
-void settle_on_processor(void);
+// Keeps the supervisor and the threads on one processor, where a switch between them costs least. -1: any.
+void settle_on_processor(int wanted);
 
 // pending.c
 

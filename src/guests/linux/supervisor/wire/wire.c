@@ -2,6 +2,8 @@
 
 #include <poll.h>
 
+#define MOST_FIELDS 16
+
 typedef struct {
   int32_t length;
   int16_t kind, is_question;
@@ -50,23 +52,26 @@ static size_t size_of_field(char letter) {
   return letter == 'b' ? sizeof(Bytes) : sizeof(int64_t);
 }
 
-static void put_field(char letter, const void *field) {
-  if (letter == 'n') return enqueue(&outgoing, (Bytes){field, sizeof(int64_t)});
-  Bytes bytes = {*(const char *const *)field, 0};
-  if (bytes.at) bytes.length = letter == 'b' ? ((const Bytes *)field)->length : strlen(bytes.at);
-  enqueue(&outgoing, (Bytes){(const char *)&bytes.length, sizeof(int64_t)});
-  enqueue(&outgoing, bytes);
-  enqueue(&outgoing, (Bytes){"", 1});
+static size_t padded(size_t length) {
+  return (length | 7) + 1;
 }
 
-// Returns what follows the field.
-static const char *take_field(char letter, const char *from, void *field) {
-  int64_t number = 0;
-  memcpy(&number, from, sizeof number);
-  from += sizeof number;
-  Bytes bytes = {from, number};
-  memcpy(field, letter == 'n' ? (void *)&number : (void *)&bytes, size_of_field(letter));
-  return letter == 'n' ? from : from + number + 1;
+// Adds the content of a field, if it has one, and returns its word.
+static int64_t put_field(char letter, const void *field) {
+  if (letter == 'n') return *(const int64_t *)field;
+  Bytes bytes = {*(const char *const *)field, 0};
+  if (bytes.at) bytes.length = letter == 'b' ? ((const Bytes *)field)->length : strlen(bytes.at);
+  enqueue(&outgoing, bytes);
+  enqueue(&outgoing, (Bytes){(char[8]){0}, padded(bytes.length) - bytes.length});
+  return (int64_t)bytes.length;
+}
+
+// Returns the next content.
+static const char *take_field(char letter, int64_t word, const char *content, void *field) {
+  if (letter == 'n') *(int64_t *)field = word;
+  else if (letter == 't') *(const char **)field = content;
+  else *(Bytes *)field = (Bytes){content, word};
+  return letter == 'n' ? content : content + padded(word);
 }
 
 Order receive(void) {
@@ -75,25 +80,33 @@ Order receive(void) {
   static size_t capacity;
   Head head = {0};
   take(&head, sizeof head);
-  body = grow(body, &capacity, head.length, 1);
+  body = grow(body, &capacity, head.length + 1, 1);
   take(body, head.length);
   Order order = {.kind = head.kind};
-  const char *from = body;
+  const int64_t *word = (int64_t *)body;
+  const char *content = body + strlen(LAYOUTS[head.kind]) * sizeof *word;
   char *field = &order.fields;
   for (const char *letter = LAYOUTS[head.kind]; *letter; field += size_of_field(*letter++)) {
-    from = take_field(*letter, from, field);
+    content = take_field(*letter, *word++, content, field);
   }
   return order;
 }
 
 static void put_report(Form form, const void *fields, bool is_question) {
-  Head head = {.kind = form.kind, .is_question = is_question, .time_us = now() / MICROSECOND};
+  struct {
+    Head head;
+    int64_t words[MOST_FIELDS];
+  } fixed = {.head = {.kind = form.kind, .is_question = is_question, .time_us = now() / MICROSECOND}};
   size_t start = front_of(&outgoing).length;
-  enqueue(&outgoing, (Bytes){(const char *)&head, sizeof head});
+  size_t count = strlen(form.layout);
+  size_t fixed_bytes = sizeof(Head) + count * sizeof(int64_t);
+  if (count > MOST_FIELDS) fail("a report has too many fields");
+  enqueue(&outgoing, (Bytes){(const char *)&fixed, fixed_bytes});
   const char *field = fields;
-  for (const char *letter = form.layout; *letter; field += size_of_field(*letter++)) put_field(*letter, field);
-  head.length = (int32_t)(front_of(&outgoing).length - start - sizeof head);
-  memcpy(outgoing.bytes + outgoing.from + start, &head, sizeof head);
+  for (size_t at = 0; at < count; field += size_of_field(form.layout[at++]))
+    fixed.words[at] = put_field(form.layout[at], field);
+  fixed.head.length = (int32_t)(front_of(&outgoing).length - start - sizeof(Head));
+  memcpy(outgoing.bytes + outgoing.from + start, &fixed, fixed_bytes);
   effect_count += form.has_effect;
   if (front_of(&outgoing).length > sizeof incoming.bytes) flush_wire();
 }

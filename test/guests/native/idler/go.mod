@@ -1,0 +1,3 @@
+module idler
+
+go 1.19
