@@ -60,7 +60,7 @@ const REQUEST = { name: 0x8910, all: 0x8912 } as const;
 const asName = (host: string) => packName({ host, port: 0 }, FAMILY.ipv4);
 
 /** What each `SIOCGIF…` puts behind the interface's name. */
-const ANSWERS: Readonly<Record<number, (of: Interface) => Buffer>> = {
+const ANSWERS: Readonly<Record<number, (of: Interface) => Uint8Array>> = {
   [REQUEST.name]: ({ index }) => integers(index),
   35091: ({ flags }) => integers(flags & 0xffff),
   35093: ({ address }) => asName(address),
@@ -77,7 +77,7 @@ const ANSWERS: Readonly<Record<number, (of: Interface) => Buffer>> = {
 /** Answers an ioctl about interfaces. Undefined if the simulator lacks it. */
 export function controlInterface(address: string, request: number, given: Uint8Array): Answer | undefined {
   const all = interfacesOf(address);
-  const pack = ({ name }: Interface, value: Buffer) =>
+  const pack = ({ name }: Interface, value: Uint8Array) =>
     Buffer.concat([Buffer.from(name.padEnd(NAME_BYTES, '\0')), value], REQUEST_BYTES);
   if (request === REQUEST.all) return { bytes: Buffer.concat(all.map((each) => pack(each, asName(each.address)))) };
   const answer = ANSWERS[request];

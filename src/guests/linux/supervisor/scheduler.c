@@ -152,6 +152,7 @@ static bool run_to_call(Thread *thread) {
     int status = next_stop(thread);
     if (status == SHORTCUT_TAKEN) {
       note_progress();
+      leave_spin(thread);
       shortcut_count++;
       count_call(thread);
       return true;

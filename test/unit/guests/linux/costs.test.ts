@@ -1,12 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import type { GuestProgram } from '../../../../src/guests/guest.js';
 import type { NativeProcess } from '../../../../src/guests/linux/process.js';
 import type { Report } from '../../../../src/guests/linux/wire/messages.js';
-import type { GuestProgram } from '../../../../src/guests/guest.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { compileTo } from '../../../support/compile.js';
-import { buildFolder, compileC, lacksSupervisor, lacksTool, outcomeOf, takeLog, withGuests } from '../../../support/native.js';
+import {
+  buildFolder,
+  compileC,
+  lacksSupervisor,
+  lacksTool,
+  outcomeOf,
+  takeLog,
+  withGuests,
+} from '../../../support/native.js';
 import { sized } from '../../../support/nightly.js';
 
 describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
@@ -28,14 +36,17 @@ describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
     });
   }
 
-  const seeds = Array.from({ length: Number(process.env.SEEDS ?? sized(3, 60)) }, (_, at) => at + 1);
-  it.runIf(process.arch === 'x64').each(seeds)('many calls do not trap, and that changes nothing: seed %i', async (seed) => {
-    const [quick, trapped] = [await chat(seed, false), await chat(seed, true)];
-    expect(quick.seen).toEqual(trapped.seen);
-    expect(quick.seen[0]?.log.at(-1)).toMatch(/^read [1-9]\d*, faults [1-9]/);
-    expect(quick.shortcuts).toBeGreaterThan(200);
-    expect(trapped.shortcuts).toBe(0);
-  });
+  const seeds = Array.from({ length: sized(3, 60) }, (_, at) => at + 1);
+  it.runIf(process.arch === 'x64').each(seeds)(
+    'many calls do not trap, and that changes nothing: seed %i',
+    async (seed) => {
+      const [quick, trapped] = [await chat(seed, false), await chat(seed, true)];
+      expect(quick.seen).toEqual(trapped.seen);
+      expect(quick.seen[0]?.log.at(-1)).toMatch(/^read [1-9]\d*, faults [1-9]/);
+      expect(quick.shortcuts).toBeGreaterThan(200);
+      expect(trapped.shortcuts).toBe(0);
+    },
+  );
 
   it.skipIf(lacksTool('go'))('an idle Go program makes few calls, and its timers stay on time', async () => {
     const file = await compileTo(join(folder, 'idler'), { compiler: 'go', args: [], folder: 'native/idler' });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
-import type { RunRecord } from '../../../../src/results/store/run-record.js';
+import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import { correctedSince, REVISION } from '../../../../src/run/record/corrections.js';
+import { correctedSince, keepsOldPace, REVISION, revisionOfSchedule } from '../../../../src/run/record/corrections.js';
 
 function stored(nemesis: string, more: object = {}): RunRecord {
   const options = runOptions({ system: 'raft', nodes: 3, nemeses: parsePluginSpecs('nemesis', nemesis) });
@@ -11,10 +11,19 @@ function stored(nemesis: string, more: object = {}): RunRecord {
 }
 
 const OF_GUEST = { facts: { programHash: 'a' } };
+const OF_LINUX = { facts: { systemCalls: '1' } };
+
+function scheduled(revision?: number): RunOptions {
+  return {
+    ...stored('kill').options,
+    schedule: { faults: [], shows: { checker: 'crashes' }, revision },
+  } as unknown as RunOptions;
+}
 
 it.each([
   [2, stored('membership:after=calm'), 'which node a sequence removes'],
-  [2, stored('kill', { facts: { systemCalls: '1' } }), 'files without a name'],
+  [2, stored('kill', { ...OF_LINUX, options: scheduled(2) }), 'files without a name'],
+  [9, stored('kill', OF_LINUX), 'an idle Go program'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
   [3, stored('kill', { ...OF_GUEST, checks: [{ checker: 'catch-up', verdict: 'invalid' }] }), 'a stuck cluster'],
@@ -26,4 +35,15 @@ it.each([
 
 it('a plain run has none', () => {
   expect(correctedSince(1, stored('kill,membership'))).toEqual([]);
+});
+
+it.each([
+  ['a fresh run', stored('kill').options, false],
+  ["a campaign's own schedule", { schedule: { faults: [] } }, false],
+  ['a new schedule', scheduled(REVISION), false],
+  ['an older schedule', scheduled(9), true],
+  ['a schedule without a revision', scheduled(), true],
+])('%s passes its pace on to the schedule that is recorded from it', (_, options, isOld) => {
+  expect(keepsOldPace(options)).toBe(isOld);
+  expect(keepsOldPace(scheduled(revisionOfSchedule(options)))).toBe(isOld);
 });
