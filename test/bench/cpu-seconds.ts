@@ -18,6 +18,10 @@ export function treeCpuSeconds(root: number, table = processTable()): number {
   return children.reduce((sum, { pid }) => sum + treeCpuSeconds(pid, table), own + exitedChildren);
 }
 
+export function descendantsOf(root: number, table = processTable()): number[] {
+  return table.filter(({ parent }) => parent === root).flatMap(({ pid }) => [pid, ...descendantsOf(pid, table)]);
+}
+
 /** Reads proc_pid_stat(5). A process that is gone has used nothing. */
 function secondsOf(pid: number): { own: number; exitedChildren: number } {
   const fields = procText(pid, 'stat')

@@ -8,6 +8,7 @@ import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { ContainerNode, System } from '../../src/core/contracts/system.js';
 import { nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
+import { tcpConnection } from '../../src/systems/clients/tcp-connection.js';
 import { defineSystem } from '../../src/systems/plugin/define-system.js';
 import { removeImagesOf } from '../support/docker.js';
 import { temporaryFolder } from '../support/program.js';
@@ -113,6 +114,8 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     const { cluster } = await start({ ...plain, node });
     try {
       expect(await cluster.requests.request('n1', { path: '/', port: 'admin' })).toMatchObject({ body: 'admin' });
+      const connection = await tcpConnection(cluster.requests, 'n1', { port: 'admin', newline: '\r\n\r\n' });
+      expect(await connection.ask('GET / HTTP/1.0')).toBe('HTTP/1.1 200 OK');
     } finally {
       await cluster[Symbol.asyncDispose]();
     }

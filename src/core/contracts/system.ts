@@ -345,8 +345,8 @@ interface Essentials<Schema extends OptionsSchema, Prepared> {
   client(context: ClientContext<z.output<Schema>, Prepared>): Client;
   /**
    * Asks one node for its role, leader and term. Return `{ up: false }` if it does not answer. A server that speaks no HTTP is
-   * reached at `address(node)`, as in {@link ClientContext.address}. Default: a node is up when it accepts connections, and
-   * no leader is known.
+   * reached with `tcpConnection`, or at `address(node)`, as in {@link ClientContext.address}. Default: a node is up when it
+   * accepts connections, and no leader is known.
    *
    * @param prepared what `setUp` returned; undefined until it has
    */

@@ -29,6 +29,14 @@ const MOST_LINE_BYTES = 2 ** 28;
 const LINES_SHOWN = 16;
 const WHO = 'the process of the clients';
 
+/** The process lives for one run. V8 would otherwise compact its heap during the start, and whenever it seems idle. */
+const V8_FLAGS = [
+  '--single-threaded',
+  '--no-memory-reducer',
+  '--initial-old-space-size=128',
+  '--min-semi-space-size=8',
+];
+
 /** What is needed to start the clients' process. */
 export interface Adapter {
   readonly file: AdapterFile;
@@ -151,7 +159,7 @@ export class ClientsProcess {
     // locations.
     const seed = `--random-seed=${options.random.fork('Math.random').int(1, 2 ** 31 - 1)}`;
     // The last argument is there only to make the adapter's folder visible to the process.
-    const args = ['--single-threaded', seed, ...loader, `${packageFolder()}/${MAIN}`, file.path];
+    const args = [...V8_FLAGS, seed, ...loader, `${packageFolder()}/${MAIN}`, file.path];
     const command = { name: 'node', file: process.execPath, binary: process.execPath, args };
     this.machine = new ClientsMachine({
       world,

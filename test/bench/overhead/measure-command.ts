@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { processTable, procText } from '../../../src/backends/process/tree/process-table.js';
+import { procText } from '../../../src/backends/process/tree/process-table.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
+import { descendantsOf } from '../cpu-seconds.js';
 import { type Consumer, PERF_SCRIPT, secondsByConsumer } from './shares.js';
 
 export interface Command {
@@ -70,10 +71,6 @@ export async function measureCommand(
   const campaign = recordIn<CampaignRecord>(results, 'campaign.json');
   const run = campaign ? undefined : recordIn<RunRecord>(results, 'run.json');
   return { verdict, processorS, realS: durationMs / 1000, seconds, megabytes, run, search: campaign?.search };
-}
-
-function descendantsOf(root: number, table = processTable()): number[] {
-  return table.filter(({ parent }) => parent === root).flatMap(({ pid }) => [pid, ...descendantsOf(pid, table)]);
 }
 
 function residentMegabytes(pid: number): number {

@@ -56,6 +56,17 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
   );
 
   inTurn(it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`')))(
+    'the comparison of a prefix ends long before the run',
+    async () => {
+      const { checks, facts } = await performTrial(etcdRun(1, 10, []), comparing(environment, undefined, true));
+      const check = checks.find(({ checker }) => checker === 'determinism');
+      expect(check?.verdict).toBe('valid');
+      expect(check?.facts.events).toBeGreaterThan(5000);
+      expect(check?.facts.events).toBeLessThan(Number.parseInt(facts.systemCalls ?? '', 10));
+    },
+  );
+
+  inTurn(it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`')))(
     "etcd's logs are judged after three of four members have elected a leader, and the fourth has returned empty; bbolt's functions count",
     async () => {
       const nemeses = [{ name: 'membership', options: { change: 'leader', rounds: '1', interval: '1s' } }];

@@ -61,11 +61,9 @@ class Call {
   ) {
     const { method, headers, payload = Buffer.alloc(0) } = encodeRequest(request);
     const own = context.portsOf(node);
-    const portName = portNameOf(request.port, own);
     this.port = portNumberOf(request.port, own);
-    // Idle connections are kept only to the client port.
-    const usual = context.keepsConnections && portName === undefined ? 'keep-alive' : 'close';
-    this.sharesConnection = portName === undefined && (headers.connection ?? usual).toLowerCase() === 'keep-alive';
+    const usual = context.keepsConnections && this.port === own.clientPort ? 'keep-alive' : 'close';
+    this.sharesConnection = (headers.connection ?? usual).toLowerCase() === 'keep-alive';
     const fields = Object.entries({ host: `${node}:${this.port}`, connection: usual, ...headers });
     const head = [`${method} ${request.path} HTTP/1.1`, ...fields.map(([name, value]) => `${name}: ${value}`)];
     this.unsent = Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), payload]);
@@ -84,7 +82,7 @@ class Call {
       defer: (happen: () => void) => happen(),
       wake: () => world.at(world.nowUs, { happen: () => this.proceed() }),
     };
-    this.socket = this.sharesConnection ? this.idle.take(host) : undefined;
+    this.socket = this.sharesConnection ? this.idle.take(host, this.port) : undefined;
     if (this.socket) {
       this.socket.owner = owner;
       owner.wake();

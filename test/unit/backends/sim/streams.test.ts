@@ -225,6 +225,27 @@ describe('HTTP', () => {
     expect(bodies).toMatchObject(counts.map((body) => ({ body })));
   });
 
+  it('keep-alive shares one connection for each port', async () => {
+    const cluster = new ScriptedGuests();
+    const replies = await cluster.play(async () => {
+      await cluster.start(cluster.n1, function* ({ streams }) {
+        const listeners = [streams.listen(80), streams.listen(90)];
+        const accepted: Stream[] = [];
+        for (;;) {
+          for (const listener of listeners) if (listener.isReady) accepted.push(listener.accept() as Stream);
+          for (const [number, stream] of accepted.entries())
+            if (stream.read(1000)?.length)
+              stream.write(Buffer.from(`HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n${number}`));
+          yield;
+        }
+      });
+      const requests = simulatedHttp({ ...cluster, portsOf: () => ({ clientPort: 80, ports: { admin: 90 } }) });
+      const ask = (port: number) => requests.request('n1', { path: '/', port, headers: { connection: 'keep-alive' } });
+      return [await ask(80), await ask(90), await ask(80), await ask(90)];
+    });
+    expect(replies).toMatchObject(['0', '1', '0', '1'].map((body) => ({ body })));
+  });
+
   it.each([
     ['whole', '0\r\nTrailer: x\r\n\r\n', ['1', '2']],
     ['still to come', '0\r\n', ['1', '1']],
