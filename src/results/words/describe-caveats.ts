@@ -24,7 +24,11 @@ export function describeMark(reason: CaveatCount['reason']): string {
 
 /** A check's marked findings in sentences, those with the same reason and message once. */
 export function describeMarked(check: RunRecord['checks'][number]): string[] {
-  return sumOfCaveats([{ counts: countMarked([check]), checked: {} }]).counts.map(
+  // The summary of a doubted check may have told the finding, with its reason.
+  const counts = countMarked([check]).filter(
+    ({ times, example }) => check.verdict !== 'unknown' || times > 1 || !check.summary.includes(example.summary),
+  );
+  return sumOfCaveats([{ counts, checked: {} }]).counts.map(
     ({ reason, times, example }) =>
       `${describeMark(reason)}: ${example.summary}${times > 1 ? ` (and ${grouped(times - 1)} more)` : ''}.`,
   );

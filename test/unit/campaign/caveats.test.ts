@@ -14,7 +14,7 @@ import { storedRunsOf } from '../../../src/results/store/campaign-record.js';
 import { resultsToDelete } from '../../../src/results/store/clean-results.js';
 import { readCampaign } from '../../../src/results/store/open-campaign.js';
 import { caveatsOf, countMarked } from '../../../src/results/verdict/caveats.js';
-import { caveatRows } from '../../../src/results/words/describe-caveats.js';
+import { caveatRows, describeMarked } from '../../../src/results/words/describe-caveats.js';
 import { withPlugins } from '../../../src/run/catalogue/catalogue.js';
 import { huntChecks, linesOf, withChecks } from '../../support/hunt-checks.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
@@ -37,6 +37,15 @@ it.each([
   ['member 8e9e05c52164694d: /n2/7.wal', 'member fd422379fda50e48: /n3/12.wal', 'member N: /NODE/N.wal'],
 ])('"%s" and "%s" are one message', (one, other, message) => {
   expect(countMarked([excusing(one, other)])).toMatchObject([{ message, times: 2, runs: 1 }]);
+});
+
+it('a doubted finding that its summary tells is not told again', () => {
+  const doubted = {
+    ...excusing('torn', 'full'),
+    verdict: 'unknown',
+    summary: 'It was cut off: db-a said torn.',
+  } as const;
+  expect(describeMarked(doubted)).toEqual([expect.stringContaining('db-a said full')]);
 });
 
 describe('a hunt', () => {
