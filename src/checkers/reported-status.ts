@@ -1,4 +1,5 @@
-import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
+import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../core/contracts/checker.js';
+import type { MarkReason } from '../core/contracts/marks.js';
 import type { MemberChanges } from '../core/contracts/member-changes.js';
 import { LEADER_WORDS, type NodeWords } from '../core/contracts/node-words.js';
 import type { System } from '../core/contracts/system.js';
@@ -8,12 +9,12 @@ import { count, enumerated, pluralOf } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
+import { hasTrait } from '../core/ports/fault-kinds.js';
 import { worthListing } from './listed-anomalies.js';
 import { Digests } from './replicas/digests.js';
-import { type Doubt, type Losses, NodeFaults, RESTARTS } from './replicas/node-faults.js';
-import { type Cluster, EXCUSING, ShortLogs, USUALLY_DURABLE_US } from './replicas/short-logs.js';
+import { findingAt, type Losses, NodeFaults } from './replicas/node-faults.js';
+import { type Cluster, ENTRIES_LOST, ShortLogs } from './replicas/short-logs.js';
 import { type Drop, RestartingCounter } from './restarting-counter.js';
-import { SlowWrites } from './slow-writes.js';
 
 /**
  * A term that a node has reported for this many microseconds must be on its disk, unless a fault delayed its writes. A
@@ -86,10 +87,6 @@ interface Reports {
   hadRole: boolean;
   /** Whether the process may have restarted since the last report. */
   restarted: boolean;
-  /** Faults in force that end the process. */
-  readonly ended: Set<number>;
-  /** Faults in force that removed the node from the cluster. */
-  readonly removed: Set<number>;
   /**
    * The latest fall of each kind. It is provisional: a fault that restarted the process may explain it, and that
    * fault's event is recorded later.
@@ -98,7 +95,9 @@ interface Reports {
 }
 
 /** A term that a node had reported, and that a restart took from it too soon to prove anything. */
-interface LostTerm extends Doubt {
+interface LostTerm {
+  readonly story: readonly string[];
+  readonly timeUs: Micros;
   readonly node: NodeId;
   readonly reported: { readonly fromUs: Micros; readonly toUs: Micros };
 }
@@ -156,17 +155,10 @@ class StatusChecker implements StatusJudge {
   readonly reads = 'history';
   readonly class = 'safety';
   private readonly nodes = new Map<NodeId, Reports>();
-  /** Nodes with scripted lies. None of their reports counts. */
-  private readonly traitors = new Set<NodeId>();
-  /** Nodes with a twin or amnesia. What they reported before that counts, and nothing later arrives here. */
-  private readonly copied = new Set<NodeId>();
   private readonly mayForget: boolean;
   private readonly leaders = new Map<number, Map<NodeId, Micros>>();
   private readonly terms = new Set<number>();
   private readonly falls: Fall[] = [];
-  /** When each recorded removal began. */
-  private readonly removalsUs = new Set<Micros>();
-  private readonly slowWrites = new SlowWrites();
   private readonly faults: NodeFaults;
   private readonly digests: Digests;
   private readonly logs: ShortLogs;
@@ -190,20 +182,20 @@ class StatusChecker implements StatusJudge {
   constructor(
     private readonly words: NodeWords,
     private readonly checksTerms: boolean,
-    private readonly memberChanges: () => MemberChanges | undefined,
+    memberChanges: () => MemberChanges | undefined,
     replication: Replication,
   ) {
     this.mayForget = replication.mayForget === true;
     this.faults = new NodeFaults(replication.losses, memberChanges);
     this.digests = new Digests(replication.nodes, this.faults);
-    this.logs = new ShortLogs(replication, this.faults, this.slowWrites);
+    this.logs = new ShortLogs(replication, this.faults);
   }
 
   observe(event: RunEvent): void {
+    this.faults.observe(event);
     if (event.kind === 'fault') this.observeFault(event);
-    if (event.kind === 'note') for (const node of event.traitors ?? []) this.copied.add(node);
     if (event.kind === 'crash') this.reportsOf(event.node).restarted = true;
-    if (event.kind === 'status' && !this.traitors.has(event.node)) this.observeStatus(event);
+    if (event.kind === 'status' && !this.faults.timeline.traitors.has(event.node)) this.observeStatus(event);
     if (event.kind === 'digest') this.digests.observe(event.node, digestsIn(event.applied), event.timeUs);
     this.counter.observeOperation(event);
     this.digests.observeOperation(event);
@@ -226,28 +218,57 @@ class StatusChecker implements StatusJudge {
   }
 
   reportsCounter(): boolean {
-    return this.counterRestarts(this.allFalls()).size > 0;
+    return this.counterRestarts().size > 0;
   }
 
   private allFalls(): Fall[] {
     const latest = [...this.nodes.values()].flatMap(({ doubtful }) => [...doubtful.values()]);
-    return [...this.falls, ...latest]
-      .filter((fall) => !this.traitors.has(fall.node) && !this.wasStillWriting(fall) && !this.wasBeingWiped(fall))
-      .filter(({ kind, isBlank }) => !(kind === 'term-fell' && isBlank && this.blanks.has('term')))
-      .sort((left, right) => left.timeUs - right.timeUs);
+    return [...this.falls, ...latest].sort((left, right) => left.timeUs - right.timeUs);
+  }
+
+  /** This is decided only at the end of the run, because a fault is recorded only after its probe. */
+  private reasonFor({ node, timeUs, isBlank, reported, restarted }: Fall): MarkReason | undefined {
+    const { faults } = this;
+    if (faults.timeline.isTraitor(node, timeUs)) return 'traitor';
+    if (faults.wasRemoved(node, timeUs)) return 'no-member';
+    if (isBlank && this.blanks.has('term')) return 'odd-status';
+    if (!restarted || !reported) return undefined;
+    return faults.longestFreeUs(node, reported.fromUs, reported.toUs) < DURABLE_AFTER_US ? 'unsynced' : undefined;
+  }
+
+  /** @param restarts see {@link counterRestarts} */
+  private findings(restarts: ReadonlySet<Fall>): { anomalies: Anomaly[]; marked: MarkedFinding[] } {
+    const { faults, logs, digests } = this;
+    const anomalies: Anomaly[] = [];
+    const marked: MarkedFinding[] = [];
+    const add = (finding: Anomaly, reason?: MarkReason) =>
+      reason ? marked.push({ ...finding, reason }) : anomalies.push(finding);
+    for (const [term, leaders] of this.leaders) {
+      const hasTraitor = [...leaders].some(([node, fromUs]) =>
+        faults.timeline.isTraitor(node, fromUs + STEADY_AFTER_US),
+      );
+      if (this.terms.size > 1 && leaders.size > 1)
+        add(this.twoLeaders(term, leaders), hasTraitor ? 'traitor' : undefined);
+    }
+    for (const fall of this.allFalls()) {
+      const { kind, node, timeUs, firstUs = timeUs, story } = fall;
+      add(findingAt(kind, node, firstUs, story), restarts.has(fall) ? 'odd-status' : this.reasonFor(fall));
+    }
+    // A counter that restarts says nothing about committed entries.
+    const ofCounter = restarts.size > 0 ? 'odd-status' : undefined;
+    for (const loss of logs.anomalies()) add(loss, ofCounter);
+    for (const loss of logs.marked()) add(loss, ofCounter ?? loss.reason);
+    for (const { node, story, timeUs, reported } of this.lostTerms) {
+      const excuse = faults.excuse('loses-data', node, reported.fromUs, timeUs);
+      const reason = excuse ?? faults.reasonForLoss(node, reported.fromUs, reported.toUs, timeUs);
+      add(findingAt('term-fell', node, timeUs, story), reason);
+    }
+    return { anomalies: [...anomalies, ...digests.anomalies()], marked: alikeOnce([...marked, ...digests.marked()]) };
   }
 
   conclude(): CheckResult {
-    const all = this.allFalls();
-    const restarts = this.counterRestarts(all);
-    const falls = all.filter((fall) => !restarts.has(fall));
-    const twice = [...this.leaders].filter(([, leaders]) => this.terms.size > 1 && leaders.size > 1);
-    const shared = twice
-      .map(([term, leaders]) => this.twoLeaders(term, leaders))
-      .filter(({ nodes = [] }) => !nodes.some((id) => this.traitors.has(id)));
-    // A counter that restarts says nothing about committed entries.
-    const logs = restarts.size === 0 ? this.logs : undefined;
-    const anomalies = [...shared, ...falls.map(anomalyOf), ...(logs?.anomalies() ?? []), ...this.digests.anomalies()];
+    const restarts = this.counterRestarts();
+    const { anomalies, marked } = this.findings(restarts);
     const pair = this.together.get(2);
     const facts = {
       reports: this.reports,
@@ -256,7 +277,12 @@ class StatusChecker implements StatusJudge {
       ...(restarts.size > 0 && { counterRestarts: restarts.size }),
       ...this.digests.facts,
     };
-    const base = { checker: this.name, facts, anomalies: worthListing(anomalies, MAX_LISTED) };
+    const base = {
+      checker: this.name,
+      facts,
+      anomalies: worthListing(anomalies, MAX_LISTED),
+      ...(marked.length > 0 && { marked }),
+    };
     const warnings = this.warnings(restarts.size);
     const [first] = anomalies;
     if (first) {
@@ -264,24 +290,27 @@ class StatusChecker implements StatusJudge {
       const summary = [`${first.title}${more}, by the nodes' status.`, ...warnings].join(' ');
       return { ...base, verdict: 'invalid', summary };
     }
-    const difference = this.digests.doubt();
-    const doubts = [logs?.doubt(), this.oddLostTerm(), difference].filter((doubt) => doubt !== undefined);
+    const doubts = marked.filter(({ reason }) => reason === 'unacknowledged' || reason === 'unrepeated-digest');
+    const difference = doubts.find(({ reason }) => reason === 'unrepeated-digest');
     const notes = [
       ...(this.digests.applies && !difference ? [this.digests.held] : []),
-      ...(this.logs.isNoIndex ? [NO_INDEX] : []),
+      ...(this.logs.oddFall ? [NO_INDEX] : []),
       ...this.traitorNotes(),
     ];
     if (warnings.length + doubts.length > 0) {
-      const summary = [...doubts.map(({ said }) => said), ...warnings, ...notes].join(' ');
+      const said = doubts.map(({ title, fromUs = 0, story }) => `${title}, at ${showTime(fromUs)}. ${story.join(' ')}`);
+      const summary = [...said, ...warnings, ...notes].join(' ');
       return {
         ...base,
         verdict: 'valid',
         caveat: 'warning',
         summary,
-        ...(doubts[0] && { suspect: doubts[0].suspect }),
+        ...(doubts[0] && { suspect: suspectOf(doubts[0]) }),
       };
     }
     const { caveat, summary } = this.whatHeld();
+    if (this.logs.oddFall)
+      return { ...base, verdict: 'valid', caveat: 'not-judged', summary: [summary, ...notes].join(' ') };
     if (caveat && this.digests.hasCompared) {
       const rest = summary.replace('Not judged: the nodes', 'They');
       return {
@@ -293,18 +322,9 @@ class StatusChecker implements StatusJudge {
     return { ...base, verdict: 'valid', ...(caveat && { caveat }), summary: [summary, ...notes].join(' ') };
   }
 
-  /** The first lost term that its node had had time to store. */
-  private oddLostTerm(): Doubt | undefined {
-    return this.lostTerms.find(
-      ({ node, reported, suspect: { timeUs } }) =>
-        this.slowWrites.longestFreeUs(node, reported.fromUs, reported.toUs) >= USUALLY_DURABLE_US &&
-        !this.faults.had(EXCUSING, node, reported.fromUs, timeUs) &&
-        !this.faults.mayHaveLost(timeUs),
-    );
-  }
-
   /** The falls that only show that the adapter's `commitIndex` is a counter that restarts with each term. */
-  private counterRestarts(falls: readonly Fall[]): Set<Fall> {
+  private counterRestarts(): Set<Fall> {
+    const falls = this.allFalls().filter((fall) => !this.reasonFor(fall));
     if (!this.counter.explains(falls.flatMap(({ drop }) => drop ?? []))) return new Set();
     // Excuse the drops that came with a new term. If the system reports no terms, excuse all drops, because an election
     // between two reports may go unseen.
@@ -338,11 +358,11 @@ class StatusChecker implements StatusJudge {
     return warnings;
   }
 
-  /** The summary of a valid result. It names only the rules that the reports actually tested. */
   private traitorNotes(): string[] {
-    return [...this.copied].map((node) => `${node} was judged only until it became a traitor.`);
+    return [...this.faults.timeline.copied].map((node) => `${node} was judged only until it became a traitor.`);
   }
 
+  /** The summary of a valid result. It names only the rules that the reports actually tested. */
   private whatHeld(): Pick<CheckResult, 'summary' | 'caveat'> {
     const { term, leader, progress } = this.words;
     const { seen } = this;
@@ -363,50 +383,15 @@ class StatusChecker implements StatusJudge {
     };
   }
 
-  private observeFault(event: FaultEvent): void {
-    const { id, phase, fault } = event;
-    this.slowWrites.observe(event);
-    this.faults.observe(event);
-    this.digests.observeFault(event);
-    if (fault.kind === 'byzantine') for (const node of fault.nodes) if (!this.copied.has(node)) this.traitors.add(node);
-    if (fault.kind === 'remove-member') this.observeRemoval(fault.nodes, id, phase);
-    if (fault.kind === 'remove-member' && phase === 'inject') {
-      const { beganUs = fault.staysAt === 'learner' ? 0 : event.timeUs } = event;
-      this.removalsUs.add(beganUs);
-      this.forgetFalls(fault.nodes, beganUs);
-    }
-    if (fault.kind === 'upgrade') for (const node of fault.nodes) this.explainFalls(this.reportsOf(node));
-    if (!RESTARTS[fault.kind] || !('nodes' in fault)) return;
-    for (const node of fault.nodes) {
+  private observeFault({ fault }: FaultEvent): void {
+    const isCrash = hasTrait(fault.kind, 'may-crash');
+    for (const node of 'nodes' in fault ? fault.nodes : []) {
       const reports = this.reportsOf(node);
-      reports.restarted = true;
-      reports.leadership = undefined;
-      reports.leads = false;
-      if (phase === 'inject') reports.ended.add(id);
-      else reports.ended.delete(id);
+      if (fault.kind === 'upgrade') this.explainFalls(reports);
+      if (fault.kind === 'remove-member')
+        Object.assign(reports, { term: undefined, lower: undefined, progress: undefined });
+      if (isCrash) Object.assign(reports, { restarted: true, leadership: undefined, leads: false });
     }
-  }
-
-  private observeRemoval(nodes: readonly NodeId[], id: number, phase: FaultEvent['phase']): void {
-    for (const node of nodes) {
-      const reports = this.reportsOf(node);
-      reports.term = undefined;
-      reports.lower = undefined;
-      reports.progress = undefined;
-      if (phase === 'inject') reports.removed.add(id);
-      else reports.removed.delete(id);
-    }
-  }
-
-  /**
-   * Forgets the falls of these nodes since `sinceUs`. A removed node may drop its state, or return empty as a learner,
-   * and report that before the fault's event is recorded.
-   */
-  private forgetFalls(nodes: readonly NodeId[], sinceUs: Micros): void {
-    const isExplained = ({ node, timeUs }: Fall) => nodes.includes(node) && timeUs >= sinceUs;
-    this.falls.splice(0, this.falls.length, ...this.falls.filter((fall) => !isExplained(fall)));
-    for (const { doubtful } of this.nodes.values())
-      for (const [kind, fall] of doubtful) if (isExplained(fall)) doubtful.delete(kind);
   }
 
   /** Forgets the falls that a restart explains. */
@@ -433,7 +418,8 @@ class StatusChecker implements StatusJudge {
     if (digests.length > 0) this.digests.observe(node, digests, timeUs);
     this.observeElections(node, reports, status);
     const { term, commitIndex } = this.withoutBlanks(reports, status);
-    const isMember = reports.removed.size === 0;
+    const own = this.faults.timeline.inForce.filter(({ fault }) => 'nodes' in fault && fault.nodes.includes(node));
+    const isMember = !own.some(({ fault }) => fault.kind === 'remove-member');
     if (term !== undefined && this.checksTerms && isMember) this.observeTerm(node, reports, term, status, timeUs);
     if (commitIndex !== undefined && isMember) this.observeProgress(node, reports, commitIndex, term, timeUs);
     reports.hadRole ||= status.role !== undefined || status.leader !== undefined;
@@ -442,7 +428,7 @@ class StatusChecker implements StatusJudge {
     // until then. Also wait for a complete report: a new process may not know all its fields at once.
     const isWhole =
       (term !== undefined || !reports.term) && (commitIndex !== undefined || reports.progress === undefined);
-    if (reports.ended.size === 0 && isWhole) reports.restarted = false;
+    if (isWhole && !own.some(({ fault }) => hasTrait(fault.kind, 'may-crash'))) reports.restarted = false;
   }
 
   private observeElections(node: NodeId, reports: Reports, { term, role, leader }: NodeStatus): void {
@@ -480,6 +466,7 @@ class StatusChecker implements StatusJudge {
     reports.progress = value;
     const epoch = (term ?? 0) + this.elections;
     const drop = this.counter.observe(node, value, epoch, timeUs, restarted || before === undefined);
+    if (reports.leads && this.hasTerms) this.counter.observeLeader(node);
     if (before === undefined || value === before) return;
     this.seen.progress = true;
     if (value > before) return;
@@ -538,9 +525,12 @@ class StatusChecker implements StatusJudge {
         });
       } else if (!this.mayForget && (value > 0 || !lacksLeader(reports, status))) {
         const name = this.words.term;
-        const said = `${node} had reported ${name} ${term.value}, and returned in ${name} ${lower.value}, at ${showTime(lower.timeUs)}. That is a violation only if it had voted or answered in that ${name}.`;
+        const story = [
+          `${node} had reported ${name} ${term.value}, and returned in ${name} ${lower.value}`,
+          `That is a violation only if it had voted or answered in that ${name}.`,
+        ];
         const reported = { fromUs: term.fromUs, toUs: this.faults.endedUs(node) ?? term.toUs };
-        const lost = { node, said, reported, suspect: { timeUs: lower.timeUs, node } };
+        const lost = { node, story, reported, timeUs: lower.timeUs };
         if (this.lostTerms.push(lost) > 2 * MAX_LISTED) this.lostTerms.splice(MAX_LISTED, 1);
       }
     }
@@ -591,21 +581,6 @@ class StatusChecker implements StatusJudge {
     doubtful.set(fall.kind, fall);
   }
 
-  /**
-   * Whether delayed writes may explain why a restart lost the reported term. This is decided only at the end of the
-   * run, because a `disk-slow` fault is recorded only after its probe, which is slow too.
-   */
-  private wasStillWriting({ node, reported, restarted }: Fall): boolean {
-    if (!restarted || !reported) return false;
-    return this.slowWrites.longestFreeUs(node, reported.fromUs, reported.toUs) < DURABLE_AFTER_US;
-  }
-
-  /** Whether the run ended during a removal that wipes the node, so that the removal has no event. */
-  private wasBeingWiped({ node, timeUs }: Fall): boolean {
-    const { wipes = [] } = this.memberChanges() ?? {};
-    return wipes.some((wipe) => wipe.node === node && wipe.timeUs <= timeUs && !this.removalsUs.has(wipe.timeUs));
-  }
-
   private twoLeaders(term: number, leaders: ReadonlyMap<NodeId, Micros>): Anomaly {
     const { leader, term: name } = this.words;
     const times = [...leaders.values()];
@@ -635,8 +610,6 @@ class StatusChecker implements StatusJudge {
       leads: false,
       hadRole: false,
       restarted: false,
-      ended: new Set<number>(),
-      removed: new Set<number>(),
       doubtful: new Map(),
     }));
     return reports;
@@ -647,6 +620,12 @@ function lacksLeader({ hadRole }: Reports, { role, leader }: NodeStatus): boolea
   return leader === undefined && (role === 'candidate' || (role === undefined && hadRole));
 }
 
-function anomalyOf({ kind, node, timeUs, firstUs = timeUs, story: [title = '', ...story] }: Fall): Anomaly {
-  return { kind, title, story, operations: [], nodes: [node], fromUs: firstUs, toUs: firstUs };
+function suspectOf({ kind, nodes: [node] = [], fromUs: timeUs = 0 }: Anomaly): NonNullable<CheckResult['suspect']> {
+  return { timeUs, ...(node && { node }), ...(kind === ENTRIES_LOST && { lacksEntries: true }) };
+}
+
+function alikeOnce(findings: readonly MarkedFinding[]): MarkedFinding[] {
+  const firsts = new Map<string, MarkedFinding & { times: number }>();
+  for (const each of findings) getOrAdd(firsts, `${each.reason} ${each.kind}`, () => ({ ...each, times: 0 })).times++;
+  return [...firsts.values()];
 }

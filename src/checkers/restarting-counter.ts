@@ -77,6 +77,12 @@ interface Counter {
   wentOn: boolean;
   /** Whether the counter's first change in this term, if any, was a {@link SMALL_STEP} up from its old value. */
   resumed: boolean;
+  /** Whether each report of this term was too high for a restart from zero since the report before. */
+  unbroken: boolean;
+  /** The term from which it entered this one. */
+  formerTerm?: number;
+  /** Its latest drop in this term: from which value, when, and since when it could have counted anew. */
+  fell?: { readonly from: number; readonly us: Micros; readonly began: Moment } | undefined;
 }
 
 /**
@@ -86,7 +92,8 @@ interface Counter {
  * A missing drop proves nothing: a node may be down during the election, or its counter may pass its old value between
  * two reports. The evidence for a real commit index is therefore a counter that kept counting in a new term. One term
  * is enough if the value is too high to have been counted from zero. Otherwise, the terms in which it resumed just
- * above its old value are weighed against those in which it dropped.
+ * above its old value are weighed against those in which it dropped. Nor is it a counter if it leaps back to its old value
+ * after a drop, or if it drops on a follower and not on its leader.
  */
 export class RestartingCounter {
   private readonly counters = new Map<NodeId, Counter>();
@@ -132,6 +139,7 @@ export class RestartingCounter {
         ...times,
         owed: counter ? term : 0,
         replays: counter !== undefined,
+        unbroken: false,
         ...blank,
       });
       return undefined;
@@ -145,6 +153,21 @@ export class RestartingCounter {
     counter.value = value;
     counter.seen = now;
     return drop;
+  }
+
+  /** Call it after {@link observe} for a node that leads. A counter restarts there first. */
+  observeLeader(node: NodeId): void {
+    const leader = this.counters.get(node);
+    if (!leader?.unbroken || !(leader.kept || leader.resumed) || leader.term < this.newestTerm) return;
+    // Wait for the follower's next report, which may bring the term that the drop belongs to.
+    leader.wentOn ||= [...this.counters.values()].some(
+      ({ term, formerTerm, fell, seen }) =>
+        term === leader.term &&
+        formerTerm === leader.formerTerm &&
+        fell &&
+        fell.from <= leader.value &&
+        fell.us < seen.us,
+    );
   }
 
   /**
@@ -174,7 +197,10 @@ export class RestartingCounter {
     this.wentOn ||= counter.wentOn;
     counter.wentOn = false;
     counter.owed += term - counter.term;
+    counter.formerTerm = counter.term;
     counter.term = term;
+    counter.unbroken = counter.fresh === undefined;
+    counter.fell = undefined;
     counter.replays = false;
     counter.began = counter.changedBefore;
     counter.rises = 0;
@@ -188,6 +214,8 @@ export class RestartingCounter {
     const began = counter.ceiling === undefined ? counter.changedBefore : counter.began;
     const isLow = value <= Math.max(counter.value / 2, this.countable(began, now));
     counter.fresh = { withTerm: counter.owed > 0 || counter.term < this.newestTerm, inReplay: counter.replays, isLow };
+    counter.unbroken = false;
+    if (!counter.replays) counter.fell = { from: counter.value, us: now.us, began };
     this.termsWithDrop.add(counter.term);
     counter.owed = Math.max(0, counter.owed - 1);
     counter.ceiling = undefined;
@@ -199,6 +227,13 @@ export class RestartingCounter {
 
   private rise(node: NodeId, counter: Counter, value: number, now: Moment): void {
     if (counter.ceiling !== undefined && value <= this.countable(counter.began, now)) counter.kept = false;
+    if (value <= this.countable(counter.seen, now)) counter.unbroken = false;
+    const { fell, fresh } = counter;
+    if (fell && fresh && value >= fell.from && value > this.countable(fell.began, now)) {
+      // The drop was no restart, so this term's restart may still come.
+      counter.wentOn = true;
+      counter.owed++;
+    }
     if (counter.rises === 0 && value > counter.value * (1 + SMALL_STEP)) counter.resumed = false;
     counter.rises++;
     if (counter.rises > 1) counter.fresh = undefined;

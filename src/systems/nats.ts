@@ -13,6 +13,7 @@ import type { KV, NatsError } from 'nats';
 import { readLogSteps } from './nats/log-steps.js';
 import { clientLibrary } from './shared/client-library.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
+import { storedValue } from './shared/stored-value.js';
 
 /** The server's error code for a conditional write whose revision is not the latest: it stored nothing. */
 const WRONG_REVISION = 10071;
@@ -70,7 +71,7 @@ async function execute(bucket: KV, { f, key = '', value = null }: Operation, con
   const [expected, wanted] = f === 'cas' ? (value as readonly Value[]) : [];
   for (;;) {
     const entry = await bucket.get(key);
-    const held = entry ? (JSON.parse(entry.string().replace(PADDING, '')) as Value) : null;
+    const held = entry ? storedValue(entry.string().replace(PADDING, '')) : null;
     if (f === 'read' && !confirms) return outcomes.ok(held);
     const swaps = f === 'cas' && held === expected;
     try {

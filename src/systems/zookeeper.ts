@@ -3,6 +3,7 @@ import type { Client } from 'node-zookeeper-client';
 import { changedSettings } from './shared/changed-settings.js';
 import { clientLibrary } from './shared/client-library.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
+import { storedValue } from './shared/stored-value.js';
 
 /** Installs the server of Debian's `zookeeperd`. Java's package needs a folder for manuals, which small images lack. */
 const INSTALL = `mkdir -p /usr/share/man/man1 && apt-get update -q
@@ -51,7 +52,7 @@ async function execute(client: Client, { f, key, value = null }: Operation, loca
     const barrier = isLocal ? undefined : call((done) => client.transaction().check('/').commit(done));
     const [found] = await Promise.all([call((done) => client.getData(`/${key}`, done)), barrier]);
     const [data, stat] = (found ?? []) as [Buffer?, { version: number }?];
-    const held = data ? (JSON.parse(data.toString()) as Value) : null;
+    const held = stat ? storedValue(data?.toString() ?? '') : null;
     if (f === 'read') return outcomes.ok(held);
     const [expected, wanted] = value as readonly Value[];
     if (held !== expected) return outcomes.casMismatch();

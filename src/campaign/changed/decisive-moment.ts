@@ -151,7 +151,7 @@ function describeEvent(event: FaultEvent, course: Course): string {
   return `the fault at ${showTime(beganUsOf(event))} (${nameOf(event.fault, course)}${where})`;
 }
 
-function nameOf(fault: Fault, { copied }: Course): string {
+function nameOf(fault: Fault, { timeline: { copied } }: Course): string {
   return `${fault.kind} ${fault.kind === 'power' ? fault.nodes.join(' ') : describeFault(fault, copied)}`;
 }
 

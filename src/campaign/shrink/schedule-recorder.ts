@@ -1,7 +1,8 @@
 import type { OperationRef } from '../../core/contracts/checker.js';
 import { meetsFaults, TEST_COMMAND } from '../../core/contracts/test-commands.js';
 import { traitsByName } from '../../core/contracts/traits.js';
-import type { InvokeEvent, Operation, RunEvent } from '../../core/history/events.js';
+import { beganUsOf, type InvokeEvent, type Operation, type RunEvent } from '../../core/history/events.js';
+import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
@@ -37,7 +38,7 @@ export class ScheduleRecorder {
   private lastUs: Micros = 0;
   private healUs: Micros | undefined;
   private hasHealed = false;
-  private readonly faults = new Map<number, ScheduledFault>();
+  private readonly timeline = new Timeline();
   /**
    * When each operation was due, not when it was invoked. An operation that waited for a free process must wait again
    * in the replay, or a different process would get it.
@@ -45,9 +46,6 @@ export class ScheduleRecorder {
   private readonly dueUs: Micros[] = [];
   private readonly invocations: InvokeEvent[] = [];
   private readonly leaders = new Leaders();
-
-  /** By fault: how long it has waited for a function. */
-  private readonly waitsUs = new Map<number, Micros>();
 
   readonly observe = (event: RunEvent): void => {
     if (event.kind === 'phase' && event.phase === 'load') this.startUs = event.timeUs;
@@ -57,16 +55,16 @@ export class ScheduleRecorder {
     if (event.kind === 'invoke') this.dueUs.push(Math.max(0, (event.dueUs ?? event.timeUs) - this.startUs));
     if (event.kind === 'invoke') this.invocations.push(event);
     if (event.kind === 'status') this.leaders.observe(event);
-    if (event.kind !== 'fault') return;
-    const { id, nemesis, fault, at, timeUs, beganUs = timeUs } = event;
-    const atUs = Math.max(0, beganUs - this.startUs);
-    const injected = this.faults.get(id);
-    if (injected) return void this.faults.set(id, { ...injected, untilUs: atUs - (this.waitsUs.get(id) ?? 0) });
-    const waitUs = at ? beganUs - at.sinceUs : 0;
-    const entry = at && { at: { node: at.node, function: at.function, ...(at.entry > 1 && { entry: at.entry }) } };
-    this.waitsUs.set(id, waitUs);
-    this.faults.set(id, { fromUs: atUs - waitUs, untilUs: null, nemesis, fault, ...entry });
+    this.timeline.observe(event);
   };
+
+  private scheduledAs({ fault, fromUs, inject: { nemesis, at }, heal }: FaultSpan): ScheduledFault {
+    // The replay waits for the function again.
+    const waitUs = at ? fromUs - at.sinceUs : 0;
+    const atUs = (timeUs: Micros) => Math.max(0, timeUs - this.startUs) - waitUs;
+    const entry = at && { at: { node: at.node, function: at.function, ...(at.entry > 1 && { entry: at.entry }) } };
+    return { fromUs: atUs(fromUs), untilUs: heal ? atUs(beganUsOf(heal)) : null, nemesis, fault, ...entry };
+  }
 
   /** Number of operations that were due up to this time of the schedule. */
   operationsUntil(untilUs: Micros): number {
@@ -105,16 +103,17 @@ export class ScheduleRecorder {
       const latest = this.leaders.at(this.startUs + atUs);
       return namesLeaders && latest !== undefined && { leader: latest };
     };
-    const faults = [...this.faults]
-      .sort(([left], [right]) => left - right)
-      .map(([, fault]) => ({ ...fault, untilUs: fault.untilUs ?? endUs, ...leaderAt(fault.fromUs) }));
+    const faults = this.timeline.spans
+      .toSorted((left, right) => left.inject.id - right.inject.id)
+      .map((span) => this.scheduledAs(span))
+      .map((fault) => ({ ...fault, untilUs: fault.untilUs ?? endUs, ...leaderAt(fault.fromUs) }));
     const hasCommands = this.invocations[0]?.f === TEST_COMMAND;
     // The time limit of a run with episodes, or of one that waits for a majority, a restart or a twin, is only the
     // least length of its load.
     const hasEpisodes = episodesIn(options) > 0;
     const treasons = faults.flatMap(({ fault }) => (fault.kind === 'byzantine' ? [fault] : []));
     // A traitor that is down has no part in a meeting.
-    const traitors = new Set(treasons.flatMap(({ nodes }) => nodes));
+    const { traitors } = this.timeline;
     const hasMeeting = treasons.some(({ against }) => traitors.size + against.length >= options.nodes);
     const hasWaited = options.heal === 'majority-first' || options.restartsCrashed || hasMeeting;
     const longer = !hasCommands &&
@@ -162,7 +161,8 @@ export class ScheduleRecorder {
   private timed({ after, met: _, ...scheduled }: ScheduledFault): ScheduledFault {
     if (!after) return scheduled;
     const distanceUs = ({ fromUs }: ScheduledFault) => Math.abs(fromUs - scheduled.fromUs);
-    const [{ fromUs } = scheduled] = [...this.faults.values()]
+    const [{ fromUs } = scheduled] = this.timeline.spans
+      .map((span) => this.scheduledAs(span))
       .filter((each) => each.nemesis === scheduled.nemesis && each.fault.kind === scheduled.fault.kind)
       .filter((each) => distanceUs(each) <= MOST_MOVED_US)
       .sort((left, right) => distanceUs(left) - distanceUs(right));

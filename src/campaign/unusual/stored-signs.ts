@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { plainText } from '../../backends/crashes/log-line.js';
+import { Timeline } from '../../core/history/timeline.js';
 import { type NodeId, runNodes } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
@@ -25,10 +26,10 @@ export interface Logged {
   firstLater?: LogLine;
 }
 
-export interface FaultSpan {
+interface FaultTimes {
   readonly kind: string;
   readonly fromUs: Micros;
-  toUs: Micros;
+  readonly toUs: Micros;
 }
 
 /** What a run did up to its violation. */
@@ -36,7 +37,7 @@ export interface Course {
   readonly lines: readonly Logged[];
   readonly entries: readonly FunctionEntry[];
   /** In the order in which they began. */
-  readonly faults: readonly FaultSpan[];
+  readonly faults: readonly FaultTimes[];
 }
 
 /** @throws if the run's history or a log is unreadable */
@@ -56,17 +57,15 @@ export async function readCourse(folder: RunFolder, { options }: RunRecord, unti
 }
 
 /** The faults, and the reasons that nodes gave for their crashes. */
-async function readHistory(folder: RunFolder): Promise<{ spans: FaultSpan[]; reasons: string[] }> {
+async function readHistory(folder: RunFolder): Promise<{ spans: FaultTimes[]; reasons: string[] }> {
   const reasons = new Set<string>();
-  const spans = new Map<number, FaultSpan>();
+  const timeline = new Timeline();
   for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) {
     if (event.kind === 'crash' && event.reason && !event.hasSurvived) reasons.add(event.reason);
-    if (event.kind !== 'fault') continue;
-    const { id, fault, timeUs, beganUs: fromUs = timeUs } = event;
-    const span = getOrAdd(spans, id, () => ({ kind: fault.kind, fromUs, toUs: Number.POSITIVE_INFINITY }));
-    if (event.phase === 'heal') span.toUs = timeUs;
+    timeline.observe(event);
   }
-  return { spans: [...spans.values()].sort((left, right) => left.fromUs - right.fromUs), reasons: [...reasons] };
+  const spans = timeline.spans.map(({ fault, fromUs, toUs }) => ({ kind: fault.kind, fromUs, toUs }));
+  return { spans: spans.sort((left, right) => left.fromUs - right.fromUs), reasons: [...reasons] };
 }
 
 async function readLog(folder: RunFolder, node: NodeId, calmUs: Micros, untilUs: Micros): Promise<Logged[]> {

@@ -1,7 +1,6 @@
-import type { FaultEvent, Phase, RunEvent } from '../../core/history/events.js';
-import { type Micros, showTime } from '../../core/kernel/units.js';
-import { nodesOf } from '../../core/ports/faults.js';
-import { asAt } from '../../core/ports/functions.js';
+import type { Phase, RunEvent } from '../../core/history/events.js';
+import { Timeline } from '../../core/history/timeline.js';
+import type { Micros } from '../../core/kernel/units.js';
 import { LeaderChanges } from '../evidence/leader-changes.js';
 
 /**
@@ -9,18 +8,14 @@ import { LeaderChanges } from '../evidence/leader-changes.js';
  * server has a deadline for noticing an expired lease only while the cluster is undisturbed.
  */
 export class Calm {
-  private readonly inForce = new Map<number, FaultEvent>();
+  private readonly timeline = new Timeline();
   private readonly leaders = new LeaderChanges();
   private phase: Phase | undefined;
   private fromUs: Micros = 0;
 
   observe(event: RunEvent): void {
     if (event.kind === 'phase') this.phase = event.phase;
-    if (event.kind === 'fault') {
-      this.fromUs = event.timeUs;
-      if (event.phase === 'inject') this.inForce.set(event.id, event);
-      else this.inForce.delete(event.id);
-    }
+    if (this.timeline.observe(event)) this.fromUs = event.timeUs;
     if (event.kind !== 'status') return;
     const { changes } = this.leaders;
     this.leaders.observe(event, this.phase);
@@ -29,14 +24,6 @@ export class Calm {
 
   /** The time since which the cluster has been undisturbed. Infinity while a fault is in force. */
   get sinceUs(): Micros {
-    return this.inForce.size > 0 ? Number.POSITIVE_INFINITY : this.fromUs;
-  }
-
-  /** A sentence about the faults in force, for the story of a violation. None if there are none. */
-  describeFaults(): string[] {
-    const faults = [...this.inForce.values()].map(
-      ({ fault, at, timeUs }) => `${fault.kind} of ${nodesOf(fault).join(', ')}${asAt(at)} since ${showTime(timeUs)}`,
-    );
-    return faults.length > 0 ? [`Faults in force or being healed at that time: ${faults.join('; ')}.`] : [];
+    return this.timeline.inForce.length > 0 ? Number.POSITIVE_INFINITY : this.fromUs;
   }
 }

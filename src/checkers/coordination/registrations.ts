@@ -206,7 +206,6 @@ class RegistrationsChecker extends StepChecker {
       [lease.step],
       [
         `No client had unregistered ${name}. Its lease was restarted at ${showTime(lease.step.invoke.timeUs)} or later.`,
-        ...this.calm.describeFaults(),
       ],
     );
   }

@@ -13,8 +13,11 @@ const publishedSchema = z.object({ revision: z.number(), changed: z.array(z.stri
 const fromSchema = z.object({ from: z.number() });
 const compactSchema = z.object({ revision: z.number() });
 const watchedSchema = z.object({
-  events: z.array(z.object({ revision: z.number(), item: z.string(), value: z.number().nullable() })),
+  events: z.array(
+    z.object({ revision: z.number(), item: z.string(), value: z.union([z.number(), z.string()]).nullable() }),
+  ),
   next: z.number(),
+  progress: z.number().optional(),
   compacted: z.number().optional(),
 });
 type Event = z.output<typeof watchedSchema>['events'][number];
@@ -29,7 +32,7 @@ type Event = z.output<typeof watchedSchema>['events'][number];
  * | `f` | value | answer |
  * | --- | --- | --- |
  * | `publish` | `{ ITEM: NUMBER, … }`, all in one revision; null deletes the item | `{ revision, changed: [ITEM, …] }` |
- * | `watch` | `{ from: REVISION }` | `{ events: [{ revision, item, value }, …], next }`: all events before the revision `next`; `compacted: REVISION` if the events before that are gone |
+ * | `watch` | `{ from: REVISION }` | `{ events: [{ revision, item, value }, …], next }`: all events before the revision `next`; `compacted: REVISION` if the events before that are gone; `progress: REVISION` if a progress notification ended the watch |
  * | `compact` | `{ revision }` | |
  */
 export function watchedEvents(): Checker {
@@ -140,12 +143,13 @@ class WatchedEventsChecker extends StepChecker {
 
   private watched(topic: Topic, pair: Required<PairedOperation>): void {
     const { from } = fromSchema.parse(pair.invoke.value);
-    const { events, next, compacted } = watchedSchema.parse(pair.completion.value);
+    const { events, next, compacted, progress } = watchedSchema.parse(pair.completion.value);
     this.counts.watches++;
     this.counts.events += events.length;
     const range = events.length === 0 ? 'no event' : `${count(events.length, 'event')} up to revision ${next - 1}`;
     const step = { ...pair, text: `watched from revision ${from} and received ${range}` };
     if (compacted !== undefined) this.requireCompaction(compacted, from, step);
+    if (progress !== undefined) this.requireProgress(progress, events.at(-1)?.revision ?? from - 1, step);
     const violation = disorderOf(events, from) ?? this.learn(topic, events, step);
     if (violation) {
       // Do not check this watch for gaps: they would only report the same violation again.
@@ -156,6 +160,12 @@ class WatchedEventsChecker extends StepChecker {
     const covered = compacted === undefined ? next : (events.at(-1)?.revision ?? from - 1) + 1;
     topic.watches.push({ from, next: covered, events, step });
     if (this.phase === 'final') topic.reached = Math.max(topic.reached, next);
+  }
+
+  /** A client resumes after a progress notification, so one that goes back makes it receive events twice. */
+  private requireProgress(progress: number, reached: number, step: Step): void {
+    const title = `was notified of progress up to revision ${progress}, although it had reached revision ${reached}`;
+    if (progress < reached) this.report('old-progress', title, step, []);
   }
 
   /** Checks a watch's claim that a revision was compacted. It is valid only if a client requested that compaction. */
@@ -172,6 +182,7 @@ class WatchedEventsChecker extends StepChecker {
    */
   private learn(topic: Topic, events: readonly Event[], step: Step): Violation | undefined {
     for (const { revision, item, value } of events) {
+      if (typeof value === 'string') return wrongEvent(revision, item, value);
       const change = topic.changes.get(revision);
       if (change?.items.has(item) ? change.items.get(item) !== value : change?.isAcknowledged) {
         return { ...wrongEvent(revision, item, value), source: change?.source };
@@ -253,7 +264,7 @@ function disorderOf(events: readonly Event[], from: number): Violation | undefin
   return undefined;
 }
 
-function wrongEvent(revision: number, item: string, value: number | null): Violation {
+function wrongEvent(revision: number, item: string, value: Event['value']): Violation {
   const title = `received that ${showItem(item, value)} in revision ${revision}, which changed something else`;
   return { kind: 'wrong-event', title };
 }
@@ -270,6 +281,6 @@ function showItems(items: ReadonlyMap<string, number | null>): string {
   return [...items].map(([item, value]) => showItem(item, value)).join(', ');
 }
 
-function showItem(item: string, value: number | null): string {
+function showItem(item: string, value: Event['value']): string {
   return value === null ? `${item} was deleted` : `${item} was set to ${value}`;
 }

@@ -107,7 +107,7 @@ class EvidenceChecker implements Checker {
   readonly class = 'needs-end';
   private readonly counts: RunCounts;
   private readonly underFaults = new UnderFaults();
-  private readonly treasons = new Treasons();
+  private readonly treasons: Treasons;
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
   private readonly injectedBy = new Map<string, number>();
@@ -121,6 +121,7 @@ class EvidenceChecker implements Checker {
 
   constructor(private readonly options: EvidenceOptions) {
     this.counts = new RunCounts(options.nodes, options.quorum);
+    this.treasons = new Treasons(this.counts.traitors.timeline.copied);
     this.words = options.words ?? LEADER_WORDS;
   }
 

@@ -104,7 +104,7 @@ export class RunCounts {
   /** A twin that has all honest nodes to itself only prepares a split. No probe can find that it has lied. */
   private isMeeting({ fault, probe }: FaultEvent): boolean {
     if (fault.kind !== 'byzantine' || fault.behaviour !== 'twin' || !probe.confirmed) return false;
-    const { copied } = this.traitors;
+    const { copied } = this.traitors.timeline;
     return copied.size > 0 && new Set([...copied, ...fault.against]).size >= this.nodes;
   }
 

@@ -13,13 +13,14 @@ interface Rounds {
 
 /** Tracks whether twins and amnesia have bitten. Only the probe of a heal tells that, and one hit is enough. */
 export class Treasons {
-  private readonly traitors = new Set<NodeId>();
   private readonly rounds = new Map<string, Rounds>();
   /** The traitors on which a probe has failed. */
   readonly lost = new Set<NodeId>();
 
+  /** @param traitors the nodes that have had a twin or amnesia so far */
+  constructor(private readonly traitors: ReadonlySet<NodeId>) {}
+
   observe(event: RunEvent): void {
-    if (event.kind === 'note') for (const node of event.traitors ?? []) this.traitors.add(node);
     if (event.kind !== 'fault') return;
     const { fault, phase, probe, nemesis } = event;
     if (this.isExcused(event) && 'nodes' in fault) for (const node of fault.nodes) this.lost.add(node);

@@ -1,22 +1,18 @@
-import type { Anomaly } from '../../core/contracts/checker.js';
-import type { FaultEvent, RunEvent } from '../../core/history/events.js';
+import type { Anomaly, MarkedFinding } from '../../core/contracts/checker.js';
+import type { RunEvent } from '../../core/history/events.js';
 import type { StateDigest } from '../../core/history/state-digests.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import type { FaultKind } from '../../core/ports/faults.js';
-import type { Doubt, NodeFaults } from './node-faults.js';
+import { findingAt, type NodeFaults } from './node-faults.js';
 import { RecentUpdates } from './recent-updates.js';
 
 /** How many indexes are remembered, and how many of those with different digests at each end of the run. */
 const KEPT = { indexes: 4096, disputed: 64 } as const;
 
-/** While one of these is in force, a node's state need not be that of the others. */
-const ESTRANGING: readonly FaultKind[] = ['byzantine', 'remove-member', 'bit-flip'];
-
-/** These can stop a node between the update of its state and that of its index. */
-const STALLING: readonly FaultKind[] = ['pause', 'disk-slow', 'slow-apply'];
+const UNREPEATED =
+  'That proves nothing, because they did not repeat them, or were stalled: an index and its digest may have been read apart.';
 
 /** The latest digest that one process gave for one index. */
 interface Reading {
@@ -40,7 +36,12 @@ interface Point {
   readonly readings: Reading[];
   /** How many of the readings are counted as compared. */
   compared: number;
+  /** The agreements of its scope when its digests first differed. */
+  agreed?: Agreements;
 }
+
+/** By {@link pairKey}: the highest index at which two nodes had equal digests. A node by itself must equal all others. */
+type Agreements = Map<string, number>;
 
 interface Difference {
   readonly point: Point;
@@ -55,26 +56,19 @@ export class Digests {
   private readonly points = new Map<string, Point>();
   private readonly disputed: Point[] = [];
   private readonly versions = new Map<NodeId, string | undefined>();
-  /** By node and fault: the options of the upgrades in force. Another version may hash differently. */
-  private readonly upgrades = new Map<NodeId, Map<number, string>>();
   private readonly totals = { given: 0, compared: 0, indexes: 0 };
   private readonly comparedNodes = new Set<NodeId>();
   private readonly updates = new RecentUpdates();
-  private hasNewDispute = false;
+  /** By scope, since the first dispute. */
+  private readonly agreements = new Map<string, Agreements>();
+  /** What nodes gave while a bit of their files was flipped. It proves nothing, so it stays apart. */
+  private readonly damaged = new Map<Point, Reading>();
+  private newDispute: Point | undefined;
 
   constructor(
     private readonly nodes: readonly NodeId[],
     private readonly faults: NodeFaults,
   ) {}
-
-  observeFault({ id, phase, fault }: FaultEvent): void {
-    if (fault.kind !== 'upgrade') return;
-    for (const node of fault.nodes) {
-      const own = getOrAdd(this.upgrades, node, () => new Map<number, string>());
-      if (phase === 'inject') own.set(id, JSON.stringify(fault.options));
-      else own.delete(id);
-    }
-  }
 
   /** Most systems give no digests, and so keep no updates. */
   observeOperation(event: RunEvent): void {
@@ -88,13 +82,17 @@ export class Digests {
   /** @param isAtRest whether the faults are healed, the load has ended, and the cluster has converged */
   observe(node: NodeId, digests: readonly StateDigest[], timeUs: Micros, isAtRest = false): void {
     this.applies = true;
-    if (this.isEstranged(node, timeUs, timeUs)) return;
+    const excuse = this.faults.excuse('alters-state', node, timeUs);
+    if ((excuse && excuse !== 'bad-disk') || this.faults.wasUpgrading(node, timeUs)) return;
     const restarts = this.faults.restartsOf(node);
     for (const given of digests) {
       // An adapter may report 0 in place of what it does not know.
       if (given.index <= 0) continue;
       const point = this.pointOf(node, given);
       const digest = String(given.digest);
+      const reading = { node, restarts, digest, firstUs: timeUs, lastUs: timeUs, isRepeated: false, isAtRest };
+      if (excuse && this.damaged.size < KEPT.indexes) this.damaged.set(point, reading);
+      if (excuse) continue;
       const own = point.readings.find((each) => each.node === node && each.restarts === restarts);
       if (own?.digest === digest) {
         own.isRepeated ||= timeUs > own.firstUs;
@@ -104,35 +102,44 @@ export class Digests {
       }
       if (own) point.readings.splice(point.readings.indexOf(own), 1);
       else this.totals.given++;
-      point.readings.push({ node, restarts, digest, firstUs: timeUs, lastUs: timeUs, isRepeated: false, isAtRest });
-      this.compare(point, digest);
+      point.readings.push(reading);
+      this.compare(point, reading);
     }
   }
 
   /** Whether digests have differed since the last call, so that asking the nodes again could prove a violation. */
   takeDispute(): boolean {
-    const { hasNewDispute } = this;
-    this.hasNewDispute = false;
-    return hasNewDispute && this.proven() === undefined;
+    const { newDispute } = this;
+    this.newDispute = undefined;
+    if (!newDispute) return false;
+    const told = this.occurrences();
+    return told.length === 0 || this.differences([newDispute]).some((each) => !followsFrom(told, each));
   }
 
   get facts(): Record<string, number> {
     return this.applies ? { digests: this.totals.given, digestsCompared: this.totals.compared } : {};
   }
 
-  /** The first proven difference. Later ones follow from it. */
   anomalies(): Anomaly[] {
-    const proven = this.proven();
-    return proven ? [this.anomalyOf(proven)] : [];
+    return this.occurrences().map((each) => this.anomalyOf(each));
   }
 
-  /** A difference that is not proven. */
-  doubt(): Doubt | undefined {
-    const first = this.differences().find((each) => !this.isByDesign(each));
-    if (!first || this.proven()) return undefined;
-    const { firstUs: timeUs, node } = first.pair[1];
-    const said = `${titleOf(first)}, at ${showTime(timeUs)}. That proves nothing, because they did not repeat them, or were stalled: an index and its digest may have been read apart.`;
-    return { said, suspect: { timeUs, node } };
+  /** The differences that are excused or unproven. */
+  marked(): MarkedFinding[] {
+    const told = this.occurrences();
+    const ofDamage = [...this.damaged].flatMap(([point, reading]) =>
+      pairsIn(point, [...point.readings, reading]).filter(({ pair }) => pair[1] === reading),
+    );
+    const all = [...this.disputed.flatMap((point) => pairsIn(point, point.readings)), ...ofDamage];
+    return all.flatMap((each): MarkedFinding[] => {
+      const { node, firstUs } = each.pair[1];
+      if (followsFrom(told, each) || each.pair.some((own) => this.faults.wasUpgrading(own.node, own.firstUs)))
+        return [];
+      const [excuse] = each.pair.flatMap((own) => this.faults.excuse('alters-state', own.node, own.firstUs) ?? []);
+      const reason = excuse ?? (this.isByDesign(each) ? 'lossy-design' : 'unrepeated-digest');
+      const story = reason === 'unrepeated-digest' ? [UNREPEATED] : [];
+      return [{ ...findingAt('replicas-differ', node, firstUs, [titleOf(each), ...story]), reason }];
+    });
   }
 
   get hasCompared(): boolean {
@@ -144,68 +151,84 @@ export class Digests {
     const { given, compared, indexes } = this.totals;
     if (given === 0) return 'No node gave a digest of its state, so no states were compared.';
     if (compared === 0) return `No states were compared: no two of ${count(given, 'digest')} had one index and scope.`;
-    const isHonest = (node: NodeId) => !this.faults.had(['byzantine'], node, 0, Number.POSITIVE_INFINITY);
-    const left = this.nodes.filter((node) => !this.comparedNodes.has(node) && isHonest(node));
-    const excused = this.disputed.filter(({ readings }) => new Set(readings.map(({ digest }) => digest)).size > 1);
+    const left = this.nodes.filter((node) => !this.comparedNodes.has(node) && !this.faults.timeline.isTraitor(node));
     return [
       `${count(compared, 'digest')} of their states were compared, at ${count(indexes, 'index', 'indexes')}`,
-      excused.length === 0 ? ', and were equal.' : '. Some differed, as a fault or the promise of the system allows.',
+      this.marked().length === 0
+        ? ', and were equal.'
+        : '. Some differed, as a fault or the promise of the system allows.',
       left.length > 0 ? ` None of ${enumerated(left)} was compared.` : '',
     ].join('');
   }
 
   private pointOf(node: NodeId, { index, scope: named }: StateDigest): Point {
-    const scope = [named, this.versions.get(node), ...(this.upgrades.get(node)?.values() ?? [])].join('\n');
+    // Another version may hash differently.
+    const upgrades = this.faults.timeline.inForce.flatMap(({ fault }) =>
+      fault.kind === 'upgrade' && fault.nodes.includes(node) ? JSON.stringify(fault.options) : [],
+    );
+    const scope = [named, this.versions.get(node), ...upgrades].join('\n');
     if (this.points.size > KEPT.indexes) this.points.delete(this.points.keys().next().value as string);
     return getOrAdd(this.points, `${index}\n${scope}`, () => ({ index, scope, named, readings: [], compared: 0 }));
   }
 
-  private compare(point: Point, digest: string): void {
+  private compare(point: Point, latest: Reading): void {
     const { readings } = point;
     if (readings.length < 2) return;
     if (point.compared === 0) this.totals.indexes++;
     this.totals.compared += readings.length - point.compared;
     point.compared = readings.length;
     for (const { node } of readings) this.comparedNodes.add(node);
-    if (readings.every((each) => each.digest === digest)) return;
-    this.hasNewDispute = true;
+    const isEqual = readings.every(({ digest }) => digest === latest.digest);
+    if (!isEqual) this.dispute(point);
+    const agreed = this.agreements.get(point.scope);
+    if (!agreed) return;
+    const last = new Map(readings.map((each) => [each.node, each]));
+    for (const one of last.values()) {
+      for (const other of last.values()) {
+        const key = pairKey([one, other]);
+        const agrees = one === other ? isEqual : one.digest === other.digest;
+        const before = agreed.get(key) ?? 0;
+        if (before <= point.index) agreed.set(key, agrees ? point.index : before < point.index ? before : 0);
+      }
+    }
+  }
+
+  private dispute(point: Point): void {
+    this.newDispute = point;
     if (this.disputed.includes(point)) return;
-    this.disputed.push(point);
-    const spare = this.disputed.findIndex((each, place) => place >= KEPT.disputed && !this.provenAt(each));
-    if (this.disputed.length > 2 * KEPT.disputed) this.disputed.splice(spare < 0 ? KEPT.disputed : spare, 1);
+    point.agreed = new Map(getOrAdd(this.agreements, point.scope, () => new Map()));
+    if (this.disputed.push(point) <= 2 * KEPT.disputed) return;
+    const told = this.occurrences().map((each) => each.point);
+    const spare = this.disputed.findIndex((each, place) => place >= KEPT.disputed && !told.includes(each));
+    this.disputed.splice(spare < 0 ? KEPT.disputed : spare, 1);
   }
 
   /** They are worked out at each call, because a fault's event is recorded only after the fault has taken effect. */
-  private differences(points: readonly Point[] = this.disputed): Difference[] {
-    return points.flatMap((point) => {
-      const readings = point.readings.filter(({ node, firstUs }) => !this.isEstranged(node, firstUs, firstUs));
-      return readings.flatMap((later, place) =>
-        readings
-          .slice(0, place)
-          .filter(({ digest }) => digest !== later.digest)
-          .map((earlier): Difference => ({ point, pair: [earlier, later] })),
-      );
-    });
+  private differences(points: readonly Point[]): Difference[] {
+    return points.flatMap((point) => pairsIn(point, this.trusted(point)));
   }
 
-  private proven(): Difference | undefined {
-    for (const point of this.disputed) {
-      const proven = this.provenAt(point);
-      if (proven) return proven;
-    }
-    return undefined;
-  }
-
-  private provenAt(point: Point): Difference | undefined {
+  /** The first proven difference of each separate occurrence of damage. */
+  private occurrences(): Difference[] {
     const isSure = ({ node, isRepeated, lastUs }: Reading) =>
-      isRepeated && !this.faults.had(STALLING, node, lastUs, lastUs);
-    const proven = this.differences([point]).filter((each) => each.pair.every(isSure) && !this.isByDesign(each));
-    // A node that contradicts itself shows where to look.
-    return proven.find(({ pair: [earlier, later] }) => earlier.node === later.node) ?? proven[0];
+      isRepeated && !this.faults.timeline.had({ trait: 'stalls', node, fromUs: lastUs, toUs: lastUs });
+    const told: Difference[] = [];
+    for (const point of this.disputed) {
+      const proven = this.differences([point]).filter(
+        (each) => each.pair.every(isSure) && !this.isByDesign(each) && !followsFrom(told, each),
+      );
+      // A node that contradicts itself shows where to look.
+      const first = proven.find(({ pair: [earlier, later] }) => earlier.node === later.node) ?? proven[0];
+      if (first) told.push(first);
+    }
+    return told;
   }
 
-  private isEstranged(node: NodeId, fromUs: Micros, toUs: Micros): boolean {
-    return this.faults.had(ESTRANGING, node, fromUs, toUs) || this.faults.wasUpgrading(node, fromUs, toUs);
+  private trusted({ readings }: Point): Reading[] {
+    return readings.filter(
+      ({ node, firstUs }) =>
+        !this.faults.excuse('alters-state', node, firstUs) && !this.faults.wasUpgrading(node, firstUs),
+    );
   }
 
   /** A system that may lose what it has applied uses an index twice. Its replicas must agree only in the end. */
@@ -226,17 +249,16 @@ export class Digests {
     const [lastAgreed] = [...this.points.values()]
       .filter((each) => isAlike(each) && hasAgreed(each))
       .sort((left, right) => right.index - left.index);
-    const agreed = lastAgreed?.index ?? 0;
+    const forgotten = nodes.length > 1 ? (point.agreed?.get(pairKey(pair)) ?? 0) : 0;
+    const agreed = lastAgreed?.index ?? (forgotten < point.index ? forgotten : 0);
     const [first = proven] = this.differences(this.disputed.filter((each) => isAlike(each) && each.index > agreed))
       .filter((each) => pair.every((wanted) => each.pair.some((reading) => isOf(reading, wanted))))
       .sort((left, right) => left.point.index - right.point.index);
-    const told = ({ index, readings }: Point) =>
-      readings
-        .filter(({ node, firstUs }) => !this.isEstranged(node, firstUs, firstUs))
-        .map(({ node, digest, firstUs, restarts }) => {
-          const after = restarts > 0 ? `, after ${count(restarts, 'restart')}` : '';
-          return `${showTime(firstUs)}: ${node} had the digest ${digest} at index ${index}${after}.`;
-        });
+    const told = (at: Point) =>
+      this.trusted(at).map(({ node, digest, firstUs, restarts }) => {
+        const after = restarts > 0 ? `, after ${count(restarts, 'restart')}` : '';
+        return `${showTime(firstUs)}: ${node} had the digest ${digest} at index ${at.index}${after}.`;
+      });
     return {
       kind: 'replicas-differ',
       title: titleOf(first),
@@ -254,6 +276,29 @@ export class Digests {
       toUs: pair[1].firstUs,
     };
   }
+}
+
+function pairsIn(point: Point, readings: readonly Reading[]): Difference[] {
+  return readings.flatMap((later, place) =>
+    readings
+      .slice(0, place)
+      .filter(({ digest }) => digest !== later.digest)
+      .map((earlier): Difference => ({ point, pair: [earlier, later] })),
+  );
+}
+
+function pairKey([one, other]: Difference['pair']): string {
+  return `${one.node} ${other.node}`;
+}
+
+/** Whether a difference only continues one of those that are told: neither's nodes have agreed since. */
+function followsFrom(told: readonly Difference[], { point, pair }: Difference): boolean {
+  const agreed = (nodes: Difference['pair']) => point.agreed?.get(pairKey(nodes)) ?? 0;
+  return told.some(
+    (first) =>
+      first.point === point ||
+      (first.point.scope === point.scope && Math.max(agreed(pair), agreed(first.pair)) < first.point.index),
+  );
 }
 
 /** When a node first reported the index. */

@@ -1,103 +1,108 @@
-import type { CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly } from '../../core/contracts/checker.js';
+import type { MarkReason } from '../../core/contracts/marks.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
-import type { FaultEvent } from '../../core/history/events.js';
+import { beganUsOf, type RunEvent } from '../../core/history/events.js';
+import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import type { Micros } from '../../core/kernel/units.js';
-import type { FaultKind } from '../../core/ports/faults.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { type FaultKind, nodesOf } from '../../core/ports/faults.js';
 
-/** The kinds of faults that restart their nodes. */
-export const RESTARTS: Readonly<Partial<Record<FaultKind, true>>> = {
-  kill: true,
-  power: true,
-  'disk-full': true,
-  'disk-error': true,
-  'disk-unreadable': true,
-  'bit-flip': true,
-};
+/** What a node has reported this long before its end is nearly always on its disk, so losing it earns a warning. */
+const USUALLY_DURABLE_US = 100_000;
 
-/** What looks like a violation, but is not proven. */
-export interface Doubt {
-  readonly said: string;
-  readonly suspect: NonNullable<CheckResult['suspect']>;
+/** A finding about one node at one time. */
+export function findingAt(
+  kind: string,
+  node: NodeId,
+  timeUs: Micros,
+  [title = '', ...story]: readonly string[],
+): Anomaly {
+  return { kind, title, story, operations: [], nodes: [node], fromUs: timeUs, toUs: timeUs };
 }
 
 /** The kinds of faults after which a system may lose committed entries by design. `any`: it needs no fault for that. */
 export type Losses = readonly FaultKind[] | 'any';
 
-interface Span {
-  readonly kind: FaultKind;
-  readonly fromUs: Micros;
-  untilUs: Micros;
-}
-
-/** When each node had which faults, from the beginning of an injection to the end of its heal. */
+/** What the faults of a run allow a correct replica to do. */
 export class NodeFaults {
-  private readonly spans = new Map<NodeId, Map<number, Span>>();
-  /** The times in which a node was restarted with other options. Nobody knows which process answered then. */
-  private readonly switches = new Map<NodeId, Span[]>();
-  private readonly restarts = new Map<NodeId, { readonly times: number; readonly latestUs: Micros }>();
-  private lossyFromUs: Micros;
+  readonly timeline = new Timeline();
+  /** When each fault began that ended a process of the node. */
+  private readonly endsUs = new Map<NodeId, Micros[]>();
 
   constructor(
     private readonly losses: Losses,
     private readonly memberChanges: () => MemberChanges | undefined,
-  ) {
-    this.lossyFromUs = losses === 'any' ? 0 : Number.POSITIVE_INFINITY;
-  }
+  ) {}
 
-  observe({ id, phase, fault, timeUs, beganUs = timeUs }: FaultEvent): void {
-    const { kind } = fault;
-    if (this.losses !== 'any' && this.losses.includes(kind)) this.lossyFromUs = Math.min(this.lossyFromUs, beganUs);
-    for (const node of 'nodes' in fault ? fault.nodes : []) {
-      const spans = getOrAdd(this.spans, node, () => new Map<number, Span>());
-      const span = getOrAdd(spans, id, () => ({ kind, fromUs: beganUs, untilUs: Number.POSITIVE_INFINITY }));
-      // A traitor may keep a wrong state.
-      if (phase === 'heal' && kind !== 'byzantine') span.untilUs = timeUs;
-      if (kind === 'upgrade') getOrAdd(this.switches, node, () => []).push({ kind, fromUs: beganUs, untilUs: timeUs });
-      // The other faults of the disk restart only a node that chooses to stop.
-      const isRestart = RESTARTS[kind] && phase === 'inject' && kind !== 'disk-error' && kind !== 'disk-full';
-      if (isRestart || kind === 'upgrade')
-        this.restarts.set(node, { times: this.restartsOf(node) + 1, latestUs: beganUs });
-    }
+  observe(event: RunEvent): void {
+    this.timeline.observe(event);
+    if (event.kind !== 'fault' || !hasTrait(event.fault.kind, 'restarts')) return;
+    if (event.phase === 'heal' && event.fault.kind !== 'upgrade') return;
+    for (const node of nodesOf(event.fault)) getOrAdd(this.endsUs, node, () => []).push(beganUsOf(event));
   }
 
   restartsOf(node: NodeId): number {
-    return this.restarts.get(node)?.times ?? 0;
+    return this.endsUs.get(node)?.length ?? 0;
   }
 
   /** When the fault began that ended the node's latest process. */
   endedUs(node: NodeId): Micros | undefined {
-    return this.restarts.get(node)?.latestUs;
+    return this.endsUs.get(node)?.at(-1);
   }
 
-  /** Whether a fault of one of these kinds was in force on the node at any time of this period. */
-  had(kinds: readonly FaultKind[], node: NodeId, fromUs: Micros, toUs: Micros): boolean {
-    const spans = this.spans.get(node) ?? new Map<number, Span>();
-    for (const span of spans.values()) if (kinds.includes(span.kind) && overlaps(span, fromUs, toUs)) return true;
-    if (!kinds.includes('remove-member')) return false;
+  /** The excuse that a fault with this trait gives the node in this period. A traitor may keep a wrong state for good. */
+  excuse(trait: 'loses-data' | 'alters-state', node: NodeId, fromUs: Micros, toUs = fromUs): MarkReason | undefined {
+    if (this.timeline.isTraitor(node, toUs)) return 'traitor';
+    if (this.wasRemoved(node, fromUs, toUs)) return 'no-member';
+    return this.timeline.had({ trait, node, fromUs, toUs }) ? 'bad-disk' : undefined;
+  }
+
+  /** Why it is no violation that a node lacks at `timeUs` what it had from `fromUs` until its end at `toUs`. */
+  reasonForLoss(node: NodeId, fromUs: Micros, toUs: Micros, timeUs: Micros): MarkReason {
+    if (this.mayHaveLost(timeUs)) return 'lossy-design';
+    return this.longestFreeUs(node, fromUs, toUs) < USUALLY_DURABLE_US ? 'unsynced' : 'unacknowledged';
+  }
+
+  wasRemoved(node: NodeId, fromUs: Micros, toUs = fromUs): boolean {
+    const removals = this.timeline.faults({ node, kind: 'remove-member' });
+    // An older history does not tell when the removal of a learner began.
+    const isUndated = ({ fault, inject }: FaultSpan) =>
+      inject.beganUs === undefined && 'staysAt' in fault && fault.staysAt === 'learner';
+    if (removals.some((span) => span.toUs >= fromUs && (span.fromUs <= toUs || isUndated(span)))) return true;
     // A removal that is still under way has no event yet.
-    const isRecorded = (timeUs: Micros) => [...spans.values()].some((span) => span.fromUs === timeUs);
+    const isRecorded = (timeUs: Micros) => removals.some((span) => span.fromUs === timeUs);
     const { wipes = [] } = this.memberChanges() ?? {};
     return wipes.some((wipe) => wipe.node === node && wipe.timeUs <= toUs && !isRecorded(wipe.timeUs));
   }
 
-  wasUpgrading(node: NodeId, fromUs: Micros, toUs: Micros): boolean {
-    return this.switches.get(node)?.some((span) => overlaps(span, fromUs, toUs)) ?? false;
+  /** Whether the node was being restarted with other options. Nobody knows which process answered then. */
+  wasUpgrading(node: NodeId, timeUs: Micros): boolean {
+    const upgrades = this.timeline.faults({ node, kind: 'upgrade', fromUs: timeUs, toUs: timeUs });
+    return upgrades.some(({ inject, heal }) => timeUs <= inject.timeUs || (heal && timeUs >= beganUsOf(heal)));
   }
 
   /** Whether the cluster may have had other members by this time. */
-  mayHaveChanged(timeUs: Micros): boolean {
-    if ((this.memberChanges()?.firstUs ?? Number.POSITIVE_INFINITY) <= timeUs) return true;
-    return [...this.spans.keys()].some((node) => this.had(['remove-member'], node, 0, timeUs));
+  mayHaveChanged(toUs: Micros): boolean {
+    return (this.memberChanges()?.firstUs ?? Infinity) <= toUs || this.timeline.had({ kind: 'remove-member', toUs });
   }
 
   /** Whether the system's design allows it to have lost committed entries by this time. */
-  mayHaveLost(timeUs: Micros): boolean {
-    return this.lossyFromUs <= timeUs;
+  mayHaveLost(toUs: Micros): boolean {
+    return this.losses === 'any' || this.losses.some((kind) => this.timeline.had({ kind, toUs }));
   }
-}
 
-function overlaps(span: Span, fromUs: Micros, toUs: Micros): boolean {
-  return span.fromUs <= toUs && span.untilUs >= fromUs;
+  /** The longest time between `fromUs` and `toUs` in which nothing delayed the node's writes. */
+  longestFreeUs(node: NodeId, fromUs: Micros, toUs: Micros): Micros {
+    const delays = this.timeline.faults({ node, trait: 'delays-writes' });
+    let longestUs = 0;
+    let freeFromUs = fromUs;
+    for (const { fault, inject, toUs: healedUs } of delays.sort((left, right) => left.fromUs - right.fromUs)) {
+      longestUs = Math.max(longestUs, Math.min(toUs, inject.beganUs ?? 0) - freeFromUs);
+      // An fsync that began before the heal still takes the full delay.
+      freeFromUs = Math.max(freeFromUs, healedUs + (fault.kind === 'disk-slow' ? usFromMs(fault.byMs) : 0));
+    }
+    return Math.max(longestUs, toUs - freeFromUs);
+  }
 }

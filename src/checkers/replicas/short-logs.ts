@@ -1,25 +1,16 @@
-import type { Anomaly } from '../../core/contracts/checker.js';
+import type { Anomaly, MarkedFinding } from '../../core/contracts/checker.js';
+import type { MarkReason } from '../../core/contracts/marks.js';
 import type { NodeStatus } from '../../core/history/events.js';
+import type { FaultSpan } from '../../core/history/timeline.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import type { FaultKind } from '../../core/ports/faults.js';
-import type { SlowWrites } from '../slow-writes.js';
-import type { Doubt, NodeFaults } from './node-faults.js';
+import { hasTrait } from '../../core/ports/fault-kinds.js';
+import { nodesOf } from '../../core/ports/faults.js';
+import { findingAt, type NodeFaults } from './node-faults.js';
 
-/** What a node has reported this long before its end is nearly always on its disk, so losing it earns a warning. */
-export const USUALLY_DURABLE_US = 100_000;
-
-/** After one of these, a correct node may lack what it had stored, or be another machine. */
-export const EXCUSING: readonly FaultKind[] = [
-  'disk-full',
-  'disk-error',
-  'disk-unreadable',
-  'bit-flip',
-  'remove-member',
-  'byzantine',
-];
+export const ENTRIES_LOST = 'committed-entries-lost';
 
 /** How many reports of a node's progress, and how many returns with less, are remembered. */
 const KEPT = 64;
@@ -37,6 +28,8 @@ interface Progress {
   readonly index: number;
   readonly timeUs: Micros;
   readonly restarts: number;
+  /** A time at which no log was known to reach this index. */
+  readonly unwrittenUs: Micros;
 }
 
 interface Log {
@@ -79,15 +72,16 @@ export class ShortLogs {
   private readonly setbacks: Setback[] = [];
   /** The nodes that have led or campaigned, which only voters do. */
   private readonly voters = new Set<NodeId>();
-  /** Whether `lastIndex` has fallen below committed entries without a restart. It then counts something else. */
-  isNoIndex = false;
+  /** The latest reports that were longer than any before. */
+  private readonly longest: End[] = [];
+  /** The first fall of `lastIndex` below the commit index without a restart. It then seems to count something else. */
+  oddFall: Anomaly | undefined;
   /** Whether a log has reached beyond its node's commit index. Until then, `lastIndex` may be the applied index. */
   private wasAhead = false;
 
   constructor(
     private readonly cluster: Cluster,
     private readonly faults: NodeFaults,
-    private readonly slowWrites: SlowWrites,
   ) {}
 
   observe(node: NodeId, status: NodeStatus, timeUs: Micros): void {
@@ -106,16 +100,23 @@ export class ShortLogs {
     const end = { node, lastIndex, askedUs, timeUs, isSure: (takesPart || isSteady) && lastIndex >= commitIndex };
     const restarts = this.faults.restartsOf(node);
     const had = log.rises.at(-1);
-    if (had && lastIndex < had.index && this.faults.had(EXCUSING, node, had.timeUs, timeUs)) log.rises.length = 0;
-    else if (had && lastIndex < had.index) {
-      if (lastIndex === 0 && !takesPart) return;
-      if (restarts > had.restarts) this.setBack(log, had, end);
-      else this.isNoIndex = true;
+    if (had && lastIndex < had.index) {
+      const isExcused = this.excuseOf({ had, end }) !== undefined;
+      if (lastIndex === 0 && !takesPart && !isExcused) return;
+      const title = `the log of ${node} ended at ${lastIndex}, below its commit index ${had.index}, without a restart`;
+      if (isExcused || restarts > had.restarts) this.setBack(log, had, end);
+      // If the commit index has fallen too, the rule for that reports it.
+      else if (lastIndex < (status.commitIndex ?? Infinity))
+        this.oddFall ??= findingAt(ENTRIES_LOST, node, timeUs, [title]);
+      log.rises.length = 0;
     }
+    if (lastIndex > (this.longest.at(-1)?.lastIndex ?? 0) && this.longest.push(end) > KEPT) this.longest.shift();
     log.latest = end;
     if (log.open && lastIndex >= log.open.had.index) log.open = undefined;
     const index = Math.min(lastIndex, commitIndex);
-    if (index > (log.rises.at(-1)?.index ?? 0) && log.rises.push({ index, timeUs, restarts }) > KEPT) log.rises.shift();
+    const unwrittenUs = this.longest.findLast((each) => each.lastIndex < index)?.askedUs ?? 0;
+    if (index > (log.rises.at(-1)?.index ?? 0) && log.rises.push({ index, timeUs, restarts, unwrittenUs }) > KEPT)
+      log.rises.shift();
     this.countLacking();
   }
 
@@ -124,27 +125,30 @@ export class ShortLogs {
     return this.standing().map(({ end }) => end.node);
   }
 
+  /** One for each loss. The nodes that lacked entries at the same time share it. */
   anomalies(): Anomaly[] {
-    const proven = this.standing().find((each) => this.isProven(each));
-    return proven ? [this.anomalyOf(proven)] : [];
+    const proven = this.standing().filter((each) => this.isProven(each));
+    const isNew = ({ had }: Setback, place: number) => had.timeUs >= (proven[place - 1]?.end.timeUs ?? 0);
+    return proven.filter(isNew).map((each) => this.anomalyOf(each));
   }
 
-  doubt(): Doubt | undefined {
-    const isOdd = ({ end, sinceUs, endedUs }: Setback) =>
-      !this.faults.mayHaveLost(end.timeUs) &&
-      this.slowWrites.longestFreeUs(end.node, sinceUs, endedUs) >= USUALLY_DURABLE_US;
-    const first = this.standing().find(isOdd);
-    if (!first || this.anomalies().length > 0) return undefined;
-    const { node, timeUs } = first.end;
-    const said = `${returned(first)}, at ${showTime(timeUs)}. That is a violation only if it had acknowledged the missing entries.`;
-    return { said, suspect: { timeUs, node, lacksEntries: true } };
+  /** The returns with less that are excused or unproven. */
+  marked(): MarkedFinding[] {
+    const marked = this.setbacks.flatMap((setback): MarkedFinding[] => {
+      const { node, timeUs } = setback.end;
+      const excuse = this.excuseOf(setback) ?? (this.oddFall && 'odd-status');
+      if (!excuse && this.isProven(setback)) return [];
+      const reason = excuse ?? this.faults.reasonForLoss(node, setback.sinceUs, setback.endedUs, timeUs);
+      const story = [returned(setback), 'That is a violation only if it had acknowledged the missing entries.'];
+      return [{ ...findingAt(ENTRIES_LOST, node, timeUs, story), reason }];
+    });
+    return this.oddFall ? [{ ...this.oddFall, reason: 'odd-status' }, ...marked] : marked;
   }
 
   private setBack(log: Log, had: Progress, end: End): void {
     const sinceUs = log.rises.find(({ index }) => index > end.lastIndex)?.timeUs ?? had.timeUs;
     const endedUs = this.faults.endedUs(end.node) ?? end.timeUs;
     log.open = { had, sinceUs, endedUs, end };
-    log.rises.length = 0;
     this.setbacks.push(log.open);
     const spare = this.setbacks.findIndex(({ lacking }, place) => place >= KEPT / 2 && !lacking);
     if (this.setbacks.length > KEPT) this.setbacks.splice(spare, 1);
@@ -167,19 +171,30 @@ export class ShortLogs {
 
   /** The setbacks that no fault excuses. That is decided late, because a fault is recorded after it has taken effect. */
   private standing(): Setback[] {
-    if (this.isNoIndex) return [];
-    return this.setbacks.filter(({ had, end }) => !this.faults.had(EXCUSING, end.node, had.timeUs, end.timeUs));
+    return this.oddFall ? [] : this.setbacks.filter((each) => !this.excuseOf(each));
   }
 
-  private isProven({ lacking }: Setback): boolean {
+  private excuseOf({ had, end }: Pick<Setback, 'had' | 'end'>): MarkReason | undefined {
+    return this.faults.excuse('loses-data', end.node, had.timeUs, end.timeUs);
+  }
+
+  private isProven({ had, lacking }: Setback): boolean {
     if (!lacking || !this.wasAhead) return false;
     // If only the known voters among them have a vote, the other nodes may be a majority.
     const { nodes, mayHaveNonVoters } = this.cluster;
     const voters = lacking.filter(({ node }) => this.voters.has(node));
     if (mayHaveNonVoters && voters.length < nodes.length - lacking.length) return false;
     const untilUs = Math.max(...lacking.map(({ timeUs }) => timeUs));
-    const isExcused = this.cluster.nodes.some((node) => this.faults.had(EXCUSING, node, 0, untilUs));
-    return !isExcused && !this.faults.mayHaveChanged(untilUs) && !this.faults.mayHaveLost(untilUs);
+    const { timeline } = this.faults;
+    const mayHaveTakenEntry = ({ fault, toUs }: FaultSpan) =>
+      // A node that restarts with damaged files may help to elect a leader that lacks the entry.
+      (hasTrait(fault.kind, 'restarts') || lacking.some(({ node }) => nodesOf(fault).includes(node))) &&
+      // Dropped pages leave a hole in the log, which only a later power failure shows.
+      (toUs >= had.unwrittenUs || ('dropsPages' in fault && fault.dropsPages));
+    if (timeline.faults({ trait: 'breaks-disk', toUs: untilUs }).some(mayHaveTakenEntry)) return false;
+    return (
+      untilUs < timeline.firstTraitorUs && !this.faults.mayHaveChanged(untilUs) && !this.faults.mayHaveLost(untilUs)
+    );
   }
 
   private anomalyOf(setback: Setback): Anomaly {
@@ -187,7 +202,7 @@ export class ShortLogs {
     const others = lacking.filter(({ node }) => node !== end.node);
     const too = others.length > 0 ? `, and ${enumerated(others.map(({ node }) => node))} lacked that entry too` : '';
     return {
-      kind: 'committed-entries-lost',
+      kind: ENTRIES_LOST,
       title: `${returned(setback)}${too}`,
       story: [
         `${showTime(had.timeUs)}: ${end.node} reported that index ${had.index} was committed.`,

@@ -13,6 +13,11 @@ export const MARK_REASONS = [
   'broken-assertion',
 
   // Replicas
+  'lossy-design',
+  'unsynced',
+  'unacknowledged',
+  'unrepeated-digest',
+  'odd-status',
 
   // Traces and histories
   'unrecorded',

@@ -2,7 +2,8 @@ import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 import type { Hit } from '../ports/probe.js';
 import type { Treason } from '../ports/traitors.js';
-import { beganUsOf, type FaultEvent, type RunEvent, type StatusEvent } from './events.js';
+import { beganUsOf, type RunEvent, type StatusEvent } from './events.js';
+import { type FaultSpan, Timeline } from './timeline.js';
 
 /** A period in which one node was a traitor. */
 export interface TraitorPeriod {
@@ -30,8 +31,7 @@ export interface TraitorPeriod {
 const MAX_PERIODS = 200;
 
 interface OpenPeriod extends Pick<TraitorPeriod, 'node' | 'behaviour' | 'against'> {
-  readonly inject: FaultEvent;
-  heal?: FaultEvent;
+  readonly span: FaultSpan;
   misdeeds: number;
 }
 
@@ -40,20 +40,19 @@ interface OpenPeriod extends Pick<TraitorPeriod, 'node' | 'behaviour' | 'against
  * misdeeds. It counts from 0 again after a restart, so those between its last status and its crash are missing.
  */
 export class Traitors {
+  readonly timeline = new Timeline();
   private readonly periods: OpenPeriod[] = [];
   /** Misdeeds in the last status of each node. */
   private readonly lastCounts = new Map<NodeId, number>();
-  /** The nodes whose treason is the work of honest copies. Scripted traitors have a `twin` too, but no note names them. */
-  readonly copied = new Set<NodeId>();
   /** Number of periods that were not kept. */
   dropped = 0;
 
   constructor(private readonly mostPeriods = MAX_PERIODS) {}
 
   observe(event: RunEvent): void {
-    if (event.kind === 'fault') this.observeFault(event);
+    const span = this.timeline.observe(event);
+    if (span && !span.heal) this.begin(span);
     else if (event.kind === 'status') this.observeStatus(event);
-    else if (event.kind === 'note') for (const node of event.traitors ?? []) this.copied.add(node);
   }
 
   /** The periods in the order in which they started. */
@@ -61,13 +60,13 @@ export class Traitors {
     return this.periods.map((period) => this.summaryOf(period)).sort((left, right) => left.fromUs - right.fromUs);
   }
 
-  private summaryOf({ inject, heal, ...period }: OpenPeriod): TraitorPeriod {
+  private summaryOf({ span: { inject, heal, fromUs }, ...period }: OpenPeriod): TraitorPeriod {
     const { node, behaviour } = period;
     const { confirmed } = inject.probe;
-    if (!this.copied.has(node)) return { ...period, fromUs: inject.timeUs, toUs: heal?.timeUs ?? null, confirmed };
+    if (!this.timeline.isCopied(node))
+      return { ...period, fromUs: inject.timeUs, toUs: heal?.timeUs ?? null, confirmed };
     const hits = heal?.probe.hits?.filter((hit) => (hit.node ?? node) === node);
     // A process starts long before the probe finds it ready. A twin keeps its side until the heal is complete.
-    const fromUs = beganUsOf(inject);
     const toUs = heal ? (behaviour === 'twin' ? heal.timeUs : beganUsOf(heal)) : null;
     return {
       ...period,
@@ -82,17 +81,12 @@ export class Traitors {
     };
   }
 
-  private observeFault(event: FaultEvent): void {
-    const { id, phase, fault } = event;
-    if (fault.kind !== 'byzantine') return;
-    if (phase === 'heal') {
-      for (const period of this.periods) if (period.inject.id === id) period.heal ??= event;
-      return;
-    }
-    const { behaviour, against, nodes } = fault;
+  private begin(span: FaultSpan): void {
+    if (span.fault.kind !== 'byzantine') return;
+    const { behaviour, against, nodes } = span.fault;
     for (const node of nodes) {
       if (this.periods.length >= this.mostPeriods) this.dropped++;
-      else this.periods.push({ node, behaviour, against, inject: event, misdeeds: 0 });
+      else this.periods.push({ node, behaviour, against, span, misdeeds: 0 });
     }
   }
 

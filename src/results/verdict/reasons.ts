@@ -61,6 +61,11 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
   'broken-assertion': { effect: 'consequence', because: 'a broken assertion made the program stop' },
 
   // Replicas
+  'lossy-design': { effect: 'excused', because: 'the adapter says that the system may lose data under these faults' },
+  unsynced: { effect: 'excused', because: 'the node had had no time to store what it lost' },
+  unacknowledged: { effect: 'unproven', because: 'the node may never have acknowledged what it lost' },
+  'unrepeated-digest': { effect: 'unproven', because: 'an index and its digest may have been read apart' },
+  'odd-status': { effect: 'unproven', because: "a field of the adapter's status seems to mean something else" },
 
   // Traces and histories
   unrecorded: { effect: 'unproven', because: 'something that the run did not record could explain it' },

@@ -5,7 +5,8 @@ import { AFTER_CRASH } from '../../checkers/liveness/health.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Trigger } from '../../core/contracts/triggers.js';
-import type { CompletionEvent, FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
+import { beganUsOf, type CompletionEvent, type ProcessId, type RunEvent } from '../../core/history/events.js';
+import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -13,7 +14,7 @@ import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
-import { asAt, type Entry } from '../../core/ports/functions.js';
+import { asAt } from '../../core/ports/functions.js';
 import { LossWords } from '../../results/words/describe-disk-loss.js';
 import { describeFault } from '../../results/words/describe-fault.js';
 import { LastReports } from './last-reports.js';
@@ -26,19 +27,6 @@ const MOST_CHANGES = 200_000;
 
 /** A node's restart shows only after its fault has ended, so a fault that ended this recently is named too. */
 const JUST_BEFORE_US = 3_000_000;
-
-interface Span {
-  readonly fault: Fault;
-  readonly at: Entry | undefined;
-  readonly nemesis: string;
-  /** The traitors that are honest copies. */
-  readonly copied: ReadonlySet<NodeId>;
-  readonly fromUs: Micros;
-  /** Infinite if it was not healed. */
-  toUs: Micros;
-  /** Whether a node has stopped on its failing disk, so that the heal restarts it. */
-  hasStopped?: true;
-}
 
 /**
  * Which nodes answered one client process over time. Most clients stay with one node, so only the changes are stored.
@@ -54,11 +42,14 @@ interface Answers {
  * force, and what disks had lost.
  */
 export class Circumstances {
-  private readonly faults = new Map<number, Span>();
+  private readonly timeline = new Timeline();
+  /** The faults of the disk on which a node has stopped, so that the heal restarts it. */
+  private readonly stopping = new Set<FaultSpan>();
+  /** When a killed node has crashed, and so had been started again. The run may end before that heal is recorded. */
+  private readonly restartsUs = new Map<FaultSpan, Micros>();
   private readonly answers = new Map<ProcessId, Answers>();
   private readonly losses: { readonly timeUs: Micros; readonly node: NodeId; readonly lost: readonly DiskLoss[] }[] =
     [];
-  private readonly copied = new Set<NodeId>();
   private changes = 0;
   private knownUntilUs: Micros = Number.POSITIVE_INFINITY;
   private readonly reports: LastReports;
@@ -72,12 +63,13 @@ export class Circumstances {
     // Record no node for a refusal or a timeout, because neither can be a wrong answer. A failed compare-and-set can.
     else if (event.kind === 'fail' || event.kind === 'info')
       this.answered(event, event.error === CAS_MISMATCH ? event.node : undefined);
-    else if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'status') this.reports.observe(event);
-    else if (event.kind === 'note' && event.excuse === 'bad-disk') {
-      for (const span of this.faults.values())
-        if (span.toUs > event.timeUs && span.fault.kind.startsWith('disk-')) span.hasStopped = true;
-    } else if (event.kind === 'note') for (const node of event.traitors ?? []) this.copied.add(node);
+    else if (event.kind === 'note' && event.excuse === 'bad-disk')
+      for (const span of this.timeline.faults({ trait: 'fails-io', fromUs: event.timeUs })) this.stopping.add(span);
+    else if (event.kind === 'crash') {
+      for (const span of this.timeline.faults({ node: event.node, trait: 'kills', fromUs: event.timeUs }))
+        if (span.inject.timeUs < event.timeUs) getOrAdd(this.restartsUs, span, () => event.timeUs);
+    } else this.timeline.observe(event);
   }
 
   readonly onDiskLoss = (timeUs: Micros, node: NodeId, losses: readonly DiskLoss[]): void => {
@@ -107,17 +99,15 @@ export class Circumstances {
   private triggersOf({ nodes = [], fromUs, toUs = fromUs }: Anomaly, isCrash: boolean): Trigger[] {
     if (fromUs === undefined || toUs === undefined) return [];
     // A node that crashes again and again is restarted each time, but that is not why it crashes.
-    const begun = [...this.faults.values()].filter(
-      (span) => span.fromUs <= toUs && !(isCrash && span.nemesis === AFTER_CRASH),
-    );
+    const begun = this.timeline.faults({ toUs }).filter(({ inject }) => !(isCrash && inject.nemesis === AFTER_CRASH));
     const calmUs = begun.reduce((latestUs, span) => Math.max(latestUs, span.toUs), 0);
-    const isHit = ({ fault, toUs: endUs }: Span) =>
+    const isHit = ({ fault, toUs: endUs }: FaultSpan) =>
       endUs >= fromUs && 'nodes' in fault && fault.nodes.some((node) => nodes.includes(node));
-    const changedUs = (span: Span) => (span.toUs <= toUs ? span.toUs : span.fromUs);
+    const changedUs = (span: FaultSpan) => (span.toUs <= toUs ? span.toUs : span.fromUs);
     const near = begun
       .filter((span) => span.toUs >= Math.min(fromUs, calmUs) - JUST_BEFORE_US)
       .sort((left, right) => Number(isHit(right)) - Number(isHit(left)) || changedUs(right) - changedUs(left));
-    return [...new Set(near.flatMap(triggersIn))];
+    return [...new Set(near.flatMap((span) => triggersIn(span.fault, this.stopping.has(span))))];
   }
 
   private answered({ process, timeUs }: CompletionEvent, node: NodeId | undefined): void {
@@ -128,13 +118,6 @@ export class Circumstances {
       if (++this.changes >= MOST_CHANGES) this.knownUntilUs = timeUs;
     }
     answers.lastUs = timeUs;
-  }
-
-  private observeFault({ id, phase, fault, at, nemesis, timeUs, beganUs = timeUs }: FaultEvent): void {
-    if (phase === 'inject')
-      this.faults.set(id, { fault, at, nemesis, copied: this.copied, fromUs: beganUs, toUs: Number.POSITIVE_INFINITY });
-    const span = this.faults.get(id);
-    if (phase === 'heal' && span) span.toUs = timeUs;
   }
 
   private nodeOf({ process, invokeUs }: OperationRef): NodeId | undefined {
@@ -183,9 +166,9 @@ export class Circumstances {
 
   /** A race may show long after its hold. The suspect is the last hold that met one of the operations, or else the last of all. */
   private lastHold({ operations, fromUs, toUs = fromUs }: Anomaly, told = ''): string | undefined {
-    const holds = [...this.faults.values()].filter(
-      (span) => span.at && stallsThread(span.fault) && span.fromUs <= (toUs ?? Number.POSITIVE_INFINITY),
-    );
+    const holds = this.timeline
+      .faults({ toUs: toUs ?? Infinity })
+      .filter((span) => span.inject.at && stallsThread(span.fault));
     const met = holds.findLast((span) => operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
     const hold = met ?? holds.at(-1);
     if (!hold || told.includes(describeSpan(hold))) return undefined;
@@ -194,13 +177,19 @@ export class Circumstances {
 
   /** The faults in force when the anomaly showed, and apart from them those that had ended while it came about. */
   private faultsDuring(anomaly: Anomaly): string | undefined {
-    const { operations, violating = operations.length - 1, nodes = [], fromUs, toUs = fromUs } = anomaly;
-    if (fromUs === undefined || toUs === undefined || this.faults.size === 0) return undefined;
-    const begun = [...this.faults.values()].filter((span) => span.fromUs <= toUs);
+    const { operations, states, nodes = [], fromUs, toUs = fromUs } = anomaly;
+    if (fromUs === undefined || toUs === undefined || this.timeline.spans.length === 0) return undefined;
+    const shownUs = states?.refused.atUs ?? toUs;
+    const begun = this.timeline.faults({ toUs: shownUs });
     if (begun.length === 0) return 'No fault had been injected yet.';
-    const shownFromUs = operations[violating]?.invokeUs ?? toUs;
-    const inForce = begun.filter((span) => span.toUs >= shownFromUs);
-    const over = begun.filter((span) => span.toUs < shownFromUs).sort((left, right) => left.toUs - right.toUs);
+    const spans = begun.map((span) => ({
+      ...span,
+      toUs: effectEndUs(span),
+      healsUs: span.heal ? beganUsOf(span.heal) : (this.restartsUs.get(span) ?? Infinity),
+    }));
+    const inForce = spans.filter((span) => span.toUs > shownUs && span.healsUs > shownUs);
+    const healing = spans.filter((span) => span.toUs > shownUs && span.healsUs <= shownUs);
+    const over = spans.filter((span) => span.toUs <= shownUs).sort((left, right) => left.toUs - right.toUs);
     const meanwhile = over.filter((span) => span.toUs >= fromUs);
     const restart = over.findLast(
       ({ fault, toUs: endUs }) =>
@@ -208,42 +197,52 @@ export class Circumstances {
         hasTrait(fault.kind, 'kills') &&
         (nodes.length === 0 || nodesOf(fault).some((node) => nodes.includes(node))),
     );
-    const last = inForce.length === 0 ? over.slice(-1) : [];
+    const last = inForce.length + healing.length === 0 ? over.slice(-1) : [];
     const ended = [...new Set([...meanwhile, ...(restart ? [restart] : []), ...last])];
     // If there are many faults, prefer power failures, then those that met one of the operations, and then late ones.
-    const rank = (span: Span) =>
+    const rank = (span: FaultSpan) =>
       span.fault.kind === 'power' ? -1 : Number(!operations.some(({ invokeUs }) => isInForce(span, invokeUs)));
-    const listed = (spans: readonly Span[]) => {
+    const listed = (spans: readonly FaultSpan[]) => {
       const named = spans
         .toSorted((left, right) => rank(left) - rank(right) || right.fromUs - left.fromUs)
         .slice(0, MOST_NAMED);
       const more = spans.length > named.length ? [`and ${grouped(spans.length - named.length)} more`] : [];
-      return [...named.sort(byStart).map(describeSpan), ...more].join('; ');
+      return [...named.sort(byStart).map((span) => describeSpan(span, this.timeline.copied)), ...more].join('; ');
     };
-    const now =
-      inForce.length === 0
-        ? 'No fault was in force.'
-        : `${inForce.length === 1 ? 'Fault' : 'Faults'} in force: ${listed(inForce)}.`;
-    return ended.length === 0 ? now : `${now} Ended before: ${listed(ended)}.`;
+    return [
+      inForce.length + healing.length === 0 && 'No fault was in force.',
+      inForce.length > 0 && `${inForce.length === 1 ? 'Fault' : 'Faults'} in force: ${listed(inForce)}.`,
+      healing.length > 0 && `Being healed: ${listed(healing)}.`,
+      ended.length > 0 && `Ended before: ${listed(ended)}.`,
+    ]
+      .filter(Boolean)
+      .join(' ');
   }
 }
 
-function byStart(left: Span, right: Span): number {
+/** A transfer is over once it is made, and a fault that strikes once is over when it has hit each of its nodes. */
+function effectEndUs({ fault, inject, heal, toUs }: FaultSpan): Micros {
+  if (fault.kind === 'transfer-leadership') return inject.timeUs;
+  const hits = (hasTrait(fault.kind, 'strikes-once') && heal?.probe.hits) || [];
+  return hits.length < ('nodes' in fault ? fault.nodes.length : 1) ? toUs : Math.max(...hits.map((hit) => hit.timeUs));
+}
+
+function byStart(left: FaultSpan, right: FaultSpan): number {
   return left.fromUs - right.fromUs;
 }
 
 /** The most telling comes first. A kill does nothing but restart, which other faults do too. */
-function triggersIn({ fault: { kind }, hasStopped }: Span): Trigger[] {
+function triggersIn({ kind }: Fault, hasStopped: boolean): Trigger[] {
   if (kind === 'kill') return ['restart', kind];
   return hasTrait(kind, 'restarts') || kind === 'remove-member' || hasStopped ? [kind, 'restart'] : [kind];
 }
 
-function isInForce({ fromUs, toUs }: Span, timeUs: Micros): boolean {
+function isInForce({ fromUs, toUs }: FaultSpan, timeUs: Micros): boolean {
   return fromUs <= timeUs && timeUs <= toUs;
 }
 
 /** "cut n1 | n2 n3 (1.200 s to 5.310 s)" */
-function describeSpan({ fault, at, copied, fromUs, toUs }: Span): string {
+function describeSpan({ fault, inject: { at }, fromUs, toUs }: FaultSpan, copied?: ReadonlySet<NodeId>): string {
   // What a power failure could have lost tells less than what it did lose.
   const text = fault.kind === 'power' ? fault.nodes.join(' ') : describeFault(fault, copied);
   const what = text.length > LONGEST_FAULT ? `${text.slice(0, LONGEST_FAULT)}…` : text;

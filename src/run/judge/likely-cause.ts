@@ -2,6 +2,7 @@ import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
 import type { FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
+import { Timeline } from '../../core/history/timeline.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { inOrder, type NodeId, runNodes } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -24,7 +25,7 @@ export class LikelyCause {
   private excess: Blame | undefined;
   private readonly faulty = new Set<NodeId>();
   private readonly promised: ReturnType<typeof toleranceOf>;
-  private readonly traitors = new Set<NodeId>();
+  private readonly timeline = new Timeline();
   private readonly invokedUs = new Map<ProcessId, Micros>();
   /** The traitor that has answered an operation, by the operation's process and time. */
   private readonly answerers = new Map<string, NodeId>();
@@ -36,9 +37,9 @@ export class LikelyCause {
   observe(event: RunEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
     else if (!this.promised) return;
-    else if (event.kind === 'note') for (const node of event.traitors ?? []) this.traitors.add(node);
+    else if (event.kind === 'note') this.timeline.observe(event);
     else if (event.kind === 'invoke') this.invokedUs.set(event.process, event.timeUs);
-    else if ((event.kind === 'ok' || event.kind === 'fail') && event.node && this.traitors.has(event.node))
+    else if ((event.kind === 'ok' || event.kind === 'fail') && event.node && this.timeline.isCopied(event.node))
       this.answerers.set(`${event.process} ${this.invokedUs.get(event.process)}`, event.node);
   }
 

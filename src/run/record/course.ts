@@ -1,6 +1,7 @@
 import type { FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { leads } from '../../core/history/leads.js';
 import { onlyReads } from '../../core/history/only-reads.js';
+import { Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
@@ -41,16 +42,19 @@ export class Course {
   /** The start of the load. */
   startUs: Micros = 0;
   readonly leaders = new Leaders();
-  readonly injections: FaultEvent[] = [];
+  readonly timeline = new Timeline();
   readonly operations: Invocation[] = [];
-  /** The traitors that are made of honest copies. */
-  readonly copied = new Set<NodeId>();
   private readonly losses: { readonly timeUs: Micros; readonly node: NodeId; readonly each: readonly DiskLoss[] }[] =
     [];
   private readonly open = new Map<number, Invocation>();
   private isUnderLoad = false;
 
+  get injections(): FaultEvent[] {
+    return this.timeline.spans.map(({ inject }) => inject);
+  }
+
   readonly onEvent = (event: RunEvent): void => {
+    this.timeline.observe(event);
     switch (event.kind) {
       case 'phase':
         this.isUnderLoad = event.phase === 'load';
@@ -58,11 +62,6 @@ export class Course {
         return;
       case 'status':
         return void this.leaders.observe(event);
-      case 'fault':
-        return void (event.phase === 'inject' && this.injections.push(event));
-      case 'note':
-        for (const node of event.traitors ?? []) this.copied.add(node);
-        return;
       case 'invoke': {
         if (!this.isUnderLoad) return;
         const atUs = (event.dueUs ?? event.timeUs) - this.startUs;

@@ -10,6 +10,7 @@ import {
   type Value,
   z,
 } from 'assay/plugin';
+import { storedValue } from '../shared/stored-value.js';
 
 /** What is needed to send an operation's requests to a member. */
 export interface MemberContext {
@@ -220,5 +221,5 @@ export function encodeValue(value: Value): string {
 }
 
 export function decodeValue(base64: string): Value {
-  return JSON.parse(decodeText(base64)) as Value;
+  return storedValue(decodeText(base64));
 }

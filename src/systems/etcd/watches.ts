@@ -66,11 +66,16 @@ export function topics(): Operations {
         }));
       const end = messages.find(({ canceled }) => canceled);
       const compacted = end?.compact_revision ?? 0;
-      if (end && compacted === 0) return outcomes.fail(`the watch was cancelled: ${end.cancel_reason}`);
-      const last = received[notified]?.header.revision ?? events.at(-1)?.revision ?? 0;
-      const next = compacted || Math.max(from, last + 1);
+      if (end && compacted === 0 && events.length === 0)
+        return outcomes.fail(`the watch was cancelled: ${end.cancel_reason}`);
+      const reached = received[notified]?.header.revision;
+      const next = compacted || (reached ?? events.at(-1)?.revision ?? from - 1) + 1;
       if (next <= until) return outcomes.fail(`no event of revision ${until} has arrived yet`);
-      const answer: Readonly<Record<string, Value>> = { events, next };
+      const answer: Readonly<Record<string, Value>> = {
+        events,
+        next,
+        ...(reached !== undefined && { progress: reached }),
+      };
       return outcomes.ok(compacted > 0 ? { ...answer, compacted } : answer);
     },
     async compact(member, { value }) {

@@ -10,6 +10,7 @@ import {
 } from 'assay/plugin';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import { clientLibrary } from '../shared/client-library.js';
+import { storedValue } from '../shared/stored-value.js';
 
 /** Creates the table of {@link mariadbClient}: one row for each register or list, with its value as JSON. */
 export const CREATE_TABLE =
@@ -79,7 +80,7 @@ async function execute(connection: Connection, { f, key = '', value = null }: Op
 async function performStep(connection: Connection, [f, key, value]: Step): Promise<Step> {
   if (f === 'r') {
     const [[row]] = await connection.query<RowDataPacket[]>('SELECT value FROM assay.pairs WHERE name = ?', [key]);
-    return [f, key, row ? (JSON.parse(row.value) as Value) : null];
+    return [f, key, row ? storedValue(row.value) : null];
   }
   const isAppend = f === 'append';
   const next = isAppend ? 'JSON_MERGE_PRESERVE(value, VALUES(value))' : 'VALUES(value)';

@@ -12,6 +12,7 @@ import {
 } from 'assay/plugin';
 import type { Redis } from 'ioredis';
 import { clientLibrary } from '../shared/client-library.js';
+import { storedValue } from '../shared/stored-value.js';
 
 /**
  * Runs one operation on the master. A replica refuses the script even for a read, because the script is not flagged
@@ -75,7 +76,7 @@ export function redisClient(context: ClientContext<unknown>, { wait, staysLocal 
 async function perform(redis: Redis, { f, key = '', value = null }: Operation, wait: number) {
   const [expected, next] = f === 'cas' ? (value as [unknown, unknown]) : [null, value];
   const result = await redis.eval(SCRIPT, 1, key, f, JSON.stringify(next), JSON.stringify(expected));
-  if (f === 'read') return outcomes.ok(JSON.parse(String(result)));
+  if (f === 'read') return outcomes.ok(storedValue(String(result)));
   if (result === 'mismatch') return outcomes.casMismatch();
   if (wait === 0) return outcomes.ok();
   // Wrap WAIT in `attempt`, so that its errors give `info`: the update has already been executed.

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { reportedStatus } from '../../../src/checkers/reported-status.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { NodeStatus, RunEvent } from '../../../src/core/history/events.js';
+import { Random } from '../../../src/core/kernel/random.js';
 
 /**
  * Judges one line of reports for each node, a column for each poll. `2:30` is term 2 and commit index 30, `L` before it marks
@@ -106,4 +107,34 @@ describe('a 0 for what a node without a leader does not know', () => {
     expect(judge(['1:10 1:20 ?0:0 ?0:0 1:15'])).toMatchObject(VIOLATION);
     expect(judge(['1:10 1:20 0:0 0:0 2:30'])).toMatchObject(VIOLATION);
   });
+});
+
+it.for([
+  ['their leader keeps its index', 'L2:120 L2:120 L2:120', '2:5 2:5 2:5'],
+  ['their leader goes on', 'L2:120 L2:125 L2:130', '2:5 2:15 2:25'],
+  ['they get them back from a leader that gives no status', '- - -', '2:5 2:130 2:140'],
+])('followers that drop committed entries are no counter if %s', ([, leader, follower]) => {
+  expect(judge([leader, follower, follower].map((rest) => `1:100 1:110 1:120 ${rest}`))).toMatchObject(VIOLATION);
+});
+
+it('a counter on a correct cluster is no violation, whatever its rate, terms and lag', () => {
+  for (let seed = 0; seed < 300; seed++) {
+    const random = new Random(seed);
+    const rate = random.int(3, 40);
+    const polls = [1, 2, 3, 4].flatMap((term) =>
+      Array.from({ length: random.int(5, 15) }, (_, poll) => ({ term, count: poll * rate + random.int(0, rate) })),
+    );
+    const lines = [0, 1, 2].map((node) =>
+      polls
+        .map(({ term, count }, poll) =>
+          term % 3 === node
+            ? `L${term}:${count}`
+            : random.chance(0.2)
+              ? '-'
+              : `${term}:${random.chance(0.3) ? (polls[poll - 1]?.count ?? 0) : count}`,
+        )
+        .join(' '),
+    );
+    expect(judge(lines).anomalies, `seed ${seed}`).toEqual([]);
+  }
 });

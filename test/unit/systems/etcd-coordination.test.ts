@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { watchedEvents } from '../../../src/checkers/coordination/watches.js';
 import type { Operation, Value } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { RequestOptions } from '../../../src/core/ports/requests.js';
@@ -115,5 +116,35 @@ describe("etcd's renewal of a lease", () => {
   ])('that is %s ends with %s', async (reply, type) => {
     const { answer } = await invoke({ f: 'renew', key: 's', value: { lease: '17' } }, { '/v3/lease/keepalive': reply });
     expect(answer.type).toBe(type);
+  });
+});
+
+describe('what etcd said reaches the checker', () => {
+  const damaged = { key: base64('t/a'), value: base64('1x'), mod_revision: '4' };
+
+  it.each<[string, number, string, string[]]>([
+    ['progress just before the start', 10, line({}), []],
+    ['progress that goes back', 11, line({}), ['old-progress']],
+    ['progress behind an event', 3, line({ events: [event(12, 'a', 1)] }) + line({}), ['old-progress']],
+    [
+      'an event before a cancellation',
+      5,
+      line({ events: [event(4, 'a', 1)] }) + line({ canceled: true }),
+      ['old-event'],
+    ],
+    ['a damaged event', 3, line({ events: [{ kv: damaged }] }), ['wrong-event']],
+  ])('%s', async (_, from, stream, kinds) => {
+    const { answer } = await watch(line({ created: true }) + stream, { from, progress: true });
+    const checker = watchedEvents();
+    const common = { timeUs: 0, process: 0, f: 'watch', key: 't' };
+    checker.observe({ ...common, kind: 'invoke', process: 1, f: 'publish', value: { a: 1 } });
+    checker.observe({ ...common, kind: 'invoke', value: { from } });
+    checker.observe({ ...common, ...answer, kind: answer.type });
+    expect((await checker.conclude(0)).anomalies.map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  it('a value that is no JSON', async () => {
+    const { answer } = await invoke({ f: 'read', key: 'k' }, { '/v3/kv/range': { kvs: [damaged] } });
+    expect(answer).toMatchObject({ type: 'ok', value: '1x' });
   });
 });

@@ -39,7 +39,7 @@ export class HistorySummary {
         if (event.kind === 'ok') this.faults.acknowledge(event.timeUs);
         return;
       case 'fault':
-        this.faults.observe(event, this.traitors.copied);
+        this.faults.observe(event);
         this.tracks.observe(event);
         this.traitors.observe(event);
         return;
@@ -59,6 +59,7 @@ export class HistorySummary {
           this.note(event.timeUs, `${describeBreak(event)}${event.excuse ? EXCUSED[event.excuse] : ''}`);
         return;
       case 'note':
+        this.faults.observe(event);
         this.traitors.observe(event);
         this.note(event.timeUs, event.text);
         return;

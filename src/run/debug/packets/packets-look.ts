@@ -1,4 +1,4 @@
-import { Traitors } from '../../../core/history/traitors.js';
+import { Timeline } from '../../../core/history/timeline.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { requireNewFile, writing } from '../../../core/reading/output-file.js';
@@ -17,17 +17,17 @@ const NOUNS = [
 export function packetsLook(path: string, print: (line: string) => void): Look {
   requireNewFile('--pcap', path);
   let capture: Capture | undefined;
-  const traitors = new Traitors();
+  const timeline = new Timeline();
   const close = (): void => writing('--pcap', path, () => capture?.close());
   return {
     listeners: {
       onEvent(event) {
-        traitors.observe(event);
+        timeline.observe(event);
         if (event.kind !== 'fault') return;
         // The event comes when the fault has been probed, which may be much later.
         const { nemesis, fault, phase, timeUs, beganUs = timeUs } = event;
         const did = phase === 'inject' ? 'began' : 'ended';
-        capture?.mark(`${nemesis} ${did} at ${showTime(beganUs)}: ${describeFault(fault, traitors.copied)}`);
+        capture?.mark(`${nemesis} ${did} at ${showTime(beganUs)}: ${describeFault(fault, timeline.copied)}`);
       },
     },
     onStart(replay) {

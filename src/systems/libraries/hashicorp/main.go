@@ -38,8 +38,9 @@ type server struct {
 	*raft.Raft
 	logs    *storage
 	machine *machine
-	// committedBefore is the commit index that this process had reached before the last Shutdown.
-	committedBefore uint64
+	// committedBefore is the commit index that this process had reached before the last Shutdown. Assay sees no
+	// restart there, so it stands in for the new server's index, but only until that has caught up.
+	committedBefore atomic.Uint64
 	// readableTerm is the last term in which this server, as leader, has applied all that earlier leaders committed.
 	readableTerm atomic.Uint64
 	// changing has the nodes whose membership is being changed.
@@ -94,7 +95,8 @@ func configOf(id string) *raft.Config {
 }
 
 func (r *replica) startServer(committedBefore uint64) {
-	s := &server{logs: r.logs, machine: newMachine(r.logs), committedBefore: committedBefore}
+	s := &server{logs: r.logs, machine: newMachine(r.logs)}
+	s.committedBefore.Store(committedBefore)
 	var transport raft.Transport = r.transport
 	if options.Transport == "tcp" {
 		transport = newTCPTransport(r.address)
@@ -126,8 +128,13 @@ func (r *replica) Status() node.Status {
 func (r *replica) Durable() node.Durable { return r.logs.durable() }
 
 func (s *server) commitIndex() uint64 {
+	before := s.committedBefore.Load()
 	index, _ := strconv.ParseUint(s.Stats()["commit_index"], 10, 64)
-	return max(index, s.committedBefore)
+	if index < before {
+		return before
+	}
+	s.committedBefore.Store(0)
+	return index
 }
 
 func (r *replica) Execute(request node.Request) { go r.current.Load().execute(request) }

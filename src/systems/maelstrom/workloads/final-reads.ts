@@ -12,6 +12,7 @@ import {
   usFromMs,
   type WorkloadRun,
 } from 'assay/plugin';
+import { Timeline } from '../../../core/history/timeline.js';
 
 /**
  * The option for the quiet period before the final reads. A hunt must not vary it: after a shorter period, even correct
@@ -57,7 +58,7 @@ class OnEveryNode implements Checker {
   private readonly rest = { fromUs: 0, toUs: 0 };
   private readonly invokedUs = new Map<number, number>();
   private readonly answered = new Map<NodeId, OperationRef>();
-  private readonly traitors = new Set<NodeId>();
+  private readonly timeline = new Timeline();
 
   constructor(
     private readonly checker: Checker,
@@ -69,8 +70,7 @@ class OnEveryNode implements Checker {
 
   observe(event: RunEvent): void {
     if (!this.isFinal) this.rest['f' in event ? 'fromUs' : 'toUs'] = event.timeUs;
-    if (event.kind === 'fault' && event.fault.kind === 'byzantine')
-      for (const node of event.fault.nodes) this.traitors.add(node);
+    this.timeline.observe(event);
     if (event.kind === 'phase') this.isFinal ||= event.phase === 'final';
     if (!this.isFinal || !('f' in event) || event.f !== 'read') {
       this.checker.observe(event);
@@ -86,7 +86,7 @@ class OnEveryNode implements Checker {
 
   async conclude(budgetMs: number): Promise<CheckResult> {
     const result = await this.checker.conclude(budgetMs);
-    const unread = this.nodes.filter((node) => !this.answered.has(node) && !this.traitors.has(node));
+    const unread = this.nodes.filter((node) => !this.answered.has(node) && !this.timeline.isTraitor(node));
     if (result.verdict === 'valid' && unread.length > 0) {
       const { caveat: _, ...rest } = result;
       const summary = `The final state of ${unread.join(', ')} is unknown: no final read succeeded there. ${result.summary}`;

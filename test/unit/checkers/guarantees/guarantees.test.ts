@@ -423,3 +423,8 @@ describe('each guarantee agrees with a direct implementation of its definition',
     expect(linearizable).toBeGreaterThan(500);
   });
 });
+
+it('an impossible element of a set does not hide a lost one', async () => {
+  const { anomalies } = await judge('set-full', events(['add', 1], read([1, 5]), read([])));
+  expect(anomalies.map(({ kind }) => kind)).toEqual(['impossible-element', 'lost-element']);
+});

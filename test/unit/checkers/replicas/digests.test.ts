@@ -108,3 +108,41 @@ describe('the digests of the replicas', () => {
     expect(judged(events).conclude()).toEqual(judged(others.map((_, place) => status(place, 'n1', {}))).conclude());
   });
 });
+
+describe('each separate occurrence of damage', () => {
+  /** Each word has the digests of n1 to n3 at the next index. */
+  const reports = (words: string, repeats = [0, 0.1]) =>
+    words
+      .split(' ')
+      .flatMap((word, place) =>
+        [...word].flatMap((digest, node) =>
+          repeats.map((later) => once(place + later, `n${node + 1}`, place + 1, digest)),
+        ),
+      );
+  const told = (words: string) =>
+    judged(reports(words))
+      .conclude()
+      .anomalies.map(({ title }) => Number(title.split(' ').at(-1)));
+
+  it('is told once', () => {
+    expect(told('aaa aab aab aab')).toEqual([2]);
+    expect(told('aaa aab aab aaa aab aab')).toEqual([2, 5]);
+    expect(told('aab aab acb acb')).toEqual([1, 3]);
+  });
+
+  it('is told also in the middle of a long run', () => {
+    expect(told(`${'ab '.repeat(70)}aa ${'ab '.repeat(70)}aa`)).toEqual([1, 72]);
+  });
+
+  it('makes the run ask again', () => {
+    const asks = (words: string) =>
+      judged([reports(words), once(8, 'n1', 9, 'a'), once(8, 'n2', 9, 'b')]).takeDispute();
+    expect([asks('ab ab'), asks('ab aa')]).toEqual([false, true]);
+  });
+
+  it('is marked if the node had a flipped bit, and counts if it outlasts that', () => {
+    const events = [...DIFFERENT, fault(2, 4, { kind: 'bit-flip', nodes: ['n2'] })];
+    expect(judged(events).conclude().marked).toMatchObject([{ kind: 'replicas-differ', reason: 'bad-disk' }]);
+    expect(markAfter([...events, twice(5, 'n2', 'b')])).toBe('replicas-differ');
+  });
+});

@@ -78,13 +78,32 @@ describe('a node that returns with less', () => {
     expect(markAfter([RETURN, BEHIND, fault(0.1, 0.2, { ...given, nodes: ['n1'] } as Fault)])).toBe('warning');
   });
 
+  it('is proven despite a fault of a disk that cannot have taken the entry', () => {
+    const error = { kind: 'disk-error', call: 'sync', nth: 1, error: 'EIO' } as const;
+    const after = (from: number, given: Fault) =>
+      markAfter([log(0.5, 'n1', 90, 90), log(0.6, 'n1', 95, 95), RETURN, BEHIND, fault(from, from + 0.1, given)]);
+    expect(after(1.2, { ...error, nodes: ['n1'] })).toBe('committed-entries-lost');
+    expect(after(0.1, { ...error, nodes: ['n3'] })).toBe('committed-entries-lost');
+    expect(after(0.1, { kind: 'bit-flip', nodes: ['n1'] })).toBe('committed-entries-lost');
+    expect(after(1.2, { ...error, nodes: ['n3'] })).toBe('warning');
+    expect(after(0.1, { ...error, nodes: ['n3'], dropsPages: true })).toBe('warning');
+  });
+
+  it('is told once for each loss, however many nodes share it', () => {
+    const loss = (at: number) => [
+      ...killed(at + 1, 'n2', 'n3'),
+      ...['n2', 'n3'].flatMap((node) => [log(at, node, 100 * at, 100 * at), log(at + 2, node, 0, 50)]),
+    ];
+    expect(judged([loss(1), loss(5)]).conclude().anomalies).toMatchObject([{ fromUs: 3e6 }, { fromUs: 7e6 }]);
+  });
+
   it('is excused by a fault that the system is not designed for', () => {
     expect(markAfter([RETURN, BEHIND], { losses: ['kill'] })).toBe('valid');
   });
 
   it('is not judged by a `lastIndex` that counts the entries since the last snapshot, and says so', () => {
     const events = [log(0.1, 'n1', 50, 50), log(0.2, 'n1', 60, 10), RETURN, BEHIND];
-    expect(markAfter(events)).toBe('valid');
+    expect(markAfter(events)).toBe('not-judged');
     expect(judged(events).conclude().summary).toContain('The logs were not judged');
   });
 

@@ -218,3 +218,23 @@ describe('a node that serves nobody', () => {
     expect(lead('n1 lost a write.', 'ok')).toEqual([]);
   });
 });
+
+describe('a fault is not said to be in force', () => {
+  const kill: Fault = { kind: 'kill', nodes: ['n3'] };
+  const reset: Fault = { kind: 'reset', links: [{ from: 'n1', to: 'n2' }], moment: 'send', nth: 1 };
+  const hit = { probe: { ...probe, hits: [{ timeUs: 2 * SECOND, text: 'broken' }] } };
+
+  it.each<[string, Fault, object[], RegExp]>([
+    ['if it ended during the operation', kill, [fault(1, 'heal', 3, 4, kill)], /^No fault.* Ended before: kill/],
+    ['while its heal is probed', kill, [fault(1, 'heal', 4, 6, kill)], /^Being healed: kill/],
+    ['if its node crashes at the restart', kill, [{ kind: 'crash', node: 'n3', timeUs: 5 * SECOND }], /^Being healed/],
+    ['after its only hit', reset, [{ ...fault(1, 'heal', 8, 9, reset), ...hit }], /^No fault.* to 2.000 s/],
+    ['if it has nothing to undo', { kind: 'transfer-leadership', nodes: ['n1'] }, [], /^No fault/],
+  ])('%s', (_, given, later, said) => {
+    const circumstances = new Circumstances();
+    for (const event of [fault(1, 'inject', 0, 0.1, given), ...later]) circumstances.observe(event as RunEvent);
+    const operations = [{ process: 0, invokeUs: SECOND }];
+    const anomaly = { kind: 'any', title: '', story: [], operations, fromUs: SECOND, toUs: 5 * SECOND };
+    expect(circumstances.addTo([invalid('', [anomaly])])[0]?.anomalies[0]?.circumstances?.faults).toMatch(said);
+  });
+});
