@@ -229,7 +229,9 @@ class StatusChecker implements StatusJudge {
   /** This is decided only at the end of the run, because a fault is recorded only after its probe. */
   private reasonFor({ node, timeUs, isBlank, reported, restarted }: Fall): MarkReason | undefined {
     const { faults } = this;
-    if (faults.timeline.isTraitor(node, timeUs)) return 'traitor';
+    // An older history does not tell when the lies began.
+    const lies = faults.timeline.faults({ node, kind: 'byzantine' });
+    if (lies.some(({ inject: { beganUs = 0 } }) => beganUs <= timeUs)) return 'traitor';
     if (faults.wasRemoved(node, timeUs)) return 'no-member';
     if (isBlank && this.blanks.has('term')) return 'odd-status';
     if (!restarted || !reported) return undefined;

@@ -1,6 +1,7 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { limitReached } from '../linearizability/limits.js';
+import { worthListing } from '../listed-anomalies.js';
 import type { Contradiction } from './contradiction.js';
 import type { Decision } from './decide.js';
 import type { ReportReader } from './report-reader.js';
@@ -37,7 +38,10 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
   };
   const scope = `${count(watches.length, 'watch', 'watches')} with ${count(events, 'event')}`;
   const disagreement = together.verdict === 'illegal' && alone.verdict !== 'illegal' ? [together.contradiction] : [];
-  const anomalies = [...violations, ...disagreement].slice(0, MAX_ANOMALIES).map((each) => each.anomaly('watch-event'));
+  const anomalies = worthListing(
+    [...violations, ...disagreement].map((each) => each.anomaly('watch-event')),
+    MAX_ANOMALIES,
+  );
   if (anomalies.length > 0) {
     return { ...base, verdict: 'invalid', summary: `A watch broke its guarantees: ${anomalies[0]?.title}.`, anomalies };
   }

@@ -1,3 +1,4 @@
+import type { Anomaly } from '../../core/contracts/checker.js';
 import type { Value } from '../../core/history/events.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count } from '../../core/kernel/count.js';
@@ -29,6 +30,7 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
     if (!known || (known.add.end !== 'ok' && add.end === 'ok')) elements.set(text, { value: add.asked, add });
   }
   const set = nameOf(key, 'set');
+  const anomalies: Anomaly[] = [];
   const began = firstCalls(operations);
   for (const read of reads) {
     for (const value of elementsIn(read.answer, read.f, read.call, 'set')) {
@@ -56,8 +58,9 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
     const others = lost.length > 1 ? ` and ${count(lost.length - 1, 'more element')}` : '';
     const title = `${set} lost ${showShort(worst.value)}${others}: the ${everyFinalRead && read.final ? 'final' : 'last'} read, by process ${read.process}, does not return it`;
     const shown = [worst.add, ...(sighting ? [sighting] : []), read];
-    return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly('lost-element', title, shown)] };
+    anomalies.push(anomaly('lost-element', title, shown));
   }
+  if (anomalies[0]) return { verdict: 'invalid', summary: `${anomalies[0].title}.`, anomalies };
   if (known.length === 0) return idle('No read returned any element, and none was acknowledged.');
   const found = known.filter(({ seen }) => seen !== undefined).length;
   return {

@@ -6,6 +6,8 @@ import type { Fault, FaultKind } from '../ports/faults.js';
 import { originalOf } from '../ports/traitors.js';
 import { beganUsOf, type FaultEvent, type RunEvent } from './events.js';
 
+const NOT_PROBED = { confirmed: false, detail: 'not probed yet' };
+
 /** A fault from the beginning of its injection to the end of its heal. */
 export interface FaultSpan {
   readonly fault: Fault;
@@ -57,8 +59,7 @@ export class Timeline {
 
   /** Takes a fault that a live run begins to inject. It counts as unconfirmed until its event arrives. */
   begin(id: number, fault: Fault, timeUs: Micros): void {
-    const probe = { confirmed: false, detail: 'not probed yet' };
-    this.open({ kind: 'fault', phase: 'inject', id, nemesis: '', fault, timeUs, probe });
+    this.open({ kind: 'fault', phase: 'inject', id, nemesis: '', fault, timeUs, probe: NOT_PROBED });
   }
 
   faults({ node, kind, trait, fromUs = -Infinity, toUs = Infinity }: FaultQuery): FaultSpan[] {
@@ -102,7 +103,9 @@ export class Timeline {
   }
 
   private observeFault(event: FaultEvent): FaultSpan {
-    const span = this.inForce.find(({ inject }) => inject.id === event.id) ?? this.open(event);
+    const isOwn = ({ inject }: FaultSpan) =>
+      inject.id === event.id && (event.phase === 'heal' || inject.probe === NOT_PROBED);
+    const span = this.inForce.find(isOwn) ?? this.open(event);
     this.changedUs = event.timeUs;
     span[event.phase] = event;
     if (event.phase === 'heal') {

@@ -177,9 +177,9 @@ export class Circumstances {
 
   /** The faults in force when the anomaly showed, and apart from them those that had ended while it came about. */
   private faultsDuring(anomaly: Anomaly): string | undefined {
-    const { operations, states, nodes = [], fromUs, toUs = fromUs } = anomaly;
+    const { operations, violating = operations.length - 1, states, nodes = [], fromUs, toUs = fromUs } = anomaly;
     if (fromUs === undefined || toUs === undefined || this.timeline.spans.length === 0) return undefined;
-    const shownUs = states?.refused.atUs ?? toUs;
+    const shownUs = states?.refused.atUs ?? Math.max(toUs, operations[violating]?.invokeUs ?? 0);
     const begun = this.timeline.faults({ toUs: shownUs });
     if (begun.length === 0) return 'No fault had been injected yet.';
     const spans = begun.map((span) => ({

@@ -59,11 +59,13 @@ export function livenessOf(
     hasUsersWorkload: options.usersPlugins?.some(({ kind }) => kind === 'workload') === true,
     status,
   });
-  const rules = runsCommands(run)
+  const rules: Checker[] = runsCommands(run)
     ? [idleChecker(AVAILABILITY, 'Assay has no client in a run of test commands')]
-    : liveness.rules;
+    : [...liveness.rules];
+  if (system.steadiness && !steadiness && traits.virtualTime)
+    rules.push(idleChecker('steady-service', `with these options, ${system.name} promises no steady service`));
   const guesses = system.guessesRoles?.(systemOptions);
-  if (guesses && isLeaderless(run)) return { liveness, checkers: [...rules] };
+  if (guesses && isLeaderless(run)) return { liveness, checkers: rules };
   const lack = guesses
     ? 'the nodes report no status. Leaders, terms, outages under faults and whether nodes catch up are not checked'
     : system.lacksStatus &&

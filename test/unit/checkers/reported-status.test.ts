@@ -187,10 +187,11 @@ describe('reportedStatus', () => {
     expect(said(...leads, status(3, 'n2', { term: 1, role: 'leader' }))).not.toContain('no term had two leaders');
   });
 
-  it('ignores the reports of nodes that were traitors at any time', () => {
+  it('ignores the reports of a traitor, unless they are known to be older than its lies', () => {
     const falls = [5, 5, 1, 1].map((term, index) => status(index / 2, 'n1', { term }));
     expect(violations(...falls)).toEqual(['term-fell']);
     expect(violations(...falls, fault(3, 'inject', 'byzantine'))).toEqual([]);
+    expect(violations(...falls, { ...fault(3, 'inject', 'byzantine'), beganUs: at(2) })).toEqual(['term-fell']);
     expect(violations(fault(0, 'inject', 'byzantine'), ...falls)).toEqual([]);
   });
 });
