@@ -4,7 +4,10 @@ import { groupBy } from '../core/kernel/maps.js';
 
 /** The `marked` of a result: of the findings that differ only in node, time and numbers, the first with their count. */
 export function markedOnce(findings: readonly MarkedFinding[]): Pick<CheckResult, 'marked'> {
-  const groups = groupBy(findings, ({ reason, place, message = '' }) => `${reason} ${place} ${kindOfLine(message)}`);
+  const groups = groupBy(
+    findings,
+    ({ reason, kind, place, message = '' }) => `${reason} ${kind} ${place} ${kindOfLine(message)}`,
+  );
   const marked = [...groups].map(([, alike]) => ({ ...(alike[0] as MarkedFinding), times: alike.length }));
   return marked.length > 0 ? { marked } : {};
 }

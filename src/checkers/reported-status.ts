@@ -10,6 +10,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
 import { hasTrait } from '../core/ports/fault-kinds.js';
+import { markedOnce } from './alike-marks.js';
 import { worthListing } from './listed-anomalies.js';
 import { Digests } from './replicas/digests.js';
 import { findingAt, type Losses, NodeFaults } from './replicas/node-faults.js';
@@ -239,7 +240,7 @@ class StatusChecker implements StatusJudge {
   }
 
   /** @param restarts see {@link counterRestarts} */
-  private findings(restarts: ReadonlySet<Fall>): { anomalies: Anomaly[]; marked: MarkedFinding[] } {
+  private findings(restarts: ReadonlySet<Fall>): Pick<CheckResult, 'anomalies' | 'marked'> {
     const { faults, logs, digests } = this;
     const anomalies: Anomaly[] = [];
     const marked: MarkedFinding[] = [];
@@ -265,12 +266,12 @@ class StatusChecker implements StatusJudge {
       const reason = excuse ?? faults.reasonForLoss(node, reported.fromUs, reported.toUs, timeUs);
       add(findingAt('term-fell', node, timeUs, story), reason);
     }
-    return { anomalies: [...anomalies, ...digests.anomalies()], marked: alikeOnce([...marked, ...digests.marked()]) };
+    return { anomalies: [...anomalies, ...digests.anomalies()], ...markedOnce([...marked, ...digests.marked()]) };
   }
 
   conclude(): CheckResult {
     const restarts = this.counterRestarts();
-    const { anomalies, marked } = this.findings(restarts);
+    const { anomalies, marked = [] } = this.findings(restarts);
     const pair = this.together.get(2);
     const facts = {
       reports: this.reports,
@@ -327,7 +328,13 @@ class StatusChecker implements StatusJudge {
   /** The falls that only show that the adapter's `commitIndex` is a counter that restarts with each term. */
   private counterRestarts(): Set<Fall> {
     const falls = this.allFalls().filter((fall) => !this.reasonFor(fall));
-    if (!this.counter.explains(falls.flatMap(({ drop }) => drop ?? []))) return new Set();
+    if (
+      !this.counter.explains(
+        falls.flatMap(({ drop }) => drop ?? []),
+        this.logs.wasTruncated,
+      )
+    )
+      return new Set();
     // Excuse the drops that came with a new term. If the system reports no terms, excuse all drops, because an election
     // between two reports may go unseen.
     return new Set(falls.filter(({ drop }) => drop && (drop.withTerm || !this.hasTerms)));
@@ -624,10 +631,4 @@ function lacksLeader({ hadRole }: Reports, { role, leader }: NodeStatus): boolea
 
 function suspectOf({ kind, nodes: [node] = [], fromUs: timeUs = 0 }: Anomaly): NonNullable<CheckResult['suspect']> {
   return { timeUs, ...(node && { node }), ...(kind === ENTRIES_LOST && { lacksEntries: true }) };
-}
-
-function alikeOnce(findings: readonly MarkedFinding[]): MarkedFinding[] {
-  const firsts = new Map<string, MarkedFinding & { times: number }>();
-  for (const each of findings) getOrAdd(firsts, `${each.reason} ${each.kind}`, () => ({ ...each, times: 0 })).times++;
-  return [...firsts.values()];
 }

@@ -81,6 +81,8 @@ interface Counter {
   unbroken: boolean;
   /** The term from which it entered this one. */
   formerTerm?: number;
+  /** Whether it entered this term with a count, and without a recent drop. */
+  hadCount?: boolean;
   /** Its latest drop in this term: from which value, when, and since when it could have counted anew. */
   fell?: { readonly from: number; readonly us: Micros; readonly began: Moment } | undefined;
 }
@@ -103,6 +105,9 @@ export class RestartingCounter {
   private readonly resumers = new Map<number, Set<NodeId>>();
   /** Whether any counter kept counting through a whole term, without a restart. */
   private wentOn = false;
+  /** By term: what the counter of its leader did. Undefined if that shows nothing, as when it was 0 before. */
+  private readonly leaders = new Map<number, 'dropped' | 'went-on' | undefined>();
+  private droppedTwiceInTerm = false;
   private newestTerm = 0;
   /**
    * Totals over all intervals between two reports in which a counter increased: the increase, the time, and the
@@ -158,7 +163,12 @@ export class RestartingCounter {
   /** Call it after {@link observe} for a node that leads. A counter restarts there first. */
   observeLeader(node: NodeId): void {
     const leader = this.counters.get(node);
-    if (!leader?.unbroken || !(leader.kept || leader.resumed) || leader.term < this.newestTerm) return;
+    if (!leader) return;
+    this.leaders.set(
+      leader.term,
+      leader.fell ? 'dropped' : leader.hadCount && leader.rises > 0 ? 'went-on' : undefined,
+    );
+    if (!leader.unbroken || !(leader.kept || leader.resumed) || leader.term < this.newestTerm) return;
     // Wait for the follower's next report, which may bring the term that the drop belongs to.
     leader.wentOn ||= [...this.counters.values()].some(
       ({ term, formerTerm, fell, seen }) =>
@@ -172,8 +182,14 @@ export class RestartingCounter {
 
   /**
    * Whether these drops, together with all other reports, look like a counter that restarts in each term on all nodes.
+   *
+   * @param wasTruncated whether a log has become shorter with such a drop
    */
-  explains(drops: readonly Drop[]): boolean {
+  explains(drops: readonly Drop[], wasTruncated: boolean): boolean {
+    // A leader's restart may go unseen, so drops on followers alone need a second sign.
+    const leaders = [...this.leaders.values()];
+    const hasSign = wasTruncated || this.droppedTwiceInTerm || leaders.filter((each) => each === 'went-on').length > 1;
+    if (hasSign && leaders.length > 0 && !leaders.includes('dropped')) return false;
     const steadfast = [...this.counters].filter(
       ([node, { kept, value }]) => kept && value > 0 && !this.dropped.has(node),
     );
@@ -200,6 +216,7 @@ export class RestartingCounter {
     counter.formerTerm = counter.term;
     counter.term = term;
     counter.unbroken = counter.fresh === undefined;
+    counter.hadCount = counter.unbroken && counter.value > 0;
     counter.fell = undefined;
     counter.replays = false;
     counter.began = counter.changedBefore;
@@ -215,6 +232,7 @@ export class RestartingCounter {
     const isLow = value <= Math.max(counter.value / 2, this.countable(began, now));
     counter.fresh = { withTerm: counter.owed > 0 || counter.term < this.newestTerm, inReplay: counter.replays, isLow };
     counter.unbroken = false;
+    this.droppedTwiceInTerm ||= counter.fell !== undefined;
     if (!counter.replays) counter.fell = { from: counter.value, us: now.us, began };
     this.termsWithDrop.add(counter.term);
     counter.owed = Math.max(0, counter.owed - 1);

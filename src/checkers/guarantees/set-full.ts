@@ -40,8 +40,8 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
         const when = element ? 'before any client began to add it' : 'which no client added';
         const title = `process ${read.process} read ${set} with ${showShort(value)}, ${when}`;
         const shown = element ? [element.add, read] : [read];
-        const anomalies = [{ ...anomaly('impossible-element', title, shown), isSafety: true }];
-        return { verdict: 'invalid', summary: `${title}.`, anomalies };
+        anomalies[0] ??= { ...anomaly('impossible-element', title, shown), isSafety: true };
+        continue;
       }
       if (element.seen === undefined || returnOf(element.seen) < returnOf(read)) element.seen = read;
       if (element.firstSeen === undefined || returnOf(read) < returnOf(element.firstSeen)) element.firstSeen = read;

@@ -76,6 +76,8 @@ export class ShortLogs {
   private readonly longest: End[] = [];
   /** The first fall of `lastIndex` below the commit index without a restart. It then seems to count something else. */
   oddFall: Anomaly | undefined;
+  /** Whether both have fallen together without a restart. The rule for the commit index reports that. */
+  wasTruncated = false;
   /** Whether a log has reached beyond its node's commit index. Until then, `lastIndex` may be the applied index. */
   private wasAhead = false;
 
@@ -102,12 +104,13 @@ export class ShortLogs {
     const had = log.rises.at(-1);
     if (had && lastIndex < had.index) {
       const isExcused = this.excuseOf({ had, end }) !== undefined;
-      if (lastIndex === 0 && !takesPart && !isExcused) return;
+      const isRunning = restarts === had.restarts && status.role !== undefined && status.commitIndex === 0;
+      if (lastIndex === 0 && !takesPart && !isExcused && !isRunning) return;
       const title = `the log of ${node} ended at ${lastIndex}, below its commit index ${had.index}, without a restart`;
       if (isExcused || restarts > had.restarts) this.setBack(log, had, end);
-      // If the commit index has fallen too, the rule for that reports it.
       else if (lastIndex < (status.commitIndex ?? Infinity))
         this.oddFall ??= findingAt(ENTRIES_LOST, node, timeUs, [title]);
+      else this.wasTruncated = true;
       log.rises.length = 0;
     }
     if (lastIndex > (this.longest.at(-1)?.lastIndex ?? 0) && this.longest.push(end) > KEPT) this.longest.shift();

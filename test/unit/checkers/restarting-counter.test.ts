@@ -138,3 +138,14 @@ it('a counter on a correct cluster is no violation, whatever its rate, terms and
     expect(judge(lines).anomalies, `seed ${seed}`).toEqual([]);
   }
 });
+
+it('small drops on followers alone are a violation with a second sign', () => {
+  const once = '1:0 1:2 4:2 4:0 4:0 4:0';
+  const leader = '1:0 1:0 L4:0 L4:4 L4:7 L4:9';
+  expect(judge([leader, once])).toMatchObject(NOTE);
+  expect(judge([leader, once], (status) => ({ ...status, lastIndex: status.commitIndex ?? 0 }))).toMatchObject(
+    VIOLATION,
+  );
+  expect(judge([leader, '1:0 1:2 4:2 4:0 4:1 4:0'])).toMatchObject(VIOLATION);
+  expect(judge(['1:0 1:2 L2:3 L2:3 L4:4', '1:0 1:2 2:2 2:2 4:0'])).toMatchObject(VIOLATION);
+});
