@@ -6,15 +6,13 @@ import type { Fault, FaultKind } from '../ports/faults.js';
 import { originalOf } from '../ports/traitors.js';
 import { beganUsOf, type FaultEvent, type RunEvent } from './events.js';
 
-const NOT_PROBED = { confirmed: false, detail: 'not probed yet' };
-
 /** A fault from the beginning of its injection to the end of its heal. */
 export interface FaultSpan {
   readonly fault: Fault;
   readonly fromUs: Micros;
   /** Infinite until it is healed. */
   toUs: Micros;
-  inject: FaultEvent;
+  readonly inject: FaultEvent;
   heal?: FaultEvent;
 }
 
@@ -55,11 +53,6 @@ export class Timeline {
       this.addTraitor(node, event.timeUs);
     }
     return undefined;
-  }
-
-  /** Takes a fault that a live run begins to inject. It counts as unconfirmed until its event arrives. */
-  begin(id: number, fault: Fault, timeUs: Micros): void {
-    this.open({ kind: 'fault', phase: 'inject', id, nemesis: '', fault, timeUs, probe: NOT_PROBED });
   }
 
   faults({ node, kind, trait, fromUs = -Infinity, toUs = Infinity }: FaultQuery): FaultSpan[] {
@@ -103,12 +96,11 @@ export class Timeline {
   }
 
   private observeFault(event: FaultEvent): FaultSpan {
-    const isOwn = ({ inject }: FaultSpan) =>
-      inject.id === event.id && (event.phase === 'heal' || inject.probe === NOT_PROBED);
+    const isOwn = ({ inject }: FaultSpan) => event.phase === 'heal' && inject.id === event.id;
     const span = this.inForce.find(isOwn) ?? this.open(event);
     this.changedUs = event.timeUs;
-    span[event.phase] = event;
     if (event.phase === 'heal') {
+      span.heal = event;
       span.toUs = event.timeUs;
       this.inForce = this.inForce.filter((each) => each !== span);
     }

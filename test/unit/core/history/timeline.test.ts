@@ -5,7 +5,6 @@ import { fault } from '../../checkers/replicas/reports.js';
 it('a fault is on its own nodes, from the beginning of its injection to the end of its heal', () => {
   const timeline = new Timeline();
   const [inject, heal] = fault(1, 2, { kind: 'disk-full', nodes: ['n1'] });
-  timeline.begin(inject.id, inject.fault, 1e6);
   timeline.observe(inject);
   expect(timeline.inForce).toMatchObject([{ inject }]);
   timeline.observe(heal);

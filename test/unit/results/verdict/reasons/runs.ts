@@ -114,7 +114,7 @@ export const OF_RUNS = {
       return applyReasons(checks, { checkers: [checker], cut: { reason: 'time', events: 4, atUs: 6000 } });
     },
     [],
-    [7],
+    [1, 7],
   ),
   overloaded: pair(
     async (lostUs) => {
