@@ -20,9 +20,9 @@ const CONDITION_IN_REDIS = /==> \S+ '(.+)' is not true$/;
 const NO_MESSAGE =
   /^(panic|fatal error): (runtime error: )?|^thread '.*? panicked at \S+:\d+:\d+:|^it was killed by |(?<!\w)(["'`]).*?\3/g;
 
-/** The same for Go's net/http, Java and Redis. They have addresses, names of threads and dates. */
+/** The same for Go's net/http, Java, Redis and JavaScript. They may have addresses, names of threads and dates. */
 const HEADING =
-  /^.*?http2?: panic serving \S+ (runtime error: )?|^Exception in thread ".*?" (\w+\.)*|^.*Guru Meditation: /;
+  /^.*?http2?: panic serving \S+ (runtime error: )?|^Exception in thread ".*?" (\w+\.)*|^.*Guru Meditation: |^it left a rejection unhandled: /;
 
 /** Later words of a message are often those of another error that it wraps. */
 const MESSAGE_WORDS = 5;

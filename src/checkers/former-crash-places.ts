@@ -1,5 +1,5 @@
 // How earlier releases named crashes. Stored schedules and known failures use these names, so the patterns must not change.
-import { FAILED_CHECK, signalOf } from '../core/history/crash-words.js';
+import { signalOf } from '../core/history/crash-words.js';
 import { ownFrameIn } from '../core/history/stack-frames.js';
 import { type Crash, messageOf, placeOfCrash, wordsOf } from './crash-place.js';
 
@@ -29,7 +29,8 @@ export function formerPlacesOf(crash: Crash): string[] {
   const hasFunction = frame !== undefined && !frame.includes('+0x');
   const isOnlySignal = !/^(SIGABRT)?$/.test(signalOf(crash) ?? '') || crash.reason?.startsWith('it trapped: ') === true;
   const isShared = ofReport === undefined ? isOnlySignal || brief === 'it was killed by SIGABRT' : ofReport !== frame;
-  if (hasFunction && FAILED_CHECK.test(crash.reason ?? '')) full.push(`${frame}: ${messageOf(crash)}`);
+  if (hasFunction && /Check failed: |^it left a rejection/.test(crash.reason ?? ''))
+    full.push(`${frame}: ${messageOf(crash)}`);
   // A fatal line of glog went unnoticed if its date had a year.
   if (hasFunction && /^F\d{8} /.test(crash.log[0] ?? '')) full.push(`${frame}: SIGABRT`);
   const place = placeOfCrash(crash) ?? '';

@@ -34,8 +34,9 @@ const LOST_CONNECTION: readonly RegExp[] = [
   /broken pipe|connection (reset|refused|aborted|timed out)|no route to host|(network|host) is unreachable|(endpoint|socket) is not connected/i,
   /\b(BrokenPipe|Connection(Reset|Refused|Aborted|Closed)|RemoteDisconnected|Socket(Timeout)?Exception|(Http)?Connect(Timeout)?Exception)/i,
   /^(TimeoutError|socket\.timeout): timed out|<urlopen error timed out>|\bhttp\.client\.IncompleteRead\b|\bRead timed out\b/,
-  /\b(ECONN(RESET|REFUSED)|EPIPE|ETIMEDOUT|socket hang up|fetch failed|i\/o timeout)\b/,
 ];
+const FAILED_REQUEST =
+  /\b(ECONN\w+|EPIPE|EOF|socket hang up|fetch failed|deadline exceeded|unavailable)\b|timed? ?out/i;
 
 export function namesDiskError(words: string): boolean {
   return DISK_ERROR.test(words);
@@ -60,6 +61,11 @@ export function fitsFailedCall(words: string): boolean {
 
 export function tellsOfLostConnection(words: string): boolean {
   return LOST_CONNECTION.some((said) => said.test(words));
+}
+
+/** Whether the words fit a client whose server is down or cut off. */
+export function tellsOfFailedRequest(words: string): boolean {
+  return !isAssertion(words) && (tellsOfLostConnection(words) || FAILED_REQUEST.test(words));
 }
 
 function tellsOfFailedCall(words: string): boolean {

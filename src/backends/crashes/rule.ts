@@ -6,7 +6,13 @@ import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
 import { excerpt, type Panic, uncaughtInPython } from './find-panics.js';
-import { fitsFailedCall, isAssertion, namesDiskError, tellsOfLostConnection } from './last-words.js';
+import {
+  fitsFailedCall,
+  isAssertion,
+  namesDiskError,
+  tellsOfFailedRequest,
+  tellsOfLostConnection,
+} from './last-words.js';
 
 /** How long a process may take to end, after a failed call or a panic. */
 export const SHUTDOWN_US: Micros = 2_000_000;
@@ -132,12 +138,13 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
   if (machine?.wasSignalled || machine?.outOfMemory) return undefined;
   if (stopsForDisk(crash, manner, incident, situation)) return 'bad-disk';
   if (member && manner === 'orderly') return 'no-member';
-  const hasLostConnection = manner === 'panic' && wordsOf(crash).some(tellsOfLostConnection);
-  if (end) return isCompanion && (manner === 'orderly' || hasLostConnection) ? 'companion-exit' : undefined;
+  // Its command may also be a script that tries a client again and again, and so lives on.
+  if (isCompanion && (manner === 'orderly' || wordsOf(crash).some(tellsOfFailedRequest))) return 'companion-exit';
+  if (end) return undefined;
   if (isStopping && (manner === 'orderly' || panic?.kind === 'exception')) return 'shutdown';
   const isOfThread =
     panic?.kind !== 'whole-process' && !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
-  return isOfThread && hasLostConnection ? 'lost-connection' : undefined;
+  return isOfThread && manner === 'panic' && wordsOf(crash).some(tellsOfLostConnection) ? 'lost-connection' : undefined;
 }
 
 /**

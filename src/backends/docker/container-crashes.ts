@@ -17,7 +17,7 @@ export class ContainerCrashes {
   /** @param engineAheadMs how far the engine's wall clock is ahead of the harness's */
   constructor(
     options: Pick<ClusterOptions, 'nodes' | 'onCrash' | 'onNote'>,
-    companions: readonly NodeId[],
+    private readonly companions: readonly NodeId[],
     private readonly clock: Clock,
     private readonly engineAheadMs: number,
   ) {
@@ -53,6 +53,7 @@ export class ContainerCrashes {
     const situationAt = (timeUs: Micros): Situation => ({
       ...node.troubleAt(this.originMs + msFromUs(timeUs)),
       isStopping: timeUs >= stoppingUs,
+      isCompanion: this.companions.includes(node.id),
       hasAnswered,
       machine: {},
     });

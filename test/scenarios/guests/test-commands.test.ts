@@ -240,6 +240,21 @@ describe.skipIf(lacks)('test commands', () => {
     expect(record.checks.find(({ checker }) => checker === 'test-commands')).toMatchObject(expected);
   });
 
+  it.each([
+    ['read line <log', 'bad-disk'],
+    [':', undefined],
+  ])('leave a server a flipped bit as its excuse only if it has read the file: %s', async (act, reason) => {
+    const script = `cd /assay/data; if test -e log; then ${act}; exit 1; fi; echo entry >log; sync; sleep 99`;
+    const node = { program: '/bin/sh', command: ['sh', '-c', script], checksummedFiles: '/assay/data/log' };
+    const nemeses = [
+      { name: 'disk', options: { kind: 'bit-flip', target: 'all', interval: '100ms', duration: '60s' } },
+    ];
+    const { record } = await perform(setUpWith({ singleton_driver_a: 'sleep 3' }, { node }), { nemeses });
+    expect(record.counts.faults).toHaveProperty('bit-flip');
+    const marked = record.checks.flatMap((check) => check.marked ?? []);
+    expect(marked.find((each) => each.reason === 'bad-disk')?.reason).toBe(reason);
+  });
+
   it('prove nothing if they hang, or end before the first fault', async () => {
     const hung = await perform(setUpWith({ singleton_driver_a: 'echo waiting; sleep 999' }), {
       timeLimitMs: 1000,

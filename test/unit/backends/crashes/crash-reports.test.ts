@@ -255,3 +255,11 @@ it.each([
     expect([crash.log[0], placeOfCrash(crash)]).toEqual([line, place]);
   }
 });
+
+it('a companion may give up when a request fails, also in a child of its script, but may not panic otherwise', () => {
+  const situation = { ...ORDINARY, isCompanion: true };
+  const logs = [fatal('no server'), go('context deadline exceeded'), go('two leaders')];
+  const expected = ['companion-exit', 'companion-exit', undefined];
+  expect(logs.map((log) => judgeEnd(2, log, situation).excuse)).toEqual(expected);
+  expect(logs.map((log) => newReports().ofLog(said(0, log), () => situation)[0]?.excuse)).toEqual(expected);
+});
