@@ -68,7 +68,16 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
         command: ['sh', '-c', `echo '${line}' >> $$ANTITHESIS_SDK_LOCAL_OUTPUT; kill -SEGV $$$$`],
       };
       appendFileSync(join(folder, 'compose.yml'), `  gateway: ${JSON.stringify(gateway)}\n`);
-      const { record } = await run(folder, ['--backend', backend, '--nemesis', 'none', '--seed', '1']);
+      const { record } = await run(folder, [
+        '--services',
+        'store',
+        '--backend',
+        backend,
+        '--nemesis',
+        'none',
+        '--seed',
+        '1',
+      ]);
       expect(record.checks.flatMap(({ anomalies }) => anomalies.map(({ place }) => place)).sort()).toEqual([
         'SIGSEGV',
         'lost',

@@ -129,7 +129,7 @@ export class Guests implements Population {
   }
 
   examineLogs(): void {
-    for (const node of this.nodes.values()) node.crashes.examine();
+    for (const node of this.machines.values()) node.crashes.examine();
   }
 
   handOverLogs(): void {

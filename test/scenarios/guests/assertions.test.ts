@@ -187,3 +187,19 @@ describe("a guest's handler of a failed write", () => {
     }
   });
 });
+
+it('an excused panic after the end of the history is counted, also in a check of the stored run', async () => {
+  const AT_START = `setInterval(() => console.error('Exception in thread "a" java.net.SocketException'), 4)`;
+  const [results, catalogue] = [temporaryFolder(), withAsserting({ AT_START })];
+  const options = { system: 'asserting', nodes: 1, nemeses: [], timeLimitMs: 300, rate: 20, seed: 1 };
+  const history: RunEvent[] = [];
+  const record = await run(options, {
+    catalogue,
+    store: new ResultsStore(results),
+    onEvent: (event) => history.push(event),
+  });
+  for (const { checks } of [record, await checkAgain(join(results, record.id), { catalogue })]) {
+    const [mark] = checks.flatMap(({ marked = [] }) => marked);
+    expect(mark?.times).toBeGreaterThan(history.filter(({ kind }) => kind === 'note').length);
+  }
+});

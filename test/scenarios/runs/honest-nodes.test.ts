@@ -48,6 +48,14 @@ it('honest nodes that twins have split are caught by their digests while the twi
   expect(anomaly?.toUs).toBeLessThan(heal?.timeUs ?? 0);
 });
 
+inTurn(it)("a twin's crash is marked", async () => {
+  const { record } = await betrayed('3 n3', 'n3', ['n0', 'n1', 'n2']);
+  expect(checkOf(record, 'crashes')).toMatchObject({
+    verdict: 'valid',
+    marked: [{ reason: 'traitor', nodes: ['n3′'] }],
+  });
+});
+
 it("a traitor's crash is excused, the others are still judged, and the stored run is judged the same", async () => {
   const folder = temporaryFolder();
   const { record } = await betrayed('3 n3', 'n3', [], new ResultsStore(folder));
