@@ -132,7 +132,13 @@ class Loop {
     this.spotChecks = new SpotChecks(budget);
     this.runsLeft = environment.runs ?? Number.POSITIVE_INFINITY;
     this.ledger = record.search
-      ? new SearchLedger(folder, record, { ...environment, elapsedMs: this.elapsedMs, budget, headroom })
+      ? new SearchLedger(folder, record, {
+          ...environment,
+          elapsedMs: this.elapsedMs,
+          budget,
+          headroom,
+          pool: this.pool,
+        })
       : new ListingLedger(record, environment);
   }
 
@@ -151,8 +157,8 @@ class Loop {
     await this.takeTurns().catch((error: unknown) => this.errors.push(error));
     await this.until(() => this.begun.length === 0);
     stopWatch();
-    if (this.pool !== environment.pool) await this.pool.close();
-    await this.ledger.settle();
+    // The shrinker still uses the pool's threads.
+    await this.ledger.settle().finally(() => this.pool === environment.pool || this.pool.close());
     record.finished = !environment.signal.aborted && this.errors.length === 0 && !this.wrongInput.isHopeless();
     record.wallMs = this.elapsedMs();
     const campaign = await finishCampaign(folder, record, strategy.rules, environment).catch((error: unknown) => {

@@ -110,7 +110,8 @@ export class ShrinkQueue {
     const fromMs = budget.spentMs();
     const leftMs = Math.min(this.leftMs(), budget.limitMs - fromMs);
     const place = record.failures?.indexOf(failure) ?? 0;
-    const threads = ShrinkThreads.of(failure.smallest.options, jobs, catalogue, record.hunt?.traces);
+    const idle = this.environment.pool?.idleThreads?.();
+    const threads = ShrinkThreads.of(failure.smallest.options, jobs, catalogue, record.hunt?.traces, idle);
     const position = { number: failure.firstRun, of: 0, title: `shrinking ${nameOf(failure)}` };
     try {
       const found = await store.open(runId).readRecord();

@@ -11,7 +11,7 @@ import { replayCommand } from '../../run/record/replay-command.js';
 import { performRequest, type RequestEnvironment } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
 import { givenUp, notPerformed, type RunSummary } from '../run-summary.js';
-import type { Job, News } from './run-worker.js';
+import type { Attempted, AttemptJob, Job, News } from './run-worker.js';
 import { startThreads, type Threads as ThreadsOf } from './threads.js';
 
 export interface PoolEnvironment extends RequestEnvironment {
@@ -25,6 +25,8 @@ export interface Pool {
   width(request: RunRequest): number;
   /** @throws AssayError if the run cannot start, or if its thread dies. A run of a search gets a summary that says so instead. */
   perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary>;
+  /** Its threads for simulated runs, if no run is in progress. They have loaded and compiled what the shrinker needs. */
+  idleThreads?(): ThreadsOf<AttemptJob, Attempted> | undefined;
   close(): Promise<void>;
 }
 
@@ -60,6 +62,7 @@ export class RunPool implements Pool {
   /** How many runs are in progress that take real time, and how many of those share the machine with others. */
   private real = 0;
   private admitted = 0;
+  private inProgress = 0;
   /** How each backend shares the machine. An entry is added at the backend's first run. */
   private readonly shared = new Map<string, Sharing & { readonly headroom: Headroom }>();
 
@@ -81,6 +84,7 @@ export class RunPool implements Pool {
   async perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary> {
     const real = traitsOf(request.options.backend, this.catalogue).virtualTime ? 0 : 1;
     this.real += real;
+    this.inProgress++;
     try {
       await this.share(request.options.backend);
       const headroom = this.headroomOf(request);
@@ -89,7 +93,13 @@ export class RunPool implements Pool {
       return await headroom.perform(() => this.performNow(request, environment)).finally(() => this.admitted--);
     } finally {
       this.real -= real;
+      this.inProgress--;
     }
+  }
+
+  idleThreads(): ThreadsOf<AttemptJob, Attempted> | undefined {
+    // `run-worker.ts` takes both kinds of job.
+    return this.inProgress === 0 ? (this.computing as ThreadsOf<AttemptJob, Attempted> | undefined) : undefined;
   }
 
   async close(): Promise<void> {

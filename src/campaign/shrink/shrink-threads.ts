@@ -17,19 +17,28 @@ export class ShrinkThreads {
   private threads: Threads<AttemptJob, Attempted> | undefined;
   private readonly begun = new Map<string, Promise<Attempted | undefined>>();
   private busy = 0;
+  private readonly closed = new AbortController();
 
   /**
    * @param ahead how many candidates are tried before their turn
    * @param traces false if runs are judged as if the nodes recorded no traces
+   * @param borrowed threads to use in place of new ones. They stay alive.
    */
   private constructor(
     readonly ahead: number,
     private readonly traces: boolean | undefined,
+    private readonly borrowed: Threads<AttemptJob, Attempted> | undefined,
   ) {}
 
   /** Undefined unless the nodes are guests: other runs take less time than starting a thread. */
-  static of(run: RunOptions, jobs: number, catalogue: Catalogue, traces?: boolean): ShrinkThreads | undefined {
-    return hasGuests(run, catalogue) ? new ShrinkThreads(jobs - 1, traces) : undefined;
+  static of(
+    run: RunOptions,
+    jobs: number,
+    catalogue: Catalogue,
+    traces?: boolean,
+    borrowed?: Threads<AttemptJob, Attempted>,
+  ): ShrinkThreads | undefined {
+    return hasGuests(run, catalogue) ? new ShrinkThreads(jobs - 1, traces, borrowed) : undefined;
   }
 
   /** @param upcoming the runs to try next if this one does not show the failure */
@@ -54,7 +63,9 @@ export class ShrinkThreads {
   }
 
   async close(): Promise<void> {
-    await this.threads?.destroy();
+    // Candidates that were begun early may still be running.
+    if (this.borrowed) this.closed.abort();
+    else await this.threads?.destroy();
   }
 
   private beginEarly(options: RunOptions, failure: Failure, environment: AttemptEnvironment): void {
@@ -71,7 +82,7 @@ export class ShrinkThreads {
   ): Promise<Attempted | undefined> {
     const plugins = pluginFilesOf(options, catalogue);
     if (plugins === undefined) return undefined;
-    this.threads ??= startThreads({ minThreads: this.ahead + 1, maxThreads: this.ahead + 1 });
+    this.threads ??= this.borrowed ?? startThreads({ minThreads: this.ahead + 1, maxThreads: this.ahead + 1 });
     const untilMs = Date.now() + (limits?.leftMs?.() ?? Number.POSITIVE_INFINITY);
     const { port1: news, port2: port } = new MessageChannel();
     const job = { options, failure, plugins, untilMs, port, results: store?.path, traces: this.traces };
@@ -82,7 +93,7 @@ export class ShrinkThreads {
     try {
       return await this.threads.run(
         { ...job, afterLoadUs: limits?.afterLoadUs },
-        { transferList: [port], ...(!store && { signal }) },
+        { transferList: [port], ...(!store && { signal: AbortSignal.any([signal, this.closed.signal]) }) },
       );
     } catch {
       return undefined;

@@ -67,12 +67,16 @@ export function readLogLine(line: string): LogEntry {
 function fieldsOfJson(line: string): Field[] {
   if (!line.startsWith('{')) return [];
   try {
-    const { fields, ...outer } = JSON.parse(line) as Record<string, unknown>;
-    // Rust's `tracing` has the message among the fields.
-    return Object.entries({ ...outer, ...(isObject(fields) ? fields : { fields }) }).flatMap(
-      ([name, value]): Field[] =>
-        value === undefined ? [] : [[name, typeof value === 'string' ? value : JSON.stringify(value)]],
-    );
+    let all = JSON.parse(line) as Record<string, unknown>;
+    if (all.fields !== undefined) {
+      // Rust's `tracing` has the message among the fields.
+      const { fields, ...outer } = all;
+      all = { ...outer, ...(isObject(fields) ? fields : { fields }) };
+    }
+    return Object.keys(all).map((name) => {
+      const value = all[name];
+      return [name, typeof value === 'string' ? value : JSON.stringify(value)];
+    });
   } catch {
     return [];
   }
