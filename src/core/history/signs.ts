@@ -39,10 +39,15 @@ export function kindOfLine(line: string): string {
     .join(' ');
 }
 
+/** Most steps are on the same file as the one before. */
+let latest = { path: '', masked: '' };
+
 /**
  * The kind of a disk operation: "sync /assay/data/#.wal". Temporary files have random names, so each word with a digit
  * is masked.
  */
 export function kindOfStep(step: string, path: string): string {
-  return `${step} ${path.replace(/[\p{L}\d]+/gu, (word) => (/\d/.test(word) ? '#' : word))}`;
+  if (path !== latest.path)
+    latest = { path, masked: path.replace(/[\p{L}\d]+/gu, (word) => (/\d/.test(word) ? '#' : word)) };
+  return `${step} ${latest.masked}`;
 }

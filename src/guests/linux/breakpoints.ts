@@ -40,10 +40,13 @@ export class Breakpoints {
     run.know(places.functions);
     for (const limit of places.limits) run.limits.add(limit);
     const watched = new Set(this.awaitedIn(places));
+    const isUnseen = (name: string): boolean => !run.hasRun(name);
     const isNews = ({ begins, within, hosts }: Site): boolean =>
-      [begins, within, hosts].some((names) => names.some((name) => !run.hasRun(name)));
-    const control = Uint8Array.from(places.sites, (site, index) =>
-      watched.has(index) ? INTEREST.watched : isNews(site) ? INTEREST.wantedOnce : INTEREST.unwanted,
+      begins.some(isUnseen) || within.some(isUnseen) || hosts.some(isUnseen);
+    const control = new Uint8Array(
+      places.sites.map((site, index) =>
+        watched.has(index) ? INTEREST.watched : isNews(site) ? INTEREST.wantedOnce : INTEREST.unwanted,
+      ),
     );
     const result = this.files.push({ places, watched }) - 1;
     return { result, control, bytes: bytesOf(places.sites.map(({ offset }) => offset)) };
@@ -94,5 +97,5 @@ export class Breakpoints {
 }
 
 function bytesOf(numbers: readonly number[]): Uint8Array {
-  return new Uint8Array(Uint32Array.from(numbers).buffer);
+  return new Uint8Array(new Uint32Array(numbers).buffer);
 }

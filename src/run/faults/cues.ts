@@ -145,9 +145,14 @@ export class Cues {
 
   /** Returns whether a nemesis has waited for this. */
   storedDuringHold(node: NodeId): boolean {
-    const isAwaited = [...this.waiters].some(({ cue }) => cue === 'hold');
+    const isAwaited = this.isAwaited('hold');
     this.give('hold', node);
     return isAwaited;
+  }
+
+  private isAwaited(cue: Cue): boolean {
+    for (const waiter of this.waiters) if (waiter.cue === cue) return true;
+    return false;
   }
 
   private endBurst(node: NodeId): void {
@@ -159,8 +164,8 @@ export class Cues {
   private giveByRarity(cue: Cue, node: NodeId, kind: string, counts: Map<string, number>): void {
     const times = (counts.get(kind) ?? 0) + 1;
     counts.set(kind, times);
-    if (this.waiters.size === 0) return;
-    const all = [...counts.values()].sort((left, right) => left - right);
+    if (!this.isAwaited(cue)) return;
+    const all = new Uint32Array([...counts.values()]).sort();
     const usual = all[Math.floor((all.length - 1) / 2)] ?? times;
     this.give(cue, node, Math.min(1, Math.max(LEAST_WEIGHT, usual / times)));
   }
