@@ -32,6 +32,8 @@ const USES = [
   // The simulator's side of that worker. It must not load the worker's program with the modules that they share.
   [/^src\/guests\/javascript\/load\.ts$/],
   [/^src\/guests\/clients\/main\.ts$/],
+  // All that a user's adapter adds in that process, which starts for each run.
+  [/^src\/systems\/plugin\/index\.ts$/],
   [/^src\/cli\/program\.ts$/],
   [/^src\/cli\/commands\/check\.ts$/],
   [/^src\/checkers\/standalone\.ts$/],
