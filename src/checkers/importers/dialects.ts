@@ -1,4 +1,5 @@
 import type { Value } from '../../core/history/events.js';
+import { withoutUndefined } from '../../core/kernel/optional.js';
 import { isTransaction } from './micro-operations.js';
 import type { HistoryRecord } from './record-reader.js';
 
@@ -56,7 +57,7 @@ const OF_2014: Meaning = { failedCas: 'mismatch', nilRead: 'nothing' };
 /** Decides the dialect of a history from its first records and the user's choices. */
 export function dialectOf(head: readonly HistoryRecord[], options: DialectOptions = {}, hasKeys = false): Dialect {
   const meaning = head.some(({ of2014 }) => of2014) ? OF_2014 : TODAY;
-  return { independent: looksIndependent(head, hasKeys), ...meaning, ...definedOnly(options) };
+  return { independent: looksIndependent(head, hasKeys), ...meaning, ...withoutUndefined(options) };
 }
 
 /**
@@ -103,8 +104,4 @@ export function failureOf(dialect: Dialect, invoke: HistoryRecord, fail: History
   }
   const reason = fail.error ?? (typeof fail.value === 'string' ? fail.value : undefined);
   return reason === undefined ? UNEXPLAINED : typeof reason === 'string' ? reason : JSON.stringify(reason);
-}
-
-function definedOnly(options: DialectOptions): DialectOptions {
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 }

@@ -76,6 +76,11 @@ describe('a failure that a campaign found', () => {
     expect(store.names()).toEqual([found.id]);
   });
 
+  it('keeps the trigger that it needs', async () => {
+    const { shrink } = await foundOn(simBackend);
+    expect((await shrink({ tellsStory: false })).keptTriggers).toContain('disk-full');
+  });
+
   it('is not called shrunk if the time suffices only to repeat it', async () => {
     const { found, store } = await foundOn(simBackend);
     const environment = { catalogue: all, store, signal: new AbortController().signal };
