@@ -21,15 +21,7 @@ import { hasLess } from './size.js';
 export interface ShrinkSettings
   extends Pick<
     ShrinkEnvironment,
-    | 'catalogue'
-    | 'signal'
-    | 'keptOptions'
-    | 'keptTriggers'
-    | 'leastNodes'
-    | 'limits'
-    | 'headroom'
-    | 'threads'
-    | 'onProgress'
+    'catalogue' | 'signal' | 'keptOptions' | 'leastNodes' | 'limits' | 'headroom' | 'threads' | 'onProgress'
   > {
   readonly store: ResultsStore;
   /** Whether the failure also gets a schedule and its story. */
