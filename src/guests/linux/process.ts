@@ -12,7 +12,6 @@ import { describe } from './machine/describe.js';
 import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
 import { Mirror } from './mirror.js';
 import { optimizeLater } from './optimize-later.js';
-import { pinning } from './pinning.js';
 import { describeStack } from './places/stacks.js';
 import { refusalOf } from './refusals.js';
 import { controlInterface } from './sockets/interfaces.js';
@@ -68,7 +67,7 @@ export class NativeProcess implements Guest {
   private onStop: ((stop: Stop) => void) | undefined;
 
   constructor(
-    private readonly build: Build,
+    build: Build,
     readonly launch: Launch,
     private readonly machine: Machine,
   ) {
@@ -87,7 +86,6 @@ export class NativeProcess implements Guest {
     this.sockets = new Sockets({ streams, boot, refuse, wallUs }, wire);
     this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, launch, wire);
     this.start();
-    pinning.join();
   }
 
   turn(): Halt {
@@ -112,7 +110,6 @@ export class NativeProcess implements Guest {
       isDiskFull: isFull,
       isDiskUnreadable: isUnreadable,
       mayFailWrite,
-      processor: pinning.processorOfTurn(this.build),
     });
     const halt = this.haltOf(this.serve());
     mounts?.endTurn();
@@ -160,7 +157,6 @@ export class NativeProcess implements Guest {
       if (last.kind === 'buried') boot.lastPid = last.lastPid < PIDS.last ? last.lastPid : PIDS.first;
     } finally {
       this.supervisor.end();
-      pinning.leave();
     }
   }
 

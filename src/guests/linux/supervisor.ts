@@ -1,12 +1,12 @@
-import { closeSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
 import { thisArchitecture } from '../../backends/architecture.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { readNow } from '../lock-step/pipes.js';
+import { readNow, takePipes } from '../lock-step/pipes.js';
 import { type Build, buildSupervisor } from './build.js';
 import { refuseEmulator } from './emulator.js';
 import { ERROR } from './errno.js';
-import { startHelper } from './start-helper.js';
 import type { Report } from './wire/messages.js';
 import { Wire } from './wire/wire.js';
 
@@ -26,9 +26,14 @@ export class Supervisor {
   private readonly stderr: number;
 
   constructor({ supervisor, vdso }: Build) {
-    const { stdin, stdout, stderr } = startHelper(supervisor, [vdso]);
-    this.wire = new Wire(stdin, stdout);
-    this.stderr = stderr;
+    const { ours, childs } = takePipes();
+    // Reopen our ends through /proc to get blocking descriptors; the originals are non-blocking.
+    this.wire = new Wire(openSync(`/proc/self/fd/${ours[0]}`, 'w'), openSync(`/proc/self/fd/${ours[1]}`, 'r'));
+    this.stderr = ours[2];
+    // The supervisor exits when its stdin closes, however Assay ends. A spawn error is ignored here: the first message
+    // will find the pipes closed.
+    spawn(supervisor, [vdso], { stdio: [...childs], env: {}, detached: true }).on('error', () => {});
+    for (const descriptor of [...childs, ours[0], ours[1]]) closeSync(descriptor);
   }
 
   /** The next report. If the supervisor has died, one that says so. */

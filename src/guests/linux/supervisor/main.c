@@ -1,4 +1,4 @@
-// The supervisor of one node's process. Usage: supervisor VDSO, or supervisor --pin TASK. See ../README.md.
+// The supervisor of one node's process. Usage: supervisor VDSO. See ../README.md.
 #include "box/box.h"
 #include "entries/entries.h"
 #include "inspection/inspection.h"
@@ -53,7 +53,6 @@ static void begin_turn(const TurnOrder *turn) {
   advance_to(turn->now_us * MICROSECOND);
   clock_page->wall_offset = turn->wall_offset_us * MICROSECOND;
   disk_faults = (DiskFaults){turn->is_disk_full, turn->is_disk_unreadable, turn->may_fail_write, false};
-  settle_on_processor((int)turn->processor - 1);
   take_turn();
 }
 
@@ -153,7 +152,6 @@ static void carry_out(const Order *order) {
 }
 
 int main(int count, char **arguments) {
-  if (count == 3 && strcmp(arguments[1], "--pin") == 0) return serve_pinning(arguments[2]);
   if (count != 2) return 2;
   signal(SIGPIPE, SIG_IGN);
   vdso = (int)MUST(open(arguments[1], O_RDONLY | O_CLOEXEC));

@@ -269,6 +269,7 @@ void take_turn(void) {
   effects_before_turn = effect_count;
   // A call more then changes the choices of its own turn only.
   if (free_logs) restart_chance(FOR_SCHEDULE, now() / MICROSECOND);
+  settle_on_processor();
   Nanos next = NEVER;
   bool any_on_wall = false;
   while (!ending.has_come) {

@@ -121,8 +121,6 @@ export const ORDERS = {
     isDiskFull: 'flag',
     isDiskUnreadable: 'flag',
     mayFailWrite: 'flag',
-    /** The real one on which to run, from 1. 0: any. */
-    processor: 'number',
   },
   /** The process is dead. The supervisor reports what outlives it, and then `buried`. */
   lastLook: {},

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { GuestProgram } from '../../../../src/guests/guest.js';
@@ -56,17 +55,5 @@ describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
     expect(blockedMs).toBeLessThan(30);
     // Each tick closes, polls and waits. With all wake-ups, it would make eight calls.
     expect(calls[0]?.[0]).toBeLessThan(500);
-  });
-
-  it('the simulator stays on one processor during a long run, and no longer', async () => {
-    const allowed = () => /Cpus_allowed_list:\s*(.*)/.exec(readFileSync('/proc/thread-self/status', 'utf8'))?.[1];
-    const before = allowed();
-    const program = await loadGuest({ file: await compileC('acts.c', folder), args: ['threads'] });
-    const during = await withGuests(1, async (guests) => {
-      await guests.start(guests.n1, program, 7000);
-      return allowed();
-    });
-    expect(during).toMatch(/^\d+$/);
-    expect(allowed()).toBe(before);
   });
 });

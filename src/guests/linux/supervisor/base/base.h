@@ -80,12 +80,6 @@ void enqueue(Queue *queue, Bytes bytes);
 Bytes front_of(const Queue *queue);
 void dequeue(Queue *queue, size_t count);
 
-// pinning.c
-
-bool pin(pid_t thread, int processor);
-// The whole work of the helper that pins a thread of its parent. `task` is its folder in /proc. Returns the exit code.
-int serve_pinning(const char *task);
-
 // chance.c
 
 // Each use has its own random stream, so that an extra draw in one does not change the others.

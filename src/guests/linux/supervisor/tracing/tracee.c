@@ -5,16 +5,31 @@
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
+#define TURNS_ON_ONE_PROCESSOR 256
+
 static int processor = -1;
 
-void settle_on_processor(int wanted) {
-  if (processor >= 0 && (wanted < 0 || wanted == processor)) return;
-  processor = wanted < 0 ? sched_getcpu() : wanted;
-  pin(0, processor);
+static void pin(pid_t id) {
+  cpu_set_t one;
+  CPU_ZERO(&one);
+  CPU_SET(processor, &one);
+  sched_setaffinity(id, sizeof one, &one);
+}
+
+void settle_on_processor(void) {
+  static cpu_set_t allowed;
+  static uint64_t turns;
+  if (turns == 0) sched_getaffinity(0, sizeof allowed, &allowed);
+  if (turns % TURNS_ON_ONE_PROCESSOR == 0) {
+    processor = sched_getcpu();
+    pin(0);
+  }
+  // Unpin now and then, so that the kernel can choose a better processor.
+  if (++turns % TURNS_ON_ONE_PROCESSOR == 0) sched_setaffinity(0, sizeof allowed, &allowed);
 }
 
 int proceed(Thread *thread, int request, int signal) {
-  if (thread->processor != processor) pin(thread->id, processor);
+  if (thread->processor != processor) pin(thread->id);
   thread->processor = processor;
   MUST(ptrace(request, thread->id, 0, (long)signal));
   return await_stop(thread);

@@ -326,8 +326,8 @@ long make_other_call(Thread *thread, long number, const uint64_t args[6]);
 #define MAKE(thread, call, ...) make_other_call(thread, SYS_##call, (uint64_t[6]){__VA_ARGS__})
 // After a SIGSEGV or SIGILL. False if the instruction was not one of those that are made to trap.
 bool emulate_trapped_instruction(Thread *thread);
-// Keeps the supervisor and the threads on one processor, where a switch between them costs least. -1: any.
-void settle_on_processor(int wanted);
+// Keeps the supervisor and the threads on one processor, where a switch between them costs least.
+void settle_on_processor(void);
 
 // pending.c
 

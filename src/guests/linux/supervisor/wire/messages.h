@@ -24,7 +24,7 @@ typedef struct { int64_t thread; int64_t error; } SyncedOrder;
 typedef struct { int64_t points; } StallOrder;
 typedef struct { int64_t file; Bytes sites; } WatchOrder;
 typedef struct { int64_t thread; } ReleaseOrder;
-typedef struct { int64_t now_us; int64_t wall_offset_us; int64_t is_disk_full; int64_t is_disk_unreadable; int64_t may_fail_write; int64_t processor; } TurnOrder;
+typedef struct { int64_t now_us; int64_t wall_offset_us; int64_t is_disk_full; int64_t is_disk_unreadable; int64_t may_fail_write; } TurnOrder;
 typedef struct { } LastLookOrder;
 typedef struct { int64_t result; int64_t flags; Bytes address; Bytes control; Bytes bytes; } AnswerOrder;
 typedef struct { int64_t ends; int64_t output; } StopAtOrder;
@@ -128,7 +128,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tn", "tt", "t", "t", "nnnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnn", "tt", "ttn", "nnnb", "tt", "tn", "tt", "t", "t", "nnnnnnnnnntt", "nb", "nnt", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
 typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
