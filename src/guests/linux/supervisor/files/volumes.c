@@ -56,7 +56,8 @@ void patch_file(const PatchFileOrder *order) {
   MUST(lstat(order->path, &status));
   Inode *inode = inode_of(&status);
   mode_t mode = (mode_t)order->mode;
-  *inode = (Inode){inode->file, mode, order->accessed, order->modified, order->changed, order->reserved, false};
+  *inode = (Inode){inode->file,     mode,  order->accessed,  order->modified, order->changed,
+                   order->reserved, false, inode->is_damaged};
   if (mode != status.st_mode && !S_ISLNK(mode)) MUST(chmod(order->path, mode & ALLPERMS));
   if (!S_ISREG(mode) || (order->size == status.st_size && order->bytes.length == 0)) return;
   int file = (int)MUST(open(order->path, O_WRONLY | O_CLOEXEC));
