@@ -3,7 +3,6 @@ import type { OptionValues } from '../../../core/contracts/upgrades.js';
 import { AssayError, BrokenInvariant, invariant, unreachable } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
-import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { scriptedPlan } from '../../byzantine.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
@@ -14,7 +13,7 @@ import { LinkFaults, type LinkFaultsOptions } from './link-faults.js';
 import { ContainerMember } from './member.js';
 import type { NodeBehaviour } from './node-behaviour.js';
 import type { NodeClock } from './node-clock.js';
-import { type DiskFault, NodeDisk, type NodeDiskPorts } from './node-disk.js';
+import { NodeDisk, type NodeDiskPorts } from './node-disk.js';
 import { NodeOptions, type NodeOptionsPorts } from './node-options.js';
 import { ProcessFaults, type ProcessFaultsOptions } from './process-faults.js';
 
@@ -31,8 +30,6 @@ export interface DockerFaultsOptions extends LinkFaultsOptions, Omit<ProcessFaul
   /** Used to ask the current leader for a leadership transfer or a membership change. */
   readonly leader: LeaderPorts;
 }
-
-type ClockFault = Extract<Fault, { kind: 'clock-jump' | 'clock-rate' }>;
 
 /** Injects faults into containers. Every probe measures the effect. */
 export class DockerFaults implements Faults {
@@ -109,21 +106,22 @@ export class DockerFaults implements Faults {
       case 'power':
         return await this.processes.inject(fault);
       case 'clock-jump':
+        return await changeEach(fault.nodes, this.options.clocks, (clock) => clock.jump(fault.byMs));
       case 'clock-rate':
-        return await this.injectIntoClocks(fault);
+        return await changeEach(fault.nodes, this.options.clocks, (clock) => clock.skew(fault.rate));
       case 'transfer-leadership':
         return injected(await transferLeadership(this.options.leader, fault.nodes[0]), async () => NOTHING_TO_UNDO);
       case 'remove-member':
         return await this.removeMembers(fault);
       case 'upgrade':
-        return await this.upgrade(fault.nodes, fault.options);
+        return await changeEach(fault.nodes, this.nodeOptions, (node) => node.change(fault.options));
       case 'byzantine':
-        return await this.turn(fault.nodes, scriptedPlan(fault));
+        return await changeEach(fault.nodes, this.options.behaviours, (node) => node.turn(scriptedPlan(fault)));
       case 'disk-full':
       case 'disk-slow':
       case 'disk-unreadable':
       case 'bit-flip':
-        return await this.disturbDisks(fault);
+        return await changeEach(fault.nodes, this.disks, (disk) => disk.inject(fault));
       case 'duplicate':
       case 'reorder':
       case 'late-requests':
@@ -146,58 +144,18 @@ export class DockerFaults implements Faults {
       summarize(await Promise.all(removals.map((removal) => removal.undo()))),
     );
   }
+}
 
-  private async upgrade(ids: readonly NodeId[], options: OptionValues): Promise<InjectedFault> {
-    const changes = await Promise.all(
-      ids.map(async (id) => {
-        const node = lookUp(this.nodeOptions, id);
-        return { node, ...(await node.change(options)) };
-      }),
-    );
-    return injected(summarize(changes.map(({ probe }) => probe)), async () =>
-      summarize(await Promise.all(changes.map(({ node, token }) => node.restore(token)))),
-    );
-  }
-
-  private async disturbDisks(fault: DiskFault): Promise<InjectedFault> {
-    const changes = await Promise.all(
-      fault.nodes.map(async (id) => {
-        const disk = lookUp(this.disks, id);
-        return { disk, ...(await disk.inject(fault)) };
-      }),
-    );
-    return injected(summarize(changes.map(({ probe }) => probe)), async () =>
-      summarize(await Promise.all(changes.map(({ disk, token }) => disk.undo(token)))),
-    );
-  }
-
-  private async injectIntoClocks(fault: ClockFault): Promise<InjectedFault> {
-    const changes = await Promise.all(
-      fault.nodes.map(async (id) => {
-        const clock = lookUp(this.options.clocks, id);
-        return { clock, ...(await (fault.kind === 'clock-jump' ? clock.jump(fault.byMs) : clock.skew(fault.rate))) };
-      }),
-    );
-    return injected(summarize(changes.map(({ probe }) => probe)), async () =>
-      summarize(
-        await Promise.all(
-          changes.map(({ clock, token }) => (fault.kind === 'clock-jump' ? clock.unjump(token) : clock.unskew(token))),
-        ),
-      ),
-    );
-  }
-
-  private async turn(ids: readonly NodeId[], plan: TraitorPlan): Promise<InjectedFault> {
-    const changes = await Promise.all(
-      ids.map(async (id) => {
-        const behaviour = lookUp(this.options.behaviours, id);
-        return { behaviour, ...(await behaviour.turn(plan)) };
-      }),
-    );
-    return injected(summarize(changes.map(({ probe }) => probe)), async () =>
-      summarize(await Promise.all(changes.map(({ behaviour, token }) => behaviour.restore(token)))),
-    );
-  }
+/** Makes a change to one part of each node, such as its clock. The fault's `undo` reverts them all. */
+async function changeEach<Part>(
+  ids: readonly NodeId[],
+  parts: ReadonlyMap<NodeId, Part>,
+  change: (part: Part) => Promise<InjectedFault>,
+): Promise<InjectedFault> {
+  const changes = await Promise.all(ids.map(async (id) => await change(lookUp(parts, id))));
+  return injected(summarize(changes.map(({ probe }) => probe)), async () =>
+    summarize(await Promise.all(changes.map(({ undo }) => undo()))),
+  );
 }
 
 function lookUp<T>(map: ReadonlyMap<NodeId, T>, id: NodeId): T {

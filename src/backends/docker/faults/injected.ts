@@ -13,6 +13,20 @@ export function injected(probe: ProbeResult, undo: () => Promise<ProbeResult>): 
   };
 }
 
+/** A fault that is one entry of `changes`. `apply` gives effect to the entries as they are, and probes it. */
+export async function addChange<Change>(
+  changes: Map<symbol, Change>,
+  change: Change,
+  apply: () => Promise<ProbeResult>,
+): Promise<InjectedFault> {
+  const token = Symbol();
+  changes.set(token, change);
+  return injected(await apply(), async () => {
+    changes.delete(token);
+    return await apply();
+  });
+}
+
 /**
  * One result for several probes: confirmed if all are. The detail quotes up to four probes, unconfirmed ones if there
  * are any.

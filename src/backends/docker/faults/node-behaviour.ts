@@ -1,10 +1,12 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
+import type { InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
 import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import { checkBehaviour } from '../../byzantine.js';
 import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
+import { addChange } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
 const TIMEOUT_MS = 2000;
@@ -27,15 +29,8 @@ export class NodeBehaviour {
     return [...this.plans.values()].at(-1);
   }
 
-  async turn(plan: TraitorPlan): Promise<{ token: symbol; probe: ProbeResult }> {
-    const token = Symbol(plan.behaviour);
-    this.plans.set(token, plan);
-    return { token, probe: await this.apply() };
-  }
-
-  async restore(token: symbol): Promise<ProbeResult> {
-    this.plans.delete(token);
-    return await this.apply();
+  turn(plan: TraitorPlan): Promise<InjectedFault> {
+    return addChange(this.plans, plan, () => this.apply());
   }
 
   /** Sends the plan again after a restart, because every process starts honest. */

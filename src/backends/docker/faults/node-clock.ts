@@ -1,10 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import type { InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
 import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
+import { addChange } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
 /** docker/wall-clock.c reads the wall clock's offset from this file, and notices a change within 10 ms. */
@@ -48,26 +50,12 @@ export class NodeClock {
     return [...this.rates.values()].reduce((product, rate) => product * rate, 1);
   }
 
-  async jump(byMs: number): Promise<{ token: symbol; probe: ProbeResult }> {
-    const token = Symbol('jump');
-    this.jumps.set(token, byMs);
-    return { token, probe: await this.applyOffset() };
+  jump(byMs: number): Promise<InjectedFault> {
+    return addChange(this.jumps, byMs, () => this.applyOffset());
   }
 
-  async unjump(token: symbol): Promise<ProbeResult> {
-    this.jumps.delete(token);
-    return await this.applyOffset();
-  }
-
-  async skew(rate: number): Promise<{ token: symbol; probe: ProbeResult }> {
-    const token = Symbol('rate');
-    this.rates.set(token, rate);
-    return { token, probe: await this.applyRate() };
-  }
-
-  async unskew(token: symbol): Promise<ProbeResult> {
-    this.rates.delete(token);
-    return await this.applyRate();
+  skew(rate: number): Promise<InjectedFault> {
+    return addChange(this.rates, rate, () => this.applyRate());
   }
 
   /** Sets the rate again after a restart, which resets it to 1. The wall clock's offset is in a file and survives. */

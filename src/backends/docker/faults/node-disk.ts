@@ -1,12 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import type { Random } from '../../../core/kernel/random.js';
-import type { Fault } from '../../../core/ports/faults.js';
+import type { Fault, InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
 import type { PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { DISK_FAULTS_FILE, DISK_REPORT_FILE } from '../containers/own-disk.js';
+import type { ProcessFaultsOptions } from './process-faults.js';
 import { retryProbe } from './retry-probe.js';
 
 export type DiskFault = Extract<Fault, { kind: 'disk-full' | 'disk-slow' | 'disk-unreadable' | 'bit-flip' }>;
@@ -26,17 +26,12 @@ const REPORT_TIMEOUT_MS = 30_000;
 const REACTION_TIMEOUT_MS = 10_000;
 const LOOK_AGAIN_MS = 100;
 
-export interface NodeDiskPorts extends PatiencePorts {
-  readonly random: Random;
+export interface NodeDiskPorts
+  extends PatiencePorts,
+    Pick<ProcessFaultsOptions, 'random' | 'onDown' | 'untilServing' | 'answers'> {
   readonly requests: Requests;
   /** Files in which a bit may be flipped. */
   readonly checksummedFiles: string | undefined;
-  /** Called when clients must stop sending requests to the node. */
-  readonly onDown: (node: NodeId) => void;
-  /** Waits until the node answers clients; false if it does not in time. */
-  readonly untilServing: (node: NodeId) => Promise<boolean>;
-  /** Whether the node answers a client now. */
-  readonly answers: (node: NodeId) => Promise<boolean>;
   /** Waits until the node answers, unless another fault keeps it down or paused. */
   readonly probeServing: (node: NodeId) => Promise<ProbeResult>;
 }
@@ -60,27 +55,28 @@ export class NodeDisk {
     return this.node.id;
   }
 
-  async inject(fault: DiskFault): Promise<{ token: symbol; probe: ProbeResult }> {
+  async inject(fault: DiskFault): Promise<InjectedFault> {
     const token = Symbol(fault.kind);
+    const undo = (): Promise<ProbeResult> => this.undo(token);
     switch (fault.kind) {
       case 'disk-slow':
         this.delays.set(token, fault.byMs);
-        return { token, probe: await this.applyDelay() };
+        return { undo, probe: await this.applyDelay() };
       case 'disk-full':
-        return { token, probe: await this.fill(token) };
+        return { undo, probe: await this.fill(token) };
       case 'disk-unreadable':
-        return { token, probe: await this.restartSpoilt(token, 'unreadable', /denied/) };
+        return { undo, probe: await this.restartSpoilt(token, 'unreadable', /denied/) };
       case 'bit-flip': {
         const seed = this.ports.random.int(0, 0x7fff_ffff);
         return {
-          token,
+          undo,
           probe: await this.restartSpoilt(token, `flip ${seed} ${this.ports.checksummedFiles}`, /is flipped/),
         };
       }
     }
   }
 
-  async undo(token: symbol): Promise<ProbeResult> {
+  private async undo(token: symbol): Promise<ProbeResult> {
     const byMs = this.delays.get(token);
     if (byMs === undefined) return await this.repair(token);
     this.delays.delete(token);

@@ -2,12 +2,14 @@ import { nodeTraitsOf } from '../../../core/contracts/node-traits.js';
 import type { System } from '../../../core/contracts/system.js';
 import type { OptionValues } from '../../../core/contracts/upgrades.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import type { InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
 import type { PatiencePorts } from '../../patience.js';
 import { checkOptions } from '../../upgrades.js';
 import type { NodeSpec } from '../containers/container-spec.js';
 import type { NodeContainer } from '../containers/node-container.js';
+import { addChange } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
 const TIMEOUT_MS = 2000;
@@ -34,16 +36,8 @@ export class NodeOptions {
     private readonly ports: NodeOptionsPorts,
   ) {}
 
-  async change(options: OptionValues): Promise<{ token: symbol; probe: ProbeResult }> {
-    const token = Symbol('upgrade');
-    this.changes.set(token, options);
-    return { token, probe: await this.restart(Object.keys(options)) };
-  }
-
-  async restore(token: symbol): Promise<ProbeResult> {
-    const changed = Object.keys(this.changes.get(token) ?? {});
-    this.changes.delete(token);
-    return await this.restart(changed);
+  change(options: OptionValues): Promise<InjectedFault> {
+    return addChange(this.changes, options, () => this.restart(Object.keys(options)));
   }
 
   private async restart(changed: readonly string[]): Promise<ProbeResult> {
