@@ -1,3 +1,4 @@
+import type { Period } from '../../core/contracts/checker.js';
 import { type NodeId, runNodes } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -102,7 +103,7 @@ export function shorterFaults(leastMs: number): Simplification<ScheduledRun> {
   return {
     name: 'shorter faults',
     candidates({ options, atUs }) {
-      const isFaulty = (span: Span) =>
+      const isFaulty = (span: Period) =>
         options.schedule.faults.some(
           ({ fromUs, untilUs }) => fromUs <= span.fromUs && (untilUs ?? Infinity) >= span.toUs,
         );
@@ -163,17 +164,12 @@ export function shorterLists<Item>(items: readonly Item[]): Item[][] {
   return lists;
 }
 
-interface Span {
-  readonly fromUs: Micros;
-  readonly toUs: Micros;
-}
-
-function lengthOf({ fromUs, toUs }: Span): Micros {
+function lengthOf({ fromUs, toUs }: Period): Micros {
   return toUs - fromUs;
 }
 
 /** Splits the time from the start of the load to the violation into spans during which no fault starts or ends. */
-function steadySpans({ schedule, timeLimitMs }: ScheduledRun, atUs: Micros): Span[] {
+function steadySpans({ schedule, timeLimitMs }: ScheduledRun, atUs: Micros): Period[] {
   const endUs = Math.min(Math.max(0, atUs), usFromMs(timeLimitMs));
   const changes = schedule.faults.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs ?? endUs]);
   const times = [...new Set([0, ...changes.filter((us) => us < endUs), endUs])].sort((left, right) => left - right);
@@ -181,7 +177,7 @@ function steadySpans({ schedule, timeLimitMs }: ScheduledRun, atUs: Micros): Spa
 }
 
 /** Cuts the middle out of a span. */
-function withHalfOf(options: ScheduledRun, span: Span): ScheduledRun {
+function withHalfOf(options: ScheduledRun, span: Period): ScheduledRun {
   const quarterUs = Math.round(lengthOf(span) / 4);
   return withoutTime(options, span.fromUs + quarterUs, span.fromUs + 3 * quarterUs);
 }

@@ -15,33 +15,10 @@ import { AnsweredSteps } from '../transactions/answered-steps.js';
 import { GUARANTEES, type GuaranteeKind, type GuaranteeName } from './catalogue.js';
 import { sumsRead } from './counters.js';
 import { readsLists } from './final-reads.js';
-import { AT_FIRST, type KeyResult, type Operation, operationOf, type ReadOrder } from './operation.js';
+import { AT_FIRST, type GuaranteeContext, type KeyResult, type Operation, operationOf } from './operation.js';
 import { singleOperations, snapshotRead } from './steps.js';
 
-export interface GuaranteeOptions {
-  /** Initial value of the objects: a sum, balances, or a list of elements. Default: empty, or 0. */
-  readonly initial?: Value;
-  /**
-   * Whether the guarantee was inferred from the history, not stated by the user. Behaviour that another guarantee for
-   * the same operations allows is then not a violation. Default: false.
-   */
-  readonly assumed?: boolean;
-  /**
-   * Only for `monotonic`: between which reads a number must not shrink. `session`: from one read of a client to its
-   * next. `real-time`: from any read to any later one. `any`: the reads only have to fit some order. Default:
-   * `session`.
-   */
-  readonly order?: ReadOrder;
-  /**
-   * Only for `set-full`: whether each final read must return every element that was acknowledged or read before the
-   * final reads began. Default: false.
-   */
-  readonly everyFinalRead?: boolean;
-  /**
-   * Only for `total-queue`. It applies if values are missing from a drained queue, but dequeues with an unknown outcome
-   * may have removed all of them. True: the verdict is `valid`, with a warning. False (the default): it is `unknown`.
-   */
-  readonly excusesRemovals?: boolean;
+export interface GuaranteeOptions extends Omit<GuaranteeContext, 'key'> {
   /**
    * How to check the transactions (`txn`) of a run. `steps`: each step counts as an operation on its key. `snapshots`: each
    * transaction that only reads counts as one read that returns a map, and all other operations are ignored. Default:
@@ -141,19 +118,15 @@ class GuaranteeChecker implements Checker {
   }
 
   private checkKey(key: string, operations: Operation[]): KeyResult {
-    const { initial, assumed = false, order, everyFinalRead, excusesRemovals = false } = this.options;
+    const { initial, assumed = false } = this.options;
     operations.sort((left, right) => left.call - right.call);
     const { adds } = this.kind;
     const elements = adds !== undefined && Array.isArray(initial) ? (initial as readonly Value[]) : [];
     const atFirst = { process: 0, f: adds ?? '', answer: null, call: AT_FIRST, return: AT_FIRST, final: false };
     const first = elements.map((asked): Operation => ({ ...atFirst, asked, end: 'ok' }));
     const found = this.kind.check(first.length === 0 ? operations : [...first, ...operations], {
+      ...this.options,
       key,
-      assumed,
-      excusesRemovals,
-      ...(initial !== undefined && { initial }),
-      ...(order && { order }),
-      ...(everyFinalRead && { everyFinalRead }),
     });
     if (found.verdict !== 'invalid' || !this.kind.sums || initial !== undefined || readsLists(operations)) return found;
     const sum = sumsRead(operations)[0]?.answer ?? 0;

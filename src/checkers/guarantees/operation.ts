@@ -29,20 +29,28 @@ export type ReadOrder = 'any' | 'session' | 'real-time';
 export interface GuaranteeContext {
   /** The object's name. It may be empty if there is only one object. */
   readonly key: string;
-  /** The object's initial value, if it is known. */
+  /** Initial value of the objects: a sum, balances, or a list of elements. Default: empty, or 0. */
   readonly initial?: Value;
   /**
-   * Whether the guarantee was inferred from the history, not stated by the user. Behaviour that another guarantee
-   * allows is then not a violation.
+   * Whether the guarantee was inferred from the history, not stated by the user. Behaviour that another guarantee for
+   * the same operations allows is then not a violation. Default: false.
    */
-  readonly assumed: boolean;
-  /** Only for `monotonic`. Default: `session`. */
+  readonly assumed?: boolean;
+  /**
+   * Only for `monotonic`: between which reads a number must not shrink. `session`: from one read of a client to its
+   * next. `real-time`: from any read to any later one. `any`: the reads only have to fit some order. Default:
+   * `session`.
+   */
   readonly order?: ReadOrder;
   /**
    * Only for `set-full`: whether each final read must return every element that was acknowledged or read before the
    * final reads began. Default: false.
    */
   readonly everyFinalRead?: boolean;
+  /**
+   * Only for `total-queue`. It applies if values are missing from a drained queue, but dequeues with an unknown outcome
+   * may have removed all of them. True: the verdict is `valid`, with a warning. False (the default): it is `unknown`.
+   */
   readonly excusesRemovals?: boolean;
 }
 

@@ -20,6 +20,7 @@ export interface CheckedFiles {
   readonly file: string;
   readonly verdict: Verdict;
   readonly nodes: readonly string[];
+  /** Number of trace events in the files. */
   readonly events: number;
   readonly checks: readonly CheckResult[];
   readonly notes: readonly string[];

@@ -1,19 +1,8 @@
-import { type ExploreProgress, exploreInSlices } from '../../../spec/search/explore.js';
+import { exploreInSlices } from '../../../spec/search/explore.js';
 import type { Findings } from '../../../spec/search/findings.js';
-import { exploreInParallel } from './explore-in-parallel.js';
-import { type Model, specificationOf } from './model.js';
-import { type Ended, type Limits, runWithLimits } from './run-with-limits.js';
-
-export interface CheckSpecificationOptions extends Limits {
-  readonly model: Model;
-  /** Whether states that differ only in the names of nodes count as one. */
-  readonly symmetry: boolean;
-  /** Approximate number of distinct states at which the exploration ends. */
-  readonly maxStates?: number;
-  /** Number of threads. With 1, the calling thread does the work. */
-  readonly workers: number;
-  readonly onProgress: (progress: ExploreProgress) => void;
-}
+import { type CheckSpecificationOptions, exploreInParallel } from './explore-in-parallel.js';
+import { specificationOf } from './model.js';
+import { type Ended, runWithLimits } from './run-with-limits.js';
 
 export interface CheckedSpecification extends Findings {
   readonly elapsedMs: number;

@@ -7,12 +7,14 @@ import type { Ended, Limits } from './run-with-limits.js';
 import { WorkerHandle } from './worker-handle.js';
 import { COUNTERS } from './worker-messages.js';
 
-export interface ParallelOptions extends Limits {
+export interface CheckSpecificationOptions extends Limits {
   readonly model: Model;
+  /** Whether states that differ only in the names of nodes count as one. */
   readonly symmetry: boolean;
-  /** Number of threads, at least 2. */
-  readonly workers: number;
+  /** Approximate number of distinct states at which the exploration ends. */
   readonly maxStates?: number;
+  /** Number of threads. With 1, `checkSpecification` does the work on the calling thread. */
+  readonly workers: number;
   readonly onProgress: (progress: ExploreProgress) => void;
 }
 
@@ -41,7 +43,7 @@ const TICK_MS = 100;
  *
  * @throws AssayError `bad-argument` for bounds that are too wide
  */
-export async function exploreInParallel(options: ParallelOptions): Promise<Ended<Findings>> {
+export async function exploreInParallel(options: CheckSpecificationOptions): Promise<Ended<Findings>> {
   const exploration = new ParallelExploration(options);
   try {
     return await exploration.run();
@@ -61,7 +63,7 @@ class ParallelExploration {
   private readonly start = performance.now();
   private endedBy: Ended<Findings>['endedBy'];
 
-  constructor(private readonly options: ParallelOptions) {
+  constructor(private readonly options: CheckSpecificationOptions) {
     const { model, symmetry, workers } = options;
     const counters = new SharedArrayBuffer(workers * COUNTERS.count * Float64Array.BYTES_PER_ELEMENT);
     this.counters = new Float64Array(counters);

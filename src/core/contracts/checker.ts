@@ -123,7 +123,7 @@ export interface Anomaly {
   readonly states?: ObjectStates;
 }
 
-interface Period {
+export interface Period {
   readonly fromUs: Micros;
   readonly toUs: Micros;
 }

@@ -1,4 +1,5 @@
-import { type Checker, type CheckResult, type Verdict, worstVerdict } from '../../core/contracts/checker.js';
+import type { CheckedFiles } from '../../conformance/follow/trace-files.js';
+import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { SummaryParts } from '../../core/contracts/trace-specification.js';
 import { beyondLimit, TRACE_LIMITS } from '../../core/history/trace-limits.js';
 import { protocolCheckedBy, UnknownWords } from '../../core/history/trace-vocabulary.js';
@@ -9,14 +10,7 @@ import type { TraceFiles } from './trace-files.js';
 
 export { inOrder } from '../../core/kernel/ids.js';
 
-export interface CheckedTrace {
-  readonly file: string;
-  readonly verdict: Verdict;
-  readonly nodes: readonly NodeId[];
-  /** Number of trace events in the files. */
-  readonly events: number;
-  readonly checks: readonly CheckResult[];
-  readonly notes: readonly string[];
+export interface CheckedTrace extends CheckedFiles {
   /** For a partial trace: the parts of its check's summary, if some rules were not checked. */
   readonly parts?: SummaryParts;
 }

@@ -6,7 +6,6 @@ import { Indexes } from './indexes.js';
 export class SafetyNode {
   started = false;
   term = 0;
-  mergeTerm = 0;
   readonly log = new Map<number, PlacedEntryRef>();
   executed = new Indexes();
   /** The indexes that the node has acknowledged since it adopted the merged log of `acknowledgedTerm`. */

@@ -82,7 +82,6 @@ class ParallelRaftSafety implements Checker {
         this.merge(node, event);
         break;
       case 'AdoptLog':
-        node.mergeTerm = event.term;
         if (event.snapshot) this.install(node, event.snapshot);
         node.replaceLog(event.from, event.entries);
         break;
@@ -122,7 +121,6 @@ class ParallelRaftSafety implements Checker {
     }
     node.started = true;
     node.term = event.term;
-    node.mergeTerm = mergeTerm;
     node.log.clear();
     node.replaceLog(1, entries);
     node.executed = new Indexes(snapshotIndex);
@@ -145,7 +143,6 @@ class ParallelRaftSafety implements Checker {
       this.violated('ElectionSafety', [other, node.id], `${what} in term ${term}`);
     }
     this.leaders.set(term, node.id);
-    node.mergeTerm = term;
     node.replaceLog(from, entries);
     this.merges.push({ node: node.id, term, timeUs, from, entries });
   }

@@ -2,6 +2,7 @@ import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { showTime } from '../../../core/kernel/units.js';
+import type { Content } from '../mismatch.js';
 import { claim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
 import { checkReceived } from './received-votes.js';
@@ -45,7 +46,7 @@ export function acceptsOne(
   cluster: PbftCluster,
   replica: Replica,
   facts: SequenceFacts,
-  { view, digest }: { readonly view: number; readonly digest: string },
+  { view, digest }: Content,
 ): void {
   const other = facts.otherDigest(replica, view, digest, STANDS_ACCEPTED);
   if (other === undefined) return;
@@ -87,7 +88,7 @@ export function preparedOnce(
   cluster: PbftCluster,
   replica: Replica,
   facts: SequenceFacts,
-  { view, digest }: { readonly view: number; readonly digest: string },
+  { view, digest }: Content,
 ): void {
   for (const other of cluster.all) {
     const conflict = facts.otherDigest(other, view, digest, STANDS_PREPARED);

@@ -8,7 +8,6 @@ import type { PossibleState } from './possible-state.js';
 const COMPARED = 16;
 
 interface Receipt {
-  readonly from: NodeId;
   readonly message: PartialMessage;
   /** Number of the event in the receiver's trace. */
   readonly number: number;
@@ -46,7 +45,7 @@ export class ExchangedMessages {
   receive(node: PartialNode, from: NodeId, message: PartialMessage, event: PartialTraceEvent): void {
     const known = getOrAdd(this.received, `${node.id} ${from}`, () => new Map());
     const text = JSON.stringify(message);
-    if (!known.has(text)) known.set(text, { from, message, number: node.eventNumber, event, states: node.states });
+    if (!known.has(text)) known.set(text, { message, number: node.eventNumber, event, states: node.states });
   }
 
   /** Receipts of messages that `sender` did not send, although its trace continues past them. */

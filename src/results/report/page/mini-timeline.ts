@@ -83,7 +83,7 @@ export function miniTimeline(
   const operationBars = shown.map((row) => {
     const top = y;
     y += OPERATION_ROW;
-    return operationBar(view, row, top, { bar, clamp });
+    return operationBar(view, row, top, bar);
   });
   const height = y + 8;
   const grid = marks.map(
@@ -112,16 +112,13 @@ function operationBar(
   view: RunView,
   row: number,
   top: number,
-  draw: {
-    bar: (from: number, to: number, least: number) => { x: number; width: number };
-    clamp: (timeUs: number) => number;
-  },
+  bar: (from: number, to: number, least: number) => { x: number; width: number },
 ): Markup {
   const { operations } = view;
   const outcome = OUTCOMES[operations.outcome[row] ?? 0] as OutcomeName;
   const fromUs = operations.invokeUs[row] ?? 0;
   const toUs = operations.endUs[row] ?? fromUs;
-  const { x, width } = draw.bar(fromUs, toUs, 4);
+  const { x, width } = bar(fromUs, toUs, 4);
   const text = wordsOf(view, row);
   const node = operations.words[operations.node[row] ?? 0] ?? '';
   const label = clip(node === '' ? text : `${text} (${node})`, 96);

@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult, NodeId } from 'assay/plugin';
+import type { Anomaly, CheckResult } from 'assay/plugin';
 import { count, enumerated, grouped, RAFT_MESSAGES } from 'assay/plugin';
 import { allMarked } from '../../../core/contracts/checker.js';
 import { KINDS, type Kind, type Mapping } from './mapping.js';
@@ -17,7 +17,6 @@ const COUNTED: Readonly<Record<string, Kind>> = {
 const HOW = 'If the nodes run Raft, name their messages with --mapping FILE';
 
 interface Evidence {
-  readonly nodes: readonly NodeId[];
   readonly mapping: Mapping | 'auto';
   readonly workload?: string | undefined;
   readonly durable?: boolean;

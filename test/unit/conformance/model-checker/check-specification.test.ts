@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
   type CheckedSpecification,
-  type CheckSpecificationOptions,
   checkSpecification,
 } from '../../../../src/conformance/model-checker/check-specification.js';
+import type { CheckSpecificationOptions } from '../../../../src/conformance/model-checker/explore-in-parallel.js';
 import type { Model } from '../../../../src/conformance/model-checker/model.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { inTurn } from '../../../support/turns.js';
