@@ -1,18 +1,9 @@
-import {
-  closeSync,
-  existsSync,
-  type FSWatcher,
-  mkdirSync,
-  openSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statSync,
-  watch,
-} from 'node:fs';
+import { existsSync, type FSWatcher, mkdirSync, renameSync, rmSync, statSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import type { Clock } from '../../core/ports/clock.js';
+import { readPart } from '../../core/reading/files.js';
 import type { SdkListener } from '../assertions/messages.js';
 import { SDK_FILES, SDK_LIBRARY, sdkVariables } from '../assertions/sdk-files.js';
 import { SdkSink } from '../assertions/sdk-sink.js';
@@ -97,15 +88,6 @@ export class SdkFolder {
 
 /** Empty at `size`, and if the node has removed the file meanwhile. */
 function bytesAt(path: string, offset: number, size: number): Buffer {
-  const bytes = Buffer.alloc(Math.min(CHUNK_BYTES, size - offset));
-  if (bytes.length === 0) return bytes;
-  let file: number | undefined;
-  try {
-    file = openSync(path, 'r');
-    return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, offset));
-  } catch {
-    return Buffer.alloc(0);
-  } finally {
-    if (file !== undefined) closeSync(file);
-  }
+  if (offset === size) return Buffer.alloc(0);
+  return orUndefined(() => readPart(path, offset, Math.min(CHUNK_BYTES, size - offset))) ?? Buffer.alloc(0);
 }

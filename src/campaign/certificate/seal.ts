@@ -1,5 +1,6 @@
 import { type KeyObject, sign, verify } from 'node:crypto';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import { parseRecord } from '../../results/store/parse-record.js';
 import { parsePublicLine, publicLine } from './keys.js';
 import { sha256 } from './run-files.js';
@@ -41,7 +42,7 @@ export function openSeal(file: string, bytes: Buffer): OpenedSeal {
   } else if (!bytes.equals(Buffer.from(certificateText(document)))) {
     changes.push('The text of the certificate was changed, although its values are the same.');
   }
-  const signer = signature && keyOf(signature.publicKey);
+  const signer = signature && orUndefined(() => parsePublicLine(signature.publicKey));
   const signed = signature && signer && verify(null, signedText(digest), signer, Buffer.from(signature.value, 'hex'));
   if (signature && !signed) changes.push('The signature does not match this certificate and the key in it.');
   return { certificate: document, changes, signer: signed ? signer : undefined };
@@ -62,14 +63,6 @@ function parse(file: string, bytes: Buffer): Certificate {
       'Get the certificate from its issuer again.',
       { cause: error },
     );
-  }
-}
-
-function keyOf(line: string): KeyObject | undefined {
-  try {
-    return parsePublicLine(line);
-  } catch {
-    return undefined;
   }
 }
 

@@ -1,5 +1,6 @@
 import { areGuests } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { Random } from '../../core/kernel/random.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -64,9 +65,7 @@ export class PossibleRuns {
     // Numbers and times do not decide whether a fault is possible.
     const options = Object.fromEntries(Object.entries(all).filter(([, value]) => /^[a-z]/.test(String(value))));
     const key = JSON.stringify([name, options]);
-    const answer = this.answers.get(key) ?? this.ask({ name, options, ifPossible: true });
-    this.answers.set(key, answer);
-    return answer;
+    return getOrAdd(this.answers, key, () => this.ask({ name, options, ifPossible: true }));
   }
 
   /** Which traitors the runs can have. */

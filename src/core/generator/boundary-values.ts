@@ -1,4 +1,5 @@
 import type { Value } from '../history/events.js';
+import { getOrAdd } from '../kernel/maps.js';
 import type { Random } from '../kernel/random.js';
 
 /**
@@ -32,15 +33,12 @@ export class BoundaryValues {
 
   /** Maps an ordinary key to a boundary key, always the same one. When none is left, returns the ordinary key. */
   key(usual: string): string {
-    const name = this.names.get(usual) ?? this.unusedKeys.pop() ?? usual;
-    this.names.set(usual, name);
-    return name;
+    return getOrAdd(this.names, usual, () => this.unusedKeys.pop() ?? usual);
   }
 
   /** The next boundary value to write to `key`. Undefined if the caller should write an ordinary value. */
   value(key: string): Value | undefined {
-    const unused = this.unused.get(key) ?? this.random.shuffle(VALUES);
-    this.unused.set(key, unused);
+    const unused = getOrAdd(this.unused, key, () => this.random.shuffle(VALUES));
     return this.random.chance(SHARE) ? unused.pop() : undefined;
   }
 }

@@ -1,8 +1,6 @@
+import { orUndefined } from './thrown.js';
+
 /** What JSON keeps of a value. Undefined if it cannot be written as JSON, as an open connection cannot. */
 export function asJson(value: unknown): unknown {
-  try {
-    return value === undefined ? undefined : JSON.parse(JSON.stringify(value));
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => (value === undefined ? undefined : JSON.parse(JSON.stringify(value))));
 }

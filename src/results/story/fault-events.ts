@@ -2,6 +2,7 @@ import { describeOptions } from '../../core/contracts/upgrades.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import type { TwinLife } from '../../core/history/twins.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, type Link, type PowerDamage, stallsThread } from '../../core/ports/faults.js';
@@ -222,9 +223,7 @@ function groupsOf(links: readonly Link[]): Group[] {
   const groups = new Map<string, Group>();
   for (const sender of [...new Set(links.map(({ from }) => from))].sort(byNumber)) {
     const receivers = links.flatMap(({ from, to }) => (from === sender ? [to] : []));
-    const group = groups.get(named(receivers)) ?? { senders: [], receivers };
-    group.senders.push(sender);
-    groups.set(named(receivers), group);
+    getOrAdd(groups, named(receivers), () => ({ senders: [], receivers })).senders.push(sender);
   }
   return [...groups.values()];
 }

@@ -5,6 +5,7 @@ import type { Abilities } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { FAULT_KINDS, hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -177,9 +178,7 @@ const schemas = new WeakMap<Nemesis, OptionsSchema>();
 
 function schemaOf(nemesis: Nemesis): OptionsSchema {
   const added = Object.entries(ROUND_OPTIONS).filter(([name]) => !hasOwn(nemesis, name));
-  const schema = schemas.get(nemesis) ?? nemesis.options.extend(Object.fromEntries(added));
-  schemas.set(nemesis, schema);
-  return schema;
+  return getOrAdd(schemas, nemesis, () => nemesis.options.extend(Object.fromEntries(added)));
 }
 
 /**

@@ -22,11 +22,7 @@ export async function hostedMembership(
     timeoutMs: TIMEOUT_MS,
   });
   if (reply.kind !== 'answered') return { confirmed: false, detail: `${leader}: ${reply.error}` };
-  const { type, value, error } = (typeof reply.body === 'object' && reply.body !== null ? reply.body : {}) as {
-    readonly type?: unknown;
-    readonly value?: unknown;
-    readonly error?: unknown;
-  };
+  const { type, value, error } = Object(reply.body) as Record<string, unknown>;
   if (type !== 'ok') {
     const reason = typeof error === 'string' ? error : `status ${reply.status}`;
     return { confirmed: false, detail: `${leader} has not ${DONE[change]} ${node}: ${reason}` };

@@ -12,10 +12,7 @@ export async function hostedTransfer(requests: Requests, leader: NodeId, target:
     timeoutMs: TIMEOUT_MS,
   });
   if (reply.kind !== 'answered') return { confirmed: false, detail: `${leader}: ${reply.error}` };
-  const { type, error } = (typeof reply.body === 'object' && reply.body !== null ? reply.body : {}) as {
-    readonly type?: unknown;
-    readonly error?: unknown;
-  };
+  const { type, error } = Object(reply.body) as Record<string, unknown>;
   if (type === 'ok') return { confirmed: true, accepted: true, detail: `${leader} made way for ${target}` };
   if (type === 'info')
     return { confirmed: false, accepted: true, detail: `${leader} was asked, but ${target} did not take over` };

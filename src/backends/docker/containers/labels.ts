@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { orUndefined } from '../../../core/kernel/thrown.js';
 
 /** Labels of every container, network and named volume that Assay creates. Assay never touches an object without them. */
 export const LABEL = {
@@ -106,13 +107,7 @@ const FIRST_NAMESPACE = 'pid:[4026531836]';
  * objects that it left behind before a reboot. A container's id changes on a restart.
  */
 function thisMachine(): string {
-  const read = (path: string, how: (path: string) => string) => {
-    try {
-      return how(path).trim();
-    } catch {
-      return '';
-    }
-  };
+  const read = (path: string, how: (path: string) => string) => orUndefined(() => how(path).trim()) ?? '';
   const readText = (path: string) => readFileSync(path, 'utf8');
   const namespace = read('/proc/self/ns/pid', readlinkSync);
   const boot = namespace === FIRST_NAMESPACE ? '' : read('/proc/sys/kernel/random/boot_id', readText);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 
 const CONNECT_TIMEOUT_SECONDS = 10;
 const DEFAULT_ENGINE = '/var/run/docker.sock';
@@ -136,9 +137,7 @@ const connections = new Map<string, SshConnection>();
 
 /** Returns the connection to this address. There is one for each address, open until this process ends. */
 export function connectionOf(address: string): SshConnection {
-  const connection = connections.get(address) ?? new SshConnection(address);
-  connections.set(address, connection);
-  return connection;
+  return getOrAdd(connections, address, () => new SshConnection(address));
 }
 
 function forwardingsOf(here: readonly number[], ports: readonly number[]): string[] {

@@ -1,5 +1,6 @@
 import { posix, win32 } from 'node:path';
 import type Docker from 'dockerode';
+import { isWithin } from '../../ties/volume-owners.js';
 
 /** A Node command, and the machine on which it was issued. */
 export interface Invocation {
@@ -75,7 +76,7 @@ export function viewOf(invocation: Invocation): View {
   const writable = outermost([...own, ...(isLinux ? [temporary] : [])], inside);
   const files = paths.filter((path) => isLinux && FILES_ONLY.test(path) && invocation.isFile(path));
   const readable = [...new Set([...invocation.readable, ...files])];
-  const hidden = (path: string) => writable.some((above) => contains(inside(above), inside(path)));
+  const hidden = (path: string) => writable.some((above) => isWithin(inside(path), inside(above)));
   const mount = (path: string, ReadOnly: boolean): Docker.MountSettings => {
     // On macOS, /tmp is a link into /private. A virtual machine may share only the latter, and has a /tmp of its own.
     return { Type: 'bind', Source: invocation.realPath(path), Target: inside(path), ReadOnly };
@@ -129,9 +130,5 @@ function fromWindows(word: string): string {
 
 function outermost(folders: readonly string[], inside: (path: string) => string): string[] {
   const all = [...new Set(folders)];
-  return all.filter((path) => !all.some((other) => other !== path && contains(inside(other), inside(path))));
-}
-
-function contains(folder: string, path: string): boolean {
-  return `${path}/`.startsWith(`${folder}/`);
+  return all.filter((path) => !all.some((other) => other !== path && isWithin(inside(path), inside(other))));
 }

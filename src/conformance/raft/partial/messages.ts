@@ -1,5 +1,6 @@
 import type { PartialMessage } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { type At, onDisk, take } from './context.js';
 import { hasVoted, inTerm, isElected, isUpToDate, leads, termOf, voteArrived } from './elections.js';
 import type { Point } from './known-log.js';
@@ -33,16 +34,14 @@ export function receive(at: At, from: NodeId, message: PartialMessage): void {
   switch (message.type) {
     case 'RequestVote': {
       if (message.preVote) break;
-      const asked = node.asked.get(message.term) ?? new Map<NodeId, typeof message>();
-      node.asked.set(message.term, asked.set(from, message));
+      getOrAdd(node.asked, message.term, () => new Map<NodeId, typeof message>()).set(from, message);
       if (node.states.some((state) => isUpToDate(node, state, message))) node.grantable.add(`${message.term} ${from}`);
       break;
     }
     case 'RequestVoteResponse': {
       if (message.preVote || message.granted === false) break;
       if (from !== node.id && message.granted) voteArrived(at, from, message.term);
-      const grants = node.grants.get(message.term) ?? new Set<NodeId>();
-      node.grants.set(message.term, grants.add(from));
+      getOrAdd(node.grants, message.term, () => new Set<NodeId>()).add(from);
       break;
     }
     case 'AppendEntries': {
