@@ -13,7 +13,12 @@ if (place === 'thread' && isMainThread) {
   const { startCluster } = await import('../../src/backends/process/start-cluster.ts');
   const { Random } = await import('../../src/core/kernel/random.ts');
   const lines = [];
-  const exchange = { started: async () => ({ confirmed: true }), read: (_, line) => lines.push(line), ended() {} };
+  const exchange = {
+    requests: {},
+    started: async () => ({ confirmed: true }),
+    read: (_, line) => lines.push(line),
+    ended() {},
+  };
   const cluster = await startCluster(
     { nodes: ['n1', 'n2'], kinds: [], random: new Random(1), signal: new AbortController().signal, onProgress() {} },
     commandOf({ file: '/bin/sh', args: ['-c', script] }),

@@ -161,7 +161,10 @@ describe.runIf(process.platform === 'linux').concurrent('all descendants of a no
     const args = ['--import', 'tsx', 'test/process/harness.mjs', place, script, String(FAMILY_SIZE + 1)];
     const harness = execa(process.execPath, args, { reject: false });
     context.onTestFinished(() => void harness.kill('SIGKILL'));
-    const report = await new Promise<Buffer>((resolve) => harness.stdout.once('data', resolve));
+    const report = await new Promise<Buffer>((resolve, reject) => {
+      harness.stdout.once('data', resolve);
+      void harness.then(({ stderr }) => reject(new Error(`The harness has ended: ${stderr}`)));
+    });
     const lines = JSON.parse(report.toString()) as string[];
     const [pids, folders] = [lines.filter(Number), lines.filter((line) => line.startsWith('/'))];
     context.expect(new Set(pids.map(stateOf))).toEqual(new Set(['stopped', 'running']));
