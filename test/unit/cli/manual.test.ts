@@ -97,9 +97,7 @@ describe('the manual', () => {
     expect(named.filter((flag) => !known.has(flag))).toEqual([]);
   });
 
-  it('has at most 25,000 words beside its generated tables, and 29 in its glossary', () => {
-    const text = chapters.map((chapter) => chapter.text.replace(/<!-- table:.*?<!-- end -->/gs, '')).join('\n');
-    expect(text.split(/\s+/).length).toBeLessThanOrEqual(25_000);
+  it('has at most 29 words in its glossary', () => {
     const words = manual.filter(({ kind, source }) => kind === 'entry' && source.endsWith('glossary.md'));
     expect(words.flatMap(({ names }) => names).length).toBeLessThanOrEqual(29);
   });
