@@ -38,4 +38,5 @@ export * from './shared/hosted-transfer.js';
 export * from './shared/late-duplicates.js';
 export * from './shared/own-server.js';
 export * from './shared/raft-steadiness.js';
+export * from './shared/stored-value.js';
 export { default as zookeeper } from './zookeeper.js';

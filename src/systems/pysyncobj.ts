@@ -1,4 +1,4 @@
-import { defineSystem, durationMs, flag, httpClient, outcomes, wholeNumber, z } from 'assay/plugin';
+import { defineSystem, durationMs, flag, httpClient, kindsWith, outcomes, wholeNumber, z } from 'assay/plugin';
 import { administration } from './pysyncobj/administration.js';
 import { HTTP_LOOP } from './pysyncobj/http-loop.js';
 import { CLIENT_PORT, MEMBERS_FILE, PEER_PORT, SERVER } from './pysyncobj/server.js';
@@ -116,8 +116,7 @@ export default defineSystem({
   limits: {
     unfit: ({ electionTimeoutMs }, run) => electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run),
     varies: true,
-    intolerable: ({ files }) =>
-      files ? [] : ['kill', 'power', 'disk-full', 'disk-error', 'disk-unreadable', 'bit-flip'],
+    intolerable: ({ files }) => (files ? [] : kindsWith('may-crash')),
   },
   administration,
 });

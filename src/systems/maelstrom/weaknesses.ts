@@ -1,5 +1,4 @@
-import type { FaultKind, Weakness } from 'assay/plugin';
-import { kindsWith } from '../../core/ports/fault-kinds.js';
+import { type FaultKind, kindsWith, type Weakness } from 'assay/plugin';
 import type { Options } from './options.js';
 
 const FORGETS: Weakness = {

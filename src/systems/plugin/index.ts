@@ -60,6 +60,7 @@ export {
   type TraceHeader,
 } from '../../core/history/raft/schema.js';
 export type { StateDigest, StateDigests } from '../../core/history/state-digests.js';
+export { type FaultSpan, Timeline } from '../../core/history/timeline.js';
 export type * from '../../core/history/trace.js';
 export { canonicalJson } from '../../core/kernel/canonical-json.js';
 export { count, enumerated, grouped } from '../../core/kernel/count.js';
@@ -69,7 +70,7 @@ export { majority, mostTraitors, type NodeId, nodeIds } from '../../core/kernel/
 export { Random } from '../../core/kernel/random.js';
 export { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 export { type Clock, sleep } from '../../core/ports/clock.js';
-export { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
+export { FAULT_KINDS, type FaultTrait, kindsWith } from '../../core/ports/fault-kinds.js';
 export {
   allLinks,
   DISK_ERRORS,

@@ -1,6 +1,5 @@
 import type { Anomaly, CheckResult } from 'assay/plugin';
-import { count, enumerated, grouped, RAFT_MESSAGES } from 'assay/plugin';
-import { allMarked } from '../../../core/contracts/checker.js';
+import { allMarked, count, enumerated, grouped, RAFT_MESSAGES } from 'assay/plugin';
 import { KINDS, type Kind, type Mapping } from './mapping.js';
 import type { Tally } from './tally.js';
 import type { TraceFile } from './trace-file.js';

@@ -9,10 +9,10 @@ import {
   type NodeId,
   type OperationRef,
   type RunEvent,
+  Timeline,
   usFromMs,
   type WorkloadRun,
 } from 'assay/plugin';
-import { Timeline } from '../../../core/history/timeline.js';
 
 /**
  * The option for the quiet period before the final reads. A hunt must not vary it: after a shorter period, even correct
