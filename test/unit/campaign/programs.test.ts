@@ -54,10 +54,9 @@ describe('faults that a correct node need not survive', () => {
       workload: find('workload', 'register', all.workloads),
     };
     const options = runOptions({ system: 'maelstrom', nodes: 3, recoveryMs: 1 });
-    const {
-      liveness,
-      checkers: [checker],
-    } = livenessOf({ ...judged, systemOptions: {}, options, traits: traitsByName('process') }, false);
+    const run = { ...judged, systemOptions: {}, options, traits: traitsByName('process') };
+    const { liveness, checkers } = livenessOf(run, false);
+    const checker = checkers.find(({ name }) => name === 'availability');
     const common = {
       kind: 'fault',
       timeUs: 0,

@@ -207,8 +207,11 @@ describe('at rest', () => {
     expect((await atRest({ role: 'follower', leader: 'n1' }))?.summary).toContain(
       'all 3 honest nodes were up, and n1 stayed the leader',
     );
-    expect((await atRest({ role: 'follower' }))?.summary).toContain('Lone requests were not tried');
-    expect(markOf(await atRest({ role: 'follower' }))).toBe('valid');
+    expect(await atRest({ role: 'follower' })).toMatchObject({
+      verdict: 'valid',
+      caveat: 'not-judged',
+      summary: expect.stringContaining('Lone requests were not tried'),
+    });
     expect(markOf(await atRest({ role: 'candidate' }))).toBe('no-leader');
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { crashes } from '../../../../src/checkers/crashes.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import type { MarkReason } from '../../../../src/core/contracts/marks.js';
+import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/marks.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
 import { setAside } from '../../../../src/results/verdict/known-findings.js';
@@ -11,11 +11,14 @@ import { huntChecks } from '../../../support/hunt-checks.js';
 import { failedClient, panic } from '../../../support/later-trouble.js';
 import type { ReasonCase } from '../../../support/reason-case.js';
 import { done } from '../../checkers/events.js';
+import { OF_CLIENTS } from './reasons/clients.js';
+import { OF_CRASHES } from './reasons/crashes.js';
+import { OF_REPLICAS } from './reasons/replicas.js';
 import { KNOWN_PANIC, OF_RUNS, outage } from './reasons/runs.js';
 
-const CASES: Record<keyof typeof OF_RUNS, ReasonCase> = { ...OF_RUNS };
+const CASES: Record<MarkReason, ReasonCase> = { ...OF_CRASHES, ...OF_REPLICAS, ...OF_CLIENTS, ...OF_RUNS };
 
-describe.each(Object.keys(CASES) as (keyof typeof OF_RUNS & MarkReason)[])('the reason %s', (reason) => {
+describe.each(MARK_REASONS)('the reason %s', (reason) => {
   const isMarked = ({ marked = [] }: { marked?: readonly { reason: string }[] }) =>
     marked.some((finding) => finding.reason === reason);
 

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { raftCheckers } from '../../../../src/conformance/raft/checkers.js';
-import type { FaultEvent, RunEvent } from '../../../../src/core/history/events.js';
+import type { RunEvent } from '../../../../src/core/history/events.js';
 import { RunFolder } from '../../../../src/results/store/results.js';
 import { Recorder } from '../../../../src/run/record/recorder.js';
+import { kill } from '../../checkers/events.js';
 import { eventsOf, LEGAL } from '../../conformance/raft/judge-steps.js';
 import { NODES } from '../../conformance/raft/trace.js';
 
@@ -52,7 +53,7 @@ it('hashes the lines of history and trace without their newlines, as every store
 
 it('tells the checkers of a trace of each fault, so that a cut follows it, also when the run is checked again', async () => {
   const checkers = () => raftCheckers({ nodes: NODES, inOrder: true }, { preVote: false, stickToLeader: true });
-  const fault = { kind: 'fault', timeUs: 20_000 } as FaultEvent;
+  const fault = kill(20, 1, 'inject');
   const trace = eventsOf(LEGAL, 1000);
   const events = [...trace.slice(0, 20), fault, ...trace.slice(20)];
   const live = checkers();

@@ -71,7 +71,7 @@ const asserts = (node: string): RunEvent => ({
   message: 'one vote',
 });
 
-export const CRASH_REASONS = {
+export const OF_CRASHES = {
   'bad-disk': { hit: after(go('cannot write'), 2, { sinceFailedCallUs: 10 }), nearMiss: after(go('cannot write'), 2) },
   'no-member': {
     hit: after(['removed'], 1, { member: 'removed' }),

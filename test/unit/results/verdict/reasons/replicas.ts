@@ -18,7 +18,7 @@ const counts = (node: string, ...inNextTerm: number[]) =>
     status(poll, node, { term: poll < 3 ? 1 : 2, commitIndex }),
   );
 
-export const REPLICA_CASES = {
+export const OF_REPLICAS = {
   'lossy-design': { hit: checks(DIFFERENT, { losses: ['kill'] }), nearMiss: checks(DIFFERENT, { losses: ['power'] }) },
   unsynced: { hit: checks([...forgets(1), slow('n2')]), nearMiss: checks([...forgets(1), slow('n1')]) },
   unacknowledged: { hit: checks(forgets(2.5)), nearMiss: checks(forgets(1)) },
