@@ -1,7 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { run } from '../../../src/library.js';
+import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
+import { DURABLE_RAFT } from '../../support/durable-raft.js';
 
 const FAST = { interval: '400ms', duration: '600ms' };
 
@@ -19,6 +22,52 @@ const PINNED = [
   ['multiraft', 'append', 'pause,power', 7, '2f98e166810d3444'],
 ] as const;
 
+const SHORT = 'interval=200ms,duration=400ms';
+const GUESTS = { system: 'maelstrom', backend: 'sim', workload: 'lin-kv', operationTimeoutMs: 300, recoveryMs: 3000 };
+const VOTING_STORE = fileURLToPath(new URL('../../guests/javascript/voting-store.cjs', import.meta.url));
+
+/** One run for each feature whose hooks steer a run. Linux programs are left out: their events depend on the machine. */
+const WITH_FEATURES: [feature: string, nemeses: string, more: Partial<RunOptions>, hash: string][] = [
+  [
+    'episodes and audits',
+    'partition:shape=isolate-leader,interval=200ms,episode=1,power:after=episode,damage=unsynced,episode=1,pause:interval=200ms,episode=2,kill:after=episode,episode=2',
+    { rate: 2 },
+    '278168da3b8de105',
+  ],
+  [
+    'a sequence',
+    `pause:target=leader,after=calm,until=served,${SHORT},partition:after=fault,until=previous,${SHORT}`,
+    {},
+    'df1e0276b801efe1',
+  ],
+  [
+    'a majority that is healed first',
+    `kill:${SHORT},partition:${SHORT}`,
+    { nodes: 5, heal: 'majority-first' },
+    '3183b214424ac622',
+  ],
+  ['clients of each node', `pause:${SHORT}`, { nodeClients: 1 }, 'c2b49ce7dc64ddf7'],
+  ['cues', `kill:cue=ack,${SHORT},partition:cue=message,${SHORT}`, {}, '8e83f6e79d1a8639'],
+  [
+    'guests and their disks',
+    `power:cue=disk,${SHORT},kill:${SHORT}`,
+    { ...GUESTS, systemOptions: { bin: DURABLE_RAFT } },
+    '341defd51c23a90f',
+  ],
+  [
+    'twins',
+    'byzantine:nodes=n0,cut=true,duration=1s',
+    {
+      ...GUESTS,
+      nodes: 4,
+      timeLimitMs: 1000,
+      recoveryMs: 1000,
+      systemOptions: { bin: VOTING_STORE, args: '2', traitors: 1 },
+    },
+    '1b0424fa2991120f',
+  ],
+];
+
 describe('the events of a seed stay the same', () => {
   it.each(PINNED)('%s with %s under %s', async (system, workload, names, seed, hash) => {
     const nemeses = names.split(',').map((name) => ({ name, options: FAST }));
@@ -27,6 +76,19 @@ describe('the events of a seed stay the same', () => {
       { hashed: true },
     );
     expect(record.streamHash?.slice(0, 16)).toBe(hash);
+  });
+
+  it.each(WITH_FEATURES)('with %s', async (_, specs, more, hash) => {
+    const nemeses = parsePluginSpecs('nemesis', specs);
+    const options = { system: 'raft', nodes: 3, nemeses, seed: 1, timeLimitMs: 2000, rate: 20, ...more };
+    expect((await run(options, { hashed: true })).streamHash?.slice(0, 16)).toBe(hash);
+  });
+
+  it('up to a limit that cuts the run off', async () => {
+    const nemeses = parsePluginSpecs('nemesis', `partition:${SHORT}`);
+    const options = { system: 'raft', nodes: 3, nemeses, seed: 1, timeLimitMs: 2000, rate: 20 };
+    const record = await run(options, { hashed: true, limits: { mostEvents: 500 } });
+    expect([record.cutOff?.reason, record.streamHash?.slice(0, 16)]).toEqual(['events', '19d117c5a6baa9f6']);
   });
 
   it('with late requests', async () => {
