@@ -6,7 +6,7 @@ import type { OptionValues } from '../core/contracts/upgrades.js';
 import type { CrashEvent, Excuse, NodeStatus } from '../core/history/events.js';
 import type { TraceEvent } from '../core/history/trace.js';
 import type { NodeId } from '../core/kernel/ids.js';
-import { type Optional, withDefaults } from '../core/kernel/optional.js';
+import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
 import type { Random } from '../core/kernel/random.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
@@ -44,9 +44,7 @@ export interface FaultSettings {
   readonly kinds: readonly FaultKind[];
   /** Overrides of the system's options that nodes may be restarted with during the run. */
   readonly upgrades: readonly OptionValues[];
-  /**
-   * When the latest fault ended or will end, in cluster time. Timeouts count from that moment.
-   */
+  /** When the latest fault ended or will end, in cluster time. Timeouts count from that moment. */
   readonly calmFromUs: () => Micros;
   /** Whether to give up on a membership change, first requested at `askedUs`, before it times out. */
   readonly isChangeHopeless: (askedUs: Micros) => boolean;
@@ -155,7 +153,7 @@ const DEFAULTS: Settings = {
 };
 
 export function resolveClusterOptions(given: ClusterOptions): ResolvedClusterOptions {
-  return { ...given, ...withDefaults(given, DEFAULTS) };
+  return { ...DEFAULTS, ...withoutUndefined(given) } as ResolvedClusterOptions;
 }
 
 /** A running cluster under test. The runner, nemeses and clients use it only through this interface. */

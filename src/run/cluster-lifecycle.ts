@@ -14,7 +14,7 @@ export async function startCluster(run: RunContext): Promise<Cluster> {
   const { backend, system, systemOptions, options, traits, workload } = run.plan;
   if (!traits.virtualTime) run.livenessLog.measure();
   run.progress.enter('starting');
-  run.environment.onUse('starts');
+  run.environment.onUse?.('starts');
   const timing = options.schedule?.timing;
   const cluster = await backend.start({
     system,

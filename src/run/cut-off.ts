@@ -48,7 +48,7 @@ export class CutOff {
 
   /** @param onCut called at the cut, before anything else happens in the run */
   constructor(
-    private readonly limits: RunLimits,
+    readonly limits: RunLimits,
     private readonly usersSignal: AbortSignal,
     private readonly onCut: () => void,
   ) {

@@ -3,7 +3,7 @@ import type { Onlooker } from '../backends/sim/onlooker.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { Operation, RunEvent } from '../core/history/events.js';
 import type { LivenessEvent } from '../core/history/liveness-events.js';
-import { type Optional, withDefaults } from '../core/kernel/optional.js';
+import type { Optional } from '../core/kernel/optional.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { Functions } from '../core/ports/functions.js';
 import type { ResultsStore } from '../results/store/results.js';
@@ -36,7 +36,7 @@ interface RunObservers {
   readonly onEpisodeEnd: (timeUs: Micros, faults: RunRecord['counts']['faults']) => void;
 }
 
-/** How much a run does and keeps. */
+/** How much a run does and keeps. Each switch is off by default. */
 interface RunSettings {
   /** Default: the run is not cut off. */
   readonly limits: RunLimits;
@@ -55,7 +55,7 @@ interface RunSettings {
   readonly dropReplayableTrace: boolean | ((record: RunRecord) => boolean);
 }
 
-/** Looks inside the nodes. That costs time, so these have no defaults. */
+/** Looks inside the nodes, which costs time. */
 interface Inspection extends Omit<NodeObservers, 'onAnswer'>, Pick<ClusterResults, 'onLog'> {
   readonly onlooker: Onlooker;
   /** Functions that the cluster must see, as users type them. That changes no event. */
@@ -84,26 +84,6 @@ export interface RunEnvironment extends Optional<RunObservers & RunSettings & In
   readonly catalogue: Catalogue;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
-}
-
-export type ResolvedEnvironment = RunEnvironment & RunObservers & RunSettings;
-
-const DEFAULTS: RunObservers & RunSettings = {
-  onUse: () => {},
-  onEvent: () => {},
-  onDraw: () => {},
-  onLivenessEvent: () => {},
-  onEpisodeEnd: () => {},
-  limits: {},
-  isAmongServers: false,
-  needsOnlyVerdict: false,
-  hashed: false,
-  dropReplayableTrace: false,
-};
-
-/** The result inherits from `given`, because a copy would lose the methods of a class. */
-export function resolveEnvironment(given: RunEnvironment): ResolvedEnvironment {
-  return Object.setPrototypeOf(withDefaults(given, DEFAULTS), given);
 }
 
 /** Whether this run's trace is to be deleted, because the caller can restore it by a replay. */

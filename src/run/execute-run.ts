@@ -1,7 +1,7 @@
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { drive, removeCluster, startCluster, takeMeasurements } from './cluster-lifecycle.js';
-import { dropsTrace, type RunEnvironment, resolveEnvironment } from './environment.js';
+import { dropsTrace, type RunEnvironment } from './environment.js';
 import { addObservers, type Observers } from './features/features.js';
 import { checkHistory, conclude } from './judge/conclude.js';
 import { planRun } from './plan/plan-run.js';
@@ -20,7 +20,7 @@ import type { Phases } from './testbed.js';
  * results folder
  */
 export async function executeRun(options: RunOptions, environment: RunEnvironment): Promise<RunRecord> {
-  const run = new RunContext(await planRun(options, environment.catalogue), resolveEnvironment(environment));
+  const run = new RunContext(await planRun(options, environment.catalogue), environment);
   const observers = addObservers(run);
   run.folder?.writeRecord(recordOf(run, [], false));
   const ticker = run.progress.keepReporting();
@@ -71,12 +71,12 @@ async function settle(run: RunContext, phases: Phases | undefined, checks: Check
   const main = phases?.settle?.bind(phases);
   if (skipped === undefined && main) {
     run.progress.say('whether the cluster converges');
-    environment.onUse('rest');
+    environment.onUse?.('rest');
     const { throws } = plugins;
     // If a plugin throws in this phase, the run gets a warning instead of an error.
     const hasThrown = (): boolean => plugins.throws > throws;
     await run.cutOff.during(() => drive(run, main)).catch((error) => hasThrown() || run.keepError(error));
-    environment.onUse('checks');
+    environment.onUse?.('checks');
     skipped = hasThrown() ? 'a plugin threw' : whyNoQuiescence(run, []);
   }
   if (skipped !== undefined) run.livenessLog.skip(skipped, run.durationUs);
@@ -91,7 +91,7 @@ async function store(run: RunContext, found: CheckResult[]): Promise<RunRecord> 
   if (run.writeError !== undefined) run.error ??= recordedError(run.writeError);
   const finished = recordOf(run, checks, true);
   const record = environment.amend?.(finished) ?? finished;
-  environment.onUse('assay');
+  environment.onUse?.('assay');
   if (environment.needsReport?.(record) === false) return record;
   run.progress.enter('reporting');
   try {

@@ -17,7 +17,7 @@ import { RunWriter } from '../results/run-writer.js';
 import { asWriteError, type RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import { CutOff } from './cut-off.js';
-import type { ResolvedEnvironment } from './environment.js';
+import type { RunEnvironment } from './environment.js';
 import { ChangedMembers } from './faults/changed-members.js';
 import { Cues } from './faults/cues.js';
 import { FaultyNodes } from './faults/faulty-nodes.js';
@@ -81,7 +81,7 @@ export class RunContext {
 
   constructor(
     given: RunPlan,
-    readonly environment: ResolvedEnvironment,
+    readonly environment: RunEnvironment,
   ) {
     const { hooks } = this;
     const plan = this.plugins.watching(given);
@@ -118,7 +118,7 @@ export class RunContext {
       ? environment.signal
       : AbortSignal.any([environment.signal, this.diskFailed.signal]);
     // Close the recorder at the cut only in virtual time: real nodes deliver their traces only when they are removed.
-    this.cutOff = new CutOff(environment.limits, signal, () => {
+    this.cutOff = new CutOff(environment.limits ?? {}, signal, () => {
       if (traits.virtualTime) this.recorder.isClosed = true;
     });
     this.recorder = new Recorder({
@@ -128,7 +128,7 @@ export class RunContext {
       onStored: (event, bytes) => this.writer?.observe(event, bytes),
       onWriteError: this.keepWriteError,
       folder: this.folder,
-      hashed: traits.replayable && (environment.hashed || this.folder !== undefined),
+      hashed: traits.replayable && (environment.hashed === true || this.folder !== undefined),
       // Buffer the history only if a replay can restore a lost end. With a user's plugin it may not: a plugin that hung
       // the run would hang the replay too.
       buffered: traits.replayable && (environment.dropReplayableTrace === true || !options.usersPlugins),

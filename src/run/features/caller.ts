@@ -13,10 +13,10 @@ export function addCallersRunObservers(run: RunContext): void {
   hooks.add({
     onEvent: (event) => {
       if (event.kind === 'fault') firstFaultUs ??= event.beganUs;
-      environment.onEvent(event);
+      environment.onEvent?.(event);
     },
     onPhase: (phase) => {
-      if (phase === 'load' || phase === 'heal') environment.onUse(phase === 'load' ? 'load' : 'rest');
+      if (phase === 'load' || phase === 'heal') environment.onUse?.(phase === 'load' ? 'load' : 'rest');
     },
     afterRemoval: () => run.cluster?.functions && environment.onFunctions?.(run.cluster.functions, firstFaultUs),
   });

@@ -25,7 +25,7 @@ export function addLivelockWatch(run: RunContext): void {
 /** Cuts the run off at its limits, and when a crashed cluster serves nobody. */
 export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
   const { plan, cutOff, recorder } = run;
-  const { endsAtViolation } = run.environment.limits;
+  const { endsAtViolation } = cutOff.limits;
   const awaitsSilence = endsAtViolation === 'if-silent';
   const watch =
     endsAtViolation &&

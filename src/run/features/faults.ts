@@ -110,7 +110,7 @@ function playEpisodes(testbed: Testbed, clients: Clients, { faultLoad, audit }: 
   const { run, cluster, clock, injector, poller } = testbed;
   const { plan, environment, signal } = run;
   const systemCalls = (): number => Number.parseInt(cluster.systemCalls?.() ?? '0', 10);
-  const isWithinLimits = episodeLimit(environment.limits.episodes, systemCalls);
+  const isWithinLimits = episodeLimit(run.cutOff.limits.episodes, systemCalls);
   const hasLeader = poller.leader() !== undefined;
   const episodes = new Episodes(plan.nemeses, {
     clock,
@@ -121,7 +121,7 @@ function playEpisodes(testbed: Testbed, clients: Clients, { faultLoad, audit }: 
     isInOrder: (sinceUs) => !hasLeader || poller.hasLeaderSince(sinceUs),
     addOperation: () => faultLoad?.add(1),
     mayGoOn: (played) => {
-      environment.onEpisodeEnd(clock.nowUs(), Object.fromEntries(run.counts.faults));
+      environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults));
       return !signal.aborted && !injector.hasLostNode && !endsAtStandstill(run) && isWithinLimits(played);
     },
   });

@@ -12,7 +12,7 @@ export async function checkHistory(run: RunContext): Promise<CheckResult[]> {
   const { recorder, progress, environment } = run;
   await run.keepingError(() => recorder.close());
   progress.enter('checking');
-  environment.onUse('checks');
+  environment.onUse?.('checks');
   const checks: CheckResult[] = [];
   for (const checker of run.checkers) {
     progress.say(checker.name);

@@ -115,7 +115,7 @@ export class Clients {
     clock.setTimer(EXPIRY_INTERVAL_US, expire);
     const listed = schedule?.operations;
     const draw = listedOperations(workload, schedule ?? {}, skip, (number, simpler) =>
-      environment.onDraw({ number, timeUs: clock.nowUs(), simpler }),
+      environment.onDraw?.({ number, timeUs: clock.nowUs(), simpler }),
     );
     if (options.nodeClients) {
       const newClient = (process: ProcessId, home: NodeId): Client => this.newClient(process, { timeoutMs, home });

@@ -53,11 +53,11 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
 
 /** Why the last phase could add nothing to `checks`, if so. */
 export function whyNoQuiescence(run: RunContext, checks: CheckResult[]): string | undefined {
-  const { limits, needsOnlyVerdict } = run.environment;
+  const { needsOnlyVerdict } = run.environment;
   const verdict = verdictOf(checks, undefined);
   if (run.error || run.cutOff.cut) return 'the run did not finish';
   if (run.commands) return 'Assay has no client in a run of test commands';
-  if (limits.afterLoadUs !== undefined) return 'the run was meant to end early';
+  if (run.cutOff.limits.afterLoadUs !== undefined) return 'the run was meant to end early';
   const [ofFeature] = run.hooks.ask('whyNoQuiescence');
   if (ofFeature) return ofFeature;
   const found = checks.flatMap(({ anomalies }) => anomalies);
