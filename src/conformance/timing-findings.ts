@@ -1,13 +1,15 @@
 import type { Anomaly, MarkedFinding } from '../core/contracts/checker.js';
+import type { MarkReason } from '../core/contracts/marks.js';
 import type { FaultEvent } from '../core/history/events.js';
 import { Timeline } from '../core/history/timeline.js';
 import type { NodeId } from '../core/kernel/ids.js';
+import { getOrAdd } from '../core/kernel/maps.js';
 import { type Micros, usFromMs } from '../core/kernel/units.js';
 import { hasTrait } from '../core/ports/fault-kinds.js';
 
 /**
  * A change of clock rate is recorded at most this long after it happens. Findings this close to the end of a trace are
- * dropped, because an interrupted run may lack the record of its last change.
+ * unproven, because an interrupted run may lack the record of its last change.
  */
 const PROBE_US = usFromMs(20);
 
@@ -27,9 +29,8 @@ export interface Span {
  * be after the finding, so findings are held until the trace ends.
  */
 export class TimingFindings<Finding extends Pick<Anomaly, 'title' | 'story'>> {
-  /** Number of findings that a fault explains. */
-  excused = 0;
-  private firstExcused: Anomaly | undefined;
+  /** For each reason, the first finding and their number. */
+  private readonly marks = new Map<MarkReason, { readonly first: Anomaly; times: number }>();
   private readonly timeline = new Timeline();
   private readonly held: { readonly span: Span; readonly finding: Finding }[] = [];
 
@@ -41,23 +42,33 @@ export class TimingFindings<Finding extends Pick<Anomaly, 'title' | 'story'>> {
   }
 
   add(span: Span, describe: () => Finding): void {
-    if (this.isSkewed(span)) this.excuse(span, describe);
+    if (this.isSkewed(span)) this.mark('timer-fault', span, describe);
     else if (this.held.length < KEPT) this.held.push({ span, finding: describe() });
   }
 
   /** Removes and returns the findings that no fault explains, in a trace that ends at `endUs`. */
   take(endUs: Micros): Finding[] {
-    return this.held.splice(0).flatMap(({ span, finding }) => (span.toUs + PROBE_US <= endUs ? [finding] : []));
+    return this.held.splice(0).flatMap(({ span, finding }) => {
+      if (span.toUs + PROBE_US <= endUs) return [finding];
+      this.mark('unrecorded', span, () => finding);
+      return [];
+    });
+  }
+
+  /** Number of findings that a fault explains. */
+  get excused(): number {
+    return this.marks.get('timer-fault')?.times ?? 0;
   }
 
   get marked(): MarkedFinding[] {
-    return this.firstExcused ? [{ ...this.firstExcused, reason: 'timer-fault', times: this.excused }] : [];
+    return [...this.marks].map(([reason, { first, times }]) => ({ ...first, reason, times }));
   }
 
-  private excuse(span: Span, describe: () => Finding): void {
-    if (this.excused++ > 0) return;
-    const { title, story } = describe();
-    this.firstExcused = { kind: 'early-or-late-timer', title, story, operations: [], ...span };
+  private mark(reason: MarkReason, span: Span, describe: () => Finding): void {
+    getOrAdd(this.marks, reason, () => {
+      const { title, story } = describe();
+      return { first: { kind: 'early-or-late-timer', title, story, operations: [], ...span }, times: 0 };
+    }).times++;
   }
 
   private isSkewed({ nodes, fromUs, toUs }: Span): boolean {

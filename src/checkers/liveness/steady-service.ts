@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import { type Anomaly, allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
@@ -277,7 +277,7 @@ class SteadyServiceChecker implements ProgressRule {
       // the fault that caused the violation.
       const summary =
         'The run was interrupted, so it is not known whether a fault had begun when clients were not served well.';
-      return { ...base, verdict: 'unknown', summary, anomalies: [] };
+      return { ...base, verdict: 'unknown', summary, ...allMarked(base, 'cut-off') };
     }
     if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
     const { length } = this.stallsUs;

@@ -151,15 +151,13 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
       steps.afterFault?.(event);
       duties.timing.afterFault(event);
     },
-    conclude: (budgetMs) =>
-      then(steps.conclude(budgetMs), (result) =>
-        withDuties({ ...result, ...markedIn([result, duties.timing]) }, duties),
-      ),
+    conclude: (budgetMs) => then(steps.conclude(budgetMs), (result) => withDuties(result, duties)),
   };
 }
 
-function withDuties(result: CheckResult, duties: Duties): CheckResult {
+function withDuties(ofSteps: CheckResult, duties: Duties): CheckResult {
   duties.finish();
+  const result = { ...ofSteps, ...markedIn([ofSteps, duties.timing]) };
   const { violations, unobserved } = duties;
   const facts = { ...result.facts, unobserved: Number(result.facts.unobserved) + unobserved };
   if (violations.total === 0) return { ...result, facts };

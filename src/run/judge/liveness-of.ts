@@ -62,7 +62,7 @@ export function livenessOf(
   const rules: Checker[] = runsCommands(run)
     ? [idleChecker(AVAILABILITY, 'Assay has no client in a run of test commands')]
     : [...liveness.rules];
-  if (system.steadiness && !steadiness && traits.virtualTime)
+  if (system.steadiness && !steadiness)
     rules.push(idleChecker('steady-service', `with these options, ${system.name} promises no steady service`));
   const guesses = system.guessesRoles?.(systemOptions);
   if (guesses && isLeaderless(run)) return { liveness, checkers: rules };

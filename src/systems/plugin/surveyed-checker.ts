@@ -1,4 +1,11 @@
-import { type Checker, type CheckResult, JUDGED_BY, markedIn, worstVerdict } from '../../core/contracts/checker.js';
+import {
+  allMarked,
+  type Checker,
+  type CheckResult,
+  JUDGED_BY,
+  markedIn,
+  worstVerdict,
+} from '../../core/contracts/checker.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import { Ignored } from '../../core/history/ignored.js';
 import type { TraceEvent } from '../../core/history/trace.js';
@@ -78,8 +85,10 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
     const missing = words.missing(protocol, complete?.anomalies ?? []);
     if (complete !== undefined && missing.length === 0) return executed(complete);
     const lack = `it never has ${missing.join(', ')}`;
-    const partial = checkPartial(lack);
-    const [refused] = complete?.anomalies ?? [];
+    const anomalies = complete?.anomalies ?? [];
+    const checked = checkPartial(lack);
+    const partial = { ...checked, ...markedIn([checked, allMarked({ anomalies }, 'unrecorded')]) };
+    const [refused] = anomalies;
     if (refused === undefined || partial.verdict === 'invalid') return partial;
     const doubt = `Possible violation of ${refused.kind}: ${refused.title}. The trace does not prove it, because ${lack}. If the nodes record everything, set \`complete: true\` in \`specification\`.`;
     return partial.verdict === 'valid'

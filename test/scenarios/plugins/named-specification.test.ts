@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { defineSystem, type Effect, type HostedNode, type System, type TraceStep } from 'assay/plugin';
 import { defineProtocol, defineSpecification, raft as raftOfSpec } from 'assay/spec';
 import { describe, expect, it } from 'vitest';
+import { nodeIds } from '../../../src/core/kernel/ids.js';
 import { recordedFile } from '../../../src/core/reading/recorded-file.js';
 import { check, run } from '../../../src/library.js';
 import { buildRunView } from '../../../src/results/report/run-view/build-run-view.js';
@@ -12,6 +13,7 @@ import { Storyteller } from '../../../src/results/story/storyteller.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { RecordedWords } from '../../../src/systems/plugin/recorded-words.js';
+import { expectToSurvive } from '../../support/later-trouble.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 import { restInTurn } from '../../support/turns.js';
@@ -96,6 +98,8 @@ describe("a user's Raft that names raft", () => {
       });
       expect(ofTrace(record)[0]?.anomalies[0]?.kind).toBe('VoteOnce');
       expect(ofTrace(await again())).toEqual(ofTrace(record));
+      const context = { nodes: nodeIds(15), options: smallRaft.options.parse(systemOptions), inOrder: true };
+      for (const checker of smallRaft.traceCheckers(context)) await expectToSurvive(checker, trace);
 
       const teller = new Storyteller({ checker: 'raft-partial', rule: 'VoteOnce' });
       for (const event of trace) teller.observe(event);
@@ -142,6 +146,7 @@ describe('a port of a reference that never records one kind of step', () => {
     const [result] = ofTrace(await runOf({ ...port, node }));
     expect(result).toMatchObject(expected);
     expect(result?.summary).toContain(`because it never has ${left}.`);
+    expect(result?.marked).toContainEqual(expect.objectContaining({ reason: 'unrecorded', nodes: expect.any(Array) }));
   });
 
   it('of raft, BecomeCandidate, gets the check of partial traces', async () => {

@@ -155,7 +155,7 @@ it('a majority must serve clients while a minority is paused', async () => {
 it('nothing is known about an interrupted run, because the event of a fault comes late', async () => {
   const [load, leader] = RUN as [RunEvent, RunEvent];
   const events = [load, leader, fault(900, 1000, 'inject', PAUSE), ...served(0, 9000), leads(3800, 'n2', 2)];
-  expect(await judge(...events)).toMatchObject({ verdict: 'unknown', anomalies: [] });
+  expect(await judge(...events)).toMatchObject({ verdict: 'unknown', anomalies: [], marked: [{ reason: 'cut-off' }] });
   expect((await judge(...events, phase(9000, 'heal'))).verdict).toBe('invalid');
 });
 
