@@ -19,7 +19,8 @@ export abstract class StepChecker implements Checker {
   readonly class = 'safety';
   private readonly pairing = new Pairing();
   private readonly anomalies: Anomaly[] = [];
-  private violations = 0;
+  /** Each operation counts once for each kind, however many others contradict it. */
+  private readonly blamed = new Set<string>();
 
   observe(event: RunEvent): void {
     if (!isOperation(event)) return;
@@ -42,14 +43,17 @@ export abstract class StepChecker implements Checker {
     before: readonly Step[],
     because: readonly string[] = [],
   ): void {
-    this.violations++;
+    const occurrence = `${kind} ${step.invoke.process} ${step.invoke.timeUs}`;
+    if (this.blamed.has(occurrence)) return;
+    this.blamed.add(occurrence);
     if (!isWorthListing(kind, this.anomalies, MAX_ANOMALIES)) return;
     this.anomalies.push({ kind, title: this.titleOf(what, step), ...storyOf(step, before, because) });
   }
 
   /** @param wrong what the summary of a violation begins with: "Wrong locks" */
   protected result(wrong: string, counts: Record<string, number>, ifNone: Outcome): CheckResult {
-    const { anomalies, violations } = this;
+    const { anomalies } = this;
+    const violations = this.blamed.size;
     const [worst] = anomalies;
     const others = violations > 1 ? ` (and ${count(violations - 1, 'more violation')})` : '';
     const outcome: Outcome = worst ? { verdict: 'invalid', summary: `${wrong}: ${worst.title}${others}.` } : ifNone;

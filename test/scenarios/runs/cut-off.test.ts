@@ -1,3 +1,4 @@
+import type { HostedNode } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
 import type { Checker } from '../../../src/core/contracts/checker.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
@@ -97,6 +98,30 @@ describe('a run that is cut off', () => {
       'no `class` is declared: mine. Only the whole run can confirm this: A write is missing.',
     );
     expect((await judged(true)).verdict).toBe('invalid');
+  });
+
+  it('at a crash still has the lock with two holders, and leads with it', async () => {
+    const raft = find('system', 'raft', catalogue.systems);
+    const hosted = raft.node as HostedNode;
+    const create: HostedNode['create'] = (context) => {
+      const protocol = hosted.create(context);
+      const step = protocol.step.bind(protocol);
+      protocol.step = (input, nowUs) => {
+        if (nowUs > 3_000_000) throw new Error('boom');
+        return step(input, nowUs);
+      };
+      return protocol;
+    };
+    let token = 0;
+    // Everybody gets the lock.
+    const invoke = async () => ({ type: 'ok', value: { lease: `l${++token}`, token, ttlMs: 2000 } }) as const;
+    const { needs: offers } = find('workload', 'lock', catalogue.workloads);
+    const systems = new Map([['raft', { ...raft, offers, node: { ...hosted, create }, client: () => ({ invoke }) }]]);
+    const given = { ...RAFT, nemeses: [], workload: 'lock', rate: 30, seed: 1 };
+    const record = await perform(given, { endsAtViolation: true }, { catalogue: { ...catalogue, systems } });
+    expect(record.cutOff?.reason).toBe('violation');
+    expect(record.narrative[0]).toMatch(/acquired it with token \d+, although the lease/);
+    expect(record.narrative.join(' ')).toContain('boom');
   });
 
   it('in real time records nothing further, and is no failure of the harness', async () => {

@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { checkEvents } from '../../../../src/checkers/check-events.js';
+import { leasedLocks } from '../../../../src/checkers/coordination/locks.js';
 import type { Workload } from '../../../../src/core/contracts/workload.js';
+import { Random } from '../../../../src/core/kernel/random.js';
 import lock from '../../../../workloads/lock.js';
 import registry from '../../../../workloads/registry.js';
 import watch from '../../../../workloads/watch.js';
@@ -8,6 +11,7 @@ import { PLANTED_BUGS } from '../../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../../support/coordination/simulated-run.js';
 import { sized } from '../../../support/nightly.js';
 import { sampled, seeds } from '../../../support/samples.js';
+import { done } from '../events.js';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = { registry, watch, lock };
 
@@ -31,6 +35,17 @@ describe.each([
     );
     for (const [situation, times] of reached) expect(times, situation).toBeGreaterThan(SCHEDULES);
   });
+
+  it('blames no correct server in a run that is cut off', async () => {
+    const { create, options } = WORKLOADS[workload] as Workload;
+    const isSound = fc.asyncProperty(fc.nat(), fc.nat(), async (seed, cut) => {
+      const { events } = simulateRun(WORKLOADS[workload] as Workload, seed);
+      const checkers = create({ options: options.parse({}), random: new Random(1), concurrency: 1 }).checkers();
+      const checks = await checkEvents(events.slice(0, cut % events.length), checkers, 1000);
+      expect(checks.flatMap(({ anomalies }) => anomalies)).toEqual([]);
+    });
+    await fc.assert(isSound, { numRuns: SCHEDULES });
+  });
 });
 
 describe.each(Object.entries(PLANTED_BUGS))('a server that %s', (_, { workload, kind, proxy }) => {
@@ -42,6 +57,21 @@ describe.each(Object.entries(PLANTED_BUGS))('a server that %s', (_, { workload, 
       expect(result.anomalies[0]?.story.join('\n')).toContain('This is the violation.');
     }
   });
+});
+
+it('a second holder of a lock is one violation, however often the first renews its lease', async () => {
+  const lease = (token: number) => ({ key: 'l', value: { lease: `l${token}`, token, ttlMs: 2000 } });
+  const renewals = [30, 40, 50].flatMap((ms) => done(ms, ms + 1, 0, 'renew', lease(1)));
+  const acquires = (ms: number, token: number) => done(ms, ms + 1, token, 'acquire', lease(token));
+  const [check] = await checkEvents(
+    [...acquires(0, 1), ...acquires(10, 2), ...renewals, ...acquires(90, 3)],
+    [leasedLocks()],
+    0,
+  );
+  expect(check?.anomalies.map(({ title }) => /with token \d/.exec(title)?.[0])).toEqual([
+    'with token 2',
+    'with token 3',
+  ]);
 });
 
 describe('a client that stands still for longer than its lease', () => {
