@@ -11,7 +11,6 @@ import { episodesIn } from '../results/store/run-record.js';
 import { caveatsOf, sumOfCaveats } from '../results/verdict/caveats.js';
 import { decisiveVerdict } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
-import { caveatRows } from '../results/words/describe-caveats.js';
 import { hasGuests, traitsOf } from '../run/catalogue/catalogue.js';
 import { HEADROOM_POLL_MS, Headroom } from '../run/machine/headroom.js';
 import type { Progress } from '../run/record/progress.js';
@@ -296,7 +295,7 @@ class Loop {
         const of = record.progress ? Math.max(number, record.progress.of) : 0;
         if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
       };
-      const prepared = { ...ledger.prepare(request), excused: caveatRows(caveatsOf(record)).marked };
+      const prepared = { ...ledger.prepare(request), excused: caveatsOf(record).counts };
       const onViolation = (violation: Violation): void => {
         begun.hasNewViolation ||= violation.failures.length > 0;
         this.tell(violation, prepared);

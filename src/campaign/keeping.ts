@@ -33,7 +33,7 @@ export interface Reading {
   readonly isExcused: boolean;
   /** Whether the run gets a folder. */
   readonly isKept: boolean;
-  /** Whether it gets one all the same, to show a marked finding. */
+  /** Whether it gets one all the same, to show a marked finding or a warning. */
   readonly isExample: boolean;
 }
 

@@ -21,7 +21,7 @@ export interface RunRequest {
    * A run that cannot be replayed always has a folder while it is in progress, and in a search until it is counted.
    */
   readonly keeps: 'always' | 'failed' | 'never' | { readonly unless: readonly Failure[] };
-  /** What the campaign has excused so far. A run with another marked finding is stored too, as its example. */
+  /** What the campaign has excused so far. A run with another marked finding or warning is stored too, as its example. */
   readonly excused?: readonly CaveatCount[] | undefined;
   /** Whether a replayable run writes its folder as it goes, so that keeping it takes no second execution. Default: false. */
   readonly isOnce?: boolean | undefined;

@@ -131,11 +131,14 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
 
 /** Names the entries of the offered file that no line has named, so that nobody accepts a failure unseen. */
 function unnamedLine(record: CampaignRecord, lines: readonly Line[]): Line {
-  const text = stripVTControlCharacters(lines.join(' '));
-  const wordsOf = (sentence: string) => ` ${sentence.replace(/[^\w-]+/g, ' ').trim()} `;
+  const wordsOf = (text: string) =>
+    ` ${stripVTControlCharacters(text)
+      .replace(/[^\w-]+/g, ' ')
+      .trim()} `;
+  const told = wordsOf(lines.join(' '));
   const names = offeredEntries(record)
     .slice(record.known?.failures.length ?? 0)
-    .filter((entry) => !wordsOf(text).includes(wordsOf(nameOf(entry))))
+    .filter((entry) => !told.includes(wordsOf(nameOf(entry))))
     .map((entry) => `${nameOf(entry)} (${entry.checker})`);
   return names.length > 0 && `The runs also had ${enumerated([...new Set(names)])}.`;
 }

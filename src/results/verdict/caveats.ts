@@ -71,9 +71,10 @@ export function sumOfCaveats(parts: readonly Caveats[]): Caveats {
   return { counts: [...sums.values()], checked: sumByName(parts.map(({ checked }) => checked)) };
 }
 
-/** Whether the checks have a marked finding of which the campaign still needs a stored run. */
+/** Whether the checks have a marked finding or a warning of which the campaign still needs a stored run. */
 export function lacksExample(counts: readonly CaveatCount[], checks: readonly Check[]): boolean {
-  return countMarked(checks).some((row) => {
+  return caveatsOfRun(checks, { title: '' }).counts.some((row) => {
+    if (row.reason === 'not-judged') return false;
     const sum = counts.find((each) => keyOf(each) === keyOf(row));
     return sum ? sum.example.runId === undefined : hasRoom(counts, row);
   });

@@ -107,6 +107,19 @@ describe('a hunt', () => {
     expect(lines).toContainEqual(expect.stringMatching(/^not judged: .*own in 1 of 2 runs/));
   });
 
+  it('stores one run of each warning', async () => {
+    const warned = [{ ...QUIET, caveat: 'warning' } as const];
+    const { record, lines } = await huntChecks([warned, warned]);
+    expect(storedRunsOf(record)).toHaveLength(1);
+    expect(lines).toContainEqual(expect.stringContaining(`${storedRunsOf(record)[0]}/report.html`));
+  });
+
+  it('does not tell a failure twice if its name has control codes', async () => {
+    const anomaly = { kind: 'odd', place: 'a \x1b[31mred one', title: 'it is odd', story: [], operations: [] };
+    const { lines } = await huntChecks([[{ ...QUIET, verdict: 'invalid', anomalies: [anomaly] }]]);
+    expect(lines.join('\n')).not.toContain('The runs also had');
+  });
+
   it('names the checks that --without-traces leaves out', async () => {
     const { lines } = await huntChecks([[QUIET]], {}, { traces: false });
     expect(lines).toContainEqual(expect.stringMatching(/^not judged: own[^;]* in 1 of 1 run/));
