@@ -23,5 +23,7 @@ export function explainsOutage({ marked, facts }: CheckResult, checker: string, 
 export function explainsAnswers({ marked, facts }: CheckResult, anomaly: Anomaly): boolean {
   if (anomaly.operations.length === 0) return false;
   if (!marked) return Number(facts.contradictions) > 0;
-  return marked.some(({ kind, fromUs = 0 }) => kind === 'contradiction' && fromUs <= periodOf(anomaly).toUs);
+  // A loss is dated by its updates, but only a later read proves it.
+  const provenUs = Math.max(periodOf(anomaly).toUs, ...anomaly.operations.map(({ invokeUs }) => invokeUs));
+  return marked.some(({ kind, fromUs = 0 }) => kind === 'contradiction' && fromUs <= provenUs);
 }
