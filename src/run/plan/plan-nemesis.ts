@@ -34,29 +34,29 @@ export interface PlannedNemesis {
   /** Mean pause between rounds. */
   readonly intervalMs: number;
   /** Number of rounds, apart from one that lasts to the end. Undefined: as many as fit into the run. */
-  readonly rounds?: number;
+  readonly rounds?: number | undefined;
   /** The event that each round waits for once the interval has passed. */
-  readonly cue?: Cue;
+  readonly cue?: Cue | undefined;
   /** With the cue `rare`: the only order of messages that counts. */
-  readonly order?: string;
+  readonly order?: string | undefined;
   /** The function whose entry each round waits for, or `any` or `rare`. */
-  readonly at?: { readonly name: string; readonly entry: number | undefined };
+  readonly at?: { readonly name: string; readonly entry: number | undefined } | undefined;
   /**
    * For a step in a sequence. `after`: the event that starts its single round. `until`: the event from which the
    * round's duration is counted.
    */
-  readonly after?: Exclude<RoundOptions['after'], 'none'>;
-  readonly until?: RoundOptions['until'];
+  readonly after?: Exclude<RoundOptions['after'], 'none'> | undefined;
+  readonly until?: RoundOptions['until'] | undefined;
   /** Whether its first round comes before the run's first operation. */
-  readonly beginsAtOnce?: true;
+  readonly beginsAtOnce?: true | undefined;
   /** The number of the only episode in which it plays. */
-  readonly episode?: number;
+  readonly episode?: number | undefined;
   /** Kinds of fault that it may inject. Empty for a default nemesis if the backend can inject none. */
   readonly kinds: readonly FaultKind[];
   /** Kinds of fault that it skips, because the backend cannot inject them. */
   readonly leftOut: readonly UnsupportedFault[];
   /** Options of the system that it changes when it restarts nodes. */
-  readonly upgrade?: OptionValues;
+  readonly upgrade?: OptionValues | undefined;
   /**
    * Whether one node must keep the old options during an upgrade, so that the other nodes can later be downgraded
    * again.
@@ -107,64 +107,70 @@ export function planNemesis(
   if (nemesis.damagesFiles?.(options) && !place.traits.virtualTime) throw cannotDamageFiles(`nemesis ${name}`);
   if (!isImpossible) nemesis.requireFit?.(options, abilities);
   if (!isImpossible) requireStage(place.system, nemesis.staysAt?.(options), `nemesis ${name}`);
-  const { interval, duration } = options as RoundOptions;
-  const episode = episodeOf(nemesis, options as RoundOptions);
-  const rounds = (hasOwn(nemesis, 'rounds') ? 0 : (options as RoundOptions).rounds) || (episode ? 1 : 0);
-  const spec = { name, options: asWritten(schema, given) };
-  const cue = cueOf(nemesis, options as RoundOptions, place);
-  const pace = { durationMs: duration, intervalMs: interval, ...(cue && { cue }), ...(rounds > 0 && { rounds }) };
-  const order = orderOf(nemesis, options as RoundOptions, cue);
+  const { interval: intervalMs, duration: durationMs } = options as RoundOptions;
+  const timing = timingOf(nemesis, options as RoundOptions);
+  const { episode, cue, order, after, until, rounds = episode && 1 } = timing;
+  requireEnding(nemesis, options, timing);
+  requireCue(nemesis, timing, place);
   const upgrade = planUpgrade(nemesis, options, place);
-  const needsOldNode = place.system.upgrades?.keepsMembers !== undefined;
-  const step = stepOf(nemesis, options as RoundOptions);
-  const at = isImpossible ? {} : atOf(nemesis, options as RoundOptions, abilities, place.traits.virtualTime);
-  const mayBeFirst = (episode ?? 1) === 1 && !(cue ?? step.after ?? at.at);
+  requireStep(nemesis, options, timing);
+  const at = isImpossible ? undefined : atOf(nemesis, timing, abilities, place.traits.virtualTime);
+  const mayBeFirst = (episode ?? 1) === 1 && !(cue ?? after ?? at);
+  const beginsAtOnce = (mayBeFirst && nemesis.beginsAtOnce?.(options, abilities)) || undefined;
   return {
     nemesis,
     options,
-    ...(upgrade && { upgrade }),
-    needsOldNode,
-    ...pace,
-    ...order,
-    ...step,
-    ...at,
-    ...(mayBeFirst && nemesis.beginsAtOnce?.(options, abilities) && { beginsAtOnce: true }),
-    ...(episode && { episode }),
+    durationMs,
+    intervalMs,
+    rounds,
+    episode,
+    cue,
+    order,
+    after,
+    until,
+    at,
+    beginsAtOnce,
+    upgrade,
+    needsOldNode: place.system.upgrades?.keepsMembers !== undefined,
     kinds,
     leftOut,
-    spec,
+    spec: { name, options: asWritten(schema, given) },
   };
 }
 
+/** The round options that are set. */
+type Timing = { readonly [Name in keyof RoundOptions]?: Exclude<RoundOptions[Name], 'none'> };
+
+function timingOf(nemesis: Nemesis, options: RoundOptions): Timing {
+  const isSet = ([name, value]: [string, unknown]) => !hasOwn(nemesis, name) && value !== 'none' && value !== 0;
+  return Object.fromEntries(Object.entries(options).filter(isSet));
+}
+
 /** @throws AssayError `bad-option` for a fault that would outlast its episode */
-function episodeOf(nemesis: Nemesis, options: RoundOptions): number | undefined {
-  if (options.episode === 0 || hasOwn(nemesis, 'episode')) return undefined;
-  if (!nemesis.lasts?.(options)) return options.episode;
+function requireEnding(nemesis: Nemesis, options: PlannedNemesis['options'], { episode }: Timing): void {
+  if (episode === undefined || !nemesis.lasts?.(options)) return;
   const message = `nemesis ${nemesis.name} cannot play in an episode with these options: its last fault is never healed`;
   throw new AssayError('bad-option', message, 'Leave out "episode".');
 }
 
-/** @throws AssayError `bad-option` for options that do not go together */
-function stepOf(nemesis: Nemesis, options: RoundOptions): Pick<PlannedNemesis, 'after' | 'until'> {
-  const given = <Name extends 'after' | 'until' | 'cue' | 'rounds'>(name: Name) =>
-    hasOwn(nemesis, name) || options[name] === 'none' || options[name] === 0 ? undefined : options[name];
-  const [after, until] = [given('after'), given('until')];
+/** @throws AssayError `bad-option` for options of a sequence that do not go together */
+function requireStep(nemesis: Nemesis, options: PlannedNemesis['options'], timing: Timing): void {
   const owner = `nemesis ${nemesis.name}`;
-  if (after === undefined || after === 'none') {
-    if (until === undefined) return {};
+  if (timing.after === undefined) {
+    if (timing.until === undefined) return;
     throw new AssayError('bad-option', `option "until" of ${owner} needs a sequence`, 'Add after=calm.');
   }
-  if (after === 'episode') requireAuditable(nemesis, options);
-  const other = (['cue', 'rounds'] as const).find((name) => given(name) !== undefined);
-  if (other === undefined) return { after, ...(until && { until }) };
+  if (timing.after === 'episode') requireAuditable(nemesis, options, timing);
+  const other = (['cue', 'rounds'] as const).find((name) => timing[name] !== undefined);
+  if (other === undefined) return;
   const message = `${owner} cannot have both "after" and "${other}": a step of a sequence plays one round, in its turn`;
   throw new AssayError('bad-option', message, `Leave out "${other}".`);
 }
 
 /** @throws AssayError `bad-option` unless the nemesis can play in the audit of an episode */
-function requireAuditable(nemesis: Nemesis, options: RoundOptions): void {
+function requireAuditable(nemesis: Nemesis, options: PlannedNemesis['options'], { episode }: Timing): void {
   const owner = `nemesis ${nemesis.name} with after=episode`;
-  if (!episodeOf(nemesis, options)) throw new AssayError('bad-option', `${owner} needs its episode`, 'Add episode=1.');
+  if (!episode) throw new AssayError('bad-option', `${owner} needs its episode`, 'Add episode=1.');
   if (nemesis.needs(options).every((kind) => hasTrait(kind, 'kills') || kind === 'disk-slow')) return;
   throw new AssayError(
     'bad-option',
@@ -189,42 +195,32 @@ function hasOwn({ options }: Nemesis, option: string): boolean {
   return option in options.shape && option !== 'interval' && option !== 'duration';
 }
 
-function cueOf(nemesis: Nemesis, { cue }: RoundOptions, { run, traits, system }: UpgradedRun): Cue | undefined {
-  if (cue === 'none' || hasOwn(nemesis, 'cue')) return undefined;
-  if ((DISK_CUES.includes(cue) || cue === 'hold') && !areGuests(system, traits)) {
-    const message = `nemesis ${nemesis.name} cannot wait for cue=${cue}: only guests in the simulator show their disk steps`;
-    throw new AssayError('unsupported', message, 'Try cue=ack.');
+function requireCue({ name }: Nemesis, { cue, order }: Timing, { run, traits, system }: UpgradedRun): void {
+  const cannot = `nemesis ${name} cannot wait for cue=${cue}`;
+  if (cue && (DISK_CUES.includes(cue) || cue === 'hold') && !areGuests(system, traits))
+    throw new AssayError(
+      'unsupported',
+      `${cannot}: only guests in the simulator show their disk steps`,
+      'Try cue=ack.',
+    );
+  if (cue && cue !== 'ack' && !traits.seesMessages) {
+    const message = `${cannot}: backend ${run.backend} does not read the nodes' messages`;
+    throw new AssayError('unsupported', message, 'Try cue=ack, or --backend sim.');
   }
-  if (cue === 'ack' || traits.seesMessages) return cue;
-  throw new AssayError(
-    'unsupported',
-    `nemesis ${nemesis.name} cannot wait for cue=${cue}: backend ${run.backend} does not read the nodes' messages`,
-    'Try cue=ack, or --backend sim.',
-  );
+  if (order !== undefined && cue !== 'rare')
+    throw new AssayError('bad-option', `option "order" of nemesis ${name} needs its cue`, 'Add cue=rare.');
 }
 
-function orderOf(nemesis: Nemesis, { order }: RoundOptions, cue: Cue | undefined): Pick<PlannedNemesis, 'order'> {
-  if (order === undefined || hasOwn(nemesis, 'order')) return {};
-  if (cue === 'rare') return { order };
-  throw new AssayError('bad-option', `option "order" of nemesis ${nemesis.name} needs its cue`, 'Add cue=rare.');
-}
-
-function atOf(
-  nemesis: Nemesis,
-  options: RoundOptions,
-  abilities: Abilities,
-  virtualTime: boolean,
-): Pick<PlannedNemesis, 'at'> {
-  const given = <Name extends 'at' | 'entry' | 'cue' | 'after'>(name: Name) =>
-    hasOwn(nemesis, name) || options[name] === 'none' ? undefined : options[name];
-  const [name, entry, owner] = [given('at'), given('entry'), `nemesis ${nemesis.name}`];
+function atOf(nemesis: Nemesis, timing: Timing, abilities: Abilities, virtualTime: boolean): PlannedNemesis['at'] {
+  const { at: name, entry } = timing;
+  const owner = `nemesis ${nemesis.name}`;
   if (entry !== undefined && (name === undefined || name === 'any'))
     throw new AssayError('bad-option', `option "entry" of ${owner} needs a function`, 'Add at=NAME.');
-  if (name === undefined) return {};
-  const other = (['cue', 'after'] as const).find((each) => given(each) !== undefined);
+  if (name === undefined) return undefined;
+  const other = (['cue', 'after'] as const).find((each) => timing[each] !== undefined);
   if (other)
     throw new AssayError('bad-option', `${owner} cannot wait for both "at" and "${other}"`, 'Leave out one of them.');
-  if (hasThreads(abilities)) return { at: { name, entry } };
+  if (hasThreads(abilities)) return { name, entry };
   throw new AssayError(
     'unsupported',
     `${owner} cannot wait for at=${name}: ${NO_FUNCTIONS}`,
