@@ -7,13 +7,13 @@ export interface ActiveFault {
   undo: InjectedFault['undo'];
 }
 
-/** Wraps an active fault with the result of its first probe. `undo` is idempotent. */
-export function injected(active: ActiveFault, probe: ProbeResult): InjectedFault {
+/** A fault in force, with the result of its first probe. `undo` runs once; a second call gets the first call's answer. */
+export function injected(probe: ProbeResult, undo: InjectedFault['undo']): InjectedFault {
   let undone: Promise<ProbeResult> | undefined;
   return {
     probe,
     undo: (onJoining) => {
-      undone ??= active.undo(onJoining);
+      undone ??= undo(onJoining);
       return undone;
     },
   };

@@ -5,22 +5,19 @@ import type { Ability } from '../core/ports/faults.js';
 import type { ProbeResult } from '../core/ports/probe.js';
 import type { Reply } from '../core/ports/requests.js';
 import type { Behaviour, TraitorPlan, Treason } from '../core/ports/traitors.js';
+import { ABLE, unable } from './ability.js';
 
 /** Whether this system's nodes can follow a traitor's script, on a backend that can run the system. */
 export function byzantineAbility(system: System): Ability {
   const { name } = system;
   const { hosted } = nodeTraitsOf(system);
   if (!hosted) {
-    return {
-      able: false,
-      reason: `only the simulator can run two copies of a node of ${name} under one address, or copy its disk at one instant. Try --backend sim`,
-    };
+    return unable(
+      `only the simulator can run two copies of a node of ${name} under one address, or copy its disk at one instant. Try --backend sim`,
+    );
   }
-  if (hosted.corruptible) return { able: true };
-  return {
-    able: false,
-    reason: `the nodes of ${name} cannot become traitors: its protocol tolerates crashes, not Byzantine faults`,
-  };
+  if (hosted.corruptible) return ABLE;
+  return unable(`the nodes of ${name} cannot become traitors: its protocol tolerates crashes, not Byzantine faults`);
 }
 
 /** @throws AssayError `unsupported` if a hosted node has no script for the behaviour */

@@ -1,23 +1,14 @@
-import type { System } from '../core/contracts/system.js';
 import { leads } from '../core/history/leads.js';
 import { invariant } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
-import type { Ability } from '../core/ports/faults.js';
 import type { ProbeResult } from '../core/ports/probe.js';
 import { askLeader, type LeaderPorts } from './ask-leader.js';
 import { PATIENCE_MS } from './patience.js';
 
 /** The result of undoing a transfer. */
 export const NOTHING_TO_UNDO: ProbeResult = { confirmed: true, detail: 'nothing to undo' };
-
-/** Whether the leader of this system can be asked to hand its leadership over, on a backend that can run the system. */
-export function transferAbility({ name, transferLeadership }: System): Ability {
-  return transferLeadership === undefined
-    ? { able: false, reason: `the adapter of ${name} has no \`transferLeadership\`` }
-    : { able: true };
-}
 
 /** How long the target may take to become leader after the request was accepted, and how often it is asked. */
 const TAKE_OVER_MS = { most: 5000, poll: 50 } as const;

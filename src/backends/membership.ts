@@ -1,7 +1,5 @@
-import type { System } from '../core/contracts/system.js';
 import { invariant } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
-import type { Ability } from '../core/ports/faults.js';
 import type { ChangeStage, MembershipChange, MembershipReply } from '../core/ports/membership.js';
 import type { ProbeResult } from '../core/ports/probe.js';
 import { askLeader, type LeaderPorts } from './ask-leader.js';
@@ -28,13 +26,6 @@ export interface MemberServer {
    * still does not count as a crash.
    */
   staysOutside(): Promise<void>;
-}
-
-/** Whether the leader of this system can be asked to change the membership, on a backend that can run the system. */
-export function membershipAbility({ name, changeMembership }: System): Ability {
-  return changeMembership === undefined
-    ? { able: false, reason: `the adapter of ${name} has no \`changeMembership\`` }
-    : { able: true };
 }
 
 /**

@@ -13,6 +13,9 @@ export const PATIENCE_MS: Readonly<Record<'membership' | 'transfer' | 'restart' 
   probe: 10_000,
 };
 
+/** Longest wait for a real node's status during the run. A client library may wait forever for a paused server. */
+export const STATUS_TIMEOUT_MS = 3000;
+
 export interface PatiencePorts {
   readonly clock: Clock;
   /**

@@ -1,6 +1,7 @@
 import { defaultBackendOf, nodeTraitsOf } from '../core/contracts/node-traits.js';
 import type { Abilities, System } from '../core/contracts/system.js';
 import { FAULT_KINDS } from '../core/ports/fault-kinds.js';
+import { unable } from './ability.js';
 
 /** Explains why a backend cannot run the system: what kind of nodes it has, and which backend can run them. */
 export function runsElsewhere(system: System): { readonly what: string; readonly wayOut: string } {
@@ -21,5 +22,5 @@ export function whyElsewhere(system: System): string {
 
 /** The abilities of a backend that cannot run a system. */
 export function unableAtAll(reason: string): Abilities {
-  return Object.fromEntries(FAULT_KINDS.map((kind) => [kind, { able: false, reason }])) as Abilities;
+  return Object.fromEntries(FAULT_KINDS.map((kind) => [kind, unable(reason)])) as Abilities;
 }

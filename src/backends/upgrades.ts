@@ -2,6 +2,7 @@ import type { System } from '../core/contracts/system.js';
 import { describeOptions, type OptionValues } from '../core/contracts/upgrades.js';
 import type { Ability, FaultKind } from '../core/ports/faults.js';
 import type { ProbeResult } from '../core/ports/probe.js';
+import { ABLE, unable } from './ability.js';
 import type { ClusterOptions } from './cluster.js';
 
 /**
@@ -10,10 +11,10 @@ import type { ClusterOptions } from './cluster.js';
  * @param wanted the kinds of fault that the run injects
  */
 export function upgradeAbility({ name, upgrades }: System, wanted: readonly FaultKind[] = []): Ability {
-  if (upgrades === undefined) return { able: false, reason: `the adapter of ${name} has no \`upgrades\`` };
+  if (upgrades === undefined) return unable(`the adapter of ${name} has no \`upgrades\``);
   const { keepsMembers } = upgrades;
-  if (keepsMembers === undefined || !wanted.includes('remove-member')) return { able: true };
-  return { able: false, reason: `cannot be combined with the membership nemesis: ${keepsMembers}` };
+  if (keepsMembers === undefined || !wanted.includes('remove-member')) return ABLE;
+  return unable(`cannot be combined with the membership nemesis: ${keepsMembers}`);
 }
 
 /**

@@ -3,15 +3,13 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import { hasTrait, kindsWith } from '../../core/ports/fault-kinds.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
+import { ABLE, throughAdapter, unable } from '../ability.js';
 import { byzantineAbility } from '../byzantine.js';
-import { transferAbility } from '../leadership-transfer.js';
-import { membershipAbility } from '../membership.js';
 import { isWithin } from '../ties/volume-owners.js';
 import { upgradeAbility } from '../upgrades.js';
 import { DATA_DIR } from './containers/first-files.js';
 import { serverOf } from './server.js';
 
-const ABLE: Ability = { able: true };
 /** Faults that a library in the server's process injects. */
 export const OF_LIBRARIES: readonly FaultKind[] = ['clock-jump', 'disk-slow'];
 
@@ -32,8 +30,8 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     'bit-flip': ABLE,
     'clock-jump': ABLE,
     'clock-rate': ABLE,
-    'transfer-leadership': transferAbility(system),
-    'remove-member': membershipAbility(system),
+    'transfer-leadership': throughAdapter(system, 'transferLeadership'),
+    'remove-member': throughAdapter(system, 'changeMembership'),
     upgrade: upgradeAbility(system, wanted),
     byzantine: byzantineAbility(system),
     delay: ABLE,
@@ -108,8 +106,4 @@ function sharedDataVolume(system: System): string | undefined {
     const isShared = system.companions !== undefined || all.some((other) => other.name === name && other.id !== id);
     return isShared && (isWithin(data, folder) || isWithin(folder, data));
   })?.name;
-}
-
-export function unable(reason: string): Ability {
-  return { able: false, reason };
 }

@@ -3,9 +3,10 @@ import { type Abilities, imageOf, namedImageOf, type System } from '../../core/c
 import { REAL_TIME_TRAITS } from '../../core/contracts/traits.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
+import { unable } from '../ability.js';
 import type { Backend, Cluster, ClusterOptions } from '../cluster.js';
 import { unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
-import { abilitiesFor, needsOwnDisk, OF_LIBRARIES, unable } from './abilities.js';
+import { abilitiesFor, needsOwnDisk, OF_LIBRARIES } from './abilities.js';
 import { serverOf } from './server.js';
 
 /**

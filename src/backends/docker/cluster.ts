@@ -21,11 +21,12 @@ import { SDK_LIBRARY } from '../assertions/sdk-files.js';
 import type { Cluster, ResolvedClusterOptions } from '../cluster.js';
 import { type LogLine, plainText } from '../crashes/log-line.js';
 import { httpRequests } from '../http-requests.js';
+import { STATUS_TIMEOUT_MS } from '../patience.js';
 import { RunClock } from '../run-clock.js';
 import { saveDataFiles, saveLog } from '../saved-log.js';
-import { STATUS_TIMEOUT_MS, statusWithin } from '../status-within.js';
 import type { TiedMachine } from '../ties/machines.js';
 import { startInOrder } from '../ties/start-order.js';
+import { within } from '../within.js';
 import { stepsReader, stepsSink } from '../written-steps.js';
 import { abilitiesFor } from './abilities.js';
 import { DockerCompanion } from './companion.js';
@@ -429,7 +430,7 @@ export class DockerCluster implements Cluster {
       onNote(`${node.id} left no trace`);
       return;
     }
-    const { unreadable } = await readTrace({ node: node.id, pieces, offsetUs, onTrace });
+    const unreadable = await readTrace({ node: node.id, pieces, offsetUs, onTrace });
     if (unreadable > 0) onNote(`${unreadable} lines of ${node.id}'s trace cannot be read`);
   }
 
@@ -553,7 +554,8 @@ export class DockerCluster implements Cluster {
   private async statusWithin(limitMs: number, requests: Requests, node: NodeId): Promise<NodeStatus> {
     const { system } = this.options;
     if (system.lacksStatus) return { up: await this.listens(node) };
-    return await statusWithin(limitMs, system.status(requests, node, this.nodes, this.address));
+    const status = system.status(requests, node, this.nodes, this.address);
+    return await within(this.clock, usFromMs(limitMs), status, () => ({ up: false }));
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { System } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { nodeIds } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { Random } from '../../core/kernel/random.js';
 import { OF_LIBRARIES } from './abilities.js';
 import { imageId } from './containers/image-pull.js';
@@ -25,9 +26,7 @@ export async function whyNoLibraries(
 ): Promise<string | undefined> {
   const { server } = await imagesOf(engine, system, () => undefined, [options]);
   const key = JSON.stringify([engine.name, system.name, await imageId(engine, server.tag)]);
-  const answer = answers.get(key) ?? tryLibraries(engine, system, options);
-  answers.set(key, answer);
-  const reason = await answer;
+  const reason = await getOrAdd(answers, key, () => tryLibraries(engine, system, options));
   return reason && `the library for it does not reach the server of the image ${name}: ${reason}`;
 }
 

@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { orUndefined } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /** One reading of the clock of the nodes' machine, taken between `askedUs` and `answeredUs` of the harness's clock. */
@@ -25,11 +26,6 @@ export class ClockOffset {
   get offsetUs(): Micros | undefined {
     return this.best && Math.round(this.best.machineUs - (this.best.askedUs + this.best.answeredUs) / 2);
   }
-
-  /** The largest possible error of `offsetUs`. */
-  get doubtUs(): Micros {
-    return this.best ? Math.ceil(roundTripUs(this.best) / 2) : Number.POSITIVE_INFINITY;
-  }
 }
 
 function roundTripUs({ askedUs, answeredUs }: ClockReading): Micros {
@@ -52,7 +48,7 @@ async function* linesOf(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<{ tex
 /**
  * Reads a node's trace file and converts its times to the run's time.
  *
- * @returns the number of events, and of unreadable lines. A torn last line does not count as unreadable: the node had
+ * @returns the number of unreadable lines. A torn last line does not count as unreadable: the node had
  * not yet sent anything that depended on it.
  */
 export async function readTrace(options: {
@@ -60,31 +56,16 @@ export async function readTrace(options: {
   readonly pieces: AsyncIterable<Uint8Array>;
   readonly offsetUs: Micros;
   readonly onTrace: (event: TraceEvent) => void;
-}): Promise<{ readonly steps: number; readonly unreadable: number }> {
+}): Promise<number> {
   const { node, pieces, offsetUs, onTrace } = options;
-  let steps = 0;
   let unreadable = 0;
   for await (const { text, isWhole } of linesOf(pieces)) {
-    const event = parse(text);
-    if (event && event.node === node) {
-      steps++;
-      onTrace({ ...event, timeUs: event.timeUs - offsetUs });
-    } else if (isWhole) {
-      unreadable++;
-    }
-  }
-  return { steps, unreadable };
-}
-
-function parse(text: string): TraceEvent | undefined {
-  try {
-    const json: unknown = JSON.parse(text);
-    if (typeof json !== 'object' || json === null) return undefined;
-    if (!('kind' in json) || json.kind !== 'trace' || !('timeUs' in json) || typeof json.timeUs !== 'number') return;
     // No validation is needed: the same version of our own node program wrote this line, since the image's tag is a
     // digest of the program.
-    return json as TraceEvent;
-  } catch {
-    return undefined;
+    const event = orUndefined<TraceEvent | null>(() => JSON.parse(text));
+    const isStep = event?.kind === 'trace' && typeof event.timeUs === 'number' && event.node === node;
+    if (isStep) onTrace({ ...event, timeUs: event.timeUs - offsetUs });
+    else if (isWhole) unreadable++;
   }
+  return unreadable;
 }

@@ -1,7 +1,5 @@
 import type { Abilities } from '../../core/contracts/system.js';
-import type { Ability } from '../../core/ports/faults.js';
-
-const ABLE: Ability = { able: true };
+import { ABLE, unable } from '../ability.js';
 
 /** @param whyNoClockJumps undefined if clock jumps work */
 export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
@@ -32,8 +30,4 @@ export function abilitiesFor(whyNoClockJumps: string | undefined): Abilities {
     'slow-apply': unable('such nodes have no request to slow their state machine'),
     reset: unable('the nodes talk through Assay, without connections'),
   };
-}
-
-function unable(reason: string): Ability {
-  return { able: false, reason };
 }

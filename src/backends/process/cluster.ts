@@ -4,7 +4,7 @@ import type { Exchange, LineProtocol } from '../../core/contracts/program.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import type { Micros } from '../../core/kernel/units.js';
+import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Faults } from '../../core/ports/faults.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import { isSdkNotice } from '../assertions/sdk-files.js';
@@ -15,9 +15,10 @@ import type { Limits } from '../lines/limits.js';
 import { SavedFiles } from '../lines/saved-files.js';
 import { lateClients } from '../network/late-clients.js';
 import { LateRequests } from '../network/late-requests.js';
+import { STATUS_TIMEOUT_MS } from '../patience.js';
 import { RunClock } from '../run-clock.js';
 import { saveLog } from '../saved-log.js';
-import { STATUS_TIMEOUT_MS, statusWithin } from '../status-within.js';
+import { within } from '../within.js';
 import { abilitiesFor } from './abilities.js';
 import { Carrier } from './carrier.js';
 import type { Command } from './command.js';
@@ -126,7 +127,7 @@ export class ProcessCluster implements Cluster {
     if (!this.machines.get(node)?.isRunning) return { up: false };
     if (this.options.system.lacksStatus) return { up: true };
     const status = this.options.system.status(this.exchange.requests, node, this.nodes, this.address);
-    return await statusWithin(STATUS_TIMEOUT_MS, status);
+    return await within(this.clock, usFromMs(STATUS_TIMEOUT_MS), status, () => ({ up: false }));
   }
 
   lagUs(): Micros {

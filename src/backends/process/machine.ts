@@ -4,6 +4,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
 import type { Finding } from '../lines/findings.js';
+import { oneAtATime } from '../one-at-a-time.js';
 import { endOfLog } from './log-end.js';
 import { NodeProcess, type ProcessEnd, type ProcessPorts } from './node-process.js';
 import { continueTree, type Signalled, stopTree, type TreeMarks } from './tree/process-tree.js';
@@ -26,7 +27,7 @@ export class Machine {
   /** Resolves when the end of the last process has been dealt with. */
   private gone: Promise<void> = Promise.resolve();
   /** Serializes changes to the process. */
-  private changes: Promise<unknown> = Promise.resolve();
+  private readonly inTurn = oneAtATime();
   private readonly faults = { down: 0, paused: 0 };
   private wantsProcess = true;
   private wasReady = false;
@@ -135,12 +136,6 @@ export class Machine {
     if (this.faults.down > 0) return 'another fault keeps it down';
     if (this.faults.paused > 0) return 'still paused by another fault';
     return this.tree ? 'it runs already' : 'stays down: its process had crashed before';
-  }
-
-  private inTurn<T>(change: () => Promise<T>): Promise<T> {
-    const result = this.changes.then(change);
-    this.changes = result.catch(() => {});
-    return result;
   }
 
   private onEnd(process: NodeProcess, end: ProcessEnd): void {

@@ -1,9 +1,8 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
+import { ABLE, throughAdapter, unable } from '../ability.js';
 import { byzantineAbility } from '../byzantine.js';
-import { transferAbility } from '../leadership-transfer.js';
-import { membershipAbility } from '../membership.js';
 import { upgradeAbility } from '../upgrades.js';
 
 interface Known {
@@ -23,50 +22,37 @@ export function abilitiesFor(
 ): Abilities {
   const { hosted, program, guest, image } = nodeTraitsOf(system);
   const server = program ?? guest ?? image;
-  const unnoticed: Ability = {
-    able: false,
-    reason: `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files a node must detect it`,
-  };
-  const ability: Ability = { able: true };
+  const unnoticed = unable(
+    `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files a node must detect it`,
+  );
   const copies: Ability =
     program && !program.knowsTraitors
-      ? {
-          able: false,
-          reason: `the protocol of ${system.name} cannot tell twins apart: its node lacks \`knowsTraitors\``,
-        }
+      ? unable(`the protocol of ${system.name} cannot tell twins apart: its node lacks \`knowsTraitors\``)
       : { able: true, onlyCopies: true };
   return {
-    cut: ability,
-    kill: ability,
-    pause: hasThreads ? { able: true, ofThreads: true } : ability,
-    power: ability,
-    'disk-full': ability,
-    'disk-slow': ability,
-    'disk-unreadable': ability,
-    'bit-flip': server && server.checksummedFiles === undefined ? unnoticed : ability,
-    'clock-jump': ability,
-    'clock-rate': ability,
-    'transfer-leadership': transferAbility(system),
-    'remove-member': membershipAbility(system),
+    cut: ABLE,
+    kill: ABLE,
+    pause: hasThreads ? { able: true, ofThreads: true } : ABLE,
+    power: ABLE,
+    'disk-full': ABLE,
+    'disk-slow': ABLE,
+    'disk-unreadable': ABLE,
+    'bit-flip': server && server.checksummedFiles === undefined ? unnoticed : ABLE,
+    'clock-jump': ABLE,
+    'clock-rate': ABLE,
+    'transfer-leadership': throughAdapter(system, 'transferLeadership'),
+    'remove-member': throughAdapter(system, 'changeMembership'),
     upgrade: upgradeAbility(system, wanted),
     byzantine: hosted ? byzantineAbility(system) : copies,
-    delay: ability,
-    loss: ability,
-    duplicate: ability,
-    reorder: ability,
-    'disk-error': ability,
-    'slow-apply': system.slowApply
-      ? ability
-      : { able: false, reason: `the adapter of ${system.name} has no \`slowApply\`` },
-    reset:
-      (lacksTcp ?? hosted)
-        ? { able: false, reason: `the nodes of ${system.name} exchange messages, without connections` }
-        : ability,
+    delay: ABLE,
+    loss: ABLE,
+    duplicate: ABLE,
+    reorder: ABLE,
+    'disk-error': ABLE,
+    'slow-apply': throughAdapter(system, 'slowApply'),
+    reset: (lacksTcp ?? hosted) ? unable(`the nodes of ${system.name} exchange messages, without connections`) : ABLE,
     'late-requests': opensConnections
-      ? {
-          able: false,
-          reason: `the clients of ${system.name} use their own connections, where requests cannot be delayed`,
-        }
-      : ability,
+      ? unable(`the clients of ${system.name} use their own connections, where requests cannot be delayed`)
+      : ABLE,
   };
 }

@@ -1,3 +1,5 @@
+import { invariant } from './errors.js';
+
 interface Table<Key, Item> {
   get(key: Key): Item | undefined;
   set(key: Key, item: Item): unknown;
@@ -10,6 +12,13 @@ export function getOrAdd<Key, Item>(map: Table<Key, Item>, key: NoInfer<Key>, ma
     item = make();
     map.set(key, item);
   }
+  return item;
+}
+
+/** The item with this key, which the map must have. */
+export function lookUp<Item>(map: ReadonlyMap<string, Item>, key: string): Item {
+  const item = map.get(key);
+  invariant(item !== undefined, () => `no ${key} among ${[...map.keys()].join(', ')}`);
   return item;
 }
 

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { AfterStarts } from '../../backends/after-starts.js';
 import { hasName } from '../../backends/docker/containers/data-files.js';
+import { STATUS_TIMEOUT_MS } from '../../backends/patience.js';
 import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
-import { STATUS_TIMEOUT_MS } from '../../backends/status-within.js';
 import { within } from '../../backends/within.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import { type ContainerNode, forNode } from '../../core/contracts/system.js';

@@ -20,17 +20,12 @@ export async function ensureAdapterImage(
 ): Promise<string> {
   const name = repositoryOf(system);
   const on = (base: string) => ({ name, basis: [base], arguments: { [TOOLS_ARGUMENT]: base } });
-  const explained = (source: string, steps?: readonly string[]) => (error: unknown) => {
-    if (!(error instanceof BuildFailure)) throw error;
-    const { step, message, lines } = error;
-    const where = step ? ` at the step "${steps?.[step.index ?? -1] ?? step.instruction}"` : '';
-    throw new AssayError(
-      'image-build',
-      `The image of ${system} could not be built: it failed${where}: ${message}\n${lines.join('\n')}`,
+  const explained = (source: string, steps?: readonly string[]) =>
+    explainFailure(
+      system,
       `Correct ${source}. To try the steps by hand: docker run --rm -it --user root ${tools} bash`,
-      { cause: error },
+      steps,
     );
-  };
   if (!('dockerfile' in image)) {
     const { dockerfile, steps, files } = recipeBuild(system, image);
     const build = { ...on(tools), files: [{ name: 'Dockerfile', content: dockerfile }, ...files] };
@@ -59,15 +54,19 @@ export async function ensureOwnBuild(
   const context = localPath(build.context);
   const path = dockerfileOf(system, { dockerfile: resolve(context, dockerfile) });
   const settings = { name: repositoryOf(name), basis: [JSON.stringify([target, args])], arguments: args };
-  try {
-    return (await ensureDockerfileBuilt(engine, path, { ...settings, context, ...(target && { target }) }, onProgress))
-      .tag;
-  } catch (error) {
+  const built = ensureDockerfileBuilt(engine, path, { ...settings, context, ...(target && { target }) }, onProgress);
+  return (await built.catch(explainFailure(system, `Correct ${path}.`))).tag;
+}
+
+/** @param steps what each instruction does, if Assay wrote the Dockerfile */
+function explainFailure(system: string, wayOut: string, steps?: readonly string[]): (error: unknown) => never {
+  return (error) => {
     if (!(error instanceof BuildFailure)) throw error;
-    const where = error.step ? ` at the step "${error.step.instruction}"` : '';
-    const what = `The image of ${system} could not be built: it failed${where}: ${error.message}`;
-    throw new AssayError('image-build', [what, ...error.lines].join('\n'), `Correct ${path}.`, { cause: error });
-  }
+    const { step, message, lines } = error;
+    const where = step ? ` at the step "${steps?.[step.index ?? -1] ?? step.instruction}"` : '';
+    const what = `The image of ${system} could not be built: it failed${where}: ${message}`;
+    throw new AssayError('image-build', [what, ...lines].join('\n'), wayOut, { cause: error });
+  };
 }
 
 function repositoryOf(name: string): string {

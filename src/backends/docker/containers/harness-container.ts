@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type Docker from 'dockerode';
-import { type Engine, hasStatus } from '../engine/engine.js';
+import { type Engine, unlessMissing } from '../engine/engine.js';
 
 /**
  * Finds the container whose network the harness uses. Undefined if the harness does not run in a container of this
@@ -17,13 +17,8 @@ export async function harnessContainer(engine: Engine): Promise<Docker.Container
   return undefined;
 }
 
-export async function inspectContainer(engine: Engine, id: string): Promise<Docker.ContainerInspectInfo | undefined> {
-  try {
-    return await engine.ask(`inspect the container ${id}`, (docker) => docker.getContainer(id).inspect());
-  } catch (error) {
-    if (hasStatus(error, 404)) return undefined;
-    throw error;
-  }
+export function inspectContainer(engine: Engine, id: string): Promise<Docker.ContainerInspectInfo | undefined> {
+  return unlessMissing(engine.ask(`inspect the container ${id}`, (docker) => docker.getContainer(id).inspect()));
 }
 
 /**

@@ -1,6 +1,6 @@
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { credentialsFor } from '../engine/credentials.js';
-import { type Engine, hasStatus } from '../engine/engine.js';
+import { type Engine, unlessMissing } from '../engine/engine.js';
 import { followProgress } from '../engine/progress.js';
 import { traitsOfEngine } from '../engine/traits.js';
 
@@ -8,13 +8,8 @@ import { traitsOfEngine } from '../engine/traits.js';
 const NOT_FOR_PLATFORM = /no matching manifest for|no image found in (manifest list|image index) for architecture/;
 
 export async function imageId(engine: Engine, name: string): Promise<string | undefined> {
-  try {
-    const { Id } = await engine.ask(`inspect the image ${name}`, (docker) => docker.getImage(name).inspect());
-    return Id;
-  } catch (error) {
-    if (hasStatus(error, 404)) return undefined;
-    throw error;
-  }
+  const image = engine.ask(`inspect the image ${name}`, (docker) => docker.getImage(name).inspect());
+  return (await unlessMissing(image))?.Id;
 }
 
 /**

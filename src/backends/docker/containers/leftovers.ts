@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
-import { Engine, hasStatus } from '../engine/engine.js';
+import { Engine, unlessMissing } from '../engine/engine.js';
 import { inspectContainer } from './harness-container.js';
 import { isDead, isOfThisMachine, LABEL, type Owner, ownerOf, thisScope } from './labels.js';
 
@@ -93,13 +93,9 @@ async function remove(engine: Engine, objects: readonly DockerObject[]): Promise
 
 /** An object that another harness or the engine removed first counts as removed. */
 async function removeOne(engine: Engine, { kind, id }: DockerObject): Promise<void> {
-  await insist(engine, `remove a ${kind}`, async (docker) => {
-    try {
-      if (kind === 'container') await docker.getContainer(id).remove({ force: true, v: true });
-      else await (kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove();
-    } catch (error) {
-      if (!hasStatus(error, 404)) throw error;
-    }
+  await insist(engine, `remove a ${kind}`, (docker) => {
+    if (kind === 'container') return unlessMissing(docker.getContainer(id).remove({ force: true, v: true }));
+    return unlessMissing((kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove());
   });
 }
 

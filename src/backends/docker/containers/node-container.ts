@@ -9,7 +9,7 @@ import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Address } from '../../../core/ports/requests.js';
 import type { LogLine } from '../../crashes/log-line.js';
 import type { Situation } from '../../crashes/rule.js';
-import { type Engine, hasStatus } from '../engine/engine.js';
+import { type Engine, unlessMissing } from '../engine/engine.js';
 import type { Variables } from '../engine/execution.js';
 import { borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';
@@ -360,13 +360,9 @@ export class NodeContainer {
     const stat = this.engine.ask(`look for ${path} in ${this.server}`, (docker) =>
       docker.getContainer(this.server).infoArchive({ path }),
     );
-    try {
-      ((await stat) as Readable).resume();
-      return true;
-    } catch (error) {
-      if (hasStatus(error, 404)) return false;
-      throw error;
-    }
+    const found = (await unlessMissing(stat)) as Readable | undefined;
+    found?.resume();
+    return found !== undefined;
   }
 
   /**
@@ -374,15 +370,8 @@ export class NodeContainer {
    * them to the end.
    */
   async readFile(path: string): Promise<AsyncIterable<Uint8Array> | undefined> {
-    try {
-      const archive = await this.engine.ask(`read ${path} in ${this.server}`, (docker) =>
-        docker.getContainer(this.server).getArchive({ path }),
-      );
-      return firstFileOfTar(archive as AsyncIterable<Uint8Array>);
-    } catch (error) {
-      if (hasStatus(error, 404)) return undefined;
-      throw error;
-    }
+    const archive = await this.archiveOf(path);
+    return archive && firstFileOfTar(archive);
   }
 
   /** A file's text, whether the process runs or not. Empty if there is no such file. */
@@ -395,15 +384,15 @@ export class NodeContainer {
   /** The files whose path matches, whether the process runs or not. A `*` in the file's name stands for any characters. */
   async dataFiles(pattern: string): Promise<DataFile[]> {
     const folder = posix.dirname(pattern);
-    try {
-      const archive = await this.engine.ask(`read ${folder} in ${this.server}`, (docker) =>
-        docker.getContainer(this.server).getArchive({ path: folder }),
-      );
-      return await dataFilesOf(archive as Readable, folder, posix.basename(pattern));
-    } catch (error) {
-      if (hasStatus(error, 404)) return [];
-      throw error;
-    }
+    const archive = await this.archiveOf(folder);
+    return archive ? await dataFilesOf(archive, folder, posix.basename(pattern)) : [];
+  }
+
+  private archiveOf(path: string): Promise<Readable | undefined> {
+    const archive = this.engine.ask(`read ${path} in ${this.server}`, (docker) =>
+      docker.getContainer(this.server).getArchive({ path }),
+    );
+    return unlessMissing(archive as Promise<Readable>);
   }
 
   /** The server's log, including earlier processes; with `tail`, only its last lines. */

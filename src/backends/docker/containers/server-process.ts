@@ -1,6 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { AssayError } from '../../../core/kernel/errors.js';
+import { oneAtATime } from '../../one-at-a-time.js';
 import type { Engine } from '../engine/engine.js';
 
 /** A fault's demand that the server's process stay killed (`down`) or paused. If there are both kinds, `down` wins. */
@@ -50,7 +51,7 @@ export class ServerProcess {
   onStart: (() => void) | undefined;
   /** Holds of the faults in force. The server runs again when the last one is released. */
   private readonly holds = new Map<symbol, Hold>();
-  private changes: Promise<unknown> = Promise.resolve();
+  private readonly enqueue = oneAtATime();
   /** Whether a process was started whose end has not been seen yet. */
   private isAlive = false;
   /** The request that was sent to end the process, if any. */
@@ -222,12 +223,5 @@ export class ServerProcess {
       await this.onUnexpectedExit(end);
     }
     return state;
-  }
-
-  private enqueue<Result>(change: () => Promise<Result>): Promise<Result> {
-    const done = this.changes.then(change);
-    // A failed change must not fail the next one, which reads the state again.
-    this.changes = done.catch(() => undefined);
-    return done;
   }
 }

@@ -149,9 +149,19 @@ export function engineLost(detail: string, cause?: unknown): AssayError {
 }
 
 /** Whether the engine answered with this HTTP status: 404 if the object is gone, 409 if it is in the wrong state. */
-export function hasStatus(error: unknown, status: number): boolean {
+function hasStatus(error: unknown, status: number): boolean {
   const cause = error instanceof AssayError ? error.cause : error;
   return typeof cause === 'object' && cause !== null && 'statusCode' in cause && cause.statusCode === status;
+}
+
+/** The engine's answer, or undefined if it does not have the object or the file. */
+export async function unlessMissing<T>(answer: Promise<T>): Promise<T | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (hasStatus(error, 404)) return undefined;
+    throw error;
+  }
 }
 
 /** Statuses that mean: the container is not in the state that the request needs. */

@@ -1,14 +1,16 @@
 import type { Abilities } from '../../../core/contracts/system.js';
 import type { OptionValues } from '../../../core/contracts/upgrades.js';
-import { AssayError, BrokenInvariant, invariant, unreachable } from '../../../core/kernel/errors.js';
+import { AssayError, BrokenInvariant, unreachable } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { lookUp } from '../../../core/kernel/maps.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
+import { injected } from '../../active-fault.js';
 import type { LeaderPorts } from '../../ask-leader.js';
 import { scriptedPlan } from '../../byzantine.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
 import { Removal } from '../../membership.js';
 import { serverOf } from '../server.js';
-import { injected, summarize } from './injected.js';
+import { summarize } from './injected.js';
 import { LinkFaults, type LinkFaultsOptions } from './link-faults.js';
 import { ContainerMember } from './member.js';
 import type { NodeBehaviour } from './node-behaviour.js';
@@ -156,10 +158,4 @@ async function changeEach<Part>(
   return injected(summarize(changes.map(({ probe }) => probe)), async () =>
     summarize(await Promise.all(changes.map(({ undo }) => undo()))),
   );
-}
-
-function lookUp<T>(map: ReadonlyMap<NodeId, T>, id: NodeId): T {
-  const value = map.get(id);
-  invariant(value !== undefined, () => `no node ${id} among ${[...map.keys()].join(', ')}`);
-  return value;
 }

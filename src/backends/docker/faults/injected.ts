@@ -1,17 +1,6 @@
 import type { InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-
-/** A fault in force. `undo` runs once; a second call gets the first call's answer. */
-export function injected(probe: ProbeResult, undo: () => Promise<ProbeResult>): InjectedFault {
-  let undone: Promise<ProbeResult> | undefined;
-  return {
-    probe,
-    undo() {
-      undone ??= undo();
-      return undone;
-    },
-  };
-}
+import { injected } from '../../active-fault.js';
 
 /** A fault that is one entry of `changes`. `apply` gives effect to the entries as they are, and probes it. */
 export async function addChange<Change>(

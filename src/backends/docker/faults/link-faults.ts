@@ -1,12 +1,15 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { ANY_PORT } from '../../../core/contracts/test-commands.js';
-import { AssayError, invariant } from '../../../core/kernel/errors.js';
+import { AssayError } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { lookUp } from '../../../core/kernel/maps.js';
 import type { InjectedFault, Link } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { MachineId } from '../../../core/ports/programs.js';
+import { injected } from '../../active-fault.js';
+import { oneAtATime } from '../../one-at-a-time.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { injected, summarize } from './injected.js';
+import { summarize } from './injected.js';
 import { describeLink, healToleranceMs, judgeDatagrams, judgeRoundTrip } from './link-probes.js';
 import { type LinkFault, LinkRules } from './link-rules.js';
 import type { Sidecars } from './sidecars.js';
@@ -38,8 +41,8 @@ export interface LinkFaultsOptions {
 export class LinkFaults {
   /** The faults whose rules are installed, or are being installed. */
   private readonly rules = new LinkRules();
-  /** Resolves when the last queued work is done; see {@link takeTurn}. */
-  private turns: Promise<unknown> = Promise.resolve();
+  /** Changes of rules take turns, because each node's rules are computed from all faults in force. */
+  private readonly takeTurn = oneAtATime();
   private changesBegun = 0;
 
   constructor(private readonly options: LinkFaultsOptions) {}
@@ -51,16 +54,6 @@ export class LinkFaults {
       await this.change(fault, () => this.rules.remove(token));
       return await this.probe(fault, true);
     });
-  }
-
-  /**
-   * Runs `work` after all work queued earlier. Rule changes are serialized, because each node's rules are computed from
-   * all faults in force.
-   */
-  private takeTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    const turn = this.turns.then(work);
-    this.turns = turn.catch(() => undefined);
-    return turn;
   }
 
   private change<Result>({ links }: LinkFault, change: () => Result): Promise<Result> {
@@ -75,9 +68,7 @@ export class LinkFaults {
           const { script, routes } = this.rules.rulesOf(id, addresses, this.delayedPorts(id));
           // The relay must listen before the rules redirect connections to it.
           await sidecars.setRoutes(id, routes);
-          const node = nodes.get(id);
-          invariant(node, () => `no node ${id} among ${[...nodes.keys()].join(', ')}`);
-          const { exitCode, output } = await node.executeInNetwork(['sh', '-c', script]);
+          const { exitCode, output } = await lookUp(nodes, id).executeInNetwork(['sh', '-c', script]);
           if (exitCode !== 0) throw new AssayError('harness', `iptables failed at ${id}: ${output.trim()}`);
         }),
       );

@@ -1,12 +1,13 @@
-import { invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { lookUp } from '../../../core/kernel/maps.js';
 import type { Random } from '../../../core/kernel/random.js';
 import { msFromUs } from '../../../core/kernel/units.js';
 import type { Fault, InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
+import { injected } from '../../active-fault.js';
 import { PATIENCE_MS, Patience, type PatiencePorts } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { injected, summarize } from './injected.js';
+import { summarize } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
 /** The node program looks for this file at boot; see src/consensus/node/ports/power-loss.ts. */
@@ -139,9 +140,7 @@ export class ProcessFaults {
   }
 
   private node(id: NodeId): NodeContainer {
-    const node = this.options.nodes.get(id);
-    invariant(node, () => `no node ${id} among ${[...this.options.nodes.keys()].join(', ')}`);
-    return node;
+    return lookUp(this.options.nodes, id);
   }
 }
 

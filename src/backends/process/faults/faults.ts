@@ -28,7 +28,7 @@ export class ProcessFaults implements Faults {
     const ability = this.ports.abilities[fault.kind];
     if (!ability.able) throw new AssayError('unsupported', `process cannot do ${fault.kind}: ${ability.reason}`);
     const active = await this.begin(fault);
-    return injected(active, await active.confirm());
+    return injected(await active.confirm(), (onJoining) => active.undo(onJoining));
   }
 
   private begin(fault: Fault): ActiveFault | Promise<ActiveFault> {

@@ -56,7 +56,7 @@ export class SimFaults implements Faults {
     // Do not add an `await` here: it would move the harness's next step behind other events, and so change the runs of
     // known seeds.
     const active = await this.begin(fault, losses);
-    return injected(active, await active.confirm());
+    return injected(await active.confirm(), (onJoining) => active.undo(onJoining));
   }
 
   letLeave(node: NodeId): () => Promise<void> {

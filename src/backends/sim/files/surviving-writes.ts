@@ -1,3 +1,5 @@
+import { getOrAdd } from '../../../core/kernel/maps.js';
+
 /**
  * Which of a file's unsynced changes survive a power failure. See Table 1 of Pillai et al., "All File Systems Are Not
  * Created Equal" (OSDI 2014), in the columns ext4-ordered and xfs.
@@ -159,9 +161,7 @@ function sectorVersions(
     reorders ? random.pick([0, changes.length, random.int(0, changes.length)]) : kept + random.int(0, 1);
   return (offset) => {
     const unit = unitOf(offset);
-    const version = versions.get(unit) ?? Math.max(draw(), appendedAt.get(unit) ?? 0);
-    versions.set(unit, version);
-    return version;
+    return getOrAdd(versions, unit, () => Math.max(draw(), appendedAt.get(unit) ?? 0));
   };
 }
 

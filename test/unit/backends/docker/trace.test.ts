@@ -16,7 +16,8 @@ describe("the offset of a node's machine clock", () => {
           const machineUs = atUs + thereUs + trueOffsetUs;
           offset.observe({ askedUs: atUs, answeredUs: atUs + thereUs + backUs, machineUs });
         }
-        expect(Math.abs((offset.offsetUs ?? Number.NaN) - trueOffsetUs)).toBeLessThanOrEqual(offset.doubtUs);
+        const mostErrorUs = Math.ceil(Math.min(...list.map(({ thereUs, backUs }) => thereUs + backUs)) / 2);
+        expect(Math.abs((offset.offsetUs ?? Number.NaN) - trueOffsetUs)).toBeLessThanOrEqual(mostErrorUs);
       }),
     );
   });
@@ -34,8 +35,13 @@ describe("a node's trace", () => {
       const places = [...cuts, bytes.length].sort((a, b) => a - b);
       for (const [index, to] of places.entries()) yield bytes.subarray(places[index - 1] ?? 0, to);
     }
-    const found = await readTrace({ node: 'n1', pieces: pieces(), offsetUs: 1000, onTrace: (e) => events.push(e) });
-    return { ...found, events };
+    const unreadable = await readTrace({
+      node: 'n1',
+      pieces: pieces(),
+      offsetUs: 1000,
+      onTrace: (e) => events.push(e),
+    });
+    return { unreadable, steps: events.length, events };
   }
   const line = (timeUs: number, node = 'n1') =>
     JSON.stringify({ kind: 'trace', timeUs, node, name: 'UpdateTerm', term: 3 });

@@ -37,7 +37,7 @@ function network(clock = clockOf()) {
     carrier,
     sent,
     inject: (fault: LinkFault) =>
-      settled(carrier.disturb(fault).then(async (active) => injected(active, await active.confirm()))),
+      settled(carrier.disturb(fault).then(async (active) => injected(await active.confirm(), active.undo))),
     /** Sends a message for each latency. Returns their indexes in the order of arrival, and the time of the last. */
     async send(latenciesMs: readonly number[], link = { from: 'n1', to: 'n2' }, size = 1) {
       const [order, startUs] = [[] as number[], clock.nowUs()];
