@@ -1,4 +1,5 @@
 import type { Value } from '../../core/history/events.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { excerpt, type Place } from '../../core/reading/malformed.js';
 import { Stamps } from './log-timestamps.js';
 
@@ -120,9 +121,7 @@ export class RecordReader {
     const number = processOf(client);
     // Assign a number to a client that has a name. Keywords such as `:nemesis` get none, because they are not clients.
     if (number !== undefined || typeof client !== 'string' || /^:|^nemesis/.test(client)) return number;
-    const known = this.names.get(client) ?? this.names.size;
-    this.names.set(client, known);
-    return known;
+    return getOrAdd(this.names, client, () => this.names.size);
   }
 }
 

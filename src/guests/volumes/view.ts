@@ -3,6 +3,7 @@ import type { Attributes } from '../../backends/sim/files/attributes.js';
 import type { Bytes } from '../../backends/sim/files/bytes.js';
 import type { File } from '../../backends/sim/files/file.js';
 import type { Inode } from '../../backends/sim/files/names.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { attributesOf } from '../linux/attributes.js';
 import type { Wire } from '../linux/wire/wire.js';
 import type { SharedVolume } from './shared-volume.js';
@@ -66,8 +67,7 @@ export class View {
 
   numberOf(inode: Inode): number {
     const identity = this.volume.identityOf(inode);
-    const number = this.numbers.get(identity) ?? ++this.lastNumber;
-    this.numbers.set(identity, number);
+    const number = getOrAdd(this.numbers, identity, () => ++this.lastNumber);
     this.inodes.set(number, inode);
     return number;
   }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 
 type Given = Readonly<Record<string, unknown>>;
 
@@ -98,11 +99,11 @@ const knownDurations = new WeakMap<z.ZodType, boolean>();
 /** Whether the option was defined with `durationMs`. */
 function isDuration(field: z.ZodType | undefined): boolean {
   if (field === undefined) return false;
-  const known = knownDurations.get(field);
-  if (known !== undefined) return known;
-  const found = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' }).unit === 'ms';
-  knownDurations.set(field, found);
-  return found;
+  return getOrAdd(
+    knownDurations,
+    field,
+    () => z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' }).unit === 'ms',
+  );
 }
 
 function mapValues(given: Given, change: (value: unknown, name: string) => unknown): Record<string, unknown> {

@@ -2,6 +2,7 @@ import { within } from '../../backends/within.js';
 import type { Client } from '../../core/contracts/system.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
+import { closeClient } from './client-load.js';
 
 const PAUSE_US = 100_000;
 
@@ -18,6 +19,6 @@ export async function untilReadable(client: Client, clock: Clock, limitMs: numbe
     }
     return false;
   } finally {
-    void (async () => client.close?.())().catch(() => {});
+    void closeClient(client);
   }
 }

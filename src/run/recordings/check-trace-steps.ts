@@ -8,8 +8,6 @@ import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { TraceFiles } from './trace-files.js';
 
-export { inOrder } from '../../core/kernel/ids.js';
-
 export interface CheckedTrace extends CheckedFiles {
   /** For a partial trace: the parts of its check's summary, if some rules were not checked. */
   readonly parts?: SummaryParts;

@@ -5,6 +5,7 @@ import { addressesOf } from '../../../backends/sim/streams/tcp.js';
 import type { Load, OnArrival, SentSegment, Way, Wiretap } from '../../../backends/sim/wiretap.js';
 import { messageType } from '../../../core/history/message-type.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { MachineId } from '../../../core/ports/programs.js';
@@ -103,8 +104,7 @@ export class Capture {
   }
 
   private translate(ends: Ends, sent: SentSegment): Translation {
-    const connection = this.connections.get(sent.connection) ?? new Connection(++this.opened * SEQUENCE_STEP);
-    this.connections.set(sent.connection, connection);
+    const connection = getOrAdd(this.connections, sent.connection, () => new Connection(++this.opened * SEQUENCE_STEP));
     return connection.translate(ends, sent);
   }
 
