@@ -61,8 +61,8 @@ interface Seen {
 }
 
 /**
- * Checks that no node exited or panicked, and no companion crashed, unless a fault caused it. Such a crash is a bug of the node, even if no client
- * noticed it. If something else ended the node, for example a lack of memory, the verdict is `unknown`.
+ * Checks that no node exited or panicked, and no companion crashed, unless a fault caused it. Such a crash is a bug,
+ * even if no client noticed it. If something else ended the node, such as a lack of memory, the verdict is `unknown`.
  */
 export function crashes(): Checker {
   return new CrashChecker();
@@ -88,6 +88,8 @@ class CrashChecker implements Checker {
   readonly reads = 'history';
   readonly class = 'safety';
   private readonly seen: Seen[] = [];
+  /** Those that the backend has not excused. `hasViolation` is asked after each event, and excused ones may be many. */
+  private readonly suspects: Seen[] = [];
   private readonly broken: AssertionEvent[] = [];
   private readonly timeline = new Timeline();
   /** Whether a node has answered anything. */
@@ -99,15 +101,18 @@ class CrashChecker implements Checker {
     if (event.kind === 'assertion' && isBroken(event)) this.broken.push(event);
     const note = event.kind === 'note' ? event : undefined;
     const crash = crashIn(event) ?? (note?.excuse && crashOfOlder(note));
-    if (crash) this.seen.push({ crash, excuse: note?.excuse });
+    if (!crash) return;
+    const seen = { crash, excuse: note?.excuse };
+    this.seen.push(seen);
+    if (!seen.excuse) this.suspects.push(seen);
   }
 
   hasViolation(): boolean {
-    return this.seen.some((each) => this.markOf(each) === undefined);
+    return this.suspects.some((each) => this.markOf(each) === undefined);
   }
 
   conclude(): CheckResult {
-    const own = this.seen.filter((each) => this.markOf(each) === undefined).map(({ crash }) => crash);
+    const own = this.suspects.filter((each) => this.markOf(each) === undefined).map(({ crash }) => crash);
     const marked = this.seen.flatMap((each): MarkedFinding[] => {
       const reason = this.markOf(each);
       return reason ? [{ ...this.anomalyOf(each.crash, true), reason, message: messageOf(each.crash) }] : [];

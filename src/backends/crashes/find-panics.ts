@@ -143,6 +143,13 @@ export function uncaughtInPython(lines: readonly string[]): string | undefined {
   return heading >= 0 && later.length === 0 ? reason : undefined;
 }
 
+/** The Python exceptions from which the one at this line was raised. Python prints them first. */
+export function causesInPython(lines: readonly string[], line: number): string[] {
+  const heading = lines.slice(0, Math.max(0, line)).findLastIndex((text) => TRACEBACK.test(text));
+  if (!CHAINED.test(lines[heading - 1] ?? '')) return [];
+  return [lines[heading - 2] ?? '', ...causesInPython(lines, heading - 2)];
+}
+
 /**
  * Where a process that has ended reports a signal in words of its own, as Tarantool, MariaDB and glog do. In the log of
  * a process that goes on, such a line proves nothing.

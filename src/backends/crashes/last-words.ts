@@ -7,7 +7,7 @@ const DISK_ERROR =
 
 const FAILS = /\b(fail|cannot|can't|could ?n[o']t|unable|error)/i;
 const USES_DISK =
-  /\b(p?writ(e|es|ev|ing)|f?(data)?sync(ing)?|flush(ing)?|persist(ing)?|sav(e|ing)|stor(e|ing)|append(ing)?|f?truncat(e|ing)|renam(e|ing)|disk)\b/i;
+  /\b(p?writ(e|es|ev|ing)|f?(data)?sync(ing)?|flush(ing)?|persist(ing)?|sav(e|ing)|stor(e|ing)|append(ing)?|f?truncat(e|ing)|renam(e|ing)|disk)\b|\b(open|creat)(e|ing)? .*\b(file|directory|log|wal|segment|snapshot)\b/i;
 
 /** The condition of a failed assertion in glibc, musl, Rust and Redis. */
 const CONDITION =
@@ -35,8 +35,13 @@ const LOST_CONNECTION: readonly RegExp[] = [
   /\b(BrokenPipe|Connection(Reset|Refused|Aborted|Closed)|RemoteDisconnected|Socket(Timeout)?Exception|(Http)?Connect(Timeout)?Exception)/i,
   /^(TimeoutError|socket\.timeout): timed out|<urlopen error timed out>|\bhttp\.client\.IncompleteRead\b|\bRead timed out\b/,
 ];
-const FAILED_REQUEST =
-  /\b(ECONN\w+|EPIPE|EOF|socket hang up|fetch failed|deadline exceeded|unavailable)\b|timed? ?out/i;
+
+/** What client libraries say of the network, of a server that cannot serve, and of a failed child. */
+const FAILED_REQUEST: readonly RegExp[] = [
+  /\bconnect(ion|ing)?(?![\w./])|\b(ECONN\w+|EPIPE|EOF|ENOTFOUND|EAI_AGAIN|gaierror|no such host|socket hang up|fetch failed)\b/i,
+  /timed? ?out|deadline exceeded|unavailable|(HTTP|status)\D{1,10}50[234]\b|(Connection|Rpc|Operational|CalledProcess) ?Error/i,
+  /\b(no|not( the)?) ?(leader|primary|quorum)|leader(ship)? (changed|lost)|ReadOnlyError/i,
+];
 
 export function namesDiskError(words: string): boolean {
   return DISK_ERROR.test(words);
@@ -56,7 +61,12 @@ export function fitsFailedCall(words: string): boolean {
   if (condition === undefined) return tellsOfFailedCall(words);
   const message = MESSAGE_AS_CONDITION.exec(condition)?.[1];
   if (message !== undefined) return tellsOfFailedCall(message);
-  return NO_CONDITION.test(condition) || OUTCOMES.some((outcome) => outcome.test(condition));
+  return NO_CONDITION.test(condition) || OUTCOMES.some((outcome) => outcome.test(inUsualForm(condition)));
+}
+
+/** Turns `0==rc` into `rc == 0`. */
+function inUsualForm(condition: string): string {
+  return condition.replace(/ ?(==|!=|(?<!-)>=?) ?/, ' $1 ').replace(/^(0|-1) (==|!=) (.+)/, '$3 $2 $1');
 }
 
 export function tellsOfLostConnection(words: string): boolean {
@@ -65,7 +75,7 @@ export function tellsOfLostConnection(words: string): boolean {
 
 /** Whether the words fit a client whose server is down or cut off. */
 export function tellsOfFailedRequest(words: string): boolean {
-  return !isAssertion(words) && (tellsOfLostConnection(words) || FAILED_REQUEST.test(words));
+  return !isAssertion(words) && [...LOST_CONNECTION, ...FAILED_REQUEST].some((said) => said.test(words));
 }
 
 function tellsOfFailedCall(words: string): boolean {

@@ -1,11 +1,10 @@
 // The one rule for crashes. The manual states it under `crashes`, and test/contract/crash-cases.ts has its cases.
-
 import { lastWordsIn, signalOf } from '../../core/history/crash-words.js';
 import type { CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
-import { excerpt, type Panic, uncaughtInPython } from './find-panics.js';
+import { causesInPython, excerpt, type Panic, uncaughtInPython } from './find-panics.js';
 import {
   fitsFailedCall,
   isAssertion,
@@ -77,8 +76,11 @@ const SENT_BY_OTHERS: ReadonlySet<number> = new Set([129, 130, 131, 137, 143]);
 const ABORTS = /^it (aborted|trapped: unreachable)$/;
 const ENDS_ITSELF = /^it was killed by SIG(HUP|INT|KILL|TERM)$/;
 
-/** The lines with the exceptions that a panic wraps. */
-const WRAPPED = /^Caused by: |^\s+\[cause\]: /;
+/** The lines with the exceptions that a panic wraps, or with the next panic of Go's deferred functions. */
+const WRAPPED = /^Caused by: |^\s+\[cause\]: |^\tpanic: /;
+
+/** A handler of last resort logs its error within so many unindented lines of the exit. */
+const CLOSING_LINES = 3;
 
 /** Messages of runtimes that ran out of memory or disk space. */
 const OUT_OF_RESOURCES: readonly (readonly [CrashCause, RegExp])[] = [
@@ -93,6 +95,11 @@ export function judgeCrash(incident: Incident, situation: Situation): Judgement 
   const manner = mannerOf(told, incident);
   const crash = { cause: causeOf(told, manner, incident, situation), ...told };
   return { crash, excuse: excuseOf(crash, manner, incident, situation) };
+}
+
+/** Whether it is a bad access of memory or a runtime's own error, which no fault excuses. */
+export function hasRuntimeError(incident: Incident): boolean {
+  return mannerOf(tell(incident), incident) === 'runtime-error';
 }
 
 type Told = Omit<Crash, 'cause'>;
@@ -151,7 +158,7 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
  * A correct server may refuse to go on after a failed write or sync. What it says tells that from a bug on the way of
  * the error; how soon it ends does not.
  */
-function stopsForDisk(crash: Crash, manner: Manner, { panic, before }: Incident, situation: Situation): boolean {
+function stopsForDisk(crash: Crash, manner: Manner, { panic, before, log }: Incident, situation: Situation): boolean {
   const { disk, sinceFailedCallUs } = situation;
   if (disk === undefined && sinceFailedCallUs === undefined) return false;
   const isWordless = manner === 'abort' || (manner === 'orderly' && !panic);
@@ -162,13 +169,18 @@ function stopsForDisk(crash: Crash, manner: Manner, { panic, before }: Incident,
       : wordsOf(crash);
   // The panic of one thread makes others panic, which find a poisoned lock or a closed channel.
   const earlier = before.panics.map(({ reason }) => reason);
-  if ([...own, ...earlier].some(namesDiskError)) return true;
+  const { reason = '' } = crash;
+  const raisedAt = panic ? log.indexOf(reason, panic.line) : log.lastIndexOf(reason);
+  const causes = isAssertion(reason) ? [] : causesInPython(log, raisedAt);
+  if ([...own, ...earlier, ...causes].some(namesDiskError)) return true;
   // A program often logs the error, and then ends with the message alone.
-  const message = /^panic: (.+)/.exec(crash.reason ?? '')?.[1];
+  const message = /^panic: (.+)/.exec(reason)?.[1];
   const isLogged = (line: string) =>
     (manner === 'orderly' || (message && line.includes(message))) && namesDiskError(line);
   if (before.lines.some(isLogged)) return true;
   if (disk === undefined && (sinceFailedCallUs ?? 0) > SHUTDOWN_US) return false;
+  const closing = before.lines.filter((line) => /^\S/.test(line)).slice(-CLOSING_LINES);
+  if (manner !== 'panic' && closing.some(isRuntimeError)) return false;
   return isWordless || [...own, ...earlier].some(fitsFailedCall);
 }
 

@@ -80,7 +80,12 @@ export function exitCodes(): Checker {
     const failed =
       facts.failed > 0 ? `${facts.failed} failed at an assertion, which its own check judges` : 'none failed';
     const summary = `${count(facts.succeeded, 'test command')} exited with 0, and ${failed}.${killed}`;
-    return { ...result, verdict: 'valid', summary };
+    return {
+      ...result,
+      verdict: 'valid',
+      ...(facts.succeeded + facts.failed === 0 && { caveat: 'not-judged' }),
+      summary,
+    };
   }
 
   return {

@@ -1,9 +1,8 @@
 import { findPanics } from '../../backends/crashes/find-panics.js';
-import { type End, judgeCrash } from '../../backends/crashes/rule.js';
-import { errorOf, HUNG, tellingLine } from '../../checkers/test-commands/exit-codes.js';
+import { type End, hasRuntimeError, judgeCrash } from '../../backends/crashes/rule.js';
+import { errorOf, HUNG } from '../../checkers/test-commands/exit-codes.js';
 import { TEST_COMMAND } from '../../core/contracts/test-commands.js';
 import type { OperationEvent, Outcome } from '../../core/history/events.js';
-import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -130,10 +129,10 @@ export class CommandLoad {
     if (!fault) return false;
     const log = output.end();
     const panic = findPanics(log).at(-1);
-    if (!hasTrait(fault.kind, 'breaks-disk')) return !isRuntimeError(panic?.reason ?? tellingLine(log) ?? '');
+    const incident = { end, panic, log, before: { lines: log.slice(0, panic?.line), panics: [] } };
+    if (!hasTrait(fault.kind, 'breaks-disk')) return !hasRuntimeError(incident);
     const trouble = this.context.programs.diskTroubleOf(command.machine, this.context.clock.nowUs());
-    const before = { lines: log.slice(0, panic?.line), panics: [] };
-    return judgeCrash({ end, panic, log, before }, { ...trouble, hasAnswered: true }).excuse === 'bad-disk';
+    return judgeCrash(incident, { ...trouble, hasAnswered: true }).excuse === 'bad-disk';
   }
 
   private complete(running: Running, type: Outcome['type'], ending = ''): void {

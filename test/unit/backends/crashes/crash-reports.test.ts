@@ -83,6 +83,12 @@ describe('the reports of crashes', () => {
 
 describe('after a failed write or sync', () => {
   const ERROR = '[ERROR] storage.raft.fsm: failed to apply: error="input/output error"';
+  const python = (error: string) => ['Traceback (most recent call last):', '  File "a.py", line 1, in save', error];
+  const raisedFromDisk = (error: string) => [
+    ...python('OSError: [Errno 5] Input/output error'),
+    'The above exception was the direct cause of the following exception:',
+    ...python(error),
+  ];
   const SOON = [10, 5000, 1_900_000];
   const excusesOf = (code: number, log: readonly string[], times = SOON) =>
     times.map((sinceFailedCallUs) => judgeEnd(code, log, { sinceFailedCallUs }).excuse);
@@ -91,6 +97,11 @@ describe('after a failed write or sync', () => {
     [134, asserts('fsync(fd) == 0')],
     [134, asserts('n == (ssize_t) len')],
     [134, asserts('status.ok()')],
+    [134, asserts('written>0')],
+    [134, ['F0203 11:22:33.123456       1 log.cc:42] Check failed: 0 == ret (0 vs. -1)']],
+    [1, raisedFromDisk('RuntimeError: the journal is broken')],
+    [1, ['Exception in thread Thread-1 (save):', ...raisedFromDisk('RuntimeError: the journal is broken')]],
+    [1, python('sqlite3.OperationalError: unable to open database file')],
     [134, ['fsync: Input/output error', ...asserts('0')]],
     [134, asserts('!"cannot write the log"')],
     [134, ['F0203 11:22:33.123456       1 log.cc:42] Check failed: rc == 0 (-1 vs. 0)', '*** SIGABRT received']],
@@ -121,6 +132,10 @@ describe('after a failed write or sync', () => {
   it.each([
     [134, asserts('written == acked')],
     [134, asserts('n == log->count')],
+    [134, asserts('0==term')],
+    [1, raisedFromDisk('AssertionError: two votes')],
+    [1, raisedFromDisk('KeyError: 7')],
+    [1, [...python('OSError: [Errno 5] Input/output error'), ...python('RuntimeError: two votes')]],
     [134, asserts('write_index <= last')],
     [134, asserts('!"voted"')],
     [134, ['invariant broken: the log has a hole']],
@@ -140,6 +155,26 @@ describe('after a failed write or sync', () => {
   it('only an end that names the error is excused after 2 s', () => {
     const ends = [go('sync: input/output error'), go('failed to persist the vote'), []];
     expect(ends.flatMap((log) => excusesOf(2, log, [3e6]))).toEqual(['bad-disk', undefined, undefined]);
+  });
+});
+
+describe('a handler of last resort on a full disk', () => {
+  const FRAMES = ['\tat a.Log.append(Log.java:7)', '\t... 3 more'];
+  const NULL = ['java.lang.NullPointerException: Cannot invoke "Log.append()"', ...FRAMES];
+  const NO_SPACE = ['java.io.IOException: No space left on device', ...FRAMES];
+  const [SEVERE, EXITING] = ['ERROR Severe unrecoverable error', 'ERROR Exiting JVM with code 1'];
+
+  it.each([
+    [[SEVERE, ...NULL, EXITING], undefined],
+    [
+      ['TypeError [ERR_INVALID_ARG_TYPE]: no path', '    at save (a.js:1:1) {', "  code: 'ERR_INVALID_ARG_TYPE'", '}'],
+      undefined,
+    ],
+    [[SEVERE, ...NO_SPACE, EXITING], 'bad-disk'],
+    [[SEVERE, ...NO_SPACE, 'WARN Ignoring an error of the shutdown', ...NULL, EXITING], 'bad-disk'],
+    [[...NULL, 'INFO served', 'INFO served', EXITING], 'bad-disk'],
+  ])("hides no runtime's error behind its last line: %j", (log, excuse) => {
+    expect(judgeEnd(1, log, { disk: 'full' }).excuse).toBe(excuse);
   });
 });
 
@@ -211,6 +246,13 @@ it.each([
   [go('runtime error: slice bounds out of range [:9] with capacity 4')],
   [go('assignment to entry in nil map')],
   [
+    go('sync wal: no space left on device').toSpliced(
+      1,
+      0,
+      '\tpanic: runtime error: index out of range [0] with length 0',
+    ),
+  ],
+  [
     [
       'Traceback (most recent call last):',
       '  File "a.py", line 1, in save',
@@ -258,8 +300,29 @@ it.each([
 
 it('a companion may give up when a request fails, also in a child of its script, but may not panic otherwise', () => {
   const situation = { ...ORDINARY, isCompanion: true };
-  const logs = [fatal('no server'), go('context deadline exceeded'), go('two leaders')];
-  const expected = ['companion-exit', 'companion-exit', undefined];
+  const logs = [
+    fatal('no server'),
+    go('context deadline exceeded'),
+    go('two leaders'),
+    ["thread 'main' panicked at src/connection.rs:503:5:", 'two leaders'],
+  ];
+  const expected = ['companion-exit', 'companion-exit', undefined, undefined];
   expect(logs.map((log) => judgeEnd(2, log, situation).excuse)).toEqual(expected);
   expect(logs.map((log) => newReports().ofLog(said(0, log), () => situation)[0]?.excuse)).toEqual(expected);
+});
+
+it.each([
+  ['redis.exceptions.ConnectionError: Connection closed by server.', 'companion-exit'],
+  ["redis.exceptions.ReadOnlyError: You can't write against a read only replica.", 'companion-exit'],
+  ['psycopg2.OperationalError: the database system is starting up', 'companion-exit'],
+  ['socket.gaierror: [Errno -2] Name or service not known', 'companion-exit'],
+  ['urllib.error.HTTPError: HTTP Error 502: Bad Gateway', 'companion-exit'],
+  ['RuntimeError: etcdserver: leader changed', 'companion-exit'],
+  ["subprocess.CalledProcessError: Command 'put' returned non-zero exit status 1.", 'companion-exit'],
+  ['AssertionError: a connection read an old value', undefined],
+  ["AttributeError: 'NoneType' object has no attribute 'connect'", undefined],
+  ['ValueError: the books do not balance', undefined],
+])('a companion that dies of %s has the excuse %s', (error, excuse) => {
+  const log = ['Traceback (most recent call last):', '  File "a.py", line 1, in ask', error];
+  expect(judgeEnd(1, log, { isCompanion: true }).excuse).toBe(excuse);
 });

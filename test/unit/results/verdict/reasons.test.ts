@@ -12,7 +12,7 @@ import { failedClient, panic } from '../../../support/later-trouble.js';
 import type { ReasonCase } from '../../../support/reason-case.js';
 import { done } from '../../checkers/events.js';
 import { OF_CLIENTS } from './reasons/clients.js';
-import { OF_CRASHES } from './reasons/crashes.js';
+import { commandAfterRemoval, OF_CRASHES } from './reasons/crashes.js';
 import { OF_REPLICAS } from './reasons/replicas.js';
 import { KNOWN_PANIC, OF_RUNS, outage } from './reasons/runs.js';
 
@@ -43,6 +43,13 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
     expect(checks.filter(isMarked)).toEqual([]);
     expect(checks.map(({ verdict }) => verdict)).toContain('invalid');
   });
+});
+
+it.each([
+  [1, { verdict: 'valid', caveat: 'not-judged' }],
+  [139, { verdict: 'invalid' }],
+])('the only test command, which exits with %i while its node is removed, is %j', async (code, expected) => {
+  expect(await commandAfterRemoval(false, code)()).toMatchObject([expected]);
 });
 
 describe('an outage at 200 s', () => {

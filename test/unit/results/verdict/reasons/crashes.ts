@@ -33,8 +33,8 @@ function after(
   };
 }
 
-/** A test command on n1 exits with 1 after n1 was removed. */
-function commandAfterRemoval(isHealed: boolean) {
+/** A test command on n1 exits after n1 was removed. */
+export function commandAfterRemoval(isHealed: boolean, code = 1) {
   return () => {
     const events: RunEvent[] = [];
     const started: ProgramStart[] = [];
@@ -54,7 +54,7 @@ function commandAfterRemoval(isHealed: boolean) {
     load.start({ name: 'main/anytime_a', role: 'anytime_', machine: 'n1', path: '/a' });
     load.beforeFault(removal);
     if (isHealed) load.afterHeal(removal, 'n1');
-    started[0]?.onEnd({ kind: 'exited', code: 1 });
+    started[0]?.onEnd({ kind: 'exited', code });
     return checkEvents(events, [exitCodes()], 1000);
   };
 }
