@@ -1,3 +1,5 @@
+import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { notJudged } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { SdkReports } from '../judge/sdk-reports.js';
 import type { RunContext } from '../run-context.js';
@@ -6,11 +8,12 @@ import type { RunContext } from '../run-context.js';
 export function addAssertions({ plan, hooks, hasGuests, recorder, recordAnyTime }: RunContext): SdkReports {
   const sdk = new SdkReports(recordAnyTime, (machine, atUs) => recorder.timeline.isCopied(machine, atUs));
   const isRead = hasGuests ? plan.options.assertions : !nodeTraitsOf(plan.system).hosted;
+  const isUnasked = hasGuests && !isRead && plan.options.schedule !== undefined;
   hooks.add({
     onSdk: isRead ? sdk.receive : undefined,
     onEvent: (event) => event.kind === 'trace' || sdk.checker.observe(event),
     onLateEvent: (event) => sdk.checker.observe(event),
-    checks: () => sdk.checks(),
+    checks: () => (isUnasked ? [notJudged(ASSERTIONS, 'the schedule lacks `"assertions": true`')] : sdk.checks()),
     recordFields: () => ({ assertions: sdk.assertions }),
   });
   return sdk;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { startsOf } from '../../../src/campaign/strategies/explore/starts.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
@@ -121,6 +122,19 @@ describe("a guest's own assertions", () => {
     folder.writeRecord({ ...record, finished: false, checks: [] });
     const { checks } = await checkAgain(folder.path, { catalogue });
     expect(findingsOf(checks).map(failureIn)).toEqual([failure('x')]);
+  });
+
+  it('are named as not judged in a schedule that does not ask for them', async () => {
+    const { check } = await runOf({ AT_START: `report('Always', false, 'small')` }, { schedule: { faults: [] } });
+    expect(check).toMatchObject({ caveat: 'not-judged', summary: expect.stringContaining('"assertions": true') });
+  });
+
+  it('are read in an exploration, whose runs are schedules', async () => {
+    const catalogue = withAsserting({ AT_START: `report('Always', false, 'small')` });
+    const system = catalogue.systems.get('asserting') as System;
+    const { plain } = await startsOf(system, { systemOptions: {}, nodes: 1, seed: 1 }, catalogue);
+    const record = await run(plain.run, { catalogue });
+    expect(findingsOf(record.checks).map(failureIn)).toEqual([failure('small')]);
   });
 
   it('are read in a schedule that shows one, as that of a run on real machines does', () => {

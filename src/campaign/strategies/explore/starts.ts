@@ -81,8 +81,10 @@ function startOf(system: System, { heal: _, ...options }: RunOptions, guests: Me
   const intolerable = system.intolerable?.(parsed) ?? [];
   const rate = Math.ceil((1000 * OPERATIONS) / horizonMs);
   const load = { rate, concurrency: 3, workloadOptions: {}, recoveryMs: recoveryAfter(horizonMs) };
+  // A run with a schedule reads no assertions by default.
+  const read = guests && { assertions: true };
   return {
-    run: { ...options, ...load, timeLimitMs: horizonMs, nemeses: [], schedule: { faults: [] } },
+    run: { ...options, ...load, ...read, timeLimitMs: horizonMs, nemeses: [], schedule: { faults: [] } },
     moves: (guests ? GUEST_MOVES : MOVES)
       .filter(({ kind }) => intolerable === 'any' || !intolerable.includes(kind))
       .filter(({ kind }) => !guests || weaknesses[kind]?.treatment !== 'left-out'),
