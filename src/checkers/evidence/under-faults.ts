@@ -1,4 +1,5 @@
-import type { RunEvent } from '../../core/history/events.js';
+import { beganUsOf, type RunEvent } from '../../core/history/events.js';
+import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /**
@@ -12,8 +13,9 @@ const LEAST_US = 3_000_000;
  * again.
  */
 export class UnderFaults {
-  /** For each confirmed fault in force: when it began, and when the first operation succeeded under it. */
-  private readonly inForce = new Map<number, { readonly sinceUs: Micros; okUs?: Micros }>();
+  private readonly timeline = new Timeline();
+  /** For each confirmed fault in force: when the first operation succeeded under it. */
+  private readonly servedUs = new Map<FaultSpan, Micros>();
   private lastedUs: Micros = 0;
   /** The end of the time already counted in `lastedUs`, so that overlapping faults count only once. */
   private countedUntilUs: Micros = 0;
@@ -21,20 +23,19 @@ export class UnderFaults {
 
   observe(event: RunEvent): void {
     if (this.hasServed) return;
-    if (event.kind === 'ok') for (const fault of this.inForce.values()) fault.okUs ??= event.timeUs;
-    if (event.kind !== 'fault') return;
-    const { id, phase, probe, timeUs, beganUs = timeUs } = event;
-    const fault = this.inForce.get(id);
-    if (phase === 'inject' && probe.confirmed) this.inForce.set(id, { sinceUs: timeUs });
-    if (phase === 'inject' || !fault) return;
-    this.inForce.delete(id);
-    this.lastedUs += Math.max(0, beganUs - Math.max(fault.sinceUs, this.countedUntilUs));
-    this.countedUntilUs = Math.max(this.countedUntilUs, beganUs);
-    this.hasServed = fault.okUs !== undefined && fault.okUs <= beganUs;
+    if (event.kind === 'ok')
+      for (const span of this.timeline.inForce)
+        if (span.inject.probe.confirmed && !this.servedUs.has(span)) this.servedUs.set(span, event.timeUs);
+    const span = this.timeline.observe(event);
+    if (!span?.heal || !span.inject.probe.confirmed) return;
+    const healsUs = beganUsOf(span.heal);
+    this.lastedUs += Math.max(0, healsUs - Math.max(span.inject.timeUs, this.countedUntilUs));
+    this.countedUntilUs = Math.max(this.countedUntilUs, healsUs);
+    this.hasServed = (this.servedUs.get(span) ?? Infinity) <= healsUs;
+    this.servedUs.delete(span);
   }
 
   get servedNobody(): boolean {
-    const hasServed = this.hasServed || [...this.inForce.values()].some(({ okUs }) => okUs !== undefined);
-    return !hasServed && this.lastedUs >= LEAST_US;
+    return !this.hasServed && this.servedUs.size === 0 && this.lastedUs >= LEAST_US;
   }
 }
