@@ -74,9 +74,24 @@ static void survey(const Thread *thread, bool may_ask) {
   fclose(maps);
 }
 
-static void set_trap(pid_t thread, const Placement *placement, Site *site, bool is_set) {
+// 0 unless the site lies in this placement.
+static Address address_of(const Placement *placement, const Site *site) {
   Address at = placement->bias + site->offset;
-  if (at < placement->from || at >= placement->to || at % sizeof(Trap) != 0) return;
+  return placement->from <= at && at < placement->to && at % sizeof(Trap) == 0 ? at : 0;
+}
+
+// False if the code was as wanted.
+static bool change_code(Trap *code, Site *site, bool is_set) {
+  if ((*code == TRAP) == is_set) return false;
+  if (is_set) site->original = *code;
+  site->was_planted |= is_set;
+  *code = is_set ? TRAP : site->original;
+  return true;
+}
+
+static void set_trap(pid_t thread, const Placement *placement, Site *site, bool is_set) {
+  Address at = address_of(placement, site);
+  if (!at) return;
   Address word_at = at - at % sizeof(long);
   lift_breakpoints();
   errno = 0;
@@ -84,22 +99,42 @@ static void set_trap(pid_t thread, const Placement *placement, Site *site, bool 
     long word;
     Trap parts[sizeof(long) / sizeof(Trap)];
   } text = {ptrace(PTRACE_PEEKTEXT, thread, word_at, 0)};
-  Trap *code = &text.parts[(at - word_at) / sizeof(Trap)];
-  if (errno != 0 || (*code == TRAP) == is_set) return;
-  if (is_set) site->original = *code;
-  site->was_planted |= is_set;
-  *code = is_set ? TRAP : site->original;
-  MUST(ptrace(PTRACE_POKETEXT, thread, word_at, text.word));
+  if (errno == 0 && change_code(&text.parts[(at - word_at) / sizeof(Trap)], site, is_set))
+    MUST(ptrace(PTRACE_POKETEXT, thread, word_at, text.word));
+}
+
+// Reads and writes the block of these sites once. False if the kernel does not let `memory` do that.
+static bool plant_block(int memory, const Placement *placement, Site *first, const Site *end) {
+  Trap block[BLOCK_BYTES / sizeof(Trap)];
+  Address from = placement->bias + first->offset / BLOCK_BYTES * BLOCK_BYTES;
+  if (pread(memory, block, sizeof block, (off_t)from) != sizeof block) return false;
+  for (Site *site = first; site < end; site++) {
+    Address at = address_of(placement, site);
+    if (at && site->interest != UNWANTED) change_code(&block[(at - from) / sizeof(Trap)], site, true);
+  }
+  return pwrite(memory, block, sizeof block, (off_t)from) == sizeof block;
+}
+
+// A large server has tens of thousands of sites, and each of its starts plants them.
+static void plant_wanted(const Thread *thread, const Placement *placement) {
+  int memory = open_memory(thread);
+  const Site *last = placement->file->sites + placement->file->count;
+  for (Site *site = placement->file->sites; site < last; site++) {
+    if (site->interest == UNWANTED || !address_of(placement, site)) continue;
+    Site *end = site + 1;
+    while (end < last && end->offset / BLOCK_BYTES == site->offset / BLOCK_BYTES) end++;
+    if (plant_block(memory, placement, site, end)) site = end - 1;
+    else set_trap(thread->id, placement, site, true);
+  }
+  if (memory >= 0) close(memory);
 }
 
 void plant_sites(const Thread *thread, Address from, Address to) {
   if (!has_sites || thread->state == GONE || thread->process->origin) return;
   survey(thread, true);
+  lift_breakpoints();
   for (const Placement *each = placements; each < placements + placement_count; each++) {
-    if (each->process != thread->process->id || each->to <= from || each->from >= to) continue;
-    for (Site *site = each->file->sites; site < each->file->sites + each->file->count; site++) {
-      if (site->interest != UNWANTED) set_trap(thread->id, each, site, true);
-    }
+    if (each->process == thread->process->id && from < each->to && each->from < to) plant_wanted(thread, each);
   }
 }
 

@@ -65,7 +65,7 @@ void add_breakpoint(const BreakpointOrder *order) {
   breakpoints[count++] = (Breakpoint){.at = order->address, .path = strdup(order->path)};
 }
 
-static int open_memory(const Thread *thread) {
+int open_memory(const Thread *thread) {
   char path[64];
   snprintf(path, sizeof path, REAL_PROC "/%d/mem", thread->id);
   return open(path, O_RDWR | O_CLOEXEC);

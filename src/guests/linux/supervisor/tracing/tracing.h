@@ -403,6 +403,8 @@ void plant_breakpoints(void);
 void lift_breakpoint_at(Address address);
 bool has_breakpoint_at(Address address);
 void hide_breakpoints(Address from, Code code);
+// The process's memory as a file, which can change code too. -1 if the process is not dumpable.
+int open_memory(const Thread *thread);
 // Like poke, but also into code.
 bool overwrite(const Thread *thread, Address to, Bytes bytes);
 
