@@ -11,7 +11,7 @@ import { type Launch, pathOnMachine } from './launch.js';
 import { describe } from './machine/describe.js';
 import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
 import { Mirror } from './mirror.js';
-import { optimizeLater } from './optimize-later.js';
+import { optimizeLess } from './optimize-less.js';
 import { describeStack } from './places/stacks.js';
 import { refusalOf } from './refusals.js';
 import { controlInterface } from './sockets/interfaces.js';
@@ -77,7 +77,7 @@ export class NativeProcess implements Guest {
     boot.clockAheadUs ??= machine.nowUs() - UPTIME_US;
     this.aheadUs = boot.clockAheadUs;
     this.kernel = kernel;
-    optimizeLater();
+    optimizeLess();
     this.supervisor = new Supervisor(build);
     const { wire } = this.supervisor;
     const refuse = (error: number, what: string) => this.refuse(error, what);
