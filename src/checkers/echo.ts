@@ -16,6 +16,7 @@ class Echoes implements Checker {
   readonly name = 'echo';
   readonly reads = 'history';
   readonly class = 'safety';
+  readonly isSafety = true;
   private readonly pairing = new Pairing();
   private readonly anomalies: Anomaly[] = [];
   private asked = 0;

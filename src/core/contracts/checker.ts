@@ -260,8 +260,10 @@ export function idleChecker(name: string, why: string): Checker {
   return { name, reads: 'history', class: 'safety', observe: () => {}, hasViolation: () => false, conclude };
 }
 
-export function classOf(checker: Checker): CheckerClass | undefined {
-  return checker.class ?? (checker.isSafety ? 'safety' : undefined);
+/** A plugin that copies a built-in checker may have withdrawn its safety in either way. */
+export function classOf({ class: declared, isSafety }: Checker): CheckerClass | undefined {
+  if (declared === 'safety' && isSafety === false) return undefined;
+  return declared ?? (isSafety ? 'safety' : undefined);
 }
 
 const SEVERITY = { valid: 0, unknown: 1, invalid: 2 } as const satisfies Readonly<Record<Verdict, number>>;

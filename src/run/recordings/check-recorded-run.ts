@@ -114,7 +114,10 @@ function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): 
     ({ checker }) => checker !== CUT_OFF && !judged.some((check) => check.checker === checker),
   );
   if (others.length === 0) return [];
-  return [`not judged again: ${others.map(({ checker, verdict }) => `${checker} (${verdict} in the run)`).join(', ')}`];
+  const named = others.map(
+    ({ checker, verdict, caveat }) => `${checker} (${caveat === 'not-judged' ? 'not judged' : verdict} in the run)`,
+  );
+  return [`not judged again: ${named.join(', ')}`];
 }
 
 /**

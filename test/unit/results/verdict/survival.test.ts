@@ -83,6 +83,14 @@ it('every built-in checker declares its class', async () => {
   expect(checkers.filter((checker) => !checker.class).map(({ name }) => name)).toEqual([]);
 });
 
+it.each([
+  [{ isSafety: true }, 'safety'],
+  [{ class: 'safety', isSafety: false }, undefined],
+  [{ class: 'needs-end', isSafety: true }, 'needs-end'],
+] as const)('a checker with %j has the class %s', (fields, expected) => {
+  expect(new IsolatedChecker({ ...kafkaLogs(), class: undefined, ...fields }).class).toBe(expected);
+});
+
 it('a misspelt class is refused', () => {
   expect(() => new IsolatedChecker({ ...kafkaLogs(), class: 'Safety' as never })).toThrow('unknown class "Safety"');
 });
