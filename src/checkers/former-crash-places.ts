@@ -32,7 +32,9 @@ export function formerPlacesOf(crash: Crash): string[] {
   if (hasFunction && /Check failed: |^it left a rejection/.test(crash.reason ?? ''))
     full.push(`${frame}: ${messageOf(crash)}`);
   // A fatal line of glog went unnoticed if its date had a year.
-  if (hasFunction && /^F\d{8} /.test(crash.log[0] ?? '')) full.push(`${frame}: SIGABRT`);
+  if (/^F\d{8} /.test(crash.log[0] ?? '')) full.push(hasFunction ? `${frame}: SIGABRT` : 'SIGABRT');
+  // A frame without a symbol was taken for the last words before an abort.
+  if (!hasFunction && /\(unknown\)\nwas killed by SIGABRT$/m.test(crash.log.join('\n'))) full.push('unknown');
   const place = placeOfCrash(crash) ?? '';
   return [...new Set(hasFunction && isShared ? full : [...full, brief ?? ''])].filter((each) => each !== place);
 }

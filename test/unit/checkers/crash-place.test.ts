@@ -139,3 +139,10 @@ it('a crash keeps its earlier names, but not one that it shared with the crashes
   expect(formerPlacesOf(crashOf(reportIn('redis-segfault'), 139))).toEqual([]);
   expect(formerPlacesOf(crashOf('ready', 139))).toEqual(['']);
 });
+
+it('a failed CHECK without symbols keeps the names by which stored schedules know it', () => {
+  const reason = 'log.cc:7] Check failed: chosen < 0';
+  const log = [`F20250101 00:00:07.033018     2 ${reason}`, '    @     0x5555555553f0  (unknown)'];
+  expect(formerPlacesOf({ reason, log: [...log, 'was killed by SIGABRT'] })).toContain('unknown');
+  expect(formerPlacesOf({ reason, log, exitCode: 134 })).toContain('SIGABRT');
+});
