@@ -405,6 +405,16 @@ static void submissions(void) {
   SHOW(read(bell, &rings, sizeof rings) + rings);
   SHOW(syscall(SYS_io_getevents, context, 1, 1, &event, NULL));
   SHOW(100 * event.data + 10 * event.res + size_of("submitted"));
+  pid_t listener = fork();
+  if (listener == 0) {
+    int poller = epoll_create1(0);
+    epoll_ctl(poller, EPOLL_CTL_ADD, bell, &(struct epoll_event){EPOLLIN});
+    _exit(epoll_wait(poller, &(struct epoll_event){0}, 1, LONG_MS));
+  }
+  usleep(5000);
+  SHOW(syscall(SYS_io_submit, context, 1, &(struct iocb *){&request}));
+  SHOW(status_of(listener));
+  SHOW(syscall(SYS_io_getevents, context, 1, 1, &event, NULL));
   request.aio_lio_opcode = IOCB_CMD_PREAD;
   request.aio_buf = (uint64_t)bytes;
   request.aio_nbytes = 9;

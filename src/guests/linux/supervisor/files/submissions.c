@@ -32,6 +32,7 @@ static void finish(Completion *completion) {
   has_changed = true;
   if (completion->bell < 0) return;
   MUST(write(completion->bell, &(uint64_t){1}, sizeof(uint64_t)));
+  channels_version++;
   close(completion->bell);
 }
 
