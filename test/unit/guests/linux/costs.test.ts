@@ -47,13 +47,21 @@ describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
     },
   );
 
-  it.skipIf(lacksTool('go'))('an idle Go program makes few calls, and its timers stay on time', async () => {
+  async function idle(beside: string) {
     const file = await compileTo(join(folder, 'idler'), { compiler: 'go', args: [], folder: 'native/idler' });
-    const { log, calls } = await outcomeOf(await loadGuest({ file, args: [] }), 1);
-    const [idleMs, blockedMs] = String(log).split(' ').map(Number);
-    expect(idleMs).toBeLessThan(2);
-    expect(blockedMs).toBeLessThan(30);
+    const { log, calls } = await outcomeOf(await loadGuest({ file, args: [beside] }), 1);
+    return { lateMs: Number.parseInt(String(log), 10), calls: calls[0]?.[0] };
+  }
+
+  it.skipIf(lacksTool('go'))('an idle Go program makes few calls, and its timers stay on time', async () => {
+    const { lateMs, calls } = await idle('nothing');
+    expect(lateMs).toBeLessThan(2);
     // Each tick closes, polls and waits. With all wake-ups, it would make eight calls.
-    expect(calls[0]?.[0]).toBeLessThan(500);
+    expect(calls).toBeLessThan(500);
   });
+
+  it.skipIf(lacksTool('go')).each(['sleep', 'epoll', 'futex'])(
+    "a Go program is not idle while a goroutine waits in the program's own %s",
+    async (call) => expect((await idle(call)).lateMs).toBeLessThan(30),
+  );
 });

@@ -138,6 +138,7 @@ static const Behaviour EPOLL = {
     .name = "eventpoll", .events = own_events, .close = close_epoll, .offer = offer_epoll, .changes_silently = true};
 
 HANDLER(epoll_create1, int flags) {
+  note_new_epoll(thread->process);
   Epoll *epoll = NULL;
   if (flags & ~EPOLL_CLOEXEC) return -EINVAL;
   long number = create_emulated(thread, flags, &EPOLL, sizeof *epoll, (void **)&epoll);

@@ -7,6 +7,8 @@
 #define EVENTS_OF_POLLER 128
 // The monitor also starts periodic collections of garbage.
 #define LONGEST_IDLE_NAP_NANOS (250 * MILLISECOND)
+// The runtime's instructions for naps and for futexes come from one short file of assembly.
+#define RUNTIME_CALLS_BYTES 4096
 
 bool skips_idle_wakeups;
 
@@ -25,7 +27,14 @@ void recognize_runtime(Process *process) {
   snprintf(path, sizeof path, REAL_PROC "/%d/exe", process->id);
   int file = skips_idle_wakeups ? open(path, O_RDONLY | O_CLOEXEC) : -1;
   process->is_go = file >= 0 && has_section(file, ".go.buildinfo");
+  process->has_poller = false;
   if (file >= 0) close(file);
+}
+
+// A library's own poller may wait just as the runtime's does. With two, there is no telling when the program is idle.
+void note_new_epoll(Process *process) {
+  process->is_go &= !process->has_poller;
+  process->has_poller = true;
 }
 
 // The poller cuts its timeout to whole milliseconds, so it wakes before its timer is due, and waits for one more.
@@ -38,12 +47,17 @@ void note_futex_wait(Thread *thread, int operation, uint32_t expected) {
   thread->call.is_idle = thread->process->is_go && operation == FUTEX_WAIT_PRIVATE && expected == 0;
 }
 
-// The monitor must take over from a thread that waits in any other call.
+static bool is_in_same_runtime(const Thread *one, const Thread *other) {
+  return labs((long)(place_of_call(one) - place_of_call(other))) < RUNTIME_CALLS_BYTES;
+}
+
+// The monitor must take over from a thread that waits in any other call, also in a futex of C code.
 static bool are_others_idle(const Thread *napper) {
   for (size_t at = 0; at < thread_count; at++) {
     const Thread *other = threads[at];
     if (other == napper || other->process != napper->process) continue;
     if (!other->call.is_idle || (other->state != AWAITS_FUTEX && other->state != AWAITS_CHANGE)) return false;
+    if (other->state == AWAITS_FUTEX && !is_in_same_runtime(napper, other)) return false;
   }
   return true;
 }

@@ -32,7 +32,7 @@ typedef struct {
   Descriptor *descriptors;
   size_t descriptor_capacity;
   // See idle.c.
-  bool is_go;
+  bool is_go, has_poller;
   pid_t long_napper;
   // See ../shortcuts/detours.c.
   bool has_detours;
@@ -258,6 +258,7 @@ long pass_change(Topics topics);
 extern bool skips_idle_wakeups;
 // Call it for each new program.
 void recognize_runtime(Process *process);
+void note_new_epoll(Process *process);
 // Call these before such waits. The first returns the timeout to use.
 Nanos note_epoll_wait(Thread *thread, int most, Nanos timeout);
 void note_futex_wait(Thread *thread, int operation, uint32_t expected);
