@@ -1,4 +1,5 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
+import { count } from '../../core/kernel/count.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { RunEnvironment } from '../environment.js';
 import { joinListeners, type Listeners } from '../record/listeners.js';
@@ -122,15 +123,20 @@ async function compareWithRepeat(
     limits: { leftMs, repeats: cutOff },
     ...second.listeners,
   });
-  return signal.aborted || second.all.length === 0 ? undefined : compare(first.all, second.all, record);
+  return signal.aborted || second.all.length === 0 ? undefined : compare(first.all, second.all, record, first.isFull);
 }
 
-/** @param repeat the record of the second run */
+/**
+ * @param repeat the record of the second run
+ * @param isFull whether the runs went on beyond these events
+ */
 export function compare(
   first: readonly Happening[],
   second: readonly Happening[],
   repeat: Pick<RunRecord, 'verdict'>,
+  isFull = false,
 ): CheckResult {
+  const isPart = isFull || first.length !== second.length;
   const facts = { events: Math.min(first.length, second.length) };
   const check = { checker: DETERMINISM, anomalies: [], facts };
   const differs = (one: Happening, at: number) => {
@@ -140,7 +146,12 @@ export function compare(
   const at = first.findIndex(differs);
   // The runs count as equal if one merely ends earlier: that run reports its own error.
   const [one, other] = [first[at], second[at]];
-  if (!one || !other) return { ...check, verdict: 'valid', summary: 'The seed gave the same events twice.' };
+  if (!one || !other) {
+    const summary = isPart
+      ? `The seed gave the same first ${count(facts.events, 'event')} twice. Later ones were not compared.`
+      : 'The seed gave the same events twice.';
+    return { ...check, verdict: 'valid', summary };
+  }
   const from = one.what === other.what ? Math.max(0, firstDifference(one.content, other.content) - SHOWN.before) : 0;
   const show = ({ timeUs, what, content }: Happening) => {
     const to = from + SHOWN.before + SHOWN.after;

@@ -133,3 +133,11 @@ it.each([
   expect(summary).toContain('first differ in event 2');
   expect(summary).toContain(cause);
 });
+
+it('the check of determinism says if it has compared only the beginning', () => {
+  const sent = { timeUs: 5, what: 'n1 sends to n2', content: '' };
+  const [two, valid] = [[sent, sent], { verdict: 'valid' } as const];
+  expect(compare(two, two, valid).summary).toBe('The seed gave the same events twice.');
+  expect(compare(two, two, valid, true).summary).toContain('same first 2 events');
+  expect(compare([...two, sent], two, valid).summary).toContain('same first 2 events');
+});

@@ -101,7 +101,7 @@ function describeTiming(timing: Calibration | undefined): string {
 }
 
 function describeGuests(twice = 0, changedAfter: number | undefined): string {
-  const same = twice > 0 ? ` ${count(twice, 'run')} gave the same events when run twice.` : '';
+  const same = twice > 0 ? ` ${count(twice, 'run')} began with the same events when run twice.` : '';
   if (changedAfter === undefined) return same;
   return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to judge only the current one.`;
 }
