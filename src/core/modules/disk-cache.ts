@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { orUndefined } from '../kernel/thrown.js';
 import { makeFolder } from '../reading/files.js';
@@ -7,6 +7,12 @@ import { cacheFolder } from './cache-folder.js';
 
 /** Names the cache folder for a process that cannot find it, because it has another user and another `TMPDIR`. */
 export const CACHE_VARIABLE = 'ASSAY_INHERITED_CACHE';
+
+/** A younger file may be written again without a change of its times, which some file systems round to seconds. */
+const SETTLED_MS = 3000;
+
+/** Beyond these limits, the oldest values are deleted. Each temporary build of a program would otherwise leave some. */
+const MOST = { files: 1000, bytes: 2 ** 28 } as const;
 
 /**
  * Computes a JSON value once for all threads and commands. The cache only saves time: if it cannot be read or written, it
@@ -25,16 +31,32 @@ export function cachedOnDisk<Value>(name: unknown, version: unknown, compute: ()
   orUndefined(() => {
     const draft = `${file}.${randomUUID()}`;
     makeFolder(dirname(file));
+    deleteOldest(dirname(file));
     writeFileSync(draft, JSON.stringify({ stamp, value }));
     renameSync(draft, file);
   });
   return value;
 }
 
-/** Changes when the file is written or replaced, also by a tool that keeps its time of modification. */
-export function versionOfFile(path: string | URL): string {
-  const { ino, size, ctimeMs } = statSync(path);
-  return `${ino} ${size} ${ctimeMs}`;
+/** As {@link cachedOnDisk}, for a value that depends only on its name and the contents of these files. */
+export function cachedByFiles<Value>(name: unknown, paths: readonly string[], compute: () => Value): Value {
+  const files = paths.map((path) => statSync(path));
+  if (files.some(({ ctimeMs }) => Date.now() - ctimeMs < SETTLED_MS)) return compute();
+  // A tool may keep a file's time of modification, but not this one.
+  const version = files.map(({ dev, ino, size, ctimeMs }) => [dev, ino, size, ctimeMs]);
+  return cachedOnDisk(name, version, compute);
+}
+
+function deleteOldest(folder: string): void {
+  const files = readdirSync(folder).flatMap((name) => {
+    const status = statSync(join(folder, name), { throwIfNoEntry: false });
+    return status ? [{ name, size: status.size, mtimeMs: status.mtimeMs }] : [];
+  });
+  let bytes = 0;
+  for (const [newer, { name, size }] of files.sort((left, right) => right.mtimeMs - left.mtimeMs).entries()) {
+    bytes += size;
+    if (newer >= MOST.files || bytes > MOST.bytes) rmSync(join(folder, name), { force: true });
+  }
 }
 
 function hashOf(value: unknown): string {

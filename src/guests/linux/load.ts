@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { execa } from 'execa';
 import { wayToBuild, whyForeign } from '../../backends/foreign-program.js';
 import { type Command, commandOf } from '../../backends/process/command.js';
 import type { Program } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { cachedOnDisk, versionOfFile } from '../../core/modules/disk-cache.js';
+import { cachedByFiles } from '../../core/modules/disk-cache.js';
 import type { GuestProgram } from '../guest.js';
 import { sourcesOf } from '../lock-step/sources.js';
 import { hostFacts } from './host.js';
@@ -13,9 +13,6 @@ import { filesNamedBy, launchOf } from './launch.js';
 import { NativeProcess } from './process.js';
 import { refusalIn } from './refusals.js';
 import { workingSupervisor } from './supervisor.js';
-
-/** A younger file may be written again without a change of its times, which some file systems round to seconds. */
-const SETTLED_MS = 3000;
 
 /** @throws AssayError `bad-file` if the program cannot start, `unsupported` if this machine cannot supervise it */
 export async function loadNative(program: Program): Promise<GuestProgram> {
@@ -60,8 +57,7 @@ async function librariesOf(binary: string): Promise<string[]> {
 }
 
 function hashOf(paths: readonly string[]): string {
-  const isSettled = paths.every((path) => Date.now() - statSync(path).ctimeMs > SETTLED_MS);
-  return isSettled ? cachedOnDisk(['hash', paths], paths.map(versionOfFile), () => readHash(paths)) : readHash(paths);
+  return cachedByFiles(['hash', paths], paths, () => readHash(paths));
 }
 
 function readHash(paths: readonly string[]): string {

@@ -3,7 +3,7 @@ import { join, posix } from 'node:path';
 import { packageFolder, runsFromSource } from '../../../backends/package-files.js';
 import { count } from '../../../core/kernel/count.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
-import { cachedOnDisk, versionOfFile } from '../../../core/modules/disk-cache.js';
+import { cachedByFiles } from '../../../core/modules/disk-cache.js';
 import { functionsNamed, lockName, lockOf } from '../../../core/ports/function-names.js';
 import type { CodeFunction } from '../../sight.js';
 import type { Declared } from './body.js';
@@ -91,7 +91,7 @@ function readPlaces(path: string, onMachine: (path: string) => string, choice: C
     if (runsFromSource()) return withEntries(read());
     const assay = join(packageFolder(), 'dist/src/cli/main.js');
     const files = [assay, elf.path, debugFile?.path ?? elf.path];
-    return withEntries(cachedOnDisk(['places', assay, elf.path, choice], files.map(versionOfFile), read));
+    return withEntries(cachedByFiles(['places', assay, elf.path, binary, choice], files, read));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { ...NO_PLACES, limits: [`The functions of ${binary} cannot be read.`] };
