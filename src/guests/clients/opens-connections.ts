@@ -48,7 +48,11 @@ export async function opensConnections(system: System, options: unknown): Promis
   // A guest that runs in Docker too may need its ports only there.
   const ports = (image ?? (runsInContainer ? undefined : guest))?.ports;
   // `ports: {}` asks for the process. A client that begins with HTTP may use a library on another port later.
-  if (ports) return othersMay || Object.keys(ports).length === 0 || (await firstUseOf(system, options)) !== 'connect';
+  if (ports) {
+    // Try no other client: `ports` is also the way out for one that does not survive the trial.
+    const mayBePlain = Object.keys(ports).length > 0 && /\b(lineClient|tcpConnection)\b/.test(String(system.client));
+    return othersMay || !mayBePlain || (await firstUseOf(system, options)) !== 'connect';
+  }
   // WebAssembly and scripts run on machines without a supervisor, so only `ports` gives their clients a process.
   if (guest) {
     const first = mayHaveThreads(system, options) && (await firstUseOf(system, options));
