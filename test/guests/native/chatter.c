@@ -11,8 +11,10 @@
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/time.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -110,8 +112,18 @@ int main(int count, char **arguments) {
   bell = eventfd(0, EFD_NONBLOCK);
   epoll_ctl(poller, EPOLL_CTL_ADD, bell, &(struct epoll_event){EPOLLIN | EPOLLET});
   for (int at = 0; at < STREAMS; at++) streams[at] = dial("10.0.0.2");
+  for (int at = 0; at < STEPS / 4; at++) step();
+  // A child shares the streams and the first detours. Its code cannot be changed any further.
+  if (fork() == 0) {
+    prctl(PR_SET_DUMPABLE, 0);
+    for (int at = 0; at < STEPS / 2; at++) step();
+    _exit(hash % 256);
+  }
   for (int at = 0; at < atoi(arguments[1]); at++) pthread_create(&threads[at], NULL, chat, NULL);
   for (int at = 0; at < atoi(arguments[1]); at++) pthread_join(threads[at], NULL);
+  int status = 0;
+  see(wait(&status));
+  if (see(status) % 256 != 0) abort();
   dprintf(STDOUT_FILENO, "\nread %lu, faults %lu, hash %lx\n", bytes_read, faults, hash);
-  pause();
+  for (;;) pause();
 }

@@ -117,12 +117,14 @@ static bool can_run(const Thread *thread) {
 
 // It must foresee all that `goes_on`, `catch_up` and `choose_thread` do.
 static Forecast forecast_for(const Thread *running) {
+  // A timer of CPU time does not know yet what the thread has used since its last call.
+  Nanos expiry = earliest_expiry() - (now() - charged);
   Forecast forecast = {
       .chance = state_of_chance(FOR_SCHEDULE),
       .preemption_odds = preemption_odds,
       .call_nanos = call_nanos,
       .turn_end = is_turn_over() ? 0 : turn_end,
-      .alone_until = has_unseen_signals() || has_input_to_pump() ? 0 : earliest_expiry(),
+      .alone_until = has_unseen_signals() || has_input_to_pump() ? 0 : expiry,
       .hides_readings = hides_readings,
       .may_send = !has_mappings() && !has_segments(),
   };
