@@ -67,6 +67,8 @@ const WRITE_MS = 5000;
 
 /** The most time that such writes take. The page of a program with thousands of functions is written less often. */
 const WRITING_SHARE = 0.01;
+/** A write may seem to have taken hours, if the machine was suspended during it. */
+const LONGEST_WRITE_PAUSE_MS = 60_000;
 
 /**
  * What happens to a search's simulated runs after the user interrupts it. Most end within the `grace`. The others are
@@ -437,6 +439,7 @@ class Loop {
     const [writing, beganMs] = [new Stopwatch(), Date.now()];
     record.progress = writeCampaign(folder, record, strategy.rules, environment.store).progress;
     addTime(record, writing.read());
-    this.dueMs = Date.now() + Math.max(WRITE_MS, (Date.now() - beganMs) / WRITING_SHARE);
+    const pauseMs = Math.min(LONGEST_WRITE_PAUSE_MS, (Date.now() - beganMs) / WRITING_SHARE);
+    this.dueMs = Date.now() + Math.max(WRITE_MS, pauseMs);
   }
 }
